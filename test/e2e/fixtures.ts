@@ -140,8 +140,11 @@ export async function addRemote(
   await healthy(page, health);
 }
 
+/** Until its code is loaded a view has no shortcuts. */
 export async function goTo(page: Page, view: string): Promise<void> {
   await page.getByTestId(`nav-${view}`).click();
+  const isThere = `:has([data-testid=nav-${view}][aria-current]):not(:has(.view[aria-busy=true]))`;
+  await page.locator(`body${isThere}`).waitFor();
 }
 
 /** etcd takes 128 in one transaction. */
@@ -172,7 +175,11 @@ export async function putMany(
 }
 
 /** What the menu of a node in the overview offers. */
-export async function withNode(page: Page, node: string, action: 'kill' | 'stop'): Promise<void> {
+export async function withNode(
+  page: Page,
+  node: string,
+  action: 'kill' | 'stop' | 'pause',
+): Promise<void> {
   await page.getByTestId(`node-menu-${node}`).click();
   await page.getByTestId(`menu-${action}`).click();
 }

@@ -78,6 +78,34 @@ test.describe('the search through keys', () => {
     await expect(page.getByTestId('find-bar')).toHaveCount(0);
   });
 
+  test('what is found is selected, renamed and deleted as in the list', async ({
+    page,
+    target: { client },
+  }) => {
+    await putMany(client, 8, (i) => [`/${i}/${i % 2 === 0 ? 'old' : 'new'}`, 'x']);
+    await goTo(page, 'keys');
+    await page.keyboard.press('f');
+    await page.getByTestId('find-text').fill('old');
+    await page.keyboard.press('Enter');
+    const hits = page.getByTestId('find-hit');
+    await expect(hits).toHaveCount(4);
+    await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('Delete');
+    await page.getByRole('button', { name: 'Delete the key' }).press('Enter');
+    // The next one that was found, not the next of all keys.
+    await expect(page.getByTestId('key-name')).toHaveText('/2/old');
+    await page.keyboard.press('F2');
+    await expect(page.getByTestId('bulk-to')).toHaveValue('/2/old');
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('find-list')).toBeFocused();
+    await page.keyboard.press('Shift+ArrowDown');
+    await expect(page.getByTestId('keys-marked')).toContainText('2 selected');
+    await page.keyboard.press('Delete');
+    await page.getByTestId('bulk-run').click();
+    await page.getByTestId('bulk-close').click();
+    await expect(hits).toHaveText([/6\/old/]);
+  });
+
   test('finds a part of a name that no key starts with, by the keyboard', async ({
     page,
     target: { client },

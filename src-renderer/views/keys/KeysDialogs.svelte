@@ -59,12 +59,16 @@ async function created(key: Uint8Array): Promise<void> {
   app.toasts.done(w('created', { revision: browser.pages.revision }));
 }
 
-function deleted({ row }: DeletePlan, revision: number): void {
+async function deleted({ row }: DeletePlan, revision: number): Promise<void> {
   onclose();
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
   finder.forget(isIt);
-  void browser.deleted(isIt, revision);
   app.toasts.done(w('deleted', { revision }));
+  // The next key is the next that was found, not its neighbour in the list behind.
+  if (finder.isOpen) browser.cursor = -1;
+  await browser.deleted(isIt, revision);
+  const next = finder.isOpen ? finder.hits[finder.cursor] : undefined;
+  if (next !== undefined) browser.openKey(next.row.key);
 }
 
 function restored({ old, revision }: RestorePlan): void {
@@ -100,7 +104,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   <DeleteDialog
     {plan}
     reach={cluster}
-    ondone={(revision) => deleted(plan, revision)}
+    ondone={(revision) => void deleted(plan, revision)}
     onreload={refresh}
     {onclose}
   />

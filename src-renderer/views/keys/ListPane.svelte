@@ -23,6 +23,7 @@ import ListHeads from './list/ListHeads.svelte';
 import ListToolbar from './list/ListToolbar.svelte';
 import type { ListKind, ListMode } from './list/list-mode.svelte.ts';
 import RowMenu from './list/RowMenu.svelte';
+import type { RowCommands } from './list/row-commands.ts';
 import { type RowTarget, scopeOf, scopeOfListed } from './list/row-target.ts';
 import TreeList from './list/TreeList.svelte';
 import { keysListWords } from './list/words.ts';
@@ -132,18 +133,14 @@ function markedCommands(): string {
   return readsInShell(browser.markedScope, reach)(app.shell) ?? '';
 }
 
-function ondeletemarked(): void {
-  onbulk('delete', browser.markedScope);
-}
-
-function onbulkrow(target: RowTarget, kind: BulkKind): void {
-  if (refusal === null) onbulk(kind, scopeOf(target));
-}
-
-function onmenu(target: RowTarget, at: DOMRect): void {
-  const anchor = { focus: () => list?.focus(), getBoundingClientRect: () => at };
-  menu = { target, anchor };
-}
+const commands: RowCommands = {
+  deleteMarked: () => onbulk('delete', browser.markedScope),
+  change: (target, action) => onbulk(action, scopeOf(target)),
+  edit: () => onedit(),
+  menu: (target, at) => {
+    menu = { target, anchor: { focus, getBoundingClientRect: () => at } };
+  },
+};
 </script>
 
 <section bind:this={root} class="pane" aria-label={w('listLabel')}>
@@ -177,8 +174,7 @@ function onmenu(target: RowTarget, at: DOMRect): void {
       bind:this={finding}
       {finder}
       {browser}
-      {ondeletemarked}
-      {onedit}
+      {commands}
       {onfindanywhere}
       onclose={leaveFind}
     />
@@ -187,19 +183,9 @@ function onmenu(target: RowTarget, at: DOMRect): void {
   {:else}
     {#snippet heads()}<ListHeads {mode} isTree={kind === 'tree'} {withSize} />{/snippet}
     {#if kind === 'tree'}
-      <TreeList
-        bind:this={list}
-        {heads}
-        {browser}
-        {tree}
-        separator={mode.separator}
-        {ondeletemarked}
-        onbulk={onbulkrow}
-        {onedit}
-        {onmenu}
-      />
+      <TreeList bind:this={list} {heads} {browser} {tree} separator={mode.separator} {commands} />
     {:else}
-      <FlatList bind:this={list} {heads} {browser} {withSize} {ondeletemarked} onbulk={onbulkrow} {onedit} {onmenu} />
+      <FlatList bind:this={list} {heads} {browser} {withSize} {commands} />
     {/if}
   {/if}
   {#if browser.markedCount > 0}
@@ -213,7 +199,7 @@ function onmenu(target: RowTarget, at: DOMRect): void {
         variant="danger"
         disabled={refusal !== null}
         title={refusal ?? ''}
-        onclick={ondeletemarked}
+        onclick={commands.deleteMarked}
       >{w('deleteMarked')}</Button>
       <BulkMenuButton
         label={bulkWords('open')}
@@ -237,7 +223,7 @@ function onmenu(target: RowTarget, at: DOMRect): void {
   anchor={menu?.anchor}
   {reach}
   {refusal}
-  onbulk={onbulkrow}
+  onbulk={commands.change}
   onexport={(target) => onexport(scopeOf(target))}
   onclose={() => (menu = null)}
 />

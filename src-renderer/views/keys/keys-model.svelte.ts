@@ -157,7 +157,7 @@ export class KeysModel {
     const [only, ...others] = scope.kind === 'keys' ? scope.keys : [];
     const isOne = only !== undefined && others.length === 0;
     if (kind === 'delete' && isOne) {
-      const row = this.browser.rowOf(only);
+      const row = this.browser.rowOf(only) ?? this.finder.rowOf(only);
       if (row !== undefined) {
         this.delete(row);
         return;

@@ -3,26 +3,21 @@ import { type Snippet, untrack } from 'svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { equalBytes } from '../../../lib/bytes.ts';
 import { useWords } from '../../../lib/context.ts';
-import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysWords } from '../words.ts';
 import KeyRowCells from './KeyRowCells.svelte';
 import { lastWas } from './last-was.ts';
 import { useMarkLimit } from './mark-limit.ts';
-import type { RowTarget } from './row-target.ts';
+import { onRowKey, type RowCommands, targetOf } from './row-commands.ts';
 
 interface Props {
   heads: Snippet;
   browser: KeyBrowser;
   withSize: boolean;
-  ondeletemarked: () => void;
-  onbulk: (target: RowTarget, kind: BulkKind) => void;
-  /** Enter on the key that is open. */
-  onedit: () => void;
-  onmenu: (target: RowTarget, at: DOMRect) => void;
+  commands: RowCommands;
 }
 
-const { heads, browser, withSize, ondeletemarked, onbulk, onedit, onmenu }: Props = $props();
+const { heads, browser, withSize, commands }: Props = $props();
 const sayLimit = useMarkLimit();
 const viewWords = useWords(keysWords);
 const { pages, opened, editor } = $derived(browser);
@@ -69,18 +64,12 @@ function markRange(from: number, to: number, isNew: boolean): void {
 function onopen(index: number): void {
   const isOpen = index === selected;
   browser.moveTo(index, true);
-  if (!click.isNow() && isOpen) onedit();
+  if (!click.isNow() && isOpen) commands.edit();
 }
 
 function onkey(event: KeyboardEvent, index: number): void {
   // A key that was just made may not be listed.
-  const row = pages.row(index) ?? opened.detail ?? undefined;
-  if (event.key === 'Delete' && browser.markedCount > 0) ondeletemarked();
-  else if (event.key === 'Delete' && row !== undefined) onbulk({ kind: 'key', row }, 'delete');
-  else if (event.key === 'F2' && row !== undefined) onbulk({ kind: 'key', row }, 'move');
-  else if (event.key === 'Escape' && browser.markedCount > 0) browser.clearMarks();
-  else return;
-  event.preventDefault();
+  onRowKey(event, targetOf(pages.row(index) ?? opened.detail ?? undefined), browser, commands);
 }
 </script>
 
@@ -105,7 +94,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   onmarkrange={markRange}
   onmenu={(index, at) => {
     const row = pages.row(index);
-    if (row !== undefined) onmenu({ kind: 'key', row }, at);
+    if (row !== undefined) commands.menu({ kind: 'key', row }, at);
   }}
   {onkey}
   onrange={(from, to) => pages.show(from, to - 1)}

@@ -9,12 +9,12 @@ import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes, equalBytes, typedBytes } from '../../../lib/bytes.ts';
 import { useWords } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
-import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysWords } from '../words.ts';
 import type { KeyTree, TreeRow } from './key-tree.svelte.ts';
 import { lastWas } from './last-was.ts';
 import { useMarkLimit } from './mark-limit.ts';
+import { onRowKey, type RowCommands } from './row-commands.ts';
 import type { RowTarget } from './row-target.ts';
 import { keysListWords } from './words.ts';
 
@@ -23,14 +23,10 @@ interface Props {
   browser: KeyBrowser;
   tree: KeyTree;
   separator: string;
-  ondeletemarked: () => void;
-  onbulk: (target: RowTarget, kind: BulkKind) => void;
-  /** Enter on the key that is open. */
-  onedit: () => void;
-  onmenu: (target: RowTarget, at: DOMRect) => void;
+  commands: RowCommands;
 }
 
-const { heads, browser, tree, separator, ondeletemarked, onbulk, onedit, onmenu }: Props = $props();
+const { heads, browser, tree, separator, commands }: Props = $props();
 const sayLimit = useMarkLimit();
 const viewWords = useWords(keysWords);
 const w = useWords(keysListWords);
@@ -82,7 +78,7 @@ function onopen(index: number): void {
   if (row?.kind !== 'key') return;
   const wasOpen = isOpenKey(row.row.key);
   if (!wasOpen) browser.openKey(row.row.key);
-  else if (!click.isNow()) onedit();
+  else if (!click.isNow()) commands.edit();
 }
 
 function mark(index: number): void {
@@ -108,17 +104,13 @@ function targetAt(index: number): RowTarget | null {
 
 function onrowmenu(index: number, at: DOMRect): void {
   const target = targetAt(index);
-  if (target !== null) onmenu(target, at);
+  if (target !== null) commands.menu(target, at);
 }
 
 function onkey(event: KeyboardEvent): void {
-  const target = targetAt(tree.cursor);
+  if (onRowKey(event, targetAt(tree.cursor), browser, commands)) return;
   if (event.key === 'ArrowRight') void moved(tree.right());
   else if (event.key === 'ArrowLeft') void moved(tree.left());
-  else if (event.key === 'Delete' && browser.markedCount > 0) ondeletemarked();
-  else if (event.key === 'Delete' && target !== null) onbulk(target, 'delete');
-  else if (event.key === 'F2' && target !== null) onbulk(target, 'move');
-  else if (event.key === 'Escape' && browser.markedCount > 0) browser.clearMarks();
   else return;
   event.preventDefault();
 }

@@ -15,8 +15,10 @@ import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
 import { useWords } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
+import { lastWas } from '../list/last-was.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import { useMarkLimit } from '../list/mark-limit.ts';
+import { onRowKey, type RowCommands, targetOf } from '../list/row-commands.ts';
 import { keysWords } from '../words.ts';
 import { type FindMode, type KeyFinder, splitAt } from './key-finder.svelte.ts';
 import { keysSearchWords } from './words.ts';
@@ -24,21 +26,20 @@ import { keysSearchWords } from './words.ts';
 interface Props {
   finder: KeyFinder;
   browser: KeyBrowser;
-  ondeletemarked: () => void;
-  /** Enter on the key that is open. */
-  onedit: () => void;
+  commands: RowCommands;
   onfindanywhere: (text: string) => void;
   onclose: () => void;
 }
 
-const { finder, browser, ondeletemarked, onedit, onfindanywhere, onclose }: Props = $props();
+const { finder, browser, commands, onfindanywhere, onclose }: Props = $props();
 const sayLimit = useMarkLimit();
 const viewWords = useWords(keysWords);
 const w = useWords(keysSearchWords);
 
 let field: HTMLInputElement | undefined = $state();
 let list: VirtualList | undefined = $state();
-let clicked = false;
+/** A click moves the cursor and opens in one go; Enter only opens. */
+const click = lastWas();
 
 const scope = $derived(browser.pages.listed);
 const hits = $derived(finder.hits);
@@ -100,10 +101,7 @@ function go(index: number): void {
 }
 
 function onactive(index: number): void {
-  clicked = true;
-  queueMicrotask(() => {
-    clicked = false;
-  });
+  click.note();
   go(index);
 }
 
@@ -113,7 +111,7 @@ function onopen(index: number): void {
   if (hit === undefined) return;
   finder.cursor = index;
   if (!isOpen) browser.openKey(hit.row.key);
-  else if (!clicked) onedit();
+  else if (!click.isNow()) commands.edit();
 }
 
 function mark(index: number): void {
@@ -123,12 +121,22 @@ function mark(index: number): void {
   }
 }
 
-function onkey(event: KeyboardEvent): void {
-  if (event.key === 'Delete' && browser.markedCount > 0) ondeletemarked();
-  else if (event.key === 'Escape' && browser.markedCount > 0) browser.clearMarks();
-  else if (event.key === 'Escape') focus();
-  else return;
+function markRange(from: number, to: number, isNew: boolean): void {
+  finder.cursor = to;
+  const rows = hits.slice(Math.min(from, to), Math.max(from, to) + 1).map(({ row }) => row);
+  if (!browser.markRange(rows, isNew)) sayLimit('keys');
+}
+
+function onmenu(index: number, at: DOMRect): void {
+  const target = targetOf(hits[index]?.row);
+  if (target !== null) commands.menu(target, at);
+}
+
+function onkey(event: KeyboardEvent, index: number): void {
+  if (onRowKey(event, targetOf(hits[index]?.row), browser, commands)) return;
+  if (event.key !== 'Escape') return;
   event.preventDefault();
+  focus();
 }
 </script>
 
@@ -229,6 +237,8 @@ function onkey(event: KeyboardEvent): void {
     {onactive}
     {onopen}
     onmark={mark}
+    onmarkrange={markRange}
+    {onmenu}
     {onkey}
   >
     {#snippet row(index)}

@@ -86,6 +86,10 @@ export class KeyFinder {
     this.state = 'cancelled';
   }
 
+  rowOf(key: Uint8Array): KeyRow | undefined {
+    return this.hits.find(({ row }) => equalBytes(row.key, key))?.row;
+  }
+
   /** Keys that were deleted here are not shown any more. */
   forget(isGone: (key: Uint8Array) => boolean): void {
     this.hits = this.hits.filter((hit) => !isGone(hit.row.key));

@@ -2,7 +2,16 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
 import { TestClient } from '../support/client.ts';
 import { until } from '../support/cluster.ts';
-import { expect, goTo, numberText, onEachKind, screenshots, test, withNode } from './fixtures.ts';
+import {
+  expect,
+  goTo,
+  numberText,
+  onEachKind,
+  putMany,
+  screenshots,
+  test,
+  withNode,
+} from './fixtures.ts';
 import { savedBy } from './saved.ts';
 
 async function openWatch(
@@ -71,6 +80,28 @@ test.describe('watches', () => {
     await client.put('/app/meanwhile', 'x');
     await goTo(page, 'watch');
     await expect.poll(() => names(of(/app/))).toEqual(['/app/a', '/app/a', '/app/meanwhile']);
+  });
+
+  test('a long list goes on after a pause, by the key that paused it', async ({
+    page,
+    target: { client },
+  }) => {
+    await goTo(page, 'watch');
+    const pane = await openWatch(page, '/');
+    const write = (from: number) => putMany(client, 100, (i) => [`/long/${from + i}`, 'x']);
+    await write(0);
+    await expect(pane.getByTestId('watch-list')).toBeFocused();
+    for (const [round, key] of ['Space', 'Escape'].entries()) {
+      await page.keyboard.press('Space');
+      await write(100 * (round + 1));
+      await expect(pane.getByTestId('watch-held')).toContainText('100 ');
+      await page.keyboard.press(key);
+      await expect(pane.getByTestId('watch-count')).toHaveText(`${100 * (round + 2)} events`);
+      await expect(
+        pane.getByTestId('watch-event').getByText(`/long/${round + 1}99`),
+      ).toBeInViewport();
+      await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+    }
   });
 
   test('pause, search, filter, detail with the change, export', async ({

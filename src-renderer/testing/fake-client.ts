@@ -146,7 +146,7 @@ export function node(name: string, change: Partial<NodeView> = {}): NodeView {
 /** A node that was stopped, or ended as told. */
 export function downNode(
   name: string,
-  state: 'stopped' | 'crashed' = 'stopped',
+  state: 'stopped' | 'crashed' | 'paused' = 'stopped',
   lastExit: string | null = null,
 ): NodeView {
   const { process } = node(name);

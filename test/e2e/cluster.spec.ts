@@ -50,6 +50,15 @@ test('a killed leader is replaced within seconds while the app stays usable, and
   await page.getByTestId(`start-${before}`).click();
   await expect(page.getByTestId(`node-${before}`)).toHaveAttribute('data-role', 'follower');
   await healthy(page);
+
+  // One that is paused is resumed, wherever that is offered.
+  await withNode(page, before, 'pause');
+  await expect(page.getByTestId('primary-start-node')).toHaveText(`Resume ${before}`);
+  await page
+    .getByTestId('nodes')
+    .getByRole('button', { name: `Resume ${before}` })
+    .click();
+  await healthy(page);
 });
 
 test(

@@ -9,7 +9,7 @@ import { useApp, useT, useWords } from '../../lib/context.ts';
 import { formatBytes, formatLatency } from '../../lib/format.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
 import { goesOnWithout, nodeMenu } from './node-menu.ts';
-import { canStart, isBad, stateText, whyText } from './node-state.ts';
+import { isBad, stateText, wayBack, whyText } from './node-state.ts';
 import { isLagging, lagOf } from './overview-model.ts';
 import { overviewWords } from './words.ts';
 
@@ -75,6 +75,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
   </div>
   {#each overview.nodes as node (node.name)}
     {@const why = whyText(node, w)}
+    {@const back = wayBack(node)}
     {@const running = actions.running.get(node.name)}
     <div
       class="tr"
@@ -123,20 +124,21 @@ function openMenu(event: MouseEvent, node: NodeView): void {
       </div>
       {#if isLocal}
         <div role="cell" class="acts">
-          {#if running !== undefined || canStart(node)}
+          {#if running !== undefined || back !== null}
+            {@const action = back ?? 'start'}
             <Button
               size="sm"
               busy={running !== undefined}
-              busyLabel={w(busyWords[running ?? 'start'])}
-              label="{w('start')} {node.name}"
+              busyLabel={w(busyWords[running ?? action])}
+              label="{w(action)} {node.name}"
               testid="start-{node.name}"
               onclick={({ currentTarget }) => {
                 // This button goes with its reason; the menu beside it stays.
                 if (currentTarget instanceof HTMLElement && currentTarget.nextElementSibling instanceof HTMLElement) {
                   currentTarget.nextElementSibling.focus();
                 }
-                actions.ask('start', node.name, overview);
-              }}>{w('start')}</Button>
+                actions.ask(action, node.name, overview);
+              }}>{w(action)}</Button>
           {/if}
           <IconButton
             size="sm"

@@ -18,6 +18,7 @@ import NodeFacts from './NodeFacts.svelte';
 import NodeTable from './NodeTable.svelte';
 import { NodeActions, startFailureOf } from './node-actions.svelte.ts';
 import { goesOnWithout, nodeActions } from './node-menu.ts';
+import { wayBack } from './node-state.ts';
 import { isAlive } from './overview-model.ts';
 import QuorumHelp from './QuorumHelp.svelte';
 import { diagnosis, startOrder } from './quorum-help.ts';
@@ -59,7 +60,7 @@ const failure = $derived(
 const isTrouble = $derived(['noQuorum', 'noDatabase', 'unreachable'].includes(cluster.health));
 const hasActivity = $derived(!isTrouble && !isStopped && !isUntold);
 const firstToStart = $derived(
-  overview === null || isStopped ? null : (startOrder(overview)[0]?.name ?? null),
+  overview === null || isStopped ? null : (startOrder(overview)[0] ?? null),
 );
 const endpoints = $derived(cluster.endpoints.map((e) => e.replace(/^https?:\/\//, '')).join(', '));
 const runningNodes = $derived(overview?.nodes.filter(isAlive).length ?? 0);
@@ -159,13 +160,15 @@ function onkeydown(event: KeyboardEvent): void {
           testid="stop-cluster"
           onclick={() => actions.askStopCluster()}>{w('stopCluster')}</Button>
         {#if firstToStart !== null}
-          {@const node = firstToStart}
+          {@const node = firstToStart.name}
+          {@const action = wayBack(firstToStart) ?? 'start'}
           <Button
             variant="primary"
-            busy={actions.running.get(node) === 'start'}
-            busyLabel={w('starting')}
+            busy={actions.running.get(node) === action}
+            busyLabel={w(action === 'start' ? 'starting' : 'busyResume')}
             testid="primary-start-node"
-            onclick={() => void actions.run('start', node)}>{w('startNode', { node })}</Button>
+            onclick={() => void actions.run(action, node)}
+          >{w(action === 'start' ? 'doStart' : 'doResume', { node })}</Button>
         {/if}
       {/if}
     </div>

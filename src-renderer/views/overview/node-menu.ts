@@ -4,7 +4,7 @@ import type { IconName } from '../../components/icons.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
 import type { AppContext } from '../../lib/context.ts';
 import { type NodeAction, type NodeActions, votersWithout } from './node-actions.svelte.ts';
-import { canStart } from './node-state.ts';
+import { wayBack } from './node-state.ts';
 import { isAlive, isUp, type OverviewLookup } from './overview-model.ts';
 import { overviewWords } from './words.ts';
 
@@ -27,8 +27,9 @@ const WORDS = {
 } as const;
 
 function possibleActions(node: NodeView): readonly NodeAction[] {
-  if (node.process?.state === 'paused') return ['resume', 'kill'];
-  return canStart(node) ? ['start'] : ['pause', 'restart', 'stop', 'kill'];
+  const back = wayBack(node);
+  if (back === 'resume') return ['resume', 'kill'];
+  return back === 'start' ? ['start'] : ['pause', 'restart', 'stop', 'kill'];
 }
 
 /** Each action with its whole name, as the palette offers it. */

@@ -69,6 +69,8 @@ export function isBad(node: NodeView): boolean {
   return hasEnded || warnings.length > 0 || isSilent(node);
 }
 
-export function canStart(node: NodeView): boolean {
-  return node.process !== null && !isAlive(node) && node.process.state !== 'paused';
+/** What brings a node of ours back; null for one that runs. */
+export function wayBack(node: NodeView): 'start' | 'resume' | null {
+  if (node.process === null || isAlive(node)) return null;
+  return node.process.state === 'paused' ? 'resume' : 'start';
 }

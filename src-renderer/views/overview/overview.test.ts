@@ -261,9 +261,16 @@ describe('help without quorum', () => {
     expect(startOrder(lost).map((n) => n.name)).toEqual(['n3', 'n2']);
     const steps = recoverySteps(summary(), lost, w);
     expect(steps.map((step) => step.start)).toEqual([['n3'], []]);
-    expect(steps[1]?.title).toBe('Then start n2');
+    expect(steps[1]?.title).toBe('Then bring back n2');
     const none = overview([downNode('n1'), downNode('n2'), downNode('n3')]);
     expect(recoverySteps(summary(), none, w)[0]?.start).toEqual(['n1', 'n2']);
+  });
+
+  it('resumes those that are paused', () => {
+    const title = (...nodes: ReturnType<typeof node>[]) =>
+      recoverySteps(summary(), overview([...nodes, downNode('n3', 'paused')]), w)[0]?.title;
+    expect(title(node('n1'), downNode('n2', 'paused'))).toBe('Resume n2');
+    expect(title(downNode('n1'), downNode('n2', 'paused'))).toBe('Resume n2 and start n1');
   });
 
   it('says why a node ended that has to be started', () => {

@@ -2,6 +2,7 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { asSentence, inWords } from '../../api/errors.ts';
 import { joinSentences } from '../../lib/format.ts';
+import { wayBack } from './node-state.ts';
 import { isAlive, type OverviewLookup, upNodes } from './overview-model.ts';
 import { refusalOf } from './saying.ts';
 
@@ -53,6 +54,15 @@ export function startOrder(overview: ClusterOverview): NodeView[] {
     .sort((a, b) => rank(a) - rank(b));
 }
 
+function startTitle(nodes: readonly NodeView[], w: OverviewLookup): string {
+  const paused = names(nodes.filter((node) => wayBack(node) === 'resume'));
+  const ended = names(nodes.filter((node) => wayBack(node) === 'start'));
+  if (paused === '') return w('stepStart', { nodes: ended });
+  return ended === ''
+    ? w('stepResume', { nodes: paused })
+    : w('stepBoth', { paused, nodes: ended });
+}
+
 const step = (title: string, text: string): RecoveryStep => ({
   ...{ title, text },
   ...{ start: [], logs: false },
@@ -84,7 +94,7 @@ function databaseSteps(overview: ClusterOverview, w: OverviewLookup): RecoverySt
   }
   const ended = order.find(({ process }) => process?.lastExit != null);
   const why = ended && { node: ended.name, exit: inWords(ended.process?.lastExit ?? '') };
-  const title = w('stepStart', { nodes: names(order) });
+  const title = startTitle(order, w);
   const text = why === undefined ? w('stepStartDatabase') : w('stepStartCrashed', why);
   return [{ title, text, start: order.map(({ name }) => name), logs: why !== undefined }];
 }
@@ -106,7 +116,7 @@ function localSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[
       : ` ${w('stepStartCrashed', { node: crashed.name, exit: inWords(crashed.process?.lastExit ?? '?') })}`;
   const steps: RecoveryStep[] = [
     {
-      title: w('stepStart', { nodes: names(first) }),
+      title: startTitle(first, w),
       text: w('stepStartText', { quorum, n: nodes.length }) + why,
       start: first.map((node) => node.name),
       logs: crashed !== undefined,

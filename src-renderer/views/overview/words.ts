@@ -65,7 +65,6 @@ const en = {
   stopCluster: 'Stop cluster',
   starting: 'Starting',
   stopping: 'Stopping',
-  startNode: 'Start {node}',
   copyDiagnosis: 'Copy diagnosis',
 
   confirmStopCluster: {
@@ -250,10 +249,12 @@ const en = {
   backTitle: 'How to get quorum back',
   backTitleRemote: 'What to look at',
   stepStart: 'Start {nodes}',
+  stepResume: 'Resume {nodes}',
+  stepBoth: 'Resume {paused} and start {nodes}',
   stepStartText:
     'With {quorum} of {n} nodes up a leader is elected. Nothing that was acknowledged is lost.',
   stepStartCrashed: '{node} ended by itself: {exit}. If it ends again, its log says why.',
-  stepRest: 'Then start {nodes}',
+  stepRest: 'Then bring back {nodes}',
   stepRestText: {
     one: 'It catches up from the leader. With all nodes up, {spare} may fail again.',
     other: 'They catch up from the leader. With all nodes up, {spare} may fail again.',
@@ -355,7 +356,6 @@ const zh = {
   stopCluster: '停止集群',
   starting: '正在启动',
   stopping: '正在停止',
-  startNode: '启动 {node}',
   copyDiagnosis: '复制诊断信息',
 
   confirmStopCluster: '停止 {n} 个节点。{endpoints} 上的客户端会断开；数据保留。',
@@ -532,9 +532,11 @@ const zh = {
   backTitle: '如何恢复法定人数',
   backTitleRemote: '需要检查什么',
   stepStart: '启动 {nodes}',
+  stepResume: '恢复 {nodes}',
+  stepBoth: '恢复 {paused} 并启动 {nodes}',
   stepStartText: '{n} 个节点中有 {quorum} 个在线即可选出领导者。已确认的写入不会丢失。',
   stepStartCrashed: '{node} 自行结束：{exit}。如果再次结束，其日志会说明原因。',
-  stepRest: '然后启动 {nodes}',
+  stepRest: '然后让 {nodes} 重新上线',
   stepRestText: '它会从领导者处追上。全部在线后，可再容许 {spare} 个故障。',
   stepReach: '查明节点为何无法达成一致',
   stepReachText:

@@ -147,6 +147,11 @@ test('a lease is known by its keys, and takes others in its pane', async ({
   await expect(page.getByTestId('value-pane')).toContainText('as it was');
   await goTo(page, 'leases');
   await expect(page.getByTestId('lease-row')).toContainText('/made +1');
+  // It is found by any of them, and shown with that one.
+  await client.grant(600);
+  await expect(page.getByTestId('lease-row')).toHaveCount(2);
+  await page.getByTestId('leases-search').fill('/ther');
+  await expect(page.getByTestId('lease-row')).toHaveText([/\/there \+1/]);
   // Any other lease is named by its id.
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();

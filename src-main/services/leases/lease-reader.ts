@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { LeaseTimeToLiveResponse } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 
@@ -16,6 +17,7 @@ export class LeaseReader {
   readonly #clock: Clock;
   /** When long lists may be read again. */
   readonly #dueAtMs = new Map<bigint, number>();
+  readonly #underWay = new Map<bigint, Promise<LeaseTimeToLiveResponse>>();
   #lastTurnMs = 0;
 
   constructor(etcd: Pick<EtcdConnection, 'leaseTimeToLive'>, clock: Clock) {
@@ -27,7 +29,7 @@ export class LeaseReader {
     const startedMs = this.#clock.nowMs();
     if (keys && startedMs >= (this.#dueAtMs.get(id) ?? 0)) {
       try {
-        const response = await this.#etcd.leaseTimeToLive(id, true);
+        const response = await this.#withKeys(id);
         if (response.keys.length >= MANY_KEYS) this.#putOff(id, startedMs);
         else this.#dueAtMs.delete(id);
         return { response, hasKeys: true };
@@ -40,6 +42,15 @@ export class LeaseReader {
       }
     }
     return { response: await this.#etcd.leaseTimeToLive(id, false), hasKeys: false };
+  }
+
+  /** Who asks while a list is on its way gets the same one. */
+  #withKeys(id: bigint): Promise<LeaseTimeToLiveResponse> {
+    const reading =
+      this.#underWay.get(id) ??
+      this.#etcd.leaseTimeToLive(id, true).finally(() => this.#underWay.delete(id));
+    this.#underWay.set(id, reading);
+    return reading;
   }
 
   #lineUp(id: bigint): void {

@@ -28,6 +28,9 @@ export interface LeaseKeys {
   firstKey: Uint8Array | null;
 }
 
+/** `never` is `due` where leases are few. */
+export type WithKeys = 'always' | 'due' | 'never';
+
 interface Known {
   /** Clock time at which it expires; a reading within its rounding does not move it. */
   expiresAtMs: number;
@@ -196,16 +199,25 @@ export class LeaseRegister {
   }
 
   /** Reads what is not fresh of these: how many that were. `keys`: with their keys. */
-  async read(ids: Iterable<bigint>, keys: 'always' | 'due' | 'never'): Promise<number> {
+  async read(ids: Iterable<bigint>, keys: WithKeys): Promise<number> {
     const now = this.#clock.nowMs();
     const due = [...new Set(ids)].filter((id) => {
       const known = this.#known.get(id);
       if (known === undefined) return false;
-      const wantsKeys = keys === 'always' && known.keyCount === null;
-      return wantsKeys || now - known.readAtMs >= FRESH_MS;
+      const isFirst = known.keysReadAtMs === UNREAD.keysReadAtMs && this.#wantsKeys(known, keys);
+      const lacksKeys = keys === 'always' && known.keyCount === null;
+      return isFirst || lacksKeys || now - known.readAtMs >= FRESH_MS;
     });
-    await inParallel(due, CONCURRENCY, (id) => this.#readOne(id, keys));
+    await inParallel(due, CONCURRENCY, (id) =>
+      this.#readOne(id, this.#wantsKeys(this.#known.get(id), keys)),
+    );
     return due.length;
+  }
+
+  /** Of those that were never read. Not with their keys: a million of them keep all other answers waiting. */
+  async readFirstTimes(ids: readonly bigint[]): Promise<void> {
+    const unread = ids.filter((id) => this.#unread.has(id));
+    await inParallel(unread, CONCURRENCY, (id) => this.#readOne(id, false));
   }
 
   row(id: bigint): LeaseRow | null {
@@ -239,13 +251,8 @@ export class LeaseRegister {
     this.#added.add(id);
   }
 
-  async #readOne(id: bigint, keys: 'always' | 'due' | 'never'): Promise<void> {
-    const before = this.#known.get(id);
-    if (before === undefined) return;
-    const wantsKeys =
-      keys === 'always' || this.#known.size <= FEW_LEASES
-        ? this.#areKeysDue(before)
-        : keys === 'due' && this.#areKeysDue(before);
+  async #readOne(id: bigint, wantsKeys: boolean): Promise<void> {
+    if (!this.#known.has(id)) return;
     const { response, hasKeys } = await this.reader.read(id, wantsKeys);
     // It may have been removed, or read by somebody else, while this one waited.
     const known = this.#known.get(id);
@@ -275,7 +282,8 @@ export class LeaseRegister {
     this.#known.set(id, after);
   }
 
-  #areKeysDue(known: Known): boolean {
+  #wantsKeys(known: Known | undefined, keys: WithKeys): boolean {
+    if (known === undefined || (keys === 'never' && this.#known.size > FEW_LEASES)) return false;
     return this.#clock.nowMs() - known.keysReadAtMs >= KEYS_EVERY_MS;
   }
 }

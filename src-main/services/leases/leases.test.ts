@@ -60,6 +60,31 @@ it('reads of many leases only those that are seen, until somebody wants all', as
   leases.dispose();
 });
 
+it('tells the times of leases before it waits for their keys, and asks for these once', async () => {
+  let [asked, release] = [0, () => {}];
+  const slow = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const etcd = {
+    leases: async () => ({ leases: [{ ID: 1n }] }),
+    leaseTimeToLive: async (_id: bigint, withKeys: boolean) => {
+      if (withKeys && ++asked > 0) await slow;
+      return { TTL: 600, grantedTTL: 600, keys: withKeys ? [Buffer.from('/a')] : [] };
+    },
+  } as unknown as EtcdConnection;
+  const leases = new LeaseInspector(etcd, new FakeClock());
+  const changes: LeaseChange[] = [];
+  leases.follow({ push: (change) => void changes.push(change), end: () => {} }, 'all');
+  const row = () => followedLeases(changes).leases.get('1');
+  await vi.waitFor(() => expect(row()).toMatchObject({ grantedTtl: 600, keyCount: null }));
+  const look = leases.look({ clusterId: 'c', ids: ['1'] });
+  await new Promise((resolve) => setImmediate(resolve));
+  release();
+  await look;
+  expect([row()?.keyCount, asked]).toEqual([1, 1]);
+  leases.dispose();
+});
+
 it('counts them again only once members have applied something', async () => {
   const clock = new FakeClock();
   let [applied, asked] = ['1', 0];

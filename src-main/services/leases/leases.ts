@@ -13,7 +13,7 @@ import { Poller } from '../shared/poller.ts';
 import { leaseChoices } from './lease-choices.ts';
 import { LeaseFeed } from './lease-feed.ts';
 import { checkOrphans } from './lease-orphans.ts';
-import { EXPIRING_MS, LeaseRegister } from './lease-register.ts';
+import { EXPIRING_MS, LeaseRegister, type WithKeys } from './lease-register.ts';
 
 const POLL_MS = 1_000;
 /** The ids are read this often, a row more or less is seen this late: where they are few, or somebody looks, sooner. */
@@ -88,9 +88,7 @@ export class LeaseInspector implements Disposable {
   }
 
   async look(input: CallParsed<'leases.look'>): Promise<CallOutput<'leases.look'>> {
-    const read = await this.#register.read(input.ids.map(hexToLease), 'due');
-    this.#tell();
-    return { read };
+    return { read: await this.#read(input.ids.map(hexToLease), 'due') };
   }
 
   async grant(input: CallParsed<'leases.grant'>): Promise<CallOutput<'leases.grant'>> {
@@ -225,8 +223,17 @@ export class LeaseInspector implements Disposable {
     const expiring = register.expiringWithin(EXPIRING_MS, MAX_EXPIRING);
     // The first readings go on round after round; the others have time.
     const others = first.length > 0 ? [] : register.oldest(BACKGROUND_READS);
-    await register.read([...expiring, ...first, ...others], 'never');
-    this.#tell();
+    await this.#read([...expiring, ...first, ...others], 'never');
     if (register.unreadCount > 0) this.#poller.runSoon();
+  }
+
+  /** Times are told before keys are asked for. */
+  async #read(ids: readonly bigint[], keys: WithKeys): Promise<number> {
+    const { unreadCount } = this.#register;
+    await this.#register.readFirstTimes(ids);
+    if (this.#register.unreadCount < unreadCount) this.#tell();
+    const read = await this.#register.read(ids, keys);
+    this.#tell();
+    return read;
   }
 }

@@ -105,6 +105,7 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
     {#if item}
       <LeaseRowCells
         {item}
+        found={model.lookup.found.get(item.row.id)}
         leftMs={table.leftMs(item)}
         marked={table.marked.has(item.row.id)}
         onmark={() => mark(index)}

@@ -12,12 +12,14 @@ import { leasesWords } from './words.ts';
 
 interface Props {
   item: LeaseItem;
+  /** The key by which the search has found it. */
+  found: Uint8Array | undefined;
   leftMs: number;
   marked: boolean;
   onmark: () => void;
 }
 
-const { item, leftMs, marked, onmark }: Props = $props();
+const { item, found, leftMs, marked, onmark }: Props = $props();
 const app = useApp();
 const w = useWords(leasesWords);
 
@@ -37,7 +39,7 @@ const ttl = $derived.by(() => {
   return item.isRead ? formatTtl(item.row.grantedTtl, language) : UNKNOWN;
 });
 const keyCount = $derived(item.row.keyCount);
-const first = $derived(item.row.firstKey);
+const first = $derived(found ?? item.row.firstKey);
 const firstKey = $derived(first === null ? null : displayBytes(first));
 const isKept = $derived(item.row.keepAlive && !isGone);
 </script>

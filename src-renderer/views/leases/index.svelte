@@ -14,6 +14,7 @@ import { formatClock, formatInteger, formatTtl, joinSentences } from '../../lib/
 import { afterLastRow } from '../../lib/last-row.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import GrantDialog from './GrantDialog.svelte';
+import { MAX_LOOKED_UP } from './key-lookup.svelte.ts';
 import LeaseDrawer from './LeaseDrawer.svelte';
 import LeaseList from './LeaseList.svelte';
 import type { Filter } from './lease-table.svelte.ts';
@@ -28,7 +29,7 @@ const { cluster, client, params }: ViewProps = $props();
 const app = useApp();
 const w = useWords(leasesWords);
 const model = untrack(() => new LeasesModel(client, cluster.id));
-const { table } = model;
+const { table, lookup } = model;
 
 /** The countdown moves on this often: smooth enough for a meter of a hundred pixels. */
 const TICK_MS = 200;
@@ -84,6 +85,8 @@ $effect(() => {
   void table.read;
   untrack(() => model.follow());
 });
+
+$effect(() => lookup.look(table.query.trim()));
 
 onMount(() => {
   const timer = setInterval(() => model.tick(), TICK_MS);
@@ -205,8 +208,8 @@ function keysText(count: number): string {
           ]}
           onchange={(filter) => (table.filter = filter)}
         />
-        {#if table.unsearchedCount > 0}
-          <span class="sm faint ell">{w('unsearched', { n: table.unsearchedCount })}</span>
+        {#if lookup.isCut}
+          <span class="sm faint ell">{w('searchCut', { n: MAX_LOOKED_UP })}</span>
         {:else if table.total > table.items.length && table.livingCount > 0}
           <span class="sm faint ell">
             {w('sayCut', { count: table.livingCount, total: table.total })}
@@ -244,6 +247,8 @@ function keysText(count: number): string {
           <p class="sm faint next">{w('emptyCommand')}</p>
           <CommandLine command={etcdctl(cluster, 'lease', 'grant', '60')} />
         </EmptyState>
+      {:else if rows.length === 0 && lookup.isLooking}
+        <Skeleton rows={1} columns={['120px', '30%', '60px', '25%']} label={w('sayLoading')} />
       {:else if rows.length === 0}
         <EmptyState
           title={w('noMatchTitle')}

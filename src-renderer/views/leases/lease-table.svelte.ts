@@ -43,6 +43,8 @@ export class LeaseTable {
   marked = $state.raw<ReadonlySet<string>>(new Set());
   openId = $state<string | null>(null);
 
+  /** Leases that have a key which begins with the query, first or not. */
+  readonly #found: () => ReadonlyMap<string, unknown>;
   #chosenSort = $state<SortColumn | null>(null);
   #areMany = $state(false);
   /** Of many leases only those on the screen are read, until the order or the filter needs the others. */
@@ -51,11 +53,6 @@ export class LeaseTable {
   );
   /** Nothing can be said of all of them. */
   readonly isPart = $derived(this.#areMany && this.read === 'seen');
-
-  /** Leases that a search by key has left out, since theirs were not read. */
-  readonly unsearchedCount = $derived.by(() =>
-    /^(0x)?[0-9a-f]*$/i.test(this.query.trim()) ? 0 : this.livingCount - this.keysReadCount,
-  );
 
   readonly #counts = $derived(countAll(this.items));
   readonly keyCount = $derived(this.#counts.keys);
@@ -82,6 +79,10 @@ export class LeaseTable {
   /** Items that are no longer, and the ids of those that are new, since then. */
   readonly #stale = new Set<LeaseItem>();
   readonly #fresh = new Set<string>();
+
+  constructor(found: () => ReadonlyMap<string, unknown> = () => new Map()) {
+    this.#found = found;
+  }
 
   /** Takes what changed: rows keep their countdown, those that are missing fade. */
   take(change: LeaseChange, nowMs: number): void {
@@ -263,11 +264,12 @@ export class LeaseTable {
     const id = typed.toLowerCase().replace(/^0x/, '');
     const { filter } = this;
     if (typed === '' && filter === 'all') return sorted;
+    const found = this.#found();
     return sorted.filter((item) => {
       if (filter === 'noKeys' && item.row.keyCount !== 0) return false;
       if (filter === 'expiring' && item.goneAtMs === null && !this.#isExpiring(item)) return false;
       const { firstKey } = item.row;
-      if (typed === '' || item.row.id.includes(id)) return true;
+      if (typed === '' || item.row.id.includes(id) || found.has(item.row.id)) return true;
       return firstKey !== null && displayBytes(firstKey).includes(typed);
     });
   }

@@ -2,6 +2,7 @@ import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { follow } from '../../api/follow.ts';
 import { MAX_LOOKED_AT } from '../../lib/limits.ts';
 import { whenSeen } from '../../lib/seen.ts';
+import { KeyLookup } from './key-lookup.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
 import { OrphanSearch } from './orphan-search.svelte.ts';
 import { RevokePlan } from './revoke-plan.svelte.ts';
@@ -20,7 +21,8 @@ export type KeysState =
 
 /** The leases of one cluster: the table, its stream, and what can be done to a lease. */
 export class LeasesModel {
-  readonly table = new LeaseTable();
+  readonly table = new LeaseTable(() => this.lookup.found);
+  readonly lookup: KeyLookup;
   readonly check: OrphanSearch;
   /** When the newest reading arrived, Unix milliseconds on this machine's clock. */
   readAtMs = $state(0);
@@ -46,6 +48,7 @@ export class LeasesModel {
     this.#client = client;
     this.#clusterId = clusterId;
     this.#nowMs = nowMs;
+    this.lookup = new KeyLookup(client, clusterId);
     this.check = new OrphanSearch(client, clusterId, nowMs);
   }
 

@@ -303,6 +303,7 @@ test('enlarged twice, a key is read, edited and renamed by keyboard alone', asyn
   const editor = page.getByTestId('key-pane').getByRole('textbox', { name: /value/i });
   await expect(editor).toBeFocused();
   await expect(editor).toBeInViewport();
+  await expect(page.getByTestId('draft-save')).toBeInViewport({ ratio: 1 });
   await page.keyboard.press('ControlOrMeta+a');
   await page.keyboard.type('after');
   await page.keyboard.press('ControlOrMeta+s');

@@ -236,6 +236,14 @@ test.describe('the detail of a key', () => {
       await expect(result).toContainText('"deadlineMs": 9000');
       await expect(result).toContainText('mine@example.com');
       await screenshots(page, 'detail-merge');
+      // Whoever comes to the buttons of a change sees its texts.
+      await page.setViewportSize({ width: 1000, height: 700 });
+      await page.getByTestId('merge-next').focus();
+      for (const block of await page.getByTestId('merge-block').all()) {
+        await page.keyboard.press('Tab');
+        await expect(block.locator('.side').last()).toBeInViewport({ ratio: 0.9 });
+      }
+      await page.setViewportSize({ width: 1280, height: 800 });
       await page.getByTestId('merge-next').click();
       await page.keyboard.press('ArrowRight');
       const conflict = page.locator('[data-testid=merge-block][data-kind=conflict]');

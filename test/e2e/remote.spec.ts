@@ -20,6 +20,11 @@ test.describe('a remote etcd', () => {
     const result = page.getByTestId('try-result');
     await expect(result).toHaveAttribute('data-problem', 'refused');
     await screenshots(page, 'connect-refused');
+    // Enlarged twice, the reason stands below the fields.
+    await page.setViewportSize({ width: 640, height: 400 });
+    await page.getByTestId('connect-paste').press('Enter');
+    await expect(result.getByRole('heading')).toBeInViewport({ ratio: 1 });
+    await page.setViewportSize({ width: 1280, height: 800 });
     await page.getByTestId('connect-paste').fill(`etcdctl --endpoints=${etcd.endpoint} get /far`);
     await expect(page.getByTestId('connect-page')).toContainText('Found: 1 address.');
     await page.getByTestId('connect-try').click();

@@ -5,6 +5,7 @@ import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import TextArea from '../../components/TextArea.svelte';
 import { useT, useWords } from '../../lib/context.ts';
+import { reveal } from '../../lib/reveal.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ConnectFields from './ConnectFields.svelte';
 import { ConnectForm } from './connect-form.svelte.ts';
@@ -27,6 +28,7 @@ let pasted = $state('');
 let sshHosts = $state.raw<readonly string[]>([]);
 let found = $state.raw<Pasted | null>(null);
 let first: HTMLTextAreaElement | undefined = $state();
+let result: HTMLElement | undefined = $state();
 const edited = $derived(clusterId === null ? null : app.clusters.byId(clusterId));
 const keepsSecrets = $derived(
   form.password !== '' || [form.ca, form.cert, form.key].some((field) => field.isSecret),
@@ -42,6 +44,12 @@ const foundText = $derived.by((): string => {
   if (parts.length > 0) return w('found', { what: parts.join(', ') });
   const { wrongPort } = found;
   return wrongPort === undefined ? w('pasteNothing') : w('errPort', { address: wrongPort });
+});
+
+// In a narrow window it stands below the fields.
+$effect(() => {
+  const isTold = form.failure !== null || form.tests.length > 0;
+  if (isTold && !form.trying && result !== undefined) reveal(result);
 });
 
 onMount(() => {
@@ -115,7 +123,7 @@ async function save(isWanted = false): Promise<void> {
       {/if}
       <ConnectFields {form} {sshHosts} />
     </div>
-    <div class="result"><TryResult {form} /></div>
+    <div class="result" bind:this={result}><TryResult {form} /></div>
   </div>
   <div class="foot-bar">
     <span class="faint ell">{keepsSecrets && app.secrets !== null ? w(`kept_${app.secrets.keeping}`) : ''}</span>

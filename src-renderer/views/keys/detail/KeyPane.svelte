@@ -12,6 +12,7 @@ import Tabs from '../../../components/Tabs.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useWords } from '../../../lib/context.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
+import { reveal } from '../../../lib/reveal.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysPastWords } from '../past/words.ts';
 import { keysWords } from '../words.ts';
@@ -164,6 +165,11 @@ async function said(outcome: SaveOutcome): Promise<void> {
   if (isFocusLost()) onback();
 }
 
+/** In a low window the pane is scrolled to: an edit needs all of it, with its warning and its buttons. */
+function showEdit(panel: HTMLElement): void {
+  if (draft !== null && draft === begun) reveal(panel);
+}
+
 function choose(next: ViewKind | 'auto'): void {
   model.choose(next === 'auto' ? null : next);
   if (next === 'auto' || key === null) return;
@@ -255,7 +261,7 @@ function choose(next: ViewKind | 'auto'): void {
         end={viewer}
       />
     {/if}
-    <div class="panel" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'}>
+    <div class="panel" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'} {@attach showEdit}>
       {#if tab === 'history'}
         {#key `${text} ${detail?.modRevision ?? 0}`}
           <HistoryPane

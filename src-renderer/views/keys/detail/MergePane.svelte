@@ -4,6 +4,7 @@ import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import Button from '../../../components/Button.svelte';
 import Segments from '../../../components/Segments.svelte';
 import { useApp, useWords } from '../../../lib/context.ts';
+import { reveal } from '../../../lib/reveal.ts';
 import { keysWords } from '../words.ts';
 import CodeEditor from './CodeEditor.svelte';
 import ConflictHead from './ConflictHead.svelte';
@@ -72,8 +73,13 @@ function title(decision: Decision, index: number): string {
 function nextConflict(): void {
   const index = model.decisions.findIndex((decision) => decision.choice === null);
   const block = list?.querySelector<HTMLElement>(`[data-index="${index}"]`);
-  block?.scrollIntoView({ block: 'center' });
   block?.querySelector<HTMLElement>('[role=radio]')?.focus();
+  if (block) reveal(block);
+}
+
+/** Who chooses has to see the texts. A click must not have its button move away. */
+function showBlock({ currentTarget, target }: FocusEvent & { currentTarget: HTMLElement }): void {
+  if (target instanceof Element && target.matches(':focus-visible')) reveal(currentTarget);
 }
 
 function choose(index: number, choice: Choice): void {
@@ -120,6 +126,7 @@ function choose(index: number, choice: Choice): void {
         data-testid="merge-block"
         data-kind={chunk.kind}
         aria-label={title(decision, index)}
+        onfocusin={showBlock}
       >
         <header>
           <span class={chunk.kind === 'conflict' && choice === null ? 't-warn med' : 'med'}>
@@ -239,6 +246,9 @@ function choose(index: number, choice: Choice): void {
     white-space: nowrap;
   }
   header {
+    position: sticky;
+    top: 0;
+    background: var(--bg-0);
     display: flex;
     align-items: center;
     gap: var(--s-2);

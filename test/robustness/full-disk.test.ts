@@ -1,35 +1,30 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
-import { afterAll, expect, test } from 'vitest';
-import { startMember, until } from '../support/cluster.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { removeDir, startMember, tempDir, until } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 const MIB = 1024 * 1024;
-const dir = mkdtempSync(join(tmpdir(), 'full-disk-'));
-const isMounted = mount();
 
-/** A small disk of its own: only root may have one. */
-function mount(): boolean {
-  try {
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=60m', 'tmpfs', dir], { stdio: 'ignore' });
-    return true;
-  } catch {
-    return false;
-  }
+/** For this test alone; undefined unless it runs as root. */
+function smallDisk(): string | undefined {
+  const dir = tempDir();
+  const isMounted =
+    spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=60m', 'tmpfs', dir]).status === 0;
+  onTestFinished(() => {
+    if (isMounted) execFileSync('umount', ['-l', dir]);
+    removeDir(dir);
+  });
+  return isMounted ? dir : undefined;
 }
 
-afterAll(() => {
-  if (isMounted) execFileSync('umount', ['-l', dir]);
-  rmSync(dir, { recursive: true, force: true });
-});
-
-test.skipIf(!isMounted)(
+test(
   'a node on a full disk is read, and written again when there is room',
   inFull,
-  async () => {
+  async ({ skip }) => {
+    const dir = smallDisk() ?? skip('only root may mount a disk');
     const member = await startMember('raftdeck', ['--data-dir', join(dir, 'node')]);
     const { client } = member;
     await client.put('before', 'x');

@@ -19,20 +19,21 @@ async function open(count: number): Promise<Place[]> {
   const cluster = await TestCluster.start({ engine: 'etcd', count });
   const lanes = Array.from({ length: LANES }, () => cluster.endpoints.map((url) => new Cable(url)));
   const etcd = new EtcdConnection(cluster.endpoints);
+  let changing: Promise<void> | undefined;
   close = async () => {
+    // Its member would be started in a folder that is being removed.
+    await changing;
     etcd.dispose();
     for (const cable of lanes.flat()) cable.close();
     await cluster.dispose();
   };
-  let isChanging = false;
-  const changeLeader = async () => {
-    if (isChanging) return;
-    isChanging = true;
+  const restartLeader = async () => {
     const leader = await cluster.leader();
     await leader.kill();
     await leader.start();
-    isChanging = false;
+    changing = undefined;
   };
+  const changeLeader = () => (changing ??= restartLeader());
   return Promise.all(
     lanes.map(async (cables) => ({
       etcd,

@@ -6,7 +6,15 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { hasEtcd, TestEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { inFull } from '../support/full.ts';
-import { BIN, type Exit, eventually, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import {
+  BIN,
+  type Exit,
+  eventually,
+  type Raftdeck,
+  raftdeck,
+  requireBuild,
+  tempDir,
+} from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -100,11 +108,15 @@ describe.runIf(hasEtcd)('an operation', inFull, () => {
 
     const env = { RAFTDECK_DATA_DIR: dir, ETCDCTL_ENDPOINTS: etcd.address };
     const copy = raftdeck(['keys', 'copy', '--prefix', '/a/', '--to', '/b/', '--json'], env);
-    const hasBegun = async (id: string) => {
-      const files = await readdir(join(dir, 'addresses'), { recursive: true });
-      return files.some((name) => name.endsWith(`${id}.journal`));
+    const begun = async (id: string, command: Raftdeck) => {
+      await eventually(async () => {
+        const files = await readdir(join(dir, 'addresses'), { recursive: true });
+        const hasEnded = command.process.exitCode !== null;
+        return hasEnded || files.some((name) => name.endsWith(`${id}.journal`));
+      });
+      expect(command.process.exitCode, command.stderr() + command.stdout()).toBeNull();
     };
-    await eventually(() => hasBegun('b2'));
+    await begun('b2', copy);
     etcd.signal('SIGSTOP');
     copy.process.kill('SIGINT');
     etcd.signal('SIGCONT');
@@ -118,7 +130,7 @@ describe.runIf(hasEtcd)('an operation', inFull, () => {
     expect(await count()).toBe(20_000);
 
     const undo = raftdeck(['keys', 'undo', 'b2'], env);
-    await eventually(() => hasBegun('b3'));
+    await begun('b3', undo);
     etcd.signal('SIGSTOP');
     const cancel = raftdeck(['keys', 'cancel'], env);
     await eventually(() => cancel.stderr().includes('b3 ends with its transaction'));

@@ -40,7 +40,7 @@ export default (): Configuration => {
       'package.json',
       'LICENSE',
       'dist/main/app/**/*',
-      'dist/main/node/main.js',
+      'dist/main/node/*',
       'dist/renderer/**/*',
       'bin/{raftdeck,needs-node.js,package.json}',
       'resources/icons/icon.png',

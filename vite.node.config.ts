@@ -2,7 +2,7 @@ import { defineConfig } from 'vite';
 
 /**
  * The node as one file: it reads two hundred modules less at its start, which is most of the time that a cluster takes to
- * its first leader.
+ * its first leader. What few nodes need stands beside it: a database, YAML, tokens that are signed.
  */
 export default defineConfig({
   publicDir: false,
@@ -12,7 +12,7 @@ export default defineConfig({
     target: 'node20',
     minify: false,
     sourcemap: true,
-    rolldownOptions: { output: { codeSplitting: false, comments: false } },
+    rolldownOptions: { output: { chunkFileNames: '[name]-[hash].js', comments: false } },
   },
   ssr: { noExternal: true, external: ['lmdb', 'pino'] },
 });

@@ -62,7 +62,7 @@ export default defineConfig({
             'test/electron/**/*.test.ts',
             'test/releases/promises.test.ts',
           ],
-          maxWorkers: 2,
+          maxWorkers: 3,
         },
       },
       {

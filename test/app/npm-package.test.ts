@@ -8,11 +8,11 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inFull } from '../support/full.ts';
 import { nodeFolder } from '../support/nodes.mjs';
-import { appEnv, ROOT, removeDir, tempDir } from '../support/tools.ts';
+import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 
 const run = promisify(execFile);
 const home = tempDir();
-const env = { ...appEnv(), RAFTDECK_DATA_DIR: join(home, 'data') };
+const env = { ...appEnv(), ...FOR_NPM, RAFTDECK_DATA_DIR: join(home, 'data') };
 const tarball = () => join(home, readdirSync(home).find((name) => name.endsWith('.tgz')) ?? '');
 const QUIET = ['--no-audit', '--no-fund'];
 

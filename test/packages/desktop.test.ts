@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { Arch, build, Platform } from 'electron-builder';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { inFull } from '../support/full.ts';
-import { appEnv, ROOT, removeDir, tempDir } from '../support/tools.ts';
+import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { fromLib } from './from-builder.ts';
 import { makeElectron, makeIconTool, type System } from './placeholder.ts';
 
@@ -75,6 +75,7 @@ const LAYOUTS: Record<System, Layout> = {
 async function pack(system: System, cpus: Cpu[]): Promise<void> {
   const electronDist = join(home, 'electron', system);
   makeElectron(system, electronDist);
+  vi.stubEnv('NODE_EXTRA_CA_CERTS', FOR_NPM.NODE_EXTRA_CA_CERTS);
   const archs = cpus.map((cpu) => Arch[cpu]);
   await build({
     projectDir: ROOT,

@@ -1,5 +1,5 @@
-// Every check and every test, one heavy suite at a time; lint, types and the builds of etcd beside those that wait for
-// their nodes some of the time. Ends with one line of counts.
+// Every check and every test, one heavy suite at a time; lint, types and the builds of etcd in the time that these
+// spend on waiting. Ends with one line of counts.
 //   npm test             all but what full.ts marks, which is named at the end
 //   npm run test:all     what `npm test` left out; `-- --add` counts what the last `npm test` found, too
 //   npm run test:matrix  the app over every version of etcd, in every way of reaching it
@@ -12,11 +12,13 @@ import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
 import { ensureEtcdVersions, etcdVersions } from './etcd-versions.mjs';
 import { prepare } from './prepare.mjs';
 import { countsOfPlaywright, countsOfVitest, shortened, specsOf } from './reports.mjs';
+import { surroundings } from './surroundings.mjs';
 
 const reports = join(root, 'test-output', 'reports');
 const lastTest = join(reports, 'npm-test.json');
 const unhandled = join(reports, 'unhandled-errors.json');
 process.env.UNHANDLED_ERRORS = unhandled;
+const around = surroundings();
 /** `failures` are told again at the end: a long output is often kept only by its tail. */
 const found = { passed: 0, failed: 0, skipped: 0, steps: [], failures: [] };
 /** The file of each test that was left out. */
@@ -35,6 +37,13 @@ async function run(title, start, output = 'inherit') {
 }
 
 const script = (name) => (options) => spawnScript(name, options);
+
+/** With what other steps leave of the processors. */
+const inSpareTime = (start) => (options) => {
+  const child = start(options);
+  setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  return child;
+};
 
 /** A step that is no test suite counts as one check. */
 async function check(title, start, output) {
@@ -66,7 +75,9 @@ function checkBeside(title, start, before = Promise.resolve()) {
 async function suite(title, report, args, tags, countsOf) {
   writeFileSync(report, '');
   writeFileSync(unhandled, '[]');
-  const ok = await run(title, (options) => spawnTool(args, options));
+  const ok = await run(title, (options) =>
+    spawnTool(args, { ...options, env: { ...process.env, ...around } }),
+  );
   try {
     const counts = countsOf(JSON.parse(readFileSync(report, 'utf8')));
     for (const key of ['passed', 'failed', 'skipped']) found[key] += counts[key];
@@ -144,28 +155,25 @@ async function prepared(work) {
 
 async function test() {
   const build = checkBeside('build', script('build'));
+  const lint = checkBeside('lint', inSpareTime(script('lint')));
+  const types = checkBeside('types', inSpareTime(script('typecheck')), lint.done);
   await prepared(() => prepare({ chromium: true, etcd: true, shells: true }));
-  await build.shown();
-  const isBuilt = await build.done;
   await vitest(['unit'], '!full');
-  const lint = checkBeside('lint', script('lint'));
-  const types = checkBeside('types', script('typecheck'), lint.done);
-  if (isBuilt) await vitest(ON_SERVERS, '!full');
+  await build.shown();
+  if (await build.done) {
+    await vitest(ON_SERVERS, '!full');
+    await Promise.all([
+      playwright('end-to-end tests', '!full', ['--grep-invert', '@full']),
+      listLeftOut(),
+    ]);
+  }
   await lint.shown();
   await types.shown();
-  if (!isBuilt) return;
-  await playwright('end-to-end tests', '!full', ['--grep-invert', '@full']);
-  await listLeftOut();
 }
 
 const buildIfNeeded = () => check('build', script('build -- --if-needed'));
 
-/** With what other steps leave of the processors. */
-function buildEtcds(options) {
-  const child = spawnFile('test/support/etcd-versions.mjs', options);
-  setPriority(child.pid, constants.priority.PRIORITY_LOW);
-  return child;
-}
+const buildEtcds = inSpareTime((options) => spawnFile('test/support/etcd-versions.mjs', options));
 
 async function testRest() {
   if (!(await buildIfNeeded())) return;

@@ -113,6 +113,11 @@ export async function until<T>(
   }
 }
 
+/** For what fetches packages: see surroundings.mjs. */
+export const FOR_NPM = {
+  NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? process.env.REGISTRY_CA_CERTS,
+};
+
 let appsStarted = 0;
 /** At random: several suites may run at once. */
 const firstStep = Math.random();

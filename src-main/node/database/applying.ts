@@ -24,6 +24,12 @@ export interface Asked {
   readonly asker: Asker | undefined;
 }
 
+/** Users, roles and alarms. */
+export function changesSettings({ request: { $case } }: Asked): boolean {
+  if ($case === 'put' || $case === 'txn') return false;
+  return $case === 'alarm' || /^(?:auth|user|role)/.test($case);
+}
+
 export type Answer =
   | { response: ApplyResponses[RequestKind]; revision: number }
   | { refusal: NodeError };

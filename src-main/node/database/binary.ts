@@ -1,6 +1,7 @@
 /* PostgreSQL's binary formats: bytes as they are, where its text has two digits for each. `pg` sends them, but reads text alone. */
 import type { Duplex } from 'node:stream';
 import { Parser } from 'pg-protocol/dist/parser.js';
+import { writeU64 } from '../storage/schema/numbers.ts';
 
 const DATA_ROW = 0x44;
 /** Of a message, a column or an element. */
@@ -93,25 +94,29 @@ export class RowReader {
 
 /** A parameter for `$1::bytea[]` and the like. */
 export function arrayOf(type: Element, values: readonly (Buffer | number | bigint)[]): Buffer {
+  const numberBytes = type === 'int4' ? 4 : 8;
   const size = (value: Buffer | number | bigint) =>
-    LENGTH_BYTES + (type === 'bytea' ? (value as Buffer).length : type === 'int4' ? 4 : 8);
-  const length = values.reduce((sum: number, value) => sum + size(value), ARRAY_HEADER_BYTES);
-  const array = Buffer.allocUnsafe(length);
+    typeof value === 'object' ? value.length : numberBytes;
+  const bytes = values.reduce((sum: number, value) => sum + LENGTH_BYTES + size(value), 0);
+  const array = Buffer.allocUnsafe(ARRAY_HEADER_BYTES + bytes);
   // Dimensions, whether there are NULLs, the type; then of the one dimension its length and first index.
   let at = 0;
   for (const number of [1, 0, ELEMENTS[type], values.length, 1])
     at = array.writeInt32BE(number, at);
-  for (const value of values) {
-    at = array.writeInt32BE(size(value) - LENGTH_BYTES, at);
-    if (typeof value === 'object') at += value.copy(array, at);
-    else if (type === 'int4') at = array.writeInt32BE(Number(value), at);
-    else at = writeInt8(array, value, at);
+  // By index: these arrays are of many kinds, for which an iterator makes an object at each step.
+  for (let i = 0; i < values.length; i++) {
+    const value = values[i] as Buffer | number | bigint;
+    at = array.writeInt32BE(size(value), at);
+    if (typeof value === 'object') array.set(value, at);
+    else if (type === 'int4') array.writeInt32BE(Number(value), at);
+    else writeInt8(array, value, at);
+    at += size(value);
   }
   return array;
 }
 
-function writeInt8(array: Buffer, value: number | bigint, at: number): number {
-  if (typeof value === 'bigint' || value < 0) return array.writeBigInt64BE(BigInt(value), at);
-  array.writeUInt32BE(Math.floor(value / 2 ** 32), at);
-  return array.writeUInt32BE(value % 2 ** 32, at + 4);
+function writeInt8(array: Buffer, value: number | bigint, at: number): void {
+  if (value === 0n) writeU64(array, 0, at);
+  else if (typeof value === 'number' && value >= 0) writeU64(array, value, at);
+  else array.writeBigInt64BE(BigInt(value), at);
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { IdTable } from '../../base/id-table.ts';
 import { nodeError } from '../errors.ts';
 
 /** etcd's: five seconds and two election time-outs. */
@@ -8,28 +9,31 @@ const CHECK_MS = 250;
 export interface Expiring {
   /** It is being served, and may take its time: a long list is no reason to give up. */
   readonly isServed?: boolean;
+  /** It removes itself then, as when it is answered. */
   fail(error: unknown): void;
 }
 
 /** Ends requests that wait for too long. One timer does for all, and there is none while nothing waits. */
 export class Deadlines {
   readonly #clock: Clock;
-  /** When each of them ends, the first one first. */
-  readonly #ends = new Map<Expiring, number>();
+  readonly #waiting = new IdTable<{ one: Expiring; endMs: number }>();
+  #lastId = 0;
   #isChecking = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  add(one: Expiring): void {
-    this.#ends.set(one, this.#clock.nowMs() + REQUEST_TIMEOUT_MS);
+  /** Answers by what it is removed. */
+  add(one: Expiring): number {
+    this.#waiting.set(++this.#lastId, { one, endMs: this.#clock.nowMs() + REQUEST_TIMEOUT_MS });
     this.#checkLater();
+    return this.#lastId;
   }
 
   /** It is answered. Most are soon, and then cost the garbage collector nothing. */
-  remove(one: Expiring): void {
-    this.#ends.delete(one);
+  remove(id: number): void {
+    this.#waiting.delete(id);
   }
 
   #checkLater(): void {
@@ -38,13 +42,10 @@ export class Deadlines {
     this.#clock.setTimer(CHECK_MS, () => {
       this.#isChecking = false;
       const now = this.#clock.nowMs();
-      for (const [one, end] of this.#ends) {
-        if (end > now) break;
-        if (one.isServed === true) continue;
-        this.#ends.delete(one);
-        one.fail(nodeError('Timeout'));
+      for (const { one, endMs } of this.#waiting.values()) {
+        if (endMs <= now && one.isServed !== true) one.fail(nodeError('Timeout'));
       }
-      if (this.#ends.size > 0) this.#checkLater();
+      if (this.#waiting.size > 0) this.#checkLater();
     });
   }
 }

@@ -23,6 +23,12 @@ export interface KnownKey {
   version: Version | undefined;
 }
 
+/** Keys as they are at one revision, as far as they are known. */
+export interface KeysAt {
+  readonly revision: number;
+  find(name: string): KnownKey | undefined;
+}
+
 export interface LogRow {
   first: number;
   last: number;
@@ -34,7 +40,7 @@ export interface LogRow {
  * Keys that were read lately. They are as good as new once the log says what has changed since, which the statement of
  * every read asks: so nothing old is ever answered, and most reads need nothing else from the database.
  */
-export class KnownKeys {
+export class KnownKeys implements KeysAt {
   readonly #entries = new Map<string, KnownKey>();
   #bytes = 0;
   /** All entries are as they were then. */
@@ -58,6 +64,21 @@ export class KnownKeys {
 
   find(name: string): KnownKey | undefined {
     return this.#entries.get(name);
+  }
+
+  /** As they will be at `to`, if these changes are written at `from`. Only for the moment: nothing is learned of it. */
+  after(from: number, to: number, events: readonly LogEvent[]): KeysAt {
+    const changed = new Map(events.map(({ row }) => [nameOf(revisionUserKey(row)), row]));
+    // A read may have seen them in the log already.
+    const isUpToDate = this.revision === from || this.revision === to;
+    return {
+      revision: to,
+      find: (name) => {
+        const row = changed.get(name);
+        if (row !== undefined) return { version: versionIn(row) };
+        return isUpToDate ? this.find(name) : undefined;
+      },
+    };
   }
 
   /** Keys that were asked for, and are as `rows` has them at `revision`. */
@@ -105,7 +126,7 @@ export class KnownKeys {
   }
 
   #note(row: Buffer): void {
-    this.#set(nameOf(revisionUserKey(row)), isDelete(row) ? null : versionOf(row));
+    this.#set(nameOf(revisionUserKey(row)), versionIn(row));
   }
 
   /** Copies the version, into the place of the old one if it fits: that leaves no garbage. */
@@ -141,6 +162,10 @@ export class KnownKeys {
     this.#entries.clear();
     this.#bytes = 0;
   }
+}
+
+function versionIn(row: Buffer): Version {
+  return isDelete(row) ? null : versionOf(row);
 }
 
 /** In memory of its own: a small buffer of the usual kind would keep eight kilobytes. */

@@ -47,9 +47,9 @@ export class Leases {
       };
       const end = () => {
         renewal.isOver = true;
-        this.#deadlines.remove(renewal);
+        this.#deadlines.remove(deadline);
       };
-      this.#deadlines.add(renewal);
+      const deadline = this.#deadlines.add(renewal);
       this.#waiting.push(renewal);
       if (!this.#isRenewing) void this.#renewAll();
     });

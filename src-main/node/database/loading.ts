@@ -8,7 +8,13 @@ import { encodeLease } from '../storage/schema/small-tables.ts';
 import { arrayOf, type RowReader } from './binary.ts';
 import { countIn, END } from './blocks.ts';
 import { prepared, type Session, type SqlValue } from './connections.ts';
-import { type KnownKeys, type LogRow, MAX_EVENT_BYTES, MAX_ROWS } from './known-keys.ts';
+import {
+  type KeysAt,
+  type KnownKeys,
+  type LogRow,
+  MAX_EVENT_BYTES,
+  MAX_ROWS,
+} from './known-keys.ts';
 import { LoadedCounts } from './loaded-counts.ts';
 import { LoadedRows } from './loaded-rows.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
@@ -103,7 +109,7 @@ export class LoadedState {
   }
 
   /** Takes from memory what is known of the keys as they are at `head`. The others are still wanted. */
-  recall(known: KnownKeys, head: Head): void {
+  recall(known: KeysAt, head: Head): void {
     this.#head = head;
     if (known.revision !== head.revision) return;
     const { present } = this;

@@ -7,6 +7,7 @@ import {
   type Revision,
   replacing,
   revisionMain,
+  revisionSub,
   revisionUserKey,
 } from '../storage/schema/revisions.ts';
 import { nameOf } from './wants.ts';
@@ -25,13 +26,15 @@ export function isMove({ row }: LogEvent): boolean {
 }
 
 export function encodeEvents(events: readonly LogEvent[]): Buffer {
-  return Buffer.concat(
-    events.flatMap(({ place, row }) => {
-      const length = Buffer.allocUnsafe(LENGTH_BYTES);
-      length.writeUInt32BE(row.length);
-      return [place, length, row];
-    }),
-  );
+  const around = REVISION_KEY_BYTES + LENGTH_BYTES;
+  const bytes = Buffer.allocUnsafe(events.reduce((sum, { row }) => sum + around + row.length, 0));
+  let at = 0;
+  for (const { place, row } of events) {
+    bytes.set(place, at);
+    bytes.set(row, bytes.writeUInt32BE(row.length, at + REVISION_KEY_BYTES));
+    at += around + row.length;
+  }
+  return bytes;
 }
 
 export function decodeEvents(bytes: Buffer): LogEvent[] {
@@ -50,7 +53,8 @@ export function decodeEvents(bytes: Buffer): LogEvent[] {
  * A transaction may change a key twice. Each change then names the version before the revision as the one that it
  * replaces: only that one can be read later, and it is what watchers are told.
  */
-export function withoutInnerVersions(events: readonly LogEvent[]): LogEvent[] {
+export function withoutInnerVersions(events: readonly LogEvent[]): readonly LogEvent[] {
+  if (events.every(({ place }) => revisionSub(place) === 0)) return events;
   const before = new Map<string, Revision & { at: number }>();
   return events.map(({ place, row }) => {
     const name = nameOf(revisionUserKey(row));

@@ -36,6 +36,7 @@ class Read<T = unknown> implements Expiring {
   isOver = false;
   isServed = false;
   readonly #deadlines: Deadlines;
+  readonly #deadline: number;
   #answer: (state: LoadedState) => void = nothing;
   #reject: (error: unknown) => void = nothing;
 
@@ -46,7 +47,7 @@ class Read<T = unknown> implements Expiring {
       this.#answer = (state) => resolve(answer(state));
       this.#reject = reject;
     });
-    deadlines.add(this);
+    this.#deadline = deadlines.add(this);
   }
 
   /** False if more has to be loaded. */
@@ -70,7 +71,7 @@ class Read<T = unknown> implements Expiring {
 
   #end(): void {
     this.isOver = true;
-    this.#deadlines.remove(this);
+    this.#deadlines.remove(this.#deadline);
   }
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
 import { seededRandom } from '../../base/prng.ts';
@@ -61,17 +62,20 @@ describe.skipIf(!hasPostgres)('nodes that write alone for a while', () => {
     expect(found?.$case === 'responseRange' && text(found.value.kvs[0]?.value as Buffer)).toBe('b');
   });
 
-  test('make one history', async () => {
+  // Of many clients some wait while others are written: their batch is made ready ahead.
+  test.each([3, 60])('make one history, with %i clients each', async (clients) => {
     const random = seededRandom(1);
+    const prefix = `${clients}/`;
     const puts: Put[] = [];
     for (let phase = 0; phase < PHASES; phase++) {
       // One of them, or both.
       const writers = [[0], [1], [0, 1]][phase % 3] as number[];
       await Promise.all(
         writers.flatMap((writer) =>
-          Array.from({ length: 3 }, async (_, client) => {
+          Array.from({ length: clients }, async (_, client) => {
             for (let step = 0; step < STEPS; step++) {
-              const key = `k${random.below(KEYS)}`;
+              await setTimeout(random.below(3));
+              const key = `${prefix}${random.below(KEYS)}`;
               const value = `${phase} ${writer} ${client} ${step}`;
               puts.push(await put(nodes[writer] as DatabaseNode, key, value));
             }
@@ -89,7 +93,7 @@ describe.skipIf(!hasPostgres)('nodes that write alone for a while', () => {
       expect(one.version).toBe((before?.version ?? 0) + 1);
       last.set(one.key, one);
     }
-    const request = rangeRequest({ key: 'k0', rangeEnd: 'k9' });
+    const request = rangeRequest({ key: `${prefix}0`, rangeEnd: `${prefix}9` });
     const { kvs } = await nodes[1].reads.keys(request, () => MEMBER);
     expect(kvs.map(({ value }) => text(value))).toEqual(
       [...last.keys()].sort().map((key) => last.get(key)?.value),

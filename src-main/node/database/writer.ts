@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { Asker } from '../../proto/raftdeck/internal.ts';
 import type { Caller } from '../api/backend.ts';
@@ -6,8 +5,7 @@ import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/
 import { nodeError } from '../errors.ts';
 import type { DatabaseFigures } from '../metrics/database-figures.ts';
 import type { KvOperations } from '../mvcc/types.ts';
-import { type Answer, type Applied, type Asked, applyAll } from './applying.ts';
-import { statementOf } from './batch-statement.ts';
+import { type Answer, type Applied, applyAll, changesSettings } from './applying.ts';
 import {
   type Connections,
   isConflict,
@@ -20,16 +18,13 @@ import type { Deadlines } from './deadlines.ts';
 import { hintRequest } from './hints.ts';
 import type { KnownKeys } from './known-keys.ts';
 import { type Head, LoadedState } from './loading.ts';
+import { headAfter, type Ready, readyAfter, readyOf } from './next-batch.ts';
 import type { Seen } from './seen.ts';
 import type { Settings } from './settings.ts';
+import { type Next, type Queued, WriteQueue } from './write-queue.ts';
 
-/** What one statement writes at most. */
-const MAX_BATCH = 1_000;
-const MAX_BATCH_BYTES = 1024 * 1024;
 /** Keys that a batch may read, and so the most that one request can delete. */
 const MAX_KEYS = 100_000;
-/** How long a batch waits for those who were answered with the last one and often write again at once. */
-const GATHER_MS = 1;
 /** Before a database that is away is tried again. */
 const RETRY_MS = 50;
 
@@ -39,9 +34,8 @@ export interface Done {
 }
 
 /** A request that waits for its answer. */
-interface Waiting extends Asked {
+interface Waiting extends Queued {
   readonly caller: Caller | undefined;
-  readonly bytes: number;
   /** Answered, be it that it took too long. */
   isOver: boolean;
   answer(answer: Answer): void;
@@ -60,15 +54,9 @@ export interface WriterDeps {
   onWritten(): void;
 }
 
-/** A write whose statement was sent. */
-interface Sent {
-  batch: string;
-  head: Head;
-  applied: Applied;
-}
-
 /** What a batch left behind. */
 interface Written {
+  id: string;
   head: Head;
   /** Nobody else had written since the batch before. */
   isAlone: boolean;
@@ -84,16 +72,17 @@ interface Written {
 export class Writer {
   readonly #deps: WriterDeps;
   readonly operations: KvOperations = { put: 0, delete: 0, range: 0, txn: 0 };
-  #queue: Waiting[] = [];
+  readonly #queue: WriteQueue<Waiting>;
   #isRunning = false;
   #failed = 0;
-  /** As many as make a batch worth its way: half of the last one. */
-  #enough = 0;
-  #onEnough: (() => void) | undefined;
   #last: Written | undefined;
 
   constructor(deps: WriterDeps) {
     this.#deps = deps;
+    const { clock, known, settings } = deps;
+    this.#queue = new WriteQueue(clock, (before, batch) =>
+      readyAfter(before, batch, known, settings),
+    );
   }
 
   get proposals(): { pending: number; failed: number } {
@@ -119,13 +108,12 @@ export class Writer {
       const end = () => {
         if (waiting.isOver) return false;
         waiting.isOver = true;
-        this.#deps.deadlines.remove(waiting);
+        this.#deps.deadlines.remove(deadline);
         return true;
       };
-      this.#deps.deadlines.add(waiting);
+      const deadline = this.#deps.deadlines.add(waiting);
       this.#queue.push(waiting);
       if (!this.#isRunning) void this.#run();
-      else if (this.#queue.length >= this.#enough) this.#onEnough?.();
     });
   }
 
@@ -134,10 +122,8 @@ export class Writer {
     // What arrives in the same turn of the event loop belongs together.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.#queue.length > 0) {
-      if (this.#queue.length < this.#enough) await this.#gather();
-      const batch = this.#take();
-      this.#enough = batch.length / 2;
-      const isDone = await this.#finish(batch).then(
+      const { batch, next } = await this.#queue.take();
+      const isDone = await this.#finish(batch, next).then(
         () => true,
         (error: unknown) => this.#refuse(batch, error),
       );
@@ -151,18 +137,6 @@ export class Writer {
     this.#isRunning = false;
   }
 
-  /** Two small batches cost the database more than one. */
-  async #gather(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const cancel = this.#deps.clock.setTimer(GATHER_MS, resolve);
-      this.#onEnough = () => {
-        cancel();
-        resolve();
-      };
-    });
-    this.#onEnough = undefined;
-  }
-
   /** False if it is not known whose fault it is. */
   #refuse(batch: Waiting[], error: unknown): boolean {
     const [first, ...others] = batch;
@@ -172,22 +146,9 @@ export class Writer {
     return true;
   }
 
-  /** A change of users or alarms is a batch of its own: the others go by what was before it, or by what is after. */
-  #take(): Waiting[] {
-    let count = 0;
-    for (let bytes = 0; count < Math.min(this.#queue.length, MAX_BATCH); count++) {
-      const next = this.#queue[count] as Waiting;
-      bytes += next.bytes;
-      const isFull = bytes > MAX_BATCH_BYTES || changesSettings(next);
-      if (count > 0 && isFull) break;
-      if (isFull) return this.#queue.splice(0, 1);
-    }
-    return this.#queue.splice(0, count);
-  }
-
   /** Until each of them is answered, whatever happens to the database meanwhile. */
-  async #finish(batch: Waiting[]): Promise<void> {
-    let sent: Sent | undefined;
+  async #finish(batch: Waiting[], next?: Next): Promise<void> {
+    let sent: Ready | undefined;
     for (;;) {
       const left = batch.filter(({ isOver, caller }) => !isOver && caller?.aborted !== true);
       // Whether a write was done has to be known before anything is written again.
@@ -198,7 +159,7 @@ export class Writer {
           return;
         }
         sent = undefined;
-        await this.#writeAll(left, (write) => {
+        await this.#writeAll(left, next, (write) => {
           sent = write;
           batch = left;
         });
@@ -215,11 +176,15 @@ export class Writer {
   }
 
   /** `onSend` is told just before the statement goes out: from then on it may have been done. */
-  async #writeAll(batch: Waiting[], onSend: (sent: Sent) => void): Promise<void> {
+  async #writeAll(
+    batch: Waiting[],
+    next: Next | undefined,
+    onSend: (sent: Ready) => void,
+  ): Promise<void> {
     const { connections, settings } = this.#deps;
     const applied = await connections.session(
       async (session) =>
-        (await this.#writeAlone(session, batch, onSend)) ??
+        (await this.#writeAlone(session, batch, next, onSend)) ??
         (await this.#writeLocked(session, batch, onSend)),
       WRITE_SILENCE_MS,
     );
@@ -234,45 +199,52 @@ export class Writer {
   async #writeAlone(
     session: Session,
     batch: Waiting[],
-    onSend: (sent: Sent) => void,
+    next: Next | undefined,
+    onSend: (sent: Ready) => void,
   ): Promise<Applied | undefined> {
-    const { connections, seen, known, settings, figures } = this.#deps;
+    const { connections, seen, figures } = this.#deps;
     const last = this.#last;
     if (last?.isAlone !== true || last.connection !== connections.opened) return undefined;
     const { turn } = last.head;
     if (seen.turn !== turn || batch.some(changesSettings)) return undefined;
     const startedMs = performance.now();
-    const state = new LoadedState();
-    for (const { request } of batch) hintRequest(state, request);
-    state.recall(known, last.head);
-    let applied: Applied | undefined;
-    while (applied === undefined) {
-      if (state.isWanting) await state.load(session);
-      if (state.head.turn !== turn || state.present.rowCount > MAX_KEYS) return undefined;
-      applied = applyAll(state, settings, batch);
-    }
-    const id = randomUUID();
-    const { head } = state;
-    const statement = statementOf(head, applied, state.present, id);
+    // Some may have left meanwhile.
+    const isReady = next?.after === last.id && next.batch.length === batch.length;
+    const ready = isReady ? next : await this.#prepare(session, batch, last.head);
+    if (ready === undefined) return undefined;
+    const { state, applied, statement } = ready;
     if (statement === undefined) {
       // What was read has to be true, too.
       return (await state.load(session)).turn === turn ? applied : undefined;
     }
     this.#last = undefined;
-    onSend({ batch: id, head, applied });
-    const written = await session.run(statement);
+    onSend(ready);
+    const written = await this.#queue.during(ready, session.run(statement));
     if (written.length === 0) {
       figures.lostRaces++;
       return undefined;
     }
-    this.#note(state, applied, { startedMs, waitedMs: 0, isAlone: true });
+    this.#note(ready, { startedMs, waitedMs: 0, isAlone: true });
     return applied;
+  }
+
+  /** Undefined if anybody has written since `head`. */
+  async #prepare(session: Session, batch: Waiting[], head: Head): Promise<Ready | undefined> {
+    const state = new LoadedState();
+    for (const { request } of batch) hintRequest(state, request);
+    state.recall(this.#deps.known, head);
+    for (;;) {
+      if (state.isWanting) await state.load(session);
+      if (state.head.turn !== head.turn || state.present.rowCount > MAX_KEYS) return undefined;
+      const applied = applyAll(state, this.#deps.settings, batch);
+      if (applied !== undefined) return readyOf(batch, state, applied);
+    }
   }
 
   async #writeLocked(
     session: Session,
     batch: Waiting[],
-    onSend: (sent: Sent) => void,
+    onSend: (sent: Ready) => void,
   ): Promise<Applied> {
     const { seen } = this.#deps;
     const state = new LoadedState();
@@ -292,34 +264,34 @@ export class Writer {
     ]);
     seen.saw(head, from);
     const applied = await this.#apply(session, state, batch);
-    const id = randomUUID();
-    const statement = statementOf(head, applied, state.present, id);
+    const ready = readyOf(batch, state, applied);
+    const { statement } = ready;
     if (statement === undefined) {
       await session.run({ text: 'COMMIT' });
       return applied;
     }
-    onSend({ batch: id, head, applied });
+    onSend(ready);
     const [written] = await Promise.all([session.run(statement), session.run({ text: 'COMMIT' })]);
     if (written.length === 0) throw new Error('the head of the cluster has changed under a lock');
     const isAlone = this.#last?.head.turn === head.turn;
-    this.#note(state, applied, { startedMs, waitedMs, isAlone });
+    this.#note(ready, { startedMs, waitedMs, isAlone });
     return applied;
   }
 
   /** What was written. */
   #note(
-    { head, present }: LoadedState,
-    { revision, compacted }: Applied,
+    ready: Ready,
     { startedMs, waitedMs, isAlone }: { startedMs: number; waitedMs: number; isAlone: boolean },
   ): void {
     const { connections, seen, known, figures } = this.#deps;
+    const { head, present } = ready.state;
     figures.commits.observe(performance.now() - startedMs);
     figures.turns.observe(waitedMs);
     figures.changes += present.events.length;
-    const now = { ...head, turn: head.turn + 1, revision, compacted };
+    const now = headAfter(ready);
     seen.wrote(now);
-    if (isAlone) known.wrote(head.revision + 1, revision, present.events);
-    this.#last = { head: now, isAlone, connection: connections.opened };
+    if (isAlone) known.wrote(head.revision + 1, now.revision, present.events);
+    this.#last = { id: ready.id, head: now, isAlone, connection: connections.opened };
   }
 
   async #apply(session: Session, state: LoadedState, batch: Waiting[]): Promise<Applied> {
@@ -339,9 +311,12 @@ export class Writer {
     for (const kind of ['put', 'delete', 'range', 'txn'] as const) {
       this.operations[kind] += operations[kind];
     }
-    for (const [i, answer] of answers.entries()) batch[i]?.answer(answer);
+    const answerAll = () => answers.forEach((answer, i) => void batch[i]?.answer(answer));
+    // The database gets the next batch first, and writes it while these answers are encoded.
+    if (this.#queue.length > 0) setImmediate(answerAll);
+    else answerAll();
     // Those that were too early for this batch.
-    this.#queue.unshift(...batch.slice(answers.length));
+    this.#queue.putBack(batch.slice(answers.length));
     this.#deps.onWritten();
   }
 
@@ -349,19 +324,14 @@ export class Writer {
    * The connection broke before the answer came. A statement that is still on its way can no longer do anything once the
    * turn has changed, so what is not there by then never will be.
    */
-  #wasWritten({ batch, head, applied }: Sent): Promise<boolean> {
+  #wasWritten({ id, state, applied }: Ready): Promise<boolean> {
     return this.#deps.connections.session(async (session) => {
       await session.run({ text: 'UPDATE head SET turn = turn + 1 WHERE one = 1' });
       const rows = await session.run({
         text: 'SELECT 1 FROM log WHERE last = $1 AND turn = $2 AND batch = $3',
-        values: [applied.revision, head.turn + 1, batch],
+        values: [applied.revision, state.head.turn + 1, id],
       });
       return rows.length > 0;
     }, WRITE_SILENCE_MS);
   }
-}
-
-/** Users, roles and alarms. */
-function changesSettings({ request: { $case } }: Asked): boolean {
-  return $case === 'alarm' || /^(?:auth|user|role)/.test($case);
 }

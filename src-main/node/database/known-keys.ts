@@ -1,10 +1,15 @@
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { isDelete, revisionUserKey, versionOf } from '../storage/schema/revisions.ts';
-import type { LoadedRows } from './loaded-rows.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';
-import { nameOf, type Wants } from './wants.ts';
+import { nameOf } from './wants.ts';
 
 const MAX_BYTES = 32 * 1024 * 1024;
+/**
+ * From here on only one new key in so many is kept: among millions most are not asked for again, and keeping them takes longer
+ * than reading them. One that is asked for often gets in all the same.
+ */
+const FULL_BYTES = 0.9 * MAX_BYTES;
+const ONE_IN = 31;
 /** A larger value is worth its own way to the database. */
 const MAX_VALUE_BYTES = 16 * 1024;
 /** Of an entry beside key and value. */
@@ -43,6 +48,7 @@ export interface LogRow {
 export class KnownKeys implements KeysAt {
   readonly #entries = new Map<string, KnownKey>();
   #bytes = 0;
+  #newcomers = 0;
   /** All entries are as they were then. */
   #revision = 0;
   /** The log had nothing new when it was last asked. */
@@ -81,15 +87,13 @@ export class KnownKeys implements KeysAt {
     };
   }
 
-  /** Keys that were asked for, and are as `rows` has them at `revision`. */
-  learn(asked: Wants['keys'], rows: LoadedRows, revision: number): void {
+  /** Keys that were asked for, as they are at `revision`. */
+  learn(versions: ReadonlyMap<string, Version>, revision: number): void {
     if (this.#entries.size === 0) this.#revision = revision;
     if (this.#revision !== revision) return;
-    for (const [name, { key, value }] of asked) {
-      const version = rows.find('current', key) ?? null;
-      // Another read may have asked for the key without its value.
-      if (value && version?.length !== CURRENT_BYTES) this.#set(name, version);
-    }
+    versions.forEach((version, name) => {
+      if (this.#admits()) this.#set(name, version);
+    });
     this.#dropOldest();
   }
 
@@ -126,7 +130,12 @@ export class KnownKeys implements KeysAt {
   }
 
   #note(row: Buffer): void {
-    this.#set(nameOf(revisionUserKey(row)), versionIn(row));
+    const name = nameOf(revisionUserKey(row));
+    if (this.#entries.has(name) || this.#admits()) this.#set(name, versionIn(row));
+  }
+
+  #admits(): boolean {
+    return this.#bytes < FULL_BYTES || ++this.#newcomers % ONE_IN === 0;
   }
 
   /** Copies the version, into the place of the old one if it fits: that leaves no garbage. */

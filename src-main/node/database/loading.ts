@@ -8,6 +8,7 @@ import { encodeLease } from '../storage/schema/small-tables.ts';
 import { arrayOf, type RowReader } from './binary.ts';
 import { countIn, END } from './blocks.ts';
 import { prepared, type Session, type SqlValue } from './connections.ts';
+import type { Gets } from './gets.ts';
 import {
   type KeysAt,
   type KnownKeys,
@@ -61,6 +62,7 @@ function numbersOf(row: RowReader): [bigint, number, number, number] {
 export class LoadedState {
   #present: LoadedRows | undefined;
   readonly #past = new Map<number, LoadedRows>();
+  readonly #gets: Gets[] = [];
   #head: Head | undefined;
 
   /** Only once something was loaded. */
@@ -101,6 +103,11 @@ export class LoadedState {
     return keysIn(this.present, revision, compacted, { counts, operations, past });
   }
 
+  /** They are filled by the next `load`. */
+  want(gets: Gets): void {
+    if (gets.keys.length > 0) this.#gets.push(gets);
+  }
+
   /** Whether something has to be read. */
   get isWanting(): boolean {
     return (
@@ -132,26 +139,27 @@ export class LoadedState {
   async load(session: Session, known?: KnownKeys): Promise<Head> {
     const since = known?.revision ?? 0;
     const isQuiet = since === 0 || known?.isQuiet === true;
-    if (isQuiet && this.#present === undefined && this.#past.size === 0) {
+    const gets = this.#gets.splice(0);
+    if (isQuiet && this.#present === undefined && this.#past.size + gets.length === 0) {
       this.#head = await readHead(session);
       if (known === undefined || since === 0 || this.#head.revision <= known.revision) {
         return this.#head;
       }
     }
     const statement = new LoadStatement();
-    const { keys } = this.present.wants;
     const changes: LogRow[] = [];
     this.#head = undefined;
     statement.head((head) => {
       this.#head = head;
     });
     if (since > 0) statement.changes(since, changes);
-    statement.add(this.present, undefined);
+    for (const some of gets) statement.gets(some);
+    if (this.#present !== undefined) statement.add(this.#present, undefined);
     for (const [revision, rows] of this.#past) statement.add(rows, revision);
     await statement.run(session);
     assert(this.#head !== undefined, LOST);
     known?.follow(changes, this.head.revision);
-    known?.learn(keys, this.present, this.head.revision);
+    for (const { versions } of gets) known?.learn(versions, this.head.revision);
     return this.head;
   }
 }
@@ -232,6 +240,15 @@ class LoadStatement {
           last: row.number(),
         });
       },
+    });
+  }
+
+  gets(gets: Gets): void {
+    gets.forget();
+    const keys = this.#value(arrayOf('bytea', gets.keys));
+    this.#parts.push({
+      select: `${COLUMNS} FROM live WHERE key = ANY(${keys}::bytea[])`,
+      take: (row) => gets.found(keyOf(row)),
     });
   }
 

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isNodeError } from '../errors.ts';
 import { type Connections, isConflict, isLost, type Session } from './connections.ts';
 import type { Deadlines, Expiring } from './deadlines.ts';
+import { Gets } from './gets.ts';
 import type { KnownKeys } from './known-keys.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
 import { type Head, LoadedState } from './loading.ts';
@@ -75,6 +76,12 @@ class Read<T = unknown> implements Expiring {
   }
 }
 
+interface Question {
+  read: Read<Head>;
+  gets: Gets;
+  sinceMs: number;
+}
+
 export interface ReaderDeps {
   connections: Connections;
   settings: Settings;
@@ -90,9 +97,8 @@ export class Reader {
   #waiting: Read[] = [];
   /** Of the reads that wait. */
   #callers = 0;
-  /** What those share who only ask how far the database is, and since when. */
-  #question: Read<Head> | undefined;
-  #questionMs = 0;
+  /** What those share who only ask how far the database is, or for one key. */
+  #question: Question | undefined;
   #underWay = 0;
   /** Of the reads under way. */
   #servedCallers = 0;
@@ -113,17 +119,30 @@ export class Reader {
 
   /** How far the database has come. */
   head(): Promise<Head> {
-    const now = this.#deps.clock.nowMs();
-    const question = this.#question;
-    if (question === undefined || question.isOver || now > this.#questionMs + SHARED_MS) {
-      this.#questionMs = now;
-      this.#question = this.#add(nothing, headOf);
-      return this.#question.result;
+    return this.#join().read.result;
+  }
+
+  /** `gets` has the key as it is at `head`, once that has come. */
+  get(name: string, key: Buffer): { gets: Gets; head: Promise<Head> } {
+    const { gets, read } = this.#join();
+    gets.add(name, key);
+    return { gets, head: read.result };
+  }
+
+  #join(): Question {
+    const nowMs = this.#deps.clock.nowMs();
+    const open = this.#question;
+    const isFull = open === undefined || open.gets.keys.length >= MAX_BATCH;
+    if (isFull || open.read.isOver || nowMs > open.sinceMs + SHARED_MS) {
+      const gets = new Gets();
+      const read = this.#add((state) => state.want(gets), headOf);
+      this.#question = { read, gets, sinceMs: nowMs };
+      return this.#question;
     }
-    question.callers++;
+    open.read.callers++;
     this.#callers++;
     this.#askForNext();
-    return question.result;
+    return open;
   }
 
   #add<T>(hint: Hint, answer: Answer<T>): Read<T> {

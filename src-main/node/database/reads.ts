@@ -64,17 +64,21 @@ export class DatabaseReads implements StateReads {
   ): Promise<RangeResponse | EncodedRange> {
     // A client that does not read its answers gets no more of them.
     if (caller.isCongested === true) await this.#turns.take(caller, nothing, nothing);
+    const { reader, known } = this.#deps;
+    if (isPlainGet(request)) {
+      const name = nameOf(request.key);
+      const key = known.find(name);
+      const isKnown = key !== undefined && (await reader.head()).revision <= known.revision;
+      if (isKnown && key.version !== undefined) {
+        return this.#answerGet(key.version, known.revision, request, asker);
+      }
+      const { gets, head } = reader.get(name, request.key);
+      const { revision } = await head;
+      return this.#answerGet(gets.versions.get(name) ?? null, revision, request, asker);
+    }
     // Whatever it lacks is read in the other way.
     let isDirect = isPlainList(request);
     let list: DirectList | undefined;
-    const { reader, known } = this.#deps;
-    const key = isPlainGet(request) ? known.find(nameOf(request.key)) : undefined;
-    if (key !== undefined) {
-      const { revision } = await reader.head();
-      if (key.version !== undefined && revision <= known.revision) {
-        return this.#answerKnown(key.version, request, asker);
-      }
-    }
     return reader.read(
       (state) => {
         list = isDirect ? new DirectList(request, state, this.#deps.header) : undefined;
@@ -91,15 +95,16 @@ export class DatabaseReads implements StateReads {
     );
   }
 
-  #answerKnown(
+  #answerGet(
     version: Buffer | null,
+    revision: number,
     { key, rangeEnd }: RangeRequest,
     asker: AskerNow,
   ): EncodedRange {
-    const { known, settings, operations } = this.#deps;
+    const { settings, operations } = this.#deps;
     if (settings.users.enabled) settings.access.requireRead(asker(), key, rangeEnd);
     operations.range++;
-    this.#writer.begin(this.#deps.header(known.revision), key.length + (version?.length ?? 0));
+    this.#writer.begin(this.#deps.header(revision), key.length + (version?.length ?? 0));
     if (version !== null) this.#writer.add(key, version, version, CURRENT_BYTES);
     return this.#writer.finish({ more: false, count: version === null ? 0 : 1 });
   }

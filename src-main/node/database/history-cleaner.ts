@@ -4,7 +4,7 @@ import type { Connections } from './connections.ts';
 import { readPage } from './log-pages.ts';
 
 /** Rows of the log that stay in any case, for nodes that are slow, and for those that look for their last batch. */
-const KEPT_TURNS = 1_000;
+export const KEPT_TURNS = 1_000;
 
 /** Removes what a compaction has given up. Several nodes may do so at a time: each finds less to do. */
 export class HistoryCleaner {

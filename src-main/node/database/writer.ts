@@ -15,6 +15,7 @@ import {
   WRITE_SILENCE_MS,
 } from './connections.ts';
 import type { Deadlines } from './deadlines.ts';
+import { fateOf } from './fate.ts';
 import { hintRequest } from './hints.ts';
 import type { KnownKeys } from './known-keys.ts';
 import { type Head, LoadedState } from './loading.ts';
@@ -154,10 +155,7 @@ export class Writer {
       // Whether a write was done has to be known before anything is written again.
       if (left.length === 0 && sent === undefined) return;
       try {
-        if (sent !== undefined && (await this.#wasWritten(sent))) {
-          this.#answer(batch, sent.applied);
-          return;
-        }
+        if (sent !== undefined && (await this.#settle(batch, sent))) return;
         sent = undefined;
         await this.#writeAll(left, next, (write) => {
           sent = write;
@@ -165,14 +163,20 @@ export class Writer {
         });
         return;
       } catch (error) {
-        if (isConflict(error)) {
-          sent = undefined;
-          this.#deps.figures.lostRaces++;
-        } else if (!isLost(error)) throw error;
+        if (isConflict(error)) this.#deps.figures.lostRaces++;
+        else if (!isLost(error)) throw error;
         if (batch.every(({ isOver }) => isOver)) return;
         await new Promise<void>((resolve) => this.#deps.clock.setTimer(RETRY_MS, resolve));
       }
     }
+  }
+
+  /** False if it was not written, and may be sent again. */
+  async #settle(batch: Waiting[], sent: Ready): Promise<boolean> {
+    const fate = await fateOf(sent, this.#deps.connections);
+    if (fate === 'written') this.#answer(batch, sent.applied);
+    if (fate === 'unknown') for (const one of batch) one.fail(nodeError('Timeout'));
+    return fate !== 'lost';
   }
 
   /** `onSend` is told just before the statement goes out: from then on it may have been done. */
@@ -318,20 +322,5 @@ export class Writer {
     // Those that were too early for this batch.
     this.#queue.putBack(batch.slice(answers.length));
     this.#deps.onWritten();
-  }
-
-  /**
-   * The connection broke before the answer came. A statement that is still on its way can no longer do anything once the
-   * turn has changed, so what is not there by then never will be.
-   */
-  #wasWritten({ id, state, applied }: Ready): Promise<boolean> {
-    return this.#deps.connections.session(async (session) => {
-      await session.run({ text: 'UPDATE head SET turn = turn + 1 WHERE one = 1' });
-      const rows = await session.run({
-        text: 'SELECT 1 FROM log WHERE last = $1 AND turn = $2 AND batch = $3',
-        values: [applied.revision, state.head.turn + 1, id],
-      });
-      return rows.length > 0;
-    }, WRITE_SILENCE_MS);
   }
 }

@@ -1,0 +1,30 @@
+import { type Connections, isConflict, isLost, WRITE_SILENCE_MS } from './connections.ts';
+import { KEPT_TURNS } from './history-cleaner.ts';
+import type { Ready } from './next-batch.ts';
+
+/**
+ * What became of a batch whose answer never came. A statement that is still on its way can no longer do anything once the
+ * turn has changed, so what is not in the log by then never will be. But it may have been there, and be compacted away.
+ * Rejects where it is worth asking again.
+ */
+export async function fateOf(
+  { id, state, applied }: Ready,
+  connections: Connections,
+): Promise<'written' | 'lost' | 'unknown'> {
+  try {
+    const [[isThere, mayBeGone] = []] = await connections.session(async (session) => {
+      await session.run({ text: 'UPDATE head SET turn = turn + 1 WHERE one = 1' });
+      return session.run({
+        text:
+          'SELECT EXISTS (SELECT 1 FROM log WHERE last = $1 AND turn = $2 AND batch = $3), ' +
+          `compacted > $1 AND turn - ${KEPT_TURNS} > $2 FROM head`,
+        values: [applied.revision, state.head.turn + 1, id],
+      });
+    }, WRITE_SILENCE_MS);
+    if (isThere === 't') return 'written';
+    return mayBeGone === 'f' ? 'lost' : 'unknown';
+  } catch (error) {
+    if (isLost(error) || isConflict(error)) throw error;
+    return 'unknown';
+  }
+}

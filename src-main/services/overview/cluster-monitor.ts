@@ -14,6 +14,7 @@ import { Signal } from '../shared/signal.ts';
 import { areOnDatabase, DATABASE, databaseJudge } from './database-nodes.ts';
 import { electionIn, sinceLost } from './election.ts';
 import { EventLog, type NewEvent } from './event-log.ts';
+import { LeaderTimes } from './leader-times.ts';
 import { MemberAnswers } from './member-answers.ts';
 import type { MemberAddress, MemberSource } from './member-list.ts';
 import { changesOf, isSameLeader } from './overview-events.ts';
@@ -76,15 +77,7 @@ export class ClusterMonitor implements Disposable {
   readonly #answers: MemberAnswers;
   readonly #probe: ServiceProbe;
   #last: { members: MemberFacts[]; leader: Leadership | null } = { members: [], leader: null };
-  #leaderSinceMs: number | null = null;
-  #isLeaderSinceExact = false;
-  #noLeaderSinceMs: number | null = null;
-  /** How long there was none, where the next one is not known yet. */
-  #endedGapMs: number | null = null;
-  /** When the leader said last that it leads. */
-  #ledAtMs: number | null = null;
-  /** And when it was asked for that: until then it led for certain. */
-  #ledUntilMs: number | null = null;
+  readonly #times: LeaderTimes;
   #revision: number | null = null;
   /** What was published last was what every member had just said, or failed to. */
   #wasComplete = false;
@@ -109,6 +102,7 @@ export class ClusterMonitor implements Disposable {
     this.#toMembers = new EtcdConnection(options.endpoints(), { access });
     this.#answers = new MemberAnswers(this.#toMembers, () => this.#ownAddresses());
     this.#probe = new ServiceProbe(this.#connection, options.wallClockMs);
+    this.#times = new LeaderTimes(options.kind);
     this.#log = new EventLog(options.wallClockMs);
   }
 
@@ -236,9 +230,9 @@ export class ClusterMonitor implements Disposable {
 
   /** While nobody looked there may have been a leader, unless too few of our own nodes ran. */
   #doubtGap(...seen: MemberFacts[][]): void {
-    if (this.#isWanted() || this.#noLeaderSinceMs === null) return;
+    if (this.#isWanted() || this.#times.noLeaderSinceMs === null) return;
     if (this.#options.kind === 'local' && !seen.some(canElect)) return;
-    this.#noLeaderSinceMs = this.#options.wallClockMs();
+    this.#times.noLeaderSinceMs = this.#options.wallClockMs();
   }
 
   #stopTicking(): void {
@@ -420,43 +414,27 @@ export class ClusterMonitor implements Disposable {
       before.leader = null;
     }
     this.#doubtGap(before.members, members);
-    const runs = kind === 'remote' ? this.#isServed() === false : members.some(isAlive);
-    const noLeaderMs =
-      this.#noLeaderSinceMs === null ? this.#endedGapMs : now - this.#noLeaderSinceMs;
-    const withinMs = this.#ledAtMs === null ? null : now - this.#ledAtMs;
-    // Before the first word of a remote leader nobody knows whether there was one.
-    const isSeen = this.#wasComplete && (kind === 'local' || this.#ledAtMs !== null);
-    const gap = { noLeaderMs, withinMs, isSeen };
+    const gap = this.#times.gapUntil(now, this.#wasComplete);
     for (const event of changesOf(before, { members, leader }, gap)) {
       // A node that has just been started did not come back from a silence.
       const isFirstWord = event.kind === 'reachable' && kind === 'local';
       if (!isFirstWord || this.#log.isAway(event.node ?? '')) this.#log.add(event);
     }
     const isNew = leader !== null && !isSameLeader(before.leader, leader);
-    if (isNew && !this.#isProbed) void this.#timeElection(leader, isSeen);
+    if (isNew && !this.#isProbed) void this.#timeElection(leader, gap.isSeen);
     if (leader === null) {
-      this.#leaderSinceMs = null;
-      // Since it last said that it leads: from elsewhere nobody sees a process end.
-      const lostAtMs = kind === 'remote' ? (this.#ledAtMs ?? now) : now;
-      // A remote cluster may answer again before a member says who leads.
-      this.#endedGapMs = runs || kind === 'local' ? null : noLeaderMs;
-      this.#noLeaderSinceMs = runs ? (this.#noLeaderSinceMs ?? lostAtMs) : null;
+      const isMissed = kind === 'remote' ? this.#isServed() === false : members.some(isAlive);
+      this.#times.sawNone(now, gap, isMissed);
     } else {
-      this.#endedGapMs = null;
-      this.#noLeaderSinceMs = null;
-      if (isNew || this.#leaderSinceMs === null) {
-        this.#leaderSinceMs = now;
-        this.#isLeaderSinceExact = isSeen;
-      }
-      const { saidAtMs = null, latencyMs = null } =
-        members.find(({ name }) => name === leader.name) ?? {};
-      if (saidAtMs !== null) {
-        this.#ledAtMs = now - (performance.now() - saidAtMs);
-        this.#ledUntilMs = this.#ledAtMs - (latencyMs ?? 0);
-      }
-      if (leader === DATABASE) this.#ledAtMs = this.#probe.servedAtMs;
+      const facts = members.find(({ name }) => name === leader.name);
+      this.#times.sawLeader(now, gap, isNew, facts);
+      if (leader === DATABASE) this.#times.ledAtMs = this.#probe.servedAtMs;
     }
     this.#wasComplete = this.#isComplete();
+    this.#noteHeaders(members);
+  }
+
+  #noteHeaders(members: readonly MemberFacts[]): void {
     const headers = members.flatMap(({ status }) => status?.header ?? []);
     for (const { revision, clusterId } of headers) {
       this.#revision = this.#isSilent ? revision : Math.max(this.#revision ?? 0, revision);
@@ -468,16 +446,16 @@ export class ClusterMonitor implements Disposable {
 
   /** Looks come every now and then. Nodes of ours on this machine know to the millisecond. */
   async #timeElection(leader: Leadership, isSeen: boolean): Promise<void> {
-    const seen = { noLeaderSinceMs: this.#noLeaderSinceMs, ledUntilMs: this.#ledUntilMs };
+    const seen = {
+      noLeaderSinceMs: this.#times.noLeaderSinceMs,
+      ledUntilMs: this.#times.ledUntilMs,
+    };
     try {
       const { events } = await this.#toMembers.inspectRaft(this.urlOf(leader.name) ?? '', 0);
       const election = electionIn(events, leader.term);
       if (election === null) return;
       this.#log.time(isSeen ? sinceLost(election, seen) : election);
-      if (isSameLeader(this.#last.leader, leader)) {
-        this.#leaderSinceMs = election.wonAtMs;
-        this.#isLeaderSinceExact = true;
-      }
+      if (isSameLeader(this.#last.leader, leader)) this.#times.wonAt(election.wonAtMs);
       this.#publishSoon();
     } catch {
       // An etcd, or a user who is told nothing: what was seen from here stands.
@@ -490,8 +468,8 @@ export class ClusterMonitor implements Disposable {
     nowMs: number,
   ): ClusterHealth {
     const isWanted = this.#isWanted();
-    const isLeaderless = isWanted && this.#noLeaderSinceMs !== null;
-    const noLeaderForMs = isLeaderless ? nowMs - (this.#noLeaderSinceMs ?? nowMs) : 0;
+    const isLeaderless = isWanted && this.#times.noLeaderSinceMs !== null;
+    const noLeaderForMs = isLeaderless ? nowMs - (this.#times.noLeaderSinceMs ?? nowMs) : 0;
     const service = { isServed: this.#isServed(), noLeaderForMs };
     const health = this.#judge.healthOf(this.#options.kind, members, leader, service);
     const isTrouble = health === 'noQuorum' || health === 'noDatabase' || health === 'unreachable';
@@ -529,9 +507,9 @@ export class ClusterMonitor implements Disposable {
       revision: this.#revision,
       leader: leader?.name || null,
       term: terms.length === 0 ? null : Math.max(...terms),
-      leaderSinceMs: this.#leaderSinceMs,
-      isLeaderSinceExact: this.#isLeaderSinceExact,
-      noLeaderSinceMs: this.#noLeaderSinceMs,
+      leaderSinceMs: this.#times.leaderSinceMs,
+      isLeaderSinceExact: this.#times.isExact,
+      noLeaderSinceMs: this.#times.noLeaderSinceMs,
       quorum: voting.quorum,
       voting,
       nodes,

@@ -1,3 +1,4 @@
+import { compareBytes } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { LeaseTimeToLiveResponse } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -10,6 +11,15 @@ const MANY_KEYS_EVERY_MS = 60_000;
 const SHARE = 0.01;
 /** Who got no answer may only have waited for the list of another: each has a turn of its own, so far apart. */
 const TURN_MS = 10_000;
+
+/** To sort more would keep the app busy for seconds. */
+const MAX_SORTED = 200_000;
+
+/** etcd names the keys of a lease in another order each time. */
+export function inOrder(lease: LeaseTimeToLiveResponse): LeaseTimeToLiveResponse {
+  if (lease.keys.length > MAX_SORTED) return lease;
+  return { ...lease, keys: lease.keys.toSorted(compareBytes) };
+}
 
 /** Reads single leases, with their keys where that is allowed and not too much to ask. */
 export class LeaseReader {
@@ -48,7 +58,10 @@ export class LeaseReader {
   #withKeys(id: bigint): Promise<LeaseTimeToLiveResponse> {
     const reading =
       this.#underWay.get(id) ??
-      this.#etcd.leaseTimeToLive(id, true).finally(() => this.#underWay.delete(id));
+      this.#etcd
+        .leaseTimeToLive(id, true)
+        .then(inOrder)
+        .finally(() => this.#underWay.delete(id));
     this.#underWay.set(id, reading);
     return reading;
   }

@@ -69,7 +69,11 @@ it('tells the times of leases before it waits for their keys, and asks for these
     leases: async () => ({ leases: [{ ID: 1n }] }),
     leaseTimeToLive: async (_id: bigint, withKeys: boolean) => {
       if (withKeys && ++asked > 0) await slow;
-      return { TTL: 600, grantedTTL: 600, keys: withKeys ? [Buffer.from('/a')] : [] };
+      return {
+        TTL: 600,
+        grantedTTL: 600,
+        keys: withKeys ? [Buffer.from('/b'), Buffer.from('/a')] : [],
+      };
     },
   } as unknown as EtcdConnection;
   const leases = new LeaseInspector(etcd, new FakeClock());
@@ -81,7 +85,8 @@ it('tells the times of leases before it waits for their keys, and asks for these
   await new Promise((resolve) => setImmediate(resolve));
   release();
   await look;
-  expect([row()?.keyCount, asked]).toEqual([1, 1]);
+  // The first one is the same whichever the server names first.
+  expect([row()?.keyCount, `${row()?.firstKey}`, asked]).toEqual([2, '/a', 1]);
   leases.dispose();
 });
 

@@ -13,6 +13,7 @@ import { Poller } from '../shared/poller.ts';
 import { leaseChoices } from './lease-choices.ts';
 import { LeaseFeed } from './lease-feed.ts';
 import { checkOrphans } from './lease-orphans.ts';
+import { inOrder } from './lease-reader.ts';
 import { EXPIRING_MS, LeaseRegister, type WithKeys } from './lease-register.ts';
 
 const POLL_MS = 1_000;
@@ -136,7 +137,7 @@ export class LeaseInspector implements Disposable {
   async keys(input: CallParsed<'leases.keys'>): Promise<CallOutput<'leases.keys'>> {
     const limits = { timeoutMs: ALL_KEYS_TIMEOUT_MS };
     const lease = await this.#etcd.leaseTimeToLive(hexToLease(input.id), true, limits);
-    const { TTL, grantedTTL, keys } = lease;
+    const { TTL, grantedTTL, keys } = inOrder(lease);
     if (TTL < 0) throw failure('NotFound', `lease ${input.id} has expired or is revoked`);
     return { ttl: TTL, grantedTtl: grantedTTL, keys };
   }

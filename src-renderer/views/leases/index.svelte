@@ -210,6 +210,8 @@ function keysText(count: number): string {
         />
         {#if lookup.isCut}
           <span class="sm faint ell">{w('searchCut', { n: MAX_LOOKED_UP })}</span>
+        {:else if table.unsearchedCount > 0}
+          <span class="sm faint ell">{w('unsearched', { n: table.unsearchedCount })}</span>
         {:else if table.total > table.items.length && table.livingCount > 0}
           <span class="sm faint ell">
             {w('sayCut', { count: table.livingCount, total: table.total })}

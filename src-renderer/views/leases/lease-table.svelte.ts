@@ -54,6 +54,11 @@ export class LeaseTable {
   /** Nothing can be said of all of them. */
   readonly isPart = $derived(this.#areMany && this.read === 'seen');
 
+  /** Leases that a search by a part of the first key has left out, since theirs were not read. */
+  readonly unsearchedCount = $derived.by(() =>
+    /^(0x)?[0-9a-f]*$/i.test(this.query.trim()) ? 0 : this.livingCount - this.keysReadCount,
+  );
+
   readonly #counts = $derived(countAll(this.items));
   readonly keyCount = $derived(this.#counts.keys);
   readonly noKeysCount = $derived(this.#counts.noKeys);

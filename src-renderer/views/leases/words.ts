@@ -31,6 +31,10 @@ const en = {
   grant: 'Grant lease',
   searchLabel: 'Key or lease id',
   searchPlaceholder: 'key or lease id',
+  unsearched: {
+    one: '1 lease was searched only by how its keys start.',
+    other: '{n} leases were searched only by how their keys start.',
+  },
   searchCut: 'Only the first {n} keys that start like this were searched.',
   filterLabel: 'Which leases',
   filterAll: 'All',
@@ -158,6 +162,7 @@ const zh: Translation<typeof en> = {
   grant: '新建租约',
   searchLabel: '键或租约 id',
   searchPlaceholder: '键或租约 id',
+  unsearched: '有 {n} 个租约只按键的开头搜索。',
   searchCut: '只搜索了以此开头的前 {n} 个键。',
   filterLabel: '显示哪些租约',
   filterAll: '全部',

@@ -56,7 +56,7 @@ interface Props {
   onrange?: ((from: number, to: number) => void) | undefined;
   /** Keep showing the end as rows arrive. */
   follow?: boolean | undefined;
-  /** The user scrolled away from the end, or back to it. */
+  /** The user scrolled or moved the cursor away from the end, or back to it. Only streams have it. */
   onatend?: ((atEnd: boolean) => void) | undefined;
   testid?: string | undefined;
 }
@@ -184,6 +184,7 @@ function move(to: number, isRange = false): void {
     active = next;
     onactive?.(next);
   }
+  onatend?.(next === count - 1);
   void tick().then(() => reveal(next));
 }
 
@@ -197,9 +198,9 @@ function markTo(index: number): void {
 function openMenu(event: MouseEvent | KeyboardEvent, index: number): void {
   if (onmenu === undefined || index < 0) return;
   event.preventDefault();
-  // The menu key makes a contextmenu event as well, without a place.
+  // The menu key makes a contextmenu event as well, whose place is not that of the row.
   const row = document.getElementById(`${id}-${index}`)?.getBoundingClientRect();
-  const isPointed = event instanceof MouseEvent && event.clientX > 0;
+  const isPointed = event instanceof MouseEvent && (event.button === 2 || event.ctrlKey);
   const x = isPointed ? event.clientX : (row?.left ?? 0) + 40;
   const y = isPointed ? event.clientY : (row?.bottom ?? 0);
   if (index !== active) {
@@ -218,11 +219,16 @@ function onkeydown(event: KeyboardEvent): void {
   }
   if (event.ctrlKey || event.metaKey) return;
   const page = model.pageRows;
+  // A stream has left its cursor behind, or never had one: the keys begin at the newest row in sight.
+  const isAdrift = onatend !== undefined && !activeShown;
+  const at = isAdrift
+    ? Math.min(count, Math.round((model.virtualTop + viewportPx) / height))
+    : active;
   const moves: Record<string, number> = {
-    ArrowDown: active + 1,
-    ArrowUp: active < 0 ? 0 : active - 1,
-    PageDown: Math.max(0, active) + page,
-    PageUp: active - page,
+    ArrowDown: at + 1,
+    ArrowUp: at - 1,
+    PageDown: Math.max(0, at) + page,
+    PageUp: at - page,
     Home: 0,
     End: count - 1,
   };

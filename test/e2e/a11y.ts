@@ -1,16 +1,27 @@
-import type { Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
 
 /** What a screen reader, a keyboard or weak eyes would stumble over in what is shown now; empty if nothing. */
-export async function stumbles(page: Page): Promise<string[]> {
-  await page.evaluate(axe.source);
-  return page.evaluate(async () => {
+export async function stumbles(page: Page, part = ':root'): Promise<string[]> {
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
+  return page.evaluate(async (part) => {
     const { axe: judge } = window as unknown as { axe: typeof axe };
-    const { violations } = await judge.run(document, { resultTypes: ['violations'] });
+    const { violations } = await judge.run(part, { resultTypes: ['violations'] });
     return violations.flatMap(({ id, help, nodes }) =>
       nodes.map(({ html }) => `${id} (${help}): ${html.slice(0, 160)}`),
     );
-  });
+  }, part);
+}
+
+/** Of a dialog that is open, or about to be. test/support/dialogs.test.ts sees to it that none is left out. */
+export async function expectAccessible(page: Page, dialog: string): Promise<void> {
+  const part = `dialog[open][data-testid=${dialog}]`;
+  await expect(page.locator(part)).toBeVisible();
+  // Half faded in, its texts have too little contrast.
+  await page
+    .locator(part)
+    .evaluate((box) => Promise.all(box.getAnimations().map((one) => one.finished)));
+  expect(await stumbles(page, part), dialog).toEqual([]);
 }
 
 /** Controls in the page, or in the dialog over it, that no scrolling brings to where a click meets them. */

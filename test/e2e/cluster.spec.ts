@@ -54,11 +54,13 @@ test('a killed leader is replaced within seconds while the app stays usable, and
   // One that is paused is resumed, wherever that is offered.
   await withNode(page, before, 'pause');
   await expect(page.getByTestId('primary-start-node')).toHaveText(`Resume ${before}`);
-  await page
-    .getByTestId('nodes')
-    .getByRole('button', { name: `Resume ${before}` })
-    .click();
+  await expect(page.getByTestId(`start-${before}`)).toHaveText('Resume');
+  // A question that stands meanwhile stays true.
+  await withNode(page, before === 'n1' ? 'n2' : 'n1', 'stop');
+  await expect(page.getByTestId('confirm')).toContainText('Leaves 1 of 3');
+  await page.getByTestId('primary-start-node').click();
   await healthy(page);
+  await expect(page.getByTestId('confirm')).not.toContainText('Leaves 1 of 3');
 });
 
 test(

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import {
   endpoints,
   expect,
@@ -27,6 +28,7 @@ test(
 
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-clone').click();
+    await expectAccessible(page, 'clone-cluster');
     await expect(page.getByTestId('clone-name')).toHaveValue('dev-copy');
     await page.getByTestId('clone-do').click();
     await expect(page.getByTestId('rail-dev-copy')).toHaveAttribute('aria-current', 'page');
@@ -56,6 +58,7 @@ test(
     await page.getByTestId('look-up').click();
     await expect(rail.first()).toHaveAttribute('data-testid', 'rail-dev-copy');
     await expect(page.getByTestId('look-up')).toBeDisabled();
+    await expectAccessible(page, 'cluster-look');
     await page.getByTestId('cluster-look').getByText('Teal').click();
     await page.getByTestId('look-group').fill('copies');
     await screenshots(page, 'cluster-look');

@@ -1,6 +1,7 @@
 import { TestClient } from '../support/client.ts';
 import { etcdctl, onPath } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 
 const hasEtcdctl = onPath('etcdctl');
@@ -49,6 +50,7 @@ test('keys: create, find by prefix, edit, delete; every node has what was writte
   await screenshots(page, 'keys-empty');
   for (let i = 0; i < 40; i++) await etcd3.put(`/config/${i}`).value(`{"n":${i}}`);
   await page.getByTestId('keys-new').click();
+  await expectAccessible(page, 'create-dialog');
   await page.getByTestId('create-key').fill('/app/settings.json');
   await page.getByTestId('create-value').fill('{"retries": 3}');
   await page.getByTestId('create-submit').click();
@@ -77,6 +79,7 @@ test('keys: create, find by prefix, edit, delete; every node has what was writte
   await expect(page.getByTestId('key-name')).toContainText('settings.json');
   await page.getByTestId('key-delete').click();
   await expect(page.getByTestId('delete-key')).toHaveText('/app/settings.json');
+  await expectAccessible(page, 'delete-dialog');
   await page.getByTestId('delete-submit').click();
   await expect(page.getByTestId('keys-none')).toBeVisible();
 });
@@ -108,6 +111,7 @@ test('leases: grant, see it count down with its key, revoke', inFull, async ({ p
   await goTo(page, 'leases');
   await page.getByTestId('leases-grant').click();
   await page.getByTestId('grant-ttl').fill('600');
+  await expectAccessible(page, 'grant-dialog');
   await page.getByTestId('grant-submit').click();
   const row = page.getByTestId('lease-row');
   await expect(row).toHaveCount(1);
@@ -124,6 +128,7 @@ test('leases: grant, see it count down with its key, revoke', inFull, async ({ p
     .getByRole('button', { name: /revoke/i })
     .click();
   await expect(page.getByTestId('revoke-deletes')).toContainText(hasEtcdctl ? '1' : '0');
+  await expectAccessible(page, 'revoke-dialog');
   await page.getByTestId('revoke-submit').click();
   await expect(page.getByTestId('leases-empty')).toBeVisible();
   if (hasEtcdctl) expect(etcdctl([node], 'get', '/leased').stdout).toBe('');

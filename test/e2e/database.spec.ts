@@ -1,6 +1,6 @@
 import { freeBasePort, TestCluster } from '../support/cluster.ts';
 import { hasPostgres, TestPostgres } from '../support/postgres.ts';
-import { stumbles } from './a11y.ts';
+import { expectAccessible, stumbles } from './a11y.ts';
 import { addRemote, expect, goTo, healthy, putMany, screenshots, test } from './fixtures.ts';
 
 test.describe('nodes on a database', () => {
@@ -73,6 +73,9 @@ test.describe('nodes on a database', () => {
     await page.getByTestId('database-remove').click();
     await expect(page.getByTestId('database-node-n1')).toHaveCount(0);
     await healthy(page);
+    await page.getByTestId('cluster-menu').click();
+    await page.getByTestId('menu-database').click();
+    await expectAccessible(page, 'change-database');
   });
 
   test('say that the database is away, and go on when it is back', async ({ page }) => {

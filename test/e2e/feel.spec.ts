@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
-import { cutOff, outOfReach, stumbles, tabWalk } from './a11y.ts';
+import { cutOff, expectAccessible, outOfReach, stumbles, tabWalk } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 
 const VIEWS = ['overview', 'keys', 'watch', 'leases', 'storage', 'logs', 'notes'] as const;
@@ -121,7 +121,7 @@ test(
     const sheet = page.getByTestId('shortcut-sheet');
     await expect(sheet).toContainText('Pause or resume');
     await expect(sheet).toContainText('Next part of the window');
-    expect(await stumbles(page)).toEqual([]);
+    await expectAccessible(page, 'shortcut-sheet');
     await screenshots(page, 'shortcuts');
     await page.keyboard.press('w');
     await page.keyboard.press('Shift+X');
@@ -144,7 +144,7 @@ test('a dialog that destroys begins on Cancel and gives the focus back', async (
   await expect(
     page.getByTestId('remove-cluster').getByRole('button', { name: /Cancel/ }),
   ).toBeFocused();
-  expect(await stumbles(page)).toEqual([]);
+  await expectAccessible(page, 'remove-cluster');
   await page.keyboard.press('Escape');
   await expect(page.getByTestId('remove-cluster')).toBeHidden();
   await expect(menu).toBeFocused();
@@ -154,7 +154,7 @@ test(
   'Tab reaches everything and shows where it is; F6 goes from part to part',
   inFull,
   async ({ page }) => {
-    for (const view of VIEWS) {
+    for (const view of [...VIEWS, 'raft', 'members', 'users']) {
       await goTo(page, view);
       await expect(page.locator('.view h1')).toBeVisible();
       expect(await stumbles(page), view).toEqual([]);
@@ -312,6 +312,7 @@ test('enlarged twice, a key is read, edited and renamed by keyboard alone', asyn
   expect(await textAt('/large/text')).toBe('after');
 
   await page.keyboard.press('F2');
+  await expectAccessible(page, 'bulk-dialog');
   await expect(page.getByTestId('bulk-to')).toBeFocused();
   await page.keyboard.type('/large/name');
   await page.keyboard.press('Enter');
@@ -338,6 +339,45 @@ test('enlarged twice, a key is read, edited and renamed by keyboard alone', asyn
   expect(await textAt('/large/name')).toBeUndefined();
   await page.setViewportSize(before);
   client.close();
+});
+
+test('while Japanese is typed, Esc belongs to the conversion', inFull, async ({ page }) => {
+  const input = await page.context().newCDPSession(page);
+  await goTo(page, 'keys');
+  for (const [key, field] of [
+    ['/', 'keys-search'],
+    ['f', 'find-text'],
+    ['n', 'create-key'],
+  ] as const) {
+    await page.getByRole('main').press(key);
+    await expect(page.getByTestId(field)).toBeFocused();
+    await input.send('Input.imeSetComposition', {
+      text: 'かぎ',
+      selectionStart: 2,
+      selectionEnd: 2,
+    });
+    // As an input method passes it on: without doing anything itself.
+    const press = { type: 'rawKeyDown', key: 'Escape', windowsVirtualKeyCode: 229 } as const;
+    await input.send('Input.dispatchKeyEvent', press);
+    await input.send('Input.insertText', { text: '鍵' });
+    await expect(page.getByTestId(field)).toHaveValue('鍵');
+    await expect(page.getByTestId(field)).toBeFocused();
+    await page.getByTestId(field).fill('');
+  }
+});
+
+test('in forced colours what is chosen has a sign of its own', inFull, async ({ page }) => {
+  await page.emulateMedia({ forcedColors: 'active' });
+  await goTo(page, 'leases');
+  const filters = page.getByTestId('leases-view').getByRole('radio');
+  for (const [chosen, other] of [
+    [page.getByTestId('nav-leases'), page.getByTestId('nav-keys')],
+    [filters.first(), filters.last()],
+  ] as const) {
+    await expect(chosen).toHaveCSS('outline-style', 'solid');
+    await expect(other).toHaveCSS('outline-style', 'none');
+  }
+  await page.emulateMedia({ forcedColors: 'none' });
 });
 
 test('nothing jumps while events come, are held and are read', async ({

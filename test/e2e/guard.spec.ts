@@ -1,3 +1,4 @@
+import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, screenshots, test, withNode } from './fixtures.ts';
 
 test('a guarded cluster wants its name for whatever destroys something, and for nothing else', async ({
@@ -25,6 +26,7 @@ test('a guarded cluster wants its name for whatever destroys something, and for 
   await goTo(page, 'overview');
   await withNode(page, 'n1', 'kill');
   const dialog = page.getByTestId('guard-dialog');
+  await expectAccessible(page, 'guard-dialog');
   await expect(dialog).toContainText('n1 is killed.');
   await page.getByTestId('guard-name').fill('prod');
   await expect(page.getByTestId('guard-do')).toHaveAttribute('aria-disabled', 'true');

@@ -237,11 +237,16 @@ test.describe('the detail of a key', () => {
       await expect(result).toContainText('mine@example.com');
       await screenshots(page, 'detail-merge');
       // Whoever comes to the buttons of a change sees its texts.
-      await page.setViewportSize({ width: 1000, height: 700 });
-      await page.getByTestId('merge-next').focus();
-      for (const block of await page.getByTestId('merge-block').all()) {
-        await page.keyboard.press('Tab');
-        await expect(block.locator('.side').last()).toBeInViewport({ ratio: 0.9 });
+      for (const size of [
+        { width: 1000, height: 700 },
+        { width: 640, height: 400 },
+      ]) {
+        await page.setViewportSize(size);
+        await page.getByTestId('merge-next').focus();
+        for (const block of await page.getByTestId('merge-block').all()) {
+          await page.keyboard.press('Tab');
+          await expect(block.locator('.side').last()).toBeInViewport({ ratio: 0.9 });
+        }
       }
       await page.setViewportSize({ width: 1280, height: 800 });
       await page.getByTestId('merge-next').click();

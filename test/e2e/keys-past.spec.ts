@@ -1,5 +1,6 @@
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { hasEtcd } from './etcd.ts';
 import { expect, goTo, runCode, screenshots, test } from './fixtures.ts';
 
@@ -56,6 +57,7 @@ test.describe('looking back', () => {
       await expect(page.getByTestId('past-diff')).toContainText('second a');
       await screenshots(page, 'past-restore');
       await client.put('/past/a', 'third a');
+      await expectAccessible(page, 'past-restore-dialog');
       await page.getByTestId('past-restore-do').click();
       await expect(page.getByTestId('past-conflict')).toBeVisible();
       expect(lastOf('/past/a')).toBe('third a');

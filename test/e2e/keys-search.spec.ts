@@ -100,7 +100,9 @@ test.describe('the search through keys', () => {
     await expect(page.getByTestId('find-list')).toBeFocused();
     await page.keyboard.press('Shift+ArrowDown');
     await expect(page.getByTestId('keys-marked')).toContainText('2 selected');
-    await page.keyboard.press('Delete');
+    // The menu of a selected row is that of all.
+    await page.keyboard.press('ContextMenu');
+    await page.getByTestId('menu-row-delete').click();
     await page.getByTestId('bulk-run').click();
     await page.getByTestId('bulk-close').click();
     await expect(hits).toHaveText([/6\/old/]);

@@ -2,6 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { Page } from '@playwright/test';
 import { etcdctl } from '../support/cluster.ts';
+import { expectAccessible } from './a11y.ts';
 import { hasEtcd } from './etcd.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from './fixtures.ts';
 import { savedBy } from './saved.ts';
@@ -60,6 +61,7 @@ test.describe('keys in files', () => {
 
     for (const format of ['JSON lines', 'YAML']) {
       const path = await exportAs(page, format);
+      if (format === 'YAML') await expectAccessible(page, 'export-dialog');
       if (format === 'YAML') await screenshots(page, 'export');
       const named = info.outputPath(format === 'YAML' ? 'keys.yaml' : 'keys.jsonl');
       await writeFile(named, await readFile(path));
@@ -75,6 +77,7 @@ test.describe('keys in files', () => {
       await expect(page.getByTestId('keys-none')).toBeVisible();
       await (format === 'YAML' ? drop : importFrom)(page, named);
       await expect(page.getByTestId('import-adds')).toContainText(`${KEYS + 1} keys`);
+      await expectAccessible(page, 'import-dialog');
       await page.getByTestId('import-run').click();
       await expect(page.getByTestId('bulk-outcome')).toContainText(`${KEYS + 1} keys changed`);
       await page.getByTestId('import-close').click();

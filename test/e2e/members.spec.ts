@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { EtcdCluster, hasEtcd } from './etcd.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
@@ -54,6 +55,7 @@ test(
     await goTo(page, 'members');
     await expect(page.getByTestId('members-sentence')).toContainText('3 voters, 2 must agree');
     await page.getByTestId('member-add').click();
+    await expectAccessible(page, 'member-dialog');
     // Nobody has to wait for it. Both at once, or it might be done in between.
     await page.getByTestId('member-dialog').evaluate((dialog) => {
       for (const id of ['member-submit', 'member-cancel']) {

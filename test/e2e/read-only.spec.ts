@@ -1,3 +1,4 @@
+import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
 test.describe('a change to a cluster', () => {
@@ -29,6 +30,7 @@ test.describe('a change to a cluster', () => {
     await expect(page.getByTestId('read-only')).toBeVisible();
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-allow-writing').click();
+    await expectAccessible(page, 'allow-writing');
     await page.getByTestId('allow-writing-do').click();
     await expect(page.getByTestId('read-only')).toBeHidden();
     await goTo(page, 'keys');

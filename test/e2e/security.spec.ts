@@ -1,5 +1,6 @@
 import { inFull } from '../support/full.ts';
 import { etcdctl } from '../support/tools.ts';
+import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
 
 test(
@@ -20,6 +21,7 @@ test(
     // By another test of this cluster.
     const killedBefore = await killed();
     await menu('menu-secure');
+    await expectAccessible(page, 'secure-cluster');
     await expect(page.getByTestId('secure-programs')).toHaveText('No other program');
     await screenshots(page, 'secure');
     await page.getByTestId('secure-do').click();
@@ -50,6 +52,7 @@ test(
     await page.getByTestId('users-do').click();
     await expect(page.getByTestId('users-dialog')).toBeHidden();
     await menu('menu-connect');
+    await expectAccessible(page, 'connection');
     await page.getByTestId('connection-user').selectOption('ci');
     await expect(code).toContainText('--user');
     await page.getByTestId('connection-certificate').check();

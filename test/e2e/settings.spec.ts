@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { unzip } from '../../src-main/services/testing/unzip.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test } from './fixtures.ts';
 import { launchApp } from './hosts.ts';
 import { savedBy } from './saved.ts';
@@ -22,6 +23,7 @@ test(
   { tag: [inFull.tag, ownApp.tag] },
   async ({ page, app, dataDir }, testInfo) => {
     await page.keyboard.press('Control+,');
+    await expectAccessible(page, 'settings');
     await screenshots(page, 'settings');
     await choose(page, 'theme', 'Dark');
     await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
@@ -52,6 +54,7 @@ test(
 
 test('a stop says what it comes to, unless that is not wanted', inFull, async ({ page }) => {
   await runFromPalette(page, 'Stop cluster');
+  await expectAccessible(page, 'stop-dialog');
   await expect(page.getByTestId('stop-dialog')).toContainText('3 nodes stop');
   await screenshots(page, 'stop-cluster');
   await page.keyboard.press('Escape');
@@ -69,6 +72,7 @@ test('diagnostics are listed, saved, and free of secrets', async ({ page, dataDi
   await page.getByTestId('logs-diagnostics').click();
   const files = page.getByTestId('diagnostics-file');
   await expect(files.filter({ hasText: 'clusters/dev/n1.log' })).toBeVisible();
+  await expectAccessible(page, 'diagnostics');
   await screenshots(page, 'diagnostics');
   const { path } = await savedBy(page, () => page.getByTestId('diagnostics-save').click());
   const texts = unzip(readFileSync(path));
@@ -85,6 +89,7 @@ test('about tells the versions that a report needs', inFull, async ({ page }) =>
   const about = page.getByTestId('about');
   await expect(about).toContainText(`Node.js`);
   await expect(about).toContainText('MIT');
+  await expectAccessible(page, 'about');
   await screenshots(page, 'about');
 });
 

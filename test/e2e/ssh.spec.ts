@@ -1,5 +1,6 @@
 import { hasSshd, startSshd, type TestSshd } from '../../src-main/remote/testing/sshd.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { Etcd, hasEtcd } from './etcd.ts';
 import { expect, healthy, ownApp, screenshots, test } from './fixtures.ts';
 
@@ -26,6 +27,7 @@ test.describe('a cluster behind a host with SSH', { tag: [inFull.tag, ownApp.tag
     await page.getByTestId('connect-ssh').press('Enter');
     const question = page.getByTestId('ssh-question');
     await expect(question).toContainText('The authenticity of host');
+    await expectAccessible(page, 'ssh-question');
     await screenshots(page, 'ssh-question');
     await page.getByTestId('ssh-answer').fill('yes');
     await page.getByTestId('ssh-answer').press('Enter');

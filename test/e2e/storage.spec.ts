@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, onPath } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { Etcd, hasEtcd } from './etcd.ts';
 import {
   addRemote,
@@ -83,6 +84,7 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   await page.getByRole('button', { name: /^Compact/ }).click();
   await page.getByRole('radio', { name: 'To a time' }).click();
   await page.getByTestId('compact-time').fill('1d');
+  await expectAccessible(page, 'compact-dialog');
   await expect(page.getByTestId('compact-problem')).toContainText('not known');
   await page.getByTestId('compact-time').fill('nonsense');
   await expect(page.getByTestId('compact-problem')).toContainText('13:05');
@@ -107,6 +109,7 @@ async function restore(page: Page, file: string): Promise<void> {
   await page.getByTestId('restore-open').click();
   await page.getByTestId('restore-file').fill(damaged);
   await page.getByRole('radio', { name: '1 node' }).click();
+  await expectAccessible(page, 'restore-dialog');
   await page.getByTestId('restore-submit').click();
   await expect(page.getByTestId('restore-error')).toContainText('checksum');
   await screenshots(page, 'storage-restore');
@@ -151,6 +154,7 @@ test('storage: sizes against the quota, compact to a revision, defragment', {
   }
   await screenshots(page, 'storage');
   await page.getByRole('button', { name: /^Defragment/ }).click();
+  await expectAccessible(page, 'defrag-dialog');
   await page.getByTestId('defrag-start').click();
   await expect(page.locator('[data-testid="defrag-row"][data-state="done"]')).toHaveCount(3);
 });
@@ -222,6 +226,7 @@ test(
     await expect(shown).toContainText('Off');
     await page.getByTestId('auto-change').click();
     await page.getByTestId('auto-dialog').getByRole('radio', { name: 'By revisions' }).click();
+    await expectAccessible(page, 'auto-dialog');
     await page.getByTestId('auto-retention').fill('many');
     await expect(page.getByTestId('auto-problem')).toBeVisible();
     await expect(page.getByTestId('auto-submit')).toBeDisabled();

@@ -1,4 +1,5 @@
 import { etcdctl } from '../support/tools.ts';
+import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
 
 test(
@@ -20,6 +21,7 @@ test(
     };
     await page.getByTestId('role-new').click();
     await page.getByTestId('role-name').fill('invoices');
+    await expectAccessible(page, 'users-dialog');
     await page.getByTestId('role-key').fill('/billing/');
     await page.getByRole('button', { name: 'Add keys' }).click();
     const second = page.getByTestId('role-permission').nth(1);
@@ -32,6 +34,7 @@ test(
     await screenshots(page, 'users-role');
     await save();
     await page.getByTestId('user-new').click();
+    await expectAccessible(page, 'users-dialog');
     await page.getByTestId('user-name').fill('billing');
     await page.getByTestId('user-password').fill('word');
     await page.getByTestId('role-invoices').check();
@@ -44,6 +47,7 @@ test(
 
     await page.getByTestId('access-switch').click();
     await expect(page.getByTestId('access-who')).toHaveText('One other user can log in.');
+    await expectAccessible(page, 'users-dialog');
     await page.getByTestId('root-password').fill('secret');
     await screenshots(page, 'users-on');
     await save();

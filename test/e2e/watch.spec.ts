@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
 import { TestClient } from '../support/client.ts';
 import { until } from '../support/cluster.ts';
+import { expectAccessible } from './a11y.ts';
 import {
   expect,
   goTo,
@@ -102,6 +103,13 @@ test.describe('watches', () => {
       ).toBeInViewport();
       await expect(pane.getByTestId('watch-status')).toHaveText('Live');
     }
+    // The keys begin at the newest event, and hold the list as the wheel does.
+    await page.keyboard.press('ArrowUp');
+    await page.keyboard.press('ArrowUp');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Held');
+    await expect(pane.locator('.row.active')).toContainText('/long/298');
+    await page.keyboard.press('End');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
   });
 
   test('pause, search, filter, detail with the change, export', async ({
@@ -186,6 +194,7 @@ test.describe('watches', () => {
     const pane = await openWatch(page, '/');
     await page.keyboard.press('r');
     const dialog = page.getByTestId('watch-rules');
+    await expectAccessible(page, 'watch-rules');
     await dialog.getByTestId('rule-prefix').fill('/alarm/');
     await dialog.getByTestId('rule-threshold').fill('3');
     await dialog.getByTestId('rule-add').click();

@@ -68,6 +68,7 @@ function headline({ ok, problem }: EndpointTest): string {
             <span class="what">{stepText(step, test)}</span>
             <span class="faint">
               {#if state === 'untried'}{w('notTried')}
+              {:else if state === 'failed'}{w('stepFailed')}
               {:else if step === 'reach' && test.latencyMs !== null}{formatLatency(test.latencyMs)}
               {:else if step === 'speak' && test.ok}
                 {test.version === null ? w('versionUntold') : w('version', { version: test.version })}

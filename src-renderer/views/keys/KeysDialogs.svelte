@@ -85,8 +85,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   onclose();
   if (!hasWritten) return;
   browser.clearMarks();
-  if (finder.ran !== null) finder.run(browser.pages.listed);
-  await browser.refresh();
+  await model.readAnew();
   if (renamedTo !== null) browser.openKey(renamedTo);
 }
 </script>

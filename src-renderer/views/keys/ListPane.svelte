@@ -133,9 +133,22 @@ function markedCommands(): string {
   return readsInShell(browser.markedScope, reach)(app.shell) ?? '';
 }
 
+/** A row that is selected stands for all that are. */
+function scopeAt(target: RowTarget): BulkScope {
+  const isMarked =
+    target.kind === 'key' ? browser.isMarked(target.row) : browser.markOf(target.prefix) === 'all';
+  return isMarked && browser.markedCount > 1 ? browser.markedScope : scopeOf(target);
+}
+
+/** A key of the keyboard has no tooltip to say why it does nothing. */
+function change(action: BulkKind, scope: BulkScope): void {
+  if (refusal === null) onbulk(action, scope);
+  else app.toasts.failed(refusal);
+}
+
 const commands: RowCommands = {
-  deleteMarked: () => onbulk('delete', browser.markedScope),
-  change: (target, action) => onbulk(action, scopeOf(target)),
+  deleteMarked: () => change('delete', browser.markedScope),
+  change: (target, action) => change(action, scopeAt(target)),
   edit: () => onedit(),
   menu: (target, at) => {
     menu = { target, anchor: { focus, getBoundingClientRect: () => at } };
@@ -224,7 +237,7 @@ const commands: RowCommands = {
   {reach}
   {refusal}
   onbulk={commands.change}
-  onexport={(target) => onexport(scopeOf(target))}
+  onexport={(target) => onexport(scopeAt(target))}
   onclose={() => (menu = null)}
 />
 

@@ -72,7 +72,7 @@ export class KeysModel {
     this.tree = new KeyTree(client, id);
     this.finder = new KeyFinder(client, id);
     this.mode = new ListMode(browserStorage(), id);
-    this.operations = new OperationsModel(client, id, () => void this.browser.refresh());
+    this.operations = new OperationsModel(client, id, () => void this.readAnew());
     this.recentTxns = new RecentTxns(browserStorage(), id);
   }
 
@@ -117,6 +117,13 @@ export class KeysModel {
     Object.assign(finder, { text, mode: 'contains', isOpen: true });
     if (!browser.pages.loaded || !isEveryKey(browser.pages.listed)) await browser.start('');
     finder.run(browser.pages.listed, browser.past);
+  }
+
+  /** Many keys have changed: also those that were found are not what they were. */
+  async readAnew(): Promise<void> {
+    const { browser, finder } = this;
+    if (finder.ran !== null) finder.run(browser.pages.listed, browser.past);
+    await browser.refresh();
   }
 
   /** A cluster that is back is read again without being asked. */

@@ -16,7 +16,7 @@ import EventList from './EventList.svelte';
 import FirstSteps from './FirstSteps.svelte';
 import NodeFacts from './NodeFacts.svelte';
 import NodeTable from './NodeTable.svelte';
-import { NodeActions, startFailureOf } from './node-actions.svelte.ts';
+import { NodeActions, startFailureOf, votersWithout } from './node-actions.svelte.ts';
 import { goesOnWithout, nodeActions } from './node-menu.ts';
 import { wayBack } from './node-state.ts';
 import { isAlive } from './overview-model.ts';
@@ -74,7 +74,10 @@ const confirmation = $derived.by(() => {
       button: w('doStopCluster', { n: runningNodes }),
     };
   }
-  const { left, had, node } = pending;
+  // Nodes come and go while the question stands.
+  const { node } = pending;
+  const left = votersWithout(node, overview);
+  const had = overview.voting.up >= overview.quorum;
   const figures = { left, n: overview.nodes.length, quorum: overview.quorum };
   const words = { stop: 'doStop', kill: 'doKill', restart: 'doRestart', pause: 'doPause' } as const;
   const lost = had ? w('confirmBreaks', figures) : w('confirmNoQuorum', figures);

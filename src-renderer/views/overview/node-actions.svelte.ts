@@ -13,9 +13,7 @@ type Taking = 'stop' | 'kill' | 'restart' | 'pause';
 export type NodeAction = Giving | Taking;
 
 /** An action that must be confirmed: it ends the quorum or stops the cluster, or may be a slip. */
-export type Pending =
-  | { kind: 'node'; action: Taking; node: string; left: number; had: boolean }
-  | { kind: 'cluster' };
+export type Pending = { kind: 'node'; action: Taking; node: string } | { kind: 'cluster' };
 
 /** An action that was refused. */
 export interface Failure {
@@ -63,11 +61,8 @@ export class NodeActions {
   ask(action: NodeAction, node: string, overview: ClusterOverview, isTyped = false): void {
     if (this.running.has(node)) return;
     if (action !== 'start' && action !== 'resume') {
-      const { voting } = overview;
-      const left = votersWithout(node, overview);
-      if (isTyped || left < voting.quorum) {
-        const had = voting.up >= voting.quorum;
-        this.pending = { kind: 'node', action, node, left, had };
+      if (isTyped || votersWithout(node, overview) < overview.voting.quorum) {
+        this.pending = { kind: 'node', action, node };
         return;
       }
     }

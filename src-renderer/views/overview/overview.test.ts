@@ -338,7 +338,7 @@ describe('NodeActions', () => {
     nodeActions(healthy, actions, w)
       .find(({ id }) => id === 'stop-n3')
       ?.run();
-    expect(actions.pending).toMatchObject({ action: 'stop', node: 'n3', left: 2 });
+    expect(actions.pending).toMatchObject({ action: 'stop', node: 'n3' });
     expect(fake.calls).toEqual([]);
   });
 
@@ -350,8 +350,6 @@ describe('NodeActions', () => {
       kind: 'node',
       action: 'stop',
       node: 'n2',
-      left: 1,
-      had: true,
     });
     expect(fake.calls).toEqual([]);
     actions.cancel();
@@ -364,7 +362,7 @@ describe('NodeActions', () => {
   it('asks for a restart that interrupts service, never for a start', () => {
     const { fake, actions } = setup();
     actions.ask('restart', 'n1', overview([leader]));
-    expect(actions.pending).toMatchObject({ action: 'restart', left: 0 });
+    expect(actions.pending).toMatchObject({ action: 'restart' });
     actions.ask('start', 'n2', overview([downNode('n2')]));
     expect(fake.lastCall('nodes.start').input).toMatchObject({ node: 'n2' });
   });

@@ -81,6 +81,8 @@ function onatend(atEnd: boolean): void {
 // Once the list runs again its end comes into view, also if nothing was held meanwhile.
 $effect(() => {
   if (session.hold.reason !== null) return;
+  // How it moves then is nobody's wish to read.
+  intent.forget();
   void tick().then(() => list?.reveal(untrack(() => events.length) - 1));
 });
 // Another filter makes another list: it is shown from its end, without a cursor.

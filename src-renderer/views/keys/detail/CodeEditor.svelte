@@ -45,6 +45,7 @@ const w = useWords(keyDetailWords);
 let host: HTMLDivElement | undefined = $state();
 let view = $state.raw<CodeEditorView | null>(null);
 let failed = $state(false);
+let heightPx = $state(0);
 
 const settings = $derived.by((): EditorSettings => {
   const phrases = editorPhrases(w);
@@ -89,6 +90,11 @@ $effect(() => {
   view?.setMarks(marks);
 });
 
+$effect(() => {
+  void heightPx;
+  untrack(() => view)?.keepCursorInSight();
+});
+
 export function focus(): void {
   view?.focus();
 }
@@ -104,7 +110,7 @@ function onkeydown(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the editor inside is what takes the keys) -->
-<div class="code" bind:this={host} {onkeydown} data-ready={view !== null}></div>
+<div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} data-ready={view !== null}></div>
 {#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
 
 <style>

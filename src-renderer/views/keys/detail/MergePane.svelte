@@ -201,6 +201,8 @@ function choose(index: number, choice: Choice): void {
     flex-direction: column;
     flex: 1;
     min-height: 0;
+    /* In a low window, rather than texts without any height. */
+    overflow-y: auto;
   }
   .foot-bar {
     flex-wrap: wrap;
@@ -230,7 +232,7 @@ function choose(index: number, choice: Choice): void {
   }
   .blocks {
     flex: 1.1 1 0;
-    min-height: 0;
+    min-height: 132px;
     overflow: auto;
   }
   .block {
@@ -239,6 +241,11 @@ function choose(index: number, choice: Choice): void {
   }
   .block.open {
     box-shadow: inset 2px 0 0 var(--warn);
+  }
+  @container key (max-width: 420px) {
+    .section:not(.result-head) > h4 {
+      display: none;
+    }
   }
   .section > span {
     overflow: hidden;
@@ -250,8 +257,9 @@ function choose(index: number, choice: Choice): void {
     top: 0;
     background: var(--bg-0);
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
-    gap: var(--s-2);
+    gap: 0 var(--s-2);
     padding: var(--s-2) var(--s-3) var(--s-1) var(--gutter);
     font-size: var(--text-sm);
   }
@@ -292,6 +300,6 @@ function choose(index: number, choice: Choice): void {
   .result {
     display: flex;
     flex: 1 1 0;
-    min-height: 0;
+    min-height: 96px;
   }
 </style>

@@ -198,6 +198,11 @@ export class CodeEditorView {
     this.#view.dispatch({ effects: EditorView.scrollIntoView(place, { y: 'center' }) });
   }
 
+  /** For one who types while the editor gets lower. */
+  keepCursorInSight(): void {
+    if (this.#view.hasFocus) this.#view.dispatch({ scrollIntoView: true });
+  }
+
   focus(): void {
     this.#view.focus();
   }

@@ -64,7 +64,8 @@ const untold = $derived(check.changes + check.kept - present.length);
   </dl>
   {#if isDone}<p>{w('nothing')}</p>{/if}
   {#if check.sample.length > 0}
-    <ul class="list" data-testid="import-sample">
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, and may have nothing else to focus) -->
+    <ul class="list" tabindex="0" data-testid="import-sample">
       {#each present as one, index (index)}
         {@const text = displayBytes(one.key)}
         {@const choice: Choice = run.takes(one.key) ? 'take' : 'keep'}

@@ -1,0 +1,21 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ROOT } from './tools.ts';
+
+function found(folder: string, ending: string, pattern: RegExp): string[] {
+  const files = readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' });
+  return files
+    .filter((file) => file.endsWith(ending))
+    .flatMap((file) => [...readFileSync(join(ROOT, folder, file), 'utf8').matchAll(pattern)])
+    .map(([, name = '']) => name);
+}
+
+test('axe looks at every dialog in a browser test', () => {
+  // Up to the first element inside it. One that is named by its user has braces.
+  const dialog = /<(?:ClusterForm)?Dialog\b[^<]*?testid="([^"{]+)"/g;
+  const dialogs = found('src-renderer', '.svelte', dialog);
+  const judged = found('test/e2e', '.spec.ts', /expectAccessible\([\w.]+, '([^']+)'\)/g);
+  expect(dialogs).toContain('create-dialog');
+  expect(dialogs.filter((name) => !judged.includes(name))).toEqual([]);
+});

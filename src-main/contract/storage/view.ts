@@ -40,7 +40,7 @@ export interface StorageView {
   unreachable: {
     name: string;
     error: string;
-    why?: 'stopped' | 'starting' | 'notStarted' | 'refuses' | 'unseen';
+    why?: 'stopped' | 'paused' | 'starting' | 'notStarted' | 'refuses' | 'unseen';
   }[];
   /** Members of this etcd end if the disk has no room for a second copy of their database. */
   defragNeedsRoom?: boolean;

@@ -37,6 +37,7 @@ it('says why a member tells no size, and blames none that may be well', () => {
   expect(why({ reach: 'unseen', name: 'ab' })).toBe('notStarted');
   expect(why({ reach: 'refuses' })).toBe('refuses');
   expect(why({ process: { pid: null } })).toBe('stopped');
+  expect(why({ process: { pid: 7, state: 'paused' } })).toBe('paused');
   expect(why({ process: { pid: 7 } })).toBe('starting');
   expect(why({ error: 'connection refused' })).toBeUndefined();
 });

@@ -36,6 +36,7 @@ type Unreachable = StorageView['unreachable'][number];
 export function silenceOf({ name, memberId, error, process, reach }: NodeView): Unreachable {
   if (process !== null && process.pid === null)
     return { name, error: 'not running', why: 'stopped' };
+  if (process?.state === 'paused') return { name, error: 'paused', why: 'paused' };
   if (process !== null && error === null) return { name, error: 'starting', why: 'starting' };
   if (reach === 'refuses') return { name, error: 'it tells this user nothing', why: 'refuses' };
   // Only members that never ran have no name of their own.

@@ -12,6 +12,7 @@ const w = useWords(storageWords);
 
 const SILENCE = {
   stopped: 'silenceStopped',
+  paused: 'silencePaused',
   starting: 'silenceStarting',
   notStarted: 'silenceNotStarted',
   refuses: 'silenceRefuses',

@@ -256,6 +256,7 @@ function choose(index: number, choice: Choice): void {
     position: sticky;
     top: 0;
     background: var(--bg-0);
+    box-shadow: inherit;
     display: flex;
     flex-wrap: wrap;
     align-items: center;

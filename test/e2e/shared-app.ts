@@ -1,3 +1,4 @@
+import { expect } from '@playwright/test';
 import { connectToApp } from '../../src-main/hosts/control/client.ts';
 import { removeDir, tempDir } from '../support/cluster.ts';
 import { closeChromium, launchApp, openInBrowser, type RunningApp, serve } from './hosts.ts';
@@ -83,6 +84,8 @@ export class SharedApp {
       }
       await app.call('clusters.start', dev);
       await app.follow('cluster.overview', dev, ({ cluster }) => cluster.health === 'healthy');
+      // The overview has connections of its own: the others may take a moment longer after a start.
+      await expect(() => app.call('keys.count', { ...dev, key: ZERO })).toPass();
       await app.follow('leases.follow', dev, async ({ added }) => {
         const ids = added.split(' ').filter(Boolean);
         if (ids.length > 0) await app.call('leases.revoke', { ...dev, ids });

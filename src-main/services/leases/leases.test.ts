@@ -90,6 +90,22 @@ it('tells the times of leases before it waits for their keys, and asks for these
   leases.dispose();
 });
 
+it('tells nobody of a failure from before they asked', async () => {
+  let refuse = () => {};
+  const answers = [
+    new Promise((_, reject) => {
+      refuse = () => reject(new Error('connection refused'));
+    }),
+  ];
+  const etcd = { leases: () => answers.shift() ?? Promise.resolve({ leases: [] }) };
+  const leases = new LeaseInspector(etcd as unknown as EtcdConnection, new FakeClock());
+  leases.count({ push: () => {}, end: () => {} });
+  const first = new Promise((push, end) => leases.follow({ push, end }, 'all'));
+  refuse();
+  await expect(first).resolves.toMatchObject({ total: 0 });
+  leases.dispose();
+});
+
 it('counts them again only once members have applied something', async () => {
   const clock = new FakeClock();
   let [applied, asked] = ['1', 0];

@@ -31,7 +31,13 @@ export class Poller implements Disposable {
 
   /** Called after each round, with what it threw or null. The first round starts at once. */
   follow(onRound: (error: unknown) => void): Disposable {
-    const subscription = this.#rounds.on(onRound);
+    // A round that began earlier may fail for what is over by now, and another one follows it at once.
+    let isEarlier = this.#running;
+    const subscription = this.#rounds.on((error) => {
+      const isStale = isEarlier && error !== null;
+      isEarlier = false;
+      if (!isStale) onRound(error);
+    });
     this.runSoon();
     return {
       dispose: () => {

@@ -35,7 +35,7 @@ export class EventLog {
       ({ kind, detail }) => kind === 'leader' && detail.term === term,
     );
     const won = this.#events[at];
-    if (won === undefined) return;
+    if (won === undefined || this.#wasSeenBefore(won)) return;
     const before = this.#events.find(({ id, kind }) => id < won.id && /leader/i.test(kind));
     const lost = before?.kind === 'noLeader' ? before : undefined;
     const last = this.#events.find(
@@ -64,6 +64,23 @@ export class EventLog {
     if (before?.kind === 'leader' && before.node !== null && lostAtMs !== null && unseen !== 1) {
       this.add({ ...leaderLost(before.node, Number(before.detail.term)), atMs: lostAtMs });
     }
+  }
+
+  /**
+   * One who is seen again in its term was not elected again. If nothing happened to it meanwhile it has led all the time, and
+   * one look had old answers: that it was lost is taken back.
+   */
+  #wasSeenBefore(won: ClusterEvent): boolean {
+    const own = this.#events.filter(({ node, id }) => node === won.node && id <= won.id);
+    const isOfTerm = ({ kind, detail }: ClusterEvent) =>
+      kind === 'leader' && detail.term === won.detail.term;
+    const first = own.find((event) => event !== won && isOfTerm(event));
+    if (first === undefined) return false;
+    const since = own.filter(({ id }) => id > first.id);
+    if (since.every(({ kind }) => kind === 'leader' || kind === 'noLeader')) {
+      this.#events = this.#events.filter((event) => !since.includes(event));
+    }
+    return true;
   }
 
   drop(kind: ClusterEvent['kind']): void {

@@ -61,7 +61,7 @@ describe('the table', () => {
     leases.query = '0x694D9B';
     expect(shown(leases)).toEqual(['694d9b']);
     leases.query = 'app/W';
-    expect(shown(leases)).toEqual(['694d9b']);
+    expect([shown(leases), leases.unsearchedCount]).toEqual([['694d9b'], 0]);
     leases.query = '';
     leases.filter = 'expiring';
     expect(shown(leases)).toEqual(['694d9a']);

@@ -9,7 +9,7 @@ import { ContractCallError } from '../../api/client.ts';
 import { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import { downNode, FakeClient, node, overview, summary } from '../../testing/fake-client.ts';
 import { Activity } from './activity.svelte.ts';
-import { NodeActions, startFailureOf } from './node-actions.svelte.ts';
+import { NodeActions, startFailureOf, votersWithout } from './node-actions.svelte.ts';
 import { nodeActions } from './node-menu.ts';
 import { eventText, isLagging, LAG_ENTRIES, shortAddress } from './overview-model.ts';
 import { capabilities, diagnosis, recoverySteps, startOrder } from './quorum-help.ts';
@@ -339,6 +339,7 @@ describe('NodeActions', () => {
       .find(({ id }) => id === 'stop-n3')
       ?.run();
     expect(actions.pending).toMatchObject({ action: 'stop', node: 'n3' });
+    expect(votersWithout('n3', healthy)).toBe(2);
     expect(fake.calls).toEqual([]);
   });
 
@@ -351,6 +352,7 @@ describe('NodeActions', () => {
       action: 'stop',
       node: 'n2',
     });
+    expect(votersWithout('n2', two)).toBe(1);
     expect(fake.calls).toEqual([]);
     actions.cancel();
     expect(actions.pending).toBeNull();
@@ -363,6 +365,7 @@ describe('NodeActions', () => {
     const { fake, actions } = setup();
     actions.ask('restart', 'n1', overview([leader]));
     expect(actions.pending).toMatchObject({ action: 'restart' });
+    expect(votersWithout('n1', overview([leader]))).toBe(0);
     actions.ask('start', 'n2', overview([downNode('n2')]));
     expect(fake.lastCall('nodes.start').input).toMatchObject({ node: 'n2' });
   });

@@ -1,0 +1,25 @@
+import { expect, test, vi } from 'vitest';
+import type { ContractClient } from '../../api/client.ts';
+import { displayBytes, utf8Encode } from '../../lib/bytes.ts';
+import { KeyLookup } from './key-lookup.svelte.ts';
+
+async function lookUp(call: () => Promise<unknown>): Promise<KeyLookup> {
+  const lookup = new KeyLookup({ call } as Pick<ContractClient, 'call'>, 'dev');
+  lookup.look('/a');
+  expect(lookup.isLooking).toBe(true);
+  await vi.waitFor(() => expect(lookup.isLooking).toBe(false), { timeout: 30_000 });
+  return lookup;
+}
+
+test('names each lease by the first key that was found, and says if there are more', async () => {
+  const row = (key: string, lease: string | null) => ({ key: utf8Encode(key), lease });
+  const rows = [row('/a1', null), row('/a2', '7'), row('/a3', '7')];
+  const { found, isCut } = await lookUp(async () => ({ rows, next: utf8Encode('/a3') }));
+  expect([...found].map(([id, key]) => [id, displayBytes(key)])).toEqual([['7', '/a2']]);
+  expect(isCut).toBe(true);
+});
+
+test('ends where the keys cannot be read', async () => {
+  const { found, isCut } = await lookUp(() => Promise.reject(new Error('permission denied')));
+  expect([found.size, isCut]).toEqual([0, false]);
+});

@@ -33,6 +33,7 @@ const isPacking = process.env.npm_package_resolved !== undefined;
 if (process.argv.includes('--if-packing') && !isPacking) process.exit(0);
 if (process.argv.includes('--if-needed') && isBuilt()) process.exit(0);
 rmSync(stamp, { force: true });
+rmSync(join(root, 'dist', 'main', 'cache'), { recursive: true, force: true });
 const results = await Promise.all(['build:main', 'build:renderer'].map(run));
 if (results.includes(false)) process.exit(1);
 mkdirSync(join(root, 'dist'), { recursive: true });

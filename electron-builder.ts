@@ -39,8 +39,7 @@ export default (): Configuration => {
     files: [
       'package.json',
       'LICENSE',
-      'dist/main/app/**/*',
-      'dist/main/node/*',
+      'dist/main/{app,cli,node}/*',
       'dist/renderer/**/*',
       'bin/{raftdeck,needs-node.js,package.json}',
       'resources/icons/icon.png',

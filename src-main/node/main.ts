@@ -1,4 +1,3 @@
-import { pathToFileURL } from 'node:url';
 import { type Clock, systemClock } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
@@ -199,8 +198,4 @@ function complain(error: unknown): void {
   if (error instanceof CodedError && error.hint !== undefined) {
     process.stderr.write(`  ${error.hint}\n`);
   }
-}
-
-if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
-  runNode(process.argv.slice(2)).then((code) => process.exit(code));
 }

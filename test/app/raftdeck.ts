@@ -13,7 +13,7 @@ export const BIN = join(ROOT, 'bin', 'raftdeck');
 
 /** These tests run what users run: the built program. */
 export function requireBuild(): void {
-  if (existsSync(join(ROOT, 'dist', 'main', 'app', 'cli.js'))) return;
+  if (existsSync(join(ROOT, 'dist', 'main', 'cli', 'cli.js'))) return;
   throw new Error('dist/main is missing: run "npm run build" first');
 }
 

@@ -120,7 +120,9 @@ function checkPackage(system: System, cpu: Cpu): void {
   it('has the licences of all that is in it', () => {
     const files = asar.listPackage(archive, { isPack: false });
     const licences = ['node_modules/lmdb/LICENSE', 'node_modules/pino/LICENSE', 'LICENSE'];
-    const ofBundled = ['dist/main/app/licenses.md', 'dist/renderer/licenses.md'];
+    const ofBundled = ['main/app', 'main/cli', 'main/node', 'renderer'].map(
+      (part) => `dist/${part}/licenses.md`,
+    );
     const expected = [...licences, ...ofBundled].map((file) => `/${file}`);
     expect(expected.filter((file) => !files.includes(file))).toEqual([]);
     // electron-builder moves them into the bundle only from an Electron that it has fetched itself.

@@ -21,6 +21,11 @@ export const RULES = [
     may: ['src-main/certificates/'],
     packages: ['node:*'],
   },
+  {
+    from: 'src-main/start/',
+    may: ['src-main/start/', 'src-main/node/main.ts'],
+    packages: ['node:*'],
+  },
   { from: 'src-main/contract/', may: ['src-main/contract/'], packages: ['zod'] },
   {
     from: 'src-main/node/raft/',
@@ -229,6 +234,7 @@ const SIMULATED = {
 
 /** What tests may import besides: Vitest, Node, and the helpers beside them. */
 const TEST_PACKAGES = [
+  'vite',
   'vitest',
   'node:*',
   '@grpc/grpc-js',

@@ -7,9 +7,9 @@ import { dirname, join } from 'node:path';
  */
 export function packageRoot(): string {
   let folder = import.meta.dirname;
-  while (!existsSync(join(folder, 'package.json'))) {
+  while (!existsSync(join(folder, 'resources'))) {
     const parent = dirname(folder);
-    if (parent === folder) throw new Error(`no package.json above ${import.meta.dirname}`);
+    if (parent === folder) throw new Error(`no resources above ${import.meta.dirname}`);
     folder = parent;
   }
   return folder;

@@ -1,6 +1,6 @@
 // A node whose clock runs faster than the world's, so that what takes it minutes takes a test seconds.
 // It is started with a node's flags, whose times are then its own.
-import { runNode } from '../../../dist/main/node/main.js';
+import { runNode } from '../../../dist/main/node/node.js';
 
 /** Also in lease-failover.test.ts. */
 const SPEED = 60;

@@ -1,0 +1,81 @@
+import { execFileSync } from 'node:child_process';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { transformWithOxc } from 'vite';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+
+let dir = '';
+const at = (...path: string[]) => join(dir, ...path);
+const say = (word: string) =>
+  writeFileSync(at('program', 'word.js'), `exports.word = () => '${word}';`);
+const start = (...flags: string[]) =>
+  execFileSync(process.execPath, [...flags, at('start.mjs')], { encoding: 'utf8' }).trim();
+const cached = () => readdirSync(at('cache')).map((name) => at('cache', name));
+/** A file that is written anew has another one. */
+const inodes = () => cached().map((file) => statSync(file).ino);
+
+beforeEach(async () => {
+  dir = mkdtempSync(join(tmpdir(), 'raftdeck-code-'));
+  mkdirSync(at('program'));
+  const source = join(import.meta.dirname, 'code-cache.ts');
+  const { code } = await transformWithOxc(readFileSync(source, 'utf8'), source);
+  const main = JSON.stringify(at('program', 'main.js'));
+  writeFileSync(at('start.mjs'), `${code}\nconsole.log(loadCached(${main}).said);`);
+  writeFileSync(
+    at('program', 'main.js'),
+    "exports.said = require('./word.js').word() + require('node:path').extname(__filename); // end",
+  );
+  say('one');
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+test('a second start takes what the first has left, and other flags have their own', () => {
+  expect(start()).toBe('one.js');
+  const first = inodes();
+  expect(first).toHaveLength(2);
+  expect([start(), inodes()]).toEqual(['one.js', first]);
+  expect([start('--max-semi-space-size=8'), cached().length]).toEqual(['one.js', 4]);
+});
+
+test('a changed file is run as it is now, although it is as long as before', () => {
+  start();
+  say('two');
+  expect(start()).toBe('two.js');
+});
+
+test('a damaged cache is not run, and is replaced', () => {
+  start();
+  const [main = '', word = ''] = cached();
+  const damaged = Buffer.from(readFileSync(word, 'latin1').replace('one', 'bad'), 'latin1');
+  expect(damaged.includes('bad')).toBe(true);
+  writeFileSync(word, damaged);
+  writeFileSync(main, '');
+  expect(start()).toBe('one.js');
+  expect(readFileSync(word).includes('bad')).toBe(false);
+  expect(statSync(main).size).toBeGreaterThan(0);
+});
+
+test.skipIf(process.platform === 'win32')('others cannot write it, whatever the umask', () => {
+  start('--import', 'data:text/javascript,process.umask(0)');
+  const modes = [at('cache'), ...cached()].map((path) => statSync(path).mode & 0o777);
+  expect(modes).toEqual([0o755, 0o644, 0o644]);
+});
+
+test('in Electron nothing is written', () => {
+  expect(start('--import', 'data:text/javascript,process.versions.electron="1"')).toBe('one.js');
+  expect(readdirSync(dir)).not.toContain('cache');
+});
+
+test('a program starts where no cache can be written', () => {
+  writeFileSync(at('cache'), 'in the way');
+  expect(start()).toBe('one.js');
+});

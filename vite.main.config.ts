@@ -1,0 +1,80 @@
+/*
+ * Three programs, chosen by --mode, each as a few files: they would read hundreds otherwise, packages included, before they do
+ * anything. They stand as deep as the parts that look for the node from their own place. What loads binaries or threads by file
+ * name stays outside.
+ */
+import { readFileSync } from 'node:fs';
+import { defineConfig, type Plugin, transformWithOxc, type UserConfig } from 'vite';
+
+const PRELOAD = 'src-main/hosts/electron/preload.cts';
+
+/** CommonJS among modules, and it imports nothing: only its types are taken away. */
+const preload: Plugin = {
+  name: 'preload',
+  async generateBundle() {
+    const { code } = await transformWithOxc(readFileSync(PRELOAD, 'utf8'), PRELOAD, { lang: 'ts' });
+    this.emitFile({ type: 'asset', fileName: 'preload.cjs', source: code });
+  },
+};
+
+/** Only that can be loaded by start/code-cache.ts. */
+const commonJs: Plugin = {
+  name: 'common-js',
+  outputOptions: (given) => ({ ...given, format: 'cjs', strict: true, dynamicImportInCjs: false }),
+  generateBundle() {
+    this.emitFile({ type: 'asset', fileName: 'package.json', source: '{ "type": "commonjs" }\n' });
+  },
+};
+
+/** `raftdeck node` runs the built node, and needs no copy of it. */
+const builtNode: Plugin = {
+  name: 'built-node',
+  enforce: 'pre',
+  resolveId: (id) =>
+    id.endsWith('/node/main.ts') ? { id: '../node/node.js', external: true } : undefined,
+};
+
+const codeCache = { 'code-cache': 'src-main/start/code-cache.ts' };
+const keyFileReader = { 'key-file-reader': 'src-main/services/keys/files/key-file-reader.ts' };
+
+const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string> }> = {
+  node: {
+    plugins: [commonJs],
+    input: { main: 'src-main/start/node.ts', node: 'src-main/node/main.ts', ...codeCache },
+  },
+  cli: {
+    plugins: [commonJs, builtNode],
+    input: { cli: 'src-main/hosts/cli/main.ts', ...keyFileReader, ...codeCache },
+  },
+  // Modules: Electron waits for what its entry awaits.
+  app: {
+    plugins: [preload],
+    input: { window: 'src-main/hosts/electron/main.ts', ...keyFileReader },
+  },
+};
+
+export default defineConfig(({ mode }): UserConfig => {
+  const program = PROGRAMS[mode];
+  if (program === undefined) throw new Error(`--mode is one of ${Object.keys(PROGRAMS)}`);
+  return {
+    publicDir: false,
+    plugins: program.plugins,
+    build: {
+      ssr: true,
+      outDir: `dist/main/${mode}`,
+      target: 'node20',
+      minify: false,
+      sourcemap: true,
+      rolldownOptions: {
+        input: program.input,
+        output: {
+          entryFileNames: '[name].js',
+          chunkFileNames: '[name]-[hash].js',
+          comments: false,
+        },
+      },
+      license: { fileName: 'licenses.md' },
+    },
+    ssr: { noExternal: true, external: ['electron', 'lmdb', 'pino'] },
+  };
+});

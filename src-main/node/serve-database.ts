@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { errorMessage } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import { sharedTokens } from './auth/jwt.ts';
@@ -19,6 +20,9 @@ type ServeDeps = Omit<ListenerDeps, 'secrets' | 'member' | 'counters'>;
  */
 export async function serveDatabase(url: string, deps: ServeDeps): Promise<void> {
   const { logger, clock } = deps;
+  // Requests wait for the database, so V8 takes some of their objects for long-lived and makes them in the old heap. There
+  // they keep all that they refer to: a full collection each second.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   const stopped = stopSignal(logger).then(() => 'stopped' as const);
   let end = await serveOnce(url, deps, stopped);
   while (end !== 'stopped') {

@@ -129,7 +129,7 @@ class BatchStatement {
 
   end(head: string, last: string): Statement {
     const text = `${[`WITH h AS (${head})`, ...this.#parts].join(', ')} ${last}`;
-    return { ...prepared(text), values: this.#values };
+    return prepared(text, this.#values);
   }
 }
 

@@ -30,13 +30,13 @@ const names = new Map<string, string>();
 const MAX_NAMES = 200;
 
 /** Statements that are put together have one of a few shapes. Each connection has a common one planned only once. */
-export function prepared(text: string): Pick<Statement, 'text' | 'name'> {
+export function prepared(text: string, values: readonly SqlValue[]): Statement {
   let name = names.get(text);
   if (name === undefined && names.size < MAX_NAMES) {
     name = `raftdeck${names.size}`;
     names.set(text, name);
   }
-  return name === undefined ? { text } : { text, name };
+  return name === undefined ? { text, values } : { text, values, name };
 }
 
 const MAX_TRIES = 20;
@@ -71,17 +71,21 @@ class Client extends pg.Client {
 
 /** Hands out rows as they come. The driver's own query names their columns and keeps them, for several times the work. */
 class RowQuery extends pg.Query {
+  readonly name: string | undefined;
+  readonly binary = true;
+  readonly queryMode = 'extended';
   readonly query_timeout: number;
   readonly #take: (row: RowReader) => void;
 
   constructor(
-    { values = [], ...statement }: Statement,
+    { text, name, values = [] }: Statement,
     silenceMs: number,
     take: (row: RowReader) => void,
     done: (error: unknown) => void,
   ) {
-    const config = { ...statement, values: [...values], binary: true, queryMode: 'extended' };
-    super(config, done);
+    // The driver would copy an object of options, which takes longer than all else here.
+    super(text, values as SqlValue[], done);
+    this.name = name;
     this.query_timeout = silenceMs;
     this.#take = take;
   }

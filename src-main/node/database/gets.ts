@@ -1,24 +1,47 @@
-import type { LoadedKey } from './version-rows.ts';
-import { nameOf } from './wants.ts';
+import type { RowReader } from './binary.ts';
+import { hashOf, standsAt, type Version } from './version-ring.ts';
+import { keyOf } from './version-rows.ts';
+
+export interface Get {
+  readonly key: Buffer;
+  /** Once it is loaded. */
+  version: Version;
+  /** Another one whose key has the same hash. */
+  readonly next: Get | undefined;
+}
 
 /** Single keys that are asked for together. They go from their rows to the answers, without a store between. */
 export class Gets {
-  readonly keys: Buffer[] = [];
-  /** By name, once they are loaded. Null: there is no such key. */
-  readonly versions = new Map<string, Buffer | null>();
+  readonly all: Get[] = [];
+  readonly #byHash = new Map<number, Get>();
 
-  add(name: string, key: Buffer): void {
-    if (this.versions.has(name)) return;
-    this.versions.set(name, null);
-    this.keys.push(key);
+  add(key: Buffer): Get {
+    const hash = hashOf(key);
+    const next = this.#byHash.get(hash);
+    let get = find(key, next);
+    if (get === undefined) {
+      get = { key, version: null, next };
+      this.#byHash.set(hash, get);
+      this.all.push(get);
+    }
+    return get;
   }
 
-  found({ key, version }: LoadedKey): void {
-    this.versions.set(nameOf(key), Buffer.from(version));
+  found(row: RowReader): void {
+    const { key, version } = keyOf(row, Buffer.allocUnsafe);
+    const get = find(key, this.#byHash.get(hashOf(key)));
+    if (get !== undefined) get.version = version;
   }
 
   /** Before they are loaded again. */
   forget(): void {
-    for (const name of this.versions.keys()) this.versions.set(name, null);
+    for (const get of this.all) get.version = null;
   }
+}
+
+function find(key: Buffer, first: Get | undefined): Get | undefined {
+  for (let get = first; get !== undefined; get = get.next) {
+    if (get.key.length === key.length && standsAt(key, get.key, 0)) return get;
+  }
+  return undefined;
 }

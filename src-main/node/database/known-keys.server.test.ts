@@ -3,6 +3,7 @@ import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
 import { seededRandom } from '../../base/prng.ts';
 import { deleteRequest, putRequest, rangeRequest } from '../apply/testing/machine.ts';
 import type { DatabaseNode } from './node.ts';
+import { collidingKeys } from './testing/colliding-keys.ts';
 import { openNode, readRange } from './testing/nodes.ts';
 
 const KEYS = 12;
@@ -25,6 +26,37 @@ interface Seen extends Written {
 describe.skipIf(!hasPostgres)('keys that are known', () => {
   const nodes: DatabaseNode[] = [];
   afterAll(() => Promise.all(nodes.map((node) => node.stop())));
+
+  test('many that are asked for at once each get their own answer, then and later', async () => {
+    const url = (await sharedPostgres()).database();
+    const [writer, reader] = [
+      await openNode('w', url, () => {}),
+      await openNode('r', url, () => {}),
+    ];
+    const there = [
+      ...collidingKeys().map(String),
+      ...Array.from({ length: 600 }, (_, i) => `k${i}`),
+    ];
+    const asked = [...there, 'missing', ...there.slice(0, 5), 'missing'];
+    try {
+      await Promise.all(
+        there.map((key) =>
+          writer.propose({ $case: 'put', value: putRequest({ key, value: `of ${key}` }) }),
+        ),
+      );
+      for (const from of ['the database', 'memory']) {
+        const answers = await Promise.all(
+          asked.map((key) => readRange(reader, rangeRequest({ key }))),
+        );
+        expect(
+          answers.map(({ kvs }) => kvs[0]?.value.toString()),
+          from,
+        ).toEqual(asked.map((key) => (key === 'missing' ? undefined : `of ${key}`)));
+      }
+    } finally {
+      await Promise.all([writer.stop(), reader.stop()]);
+    }
+  });
 
   test('are never older than what was answered, whoever writes', async () => {
     const url = (await sharedPostgres()).database();

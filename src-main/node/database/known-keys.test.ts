@@ -14,7 +14,7 @@ function deletion(key: string, revision: number): LogEvent {
 }
 
 function endOf(known: KeysAt, key: string): string | null | undefined {
-  const version = known.find(key)?.version;
+  const version = known.find(Buffer.from(key));
   return version === null ? null : version?.toString().slice(-2);
 }
 
@@ -28,38 +28,55 @@ test('keys that a node has written are known, until others have written too much
   known.follow([{ first: 6, last: 7, events }], 7);
   expect([known.revision, endOf(known, 'a'), endOf(known, 'c')]).toEqual([7, 'a6', undefined]);
 
-  const held = known.find('a');
   known.follow([{ first: 8, last: 9, events: undefined }], 9);
-  expect([known.revision, held?.version]).toEqual([0, undefined]);
+  expect([known.revision, endOf(known, 'a')]).toEqual([0, undefined]);
 });
 
 test('what was written behind something unknown is all that is known', () => {
   const known = new KnownKeys();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   known.wrote(4, 4, [put('b', 4, 'b4')]);
-  expect([known.revision, known.find('a'), endOf(known, 'b')]).toEqual([4, undefined, 'b4']);
+  expect([known.revision, endOf(known, 'a'), endOf(known, 'b')]).toEqual([4, undefined, 'b4']);
 });
 
-test('a small value keeps no more memory than it has bytes', () => {
+test('a small value keeps no memory but its place among the others', () => {
+  const known = new KnownKeys();
+  known.wrote(2, 3, [put('a', 2, 'a2'), put('b', 3, 'b3')]);
+  const [a, b] = ['a', 'b'].map((key) => known.find(Buffer.from(key))) as [Buffer, Buffer];
+  expect(a.buffer === b.buffer).toBe(true);
+  expect(b.byteOffset - a.byteOffset - a.length).toBeLessThan(16);
+});
+
+test('a huge key that was asked for is not kept, and pushes nothing out', () => {
   const known = new KnownKeys();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
-  const version = known.find('a')?.version as Buffer;
-  expect(version.buffer.byteLength).toBe(version.length);
+  const key = Buffer.alloc(33 * 1024 * 1024);
+  known.learn([{ key, version: null }], 2);
+  expect([known.has(key), endOf(known, 'a')]).toEqual([false, 'a2']);
+});
+
+test('a key whose value has grown too large is no longer known', () => {
+  const known = new KnownKeys();
+  known.wrote(2, 2, [put('a', 2, 'a2')]);
+  known.wrote(3, 3, [put('a', 3, 'x'.repeat(20_000))]);
+  expect(endOf(known, 'a')).toBeUndefined();
 });
 
 test('once it is full it keeps few of the keys that pass, and one that comes again and again', () => {
   const known = new KnownKeys();
-  const learn = (name: string) => known.learn(new Map([[name, Buffer.alloc(16_000)]]), 2);
+  const learn = (name: string) =>
+    known.learn([{ key: Buffer.from(name), version: Buffer.alloc(16_000) }], 2);
   const namesOf = (kind: string, length: number) => Array.from({ length }, (_, i) => kind + i);
-  namesOf('early', 2_000).forEach(learn);
+  namesOf('early', 2_200).forEach(learn);
   const passing = namesOf('passing', 310);
   passing.forEach(learn);
-  expect(passing.filter((name) => known.find(name) !== undefined)).toHaveLength(10);
+  expect(passing.filter((name) => known.has(Buffer.from(name)))).toHaveLength(10);
   for (let i = 0; i < 31; i++) learn('often');
-  expect(known.find('often')).toBeDefined();
+  expect(endOf(known, 'often')).toBeDefined();
   // What it has is never left as it was.
-  known.wrote(3, 3, [put('early9', 3, 'e3')]);
-  expect(endOf(known, 'early9')).toBe('e3');
+  expect(endOf(known, 'early99')).toBeDefined();
+  known.wrote(3, 3, [put('early99', 3, 'e3')]);
+  expect(endOf(known, 'early99')).toBe('e3');
 });
 
 test('keys are told as they will be after a batch, which changes nothing yet', () => {

@@ -1,37 +1,28 @@
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { isDelete, revisionUserKey, versionOf } from '../storage/schema/revisions.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';
+import { type Version, VersionRing } from './version-ring.ts';
 import { nameOf } from './wants.ts';
 
 const MAX_BYTES = 32 * 1024 * 1024;
 /**
- * From here on only one new key in so many is kept: among millions most are not asked for again, and keeping them takes longer
- * than reading them. One that is asked for often gets in all the same.
+ * Once the memory is full only one in so many keys that are read is kept: among millions most are not asked for again. One that
+ * is asked for often gets in all the same.
  */
-const FULL_BYTES = 0.9 * MAX_BYTES;
 const ONE_IN = 31;
-/** A larger value is worth its own way to the database. */
-const MAX_VALUE_BYTES = 16 * 1024;
-/** Of an entry beside key and value. */
-const ENTRY_BYTES = 400;
+/** Of key and value. A larger pair is worth its own way to the database. */
+const MAX_PAIR_BYTES = 16 * 1024;
 /** What is read of the log before a read is answered; with more changes than that it is quicker to ask for the keys. */
 export const MAX_ROWS = 16;
 export const MAX_EVENT_BYTES = 64 * 1024;
 /** Reads that go without it after it was of no use: longer each time. */
 const MAX_REST = 1_000;
 
-/** Null: there is no such key. */
-type Version = Buffer | null;
-
-export interface KnownKey {
-  /** As it is at the revision that all have; undefined once it is no longer known. */
-  version: Version | undefined;
-}
-
 /** Keys as they are at one revision, as far as they are known. */
 export interface KeysAt {
   readonly revision: number;
-  find(name: string): KnownKey | undefined;
+  /** Only for the moment. Undefined if it is not known. */
+  find(key: Uint8Array): Version | undefined;
 }
 
 export interface LogRow {
@@ -46,10 +37,9 @@ export interface LogRow {
  * every read asks: so nothing old is ever answered, and most reads need nothing else from the database.
  */
 export class KnownKeys implements KeysAt {
-  readonly #entries = new Map<string, KnownKey>();
-  #bytes = 0;
+  readonly #versions = new VersionRing(MAX_BYTES);
   #newcomers = 0;
-  /** All entries are as they were then. */
+  /** All versions are as they were then. */
   #revision = 0;
   /** The log had nothing new when it was last asked. */
   isQuiet = false;
@@ -58,7 +48,7 @@ export class KnownKeys implements KeysAt {
 
   /** 0: nothing is known. */
   get revision(): number {
-    return this.#entries.size === 0 ? 0 : this.#revision;
+    return this.#versions.isEmpty ? 0 : this.#revision;
   }
 
   /** False after many changes: then for some reads it is left alone. */
@@ -68,8 +58,12 @@ export class KnownKeys implements KeysAt {
     return false;
   }
 
-  find(name: string): KnownKey | undefined {
-    return this.#entries.get(name);
+  has(key: Uint8Array): boolean {
+    return this.#versions.has(key);
+  }
+
+  find(key: Uint8Array): Version | undefined {
+    return this.#versions.get(key);
   }
 
   /** As they will be at `to`, if these changes are written at `from`. Only for the moment: nothing is learned of it. */
@@ -79,44 +73,43 @@ export class KnownKeys implements KeysAt {
     const isUpToDate = this.revision === from || this.revision === to;
     return {
       revision: to,
-      find: (name) => {
-        const row = changed.get(name);
-        if (row !== undefined) return { version: versionIn(row) };
-        return isUpToDate ? this.find(name) : undefined;
+      find: (key) => {
+        const row = changed.get(nameOf(key));
+        if (row !== undefined) return versionIn(row);
+        return isUpToDate ? this.find(key) : undefined;
       },
     };
   }
 
   /** Keys that were asked for, as they are at `revision`. */
-  learn(versions: ReadonlyMap<string, Version>, revision: number): void {
-    if (this.#entries.size === 0) this.#revision = revision;
+  learn(found: readonly { key: Buffer; version: Version }[], revision: number): void {
+    if (this.#versions.isEmpty) this.#revision = revision;
     if (this.#revision !== revision) return;
-    versions.forEach((version, name) => {
-      if (this.#admits()) this.#set(name, version);
-    });
-    this.#dropOldest();
+    for (const { key, version } of found) {
+      if (!this.#versions.isFull || ++this.#newcomers % ONE_IN === 0) this.#set(key, version);
+    }
   }
 
   /** What this node has written itself, without anybody in between: these keys are known now, and the others still. */
   wrote(first: number, last: number, events: readonly LogEvent[]): void {
     // A read may have been here before.
     if (first > last || this.revision > last) return;
-    if (this.revision !== first - 1 && this.revision !== last) this.#clear();
-    for (const { row } of events) this.#note(row);
+    if (this.revision !== first - 1 && this.revision !== last) this.#versions.clear();
+    for (const { row } of events) this.#set(revisionUserKey(row), versionIn(row));
     this.#revision = last;
-    this.#dropOldest();
   }
 
   /** Goes on to `head`, or forgets everything if these are not all changes up to there. */
   follow(rows: readonly LogRow[], head: number): void {
     this.isQuiet = rows.length === 0;
-    if (this.#entries.size === 0) return;
+    if (this.#versions.isEmpty) return;
     for (const { first, last, events } of rows) {
       // Another read may have been here before.
       if (last <= this.#revision) continue;
       if (first !== this.#revision + 1 || events === undefined) break;
       for (const { row } of decodeEvents(events)) {
-        if (this.#entries.has(nameOf(revisionUserKey(row)))) this.#note(row);
+        const key = revisionUserKey(row);
+        if (this.has(key)) this.#set(key, versionIn(row));
       }
       this.#revision = last;
     }
@@ -124,66 +117,18 @@ export class KnownKeys implements KeysAt {
       this.#rest = 1;
       return;
     }
-    this.#clear();
+    this.#versions.clear();
     this.#restsLeft = this.#rest;
     this.#rest = Math.min(2 * this.#rest, MAX_REST);
   }
 
-  #note(row: Buffer): void {
-    const name = nameOf(revisionUserKey(row));
-    if (this.#entries.has(name) || this.#admits()) this.#set(name, versionIn(row));
-  }
-
-  #admits(): boolean {
-    return this.#bytes < FULL_BYTES || ++this.#newcomers % ONE_IN === 0;
-  }
-
-  /** Copies the version, into the place of the old one if it fits: that leaves no garbage. */
-  #set(name: string, version: Version): void {
-    const old = this.#entries.get(name)?.version;
-    if (version && old?.length === version.length) {
-      old.set(version);
-      return;
-    }
-    this.#drop(name);
-    if ((version?.length ?? 0) > CURRENT_BYTES + MAX_VALUE_BYTES) return;
-    this.#entries.set(name, { version: version && copyOf(version) });
-    this.#bytes += bytesOf(name, version);
-  }
-
-  #drop(name: string): void {
-    const known = this.#entries.get(name);
-    if (known?.version === undefined) return;
-    this.#entries.delete(name);
-    this.#bytes -= bytesOf(name, known.version);
-    known.version = undefined;
-  }
-
-  #dropOldest(): void {
-    for (const oldest of this.#entries.keys()) {
-      if (this.#bytes <= MAX_BYTES) break;
-      this.#drop(oldest);
-    }
-  }
-
-  #clear(): void {
-    for (const known of this.#entries.values()) known.version = undefined;
-    this.#entries.clear();
-    this.#bytes = 0;
+  #set(key: Buffer, version: Version): void {
+    const bytes = key.length + (version?.length ?? 0);
+    if (bytes > CURRENT_BYTES + MAX_PAIR_BYTES) this.#versions.delete(key);
+    else this.#versions.set(key, version);
   }
 }
 
 function versionIn(row: Buffer): Version {
   return isDelete(row) ? null : versionOf(row);
-}
-
-/** In memory of its own: a small buffer of the usual kind would keep eight kilobytes. */
-function copyOf(version: Buffer): Buffer {
-  const copy = Buffer.allocUnsafeSlow(version.length);
-  copy.set(version);
-  return copy;
-}
-
-function bytesOf(name: string, version: Version): number {
-  return ENTRY_BYTES + name.length + (version?.length ?? 0);
 }

@@ -105,7 +105,7 @@ export class LoadedState {
 
   /** They are filled by the next `load`. */
   want(gets: Gets): void {
-    if (gets.keys.length > 0) this.#gets.push(gets);
+    if (gets.all.length > 0) this.#gets.push(gets);
   }
 
   /** Whether something has to be read. */
@@ -123,7 +123,7 @@ export class LoadedState {
     const wanted = present.wants.keys;
     const found: Wants['keys'] = new Map();
     for (const [name, one] of wanted) {
-      const version = known.find(name)?.version;
+      const version = known.find(one.key);
       if (version === undefined) continue;
       found.set(name, one);
       wanted.delete(name);
@@ -159,7 +159,7 @@ export class LoadedState {
     await statement.run(session);
     assert(this.#head !== undefined, LOST);
     known?.follow(changes, this.head.revision);
-    for (const { versions } of gets) known?.learn(versions, this.head.revision);
+    for (const { all } of gets) known?.learn(all, this.head.revision);
     return this.head;
   }
 }
@@ -245,10 +245,15 @@ class LoadStatement {
 
   gets(gets: Gets): void {
     gets.forget();
-    const keys = this.#value(arrayOf('bytea', gets.keys));
+    const keys = this.#value(
+      arrayOf(
+        'bytea',
+        gets.all.map(({ key }) => key),
+      ),
+    );
     this.#parts.push({
       select: `${COLUMNS} FROM live WHERE key = ANY(${keys}::bytea[])`,
-      take: (row) => gets.found(keyOf(row)),
+      take: (row) => gets.found(row),
     });
   }
 
@@ -267,7 +272,7 @@ class LoadStatement {
   async run(session: Session): Promise<void> {
     const selects = this.#parts.map(({ select }, i) => `(SELECT ${i}, ${select})`);
     const text = selects.join(' UNION ALL ');
-    const statement = { ...prepared(text), values: this.#values };
+    const statement = prepared(text, this.#values);
     await session.read(statement, (row) => this.#parts[row.int4()]?.take(row));
     for (const { end } of this.#parts) end?.();
   }

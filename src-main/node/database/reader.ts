@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isNodeError } from '../errors.ts';
 import { type Connections, isConflict, isLost, type Session } from './connections.ts';
 import type { Deadlines, Expiring } from './deadlines.ts';
-import { Gets } from './gets.ts';
+import { type Get, Gets } from './gets.ts';
 import type { KnownKeys } from './known-keys.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
 import { type Head, LoadedState } from './loading.ts';
@@ -12,6 +12,8 @@ import type { Settings } from './settings.ts';
 /** Statements of reads under way at a time. Callers who come meanwhile share the next one. */
 const MAX_UNDER_WAY = 2;
 const MAX_BATCH = 500;
+/** Looking them up costs the database more than the statement itself. */
+const MANY_KEYS = 16;
 /** How long a statement waits for more callers at most. */
 const GATHER_MS = 1;
 /** How slowly it is forgotten that there were more callers, with each statement. */
@@ -122,17 +124,16 @@ export class Reader {
     return this.#join().read.result;
   }
 
-  /** `gets` has the key as it is at `head`, once that has come. */
-  get(name: string, key: Buffer): { gets: Gets; head: Promise<Head> } {
+  /** `get` has the key as it is at `head`, once that has come. */
+  get(key: Buffer): { get: Get; head: Promise<Head> } {
     const { gets, read } = this.#join();
-    gets.add(name, key);
-    return { gets, head: read.result };
+    return { get: gets.add(key), head: read.result };
   }
 
   #join(): Question {
     const nowMs = this.#deps.clock.nowMs();
     const open = this.#question;
-    const isFull = open === undefined || open.gets.keys.length >= MAX_BATCH;
+    const isFull = open === undefined || open.gets.all.length >= MAX_BATCH;
     if (isFull || open.read.isOver || nowMs > open.sinceMs + SHARED_MS) {
       const gets = new Gets();
       const read = this.#add((state) => state.want(gets), headOf);
@@ -167,23 +168,27 @@ export class Reader {
     this.#endGathering?.();
     this.#endGathering = undefined;
     this.#isAsked = true;
-    // What arrives in the same turn of the event loop belongs together.
-    setImmediate(() => {
-      this.#isAsked = false;
-      const reads = this.#waiting.splice(0, MAX_BATCH);
-      const callers = reads.reduce((sum, read) => sum + read.callers, 0);
-      this.#question = undefined;
-      this.#underWay++;
-      this.#callers -= callers;
-      this.#servedCallers += callers;
-      this.#crowd = Math.max(this.#servedCallers, this.#crowd * MEMORY);
-      void this.#answerAll(reads).finally(() => {
-        this.#underWay--;
-        this.#servedCallers -= callers;
-        this.#askForNext();
-      });
+    // What arrives in the same turn of the event loop belongs together. But with many keys to look up the database is the
+    // slower part, and should not wait until this node has answered others.
+    const hasMany = (this.#question?.gets.all.length ?? 0) >= MANY_KEYS;
+    (hasMany ? queueMicrotask : setImmediate)(() => this.#send());
+  }
+
+  #send(): void {
+    this.#isAsked = false;
+    const reads = this.#waiting.splice(0, MAX_BATCH);
+    const callers = reads.reduce((sum, read) => sum + read.callers, 0);
+    this.#question = undefined;
+    this.#underWay++;
+    this.#callers -= callers;
+    this.#servedCallers += callers;
+    this.#crowd = Math.max(this.#servedCallers, this.#crowd * MEMORY);
+    void this.#answerAll(reads).finally(() => {
+      this.#underWay--;
+      this.#servedCallers -= callers;
       this.#askForNext();
     });
+    this.#askForNext();
   }
 
   async #answerAll(reads: Read[]): Promise<void> {

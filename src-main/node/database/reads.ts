@@ -30,7 +30,6 @@ import type { LoadedState } from './loading.ts';
 import type { Reader } from './reader.ts';
 import { RecentCounts } from './recent-counts.ts';
 import type { Settings } from './settings.ts';
-import { nameOf } from './wants.ts';
 
 export interface ReadsDeps {
   reader: Reader;
@@ -66,15 +65,15 @@ export class DatabaseReads implements StateReads {
     if (caller.isCongested === true) await this.#turns.take(caller, nothing, nothing);
     const { reader, known } = this.#deps;
     if (isPlainGet(request)) {
-      const name = nameOf(request.key);
-      const key = known.find(name);
-      const isKnown = key !== undefined && (await reader.head()).revision <= known.revision;
-      if (isKnown && key.version !== undefined) {
-        return this.#answerGet(key.version, known.revision, request, asker);
+      const { key } = request;
+      if (known.has(key) && (await reader.head()).revision <= known.revision) {
+        // It may have been forgotten meanwhile.
+        const version = known.find(key);
+        if (version !== undefined) return this.#answerGet(version, known.revision, request, asker);
       }
-      const { gets, head } = reader.get(name, request.key);
+      const { get, head } = reader.get(key);
       const { revision } = await head;
-      return this.#answerGet(gets.versions.get(name) ?? null, revision, request, asker);
+      return this.#answerGet(get.version, revision, request, asker);
     }
     // Whatever it lacks is read in the other way.
     let isDirect = isPlainList(request);

@@ -18,17 +18,21 @@ export interface LoadedKey {
 
 let scratch: Buffer = Buffer.alloc(0);
 
-export function keyOf(row: RowReader): LoadedKey {
+function borrow(length: number): Buffer {
+  if (length > scratch.length) scratch = Buffer.alloc(2 * length);
+  return scratch.subarray(0, length);
+}
+
+/** With an `allocate` of its own the caller may keep the version. */
+export function keyOf(row: RowReader, allocate = borrow): LoadedKey {
   const key = row.bytes() ?? Buffer.alloc(0);
   const value = row.bytes();
-  const length = CURRENT_BYTES + (value?.length ?? 0);
-  if (length > scratch.length) scratch = Buffer.alloc(2 * length);
-  const version = scratch.subarray(0, length);
+  const version = allocate(CURRENT_BYTES + (value?.length ?? 0));
   let at = 0;
   for (const bytes of NUMBER_BYTES) {
     row.copyNumber(version, at, bytes);
     at += bytes;
   }
-  value?.copy(version, at);
+  if (value !== undefined) version.set(value, at);
   return { key, version, hasValue: value !== undefined };
 }

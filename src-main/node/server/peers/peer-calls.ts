@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { PeerCall, PeerReply } from '../../../proto/raftdeck/raft.ts';
+import { PeerCall, PeerCall_Kind, PeerReply } from '../../../proto/raftdeck/raft.ts';
 import { nodeError } from '../../errors.ts';
 
 /** Questions to other members that may wait at once. */
@@ -9,6 +9,8 @@ const MAX_PENDING_CALLS = 10_000;
 export type PeerQuestion = Partial<Omit<PeerCall, 'id'>> & Pick<PeerCall, 'kind'>;
 
 interface Pending {
+  to: bigint;
+  kind: PeerCall_Kind;
   resolve(reply: PeerReply | undefined): void;
   cancelTimer(): void;
 }
@@ -39,27 +41,31 @@ export class PeerCalls {
         this.#pending.delete(id);
         resolve(undefined);
       });
-      this.#pending.set(id, { resolve, cancelTimer });
+      this.#pending.set(id, { to, kind: question.kind, resolve, cancelTimer });
       this.#send(to, PeerCall.fromPartial({ ...question, id }));
     });
   }
 
   replies(replies: PeerReply[]): void {
-    for (const reply of replies) {
-      const pending = this.#pending.get(reply.id);
-      if (pending === undefined) continue;
-      this.#pending.delete(reply.id);
-      pending.cancelTimer();
-      pending.resolve(reply);
+    for (const reply of replies) this.#settle(reply.id, reply);
+  }
+
+  /** A hash is awaited for long, which would hold up the next check. Other questions may have had an effect: they time out. */
+  processEnded(member: bigint): void {
+    for (const [id, { to, kind }] of this.#pending) {
+      if (to === member && kind === PeerCall_Kind.HASH_KV) this.#settle(id, undefined);
     }
   }
 
   stop(): void {
-    for (const pending of this.#pending.values()) {
-      pending.cancelTimer();
-      pending.resolve(undefined);
-    }
-    this.#pending.clear();
+    for (const id of this.#pending.keys()) this.#settle(id, undefined);
+  }
+
+  #settle(id: number, reply: PeerReply | undefined): void {
+    const pending = this.#pending.get(id);
+    this.#pending.delete(id);
+    pending?.cancelTimer();
+    pending?.resolve(reply);
   }
 }
 

@@ -29,12 +29,9 @@ export class RangeSums {
   readonly #bytes: Buffer;
   /** Of the first i * STEP_BYTES bytes. Grows as far as it is asked for. */
   readonly #prefixes: number[] = [0];
-  /** The i-th advances a CRC over 2^i zero bytes: what a lone bit becomes, for each bit. */
-  readonly #advances: Uint32Array[];
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
-    this.#advances = advancesUpTo(bytes.length);
   }
 
   /** What crc32(bytes.subarray(start, end), previous) gives. */
@@ -57,22 +54,28 @@ export class RangeSums {
     let advanced = crc;
     for (let i = 0; bytes >= 2 ** i; i++) {
       if (Math.floor(bytes / 2 ** i) % 2 === 1) {
-        advanced = times(this.#advances[i] as Uint32Array, advanced);
+        advanced = times(advanceOver(i), advanced);
       }
     }
     return advanced;
   }
 }
 
-function advancesUpTo(bytes: number): Uint32Array[] {
+const advances: Uint32Array[] = [];
+
+/** Advances a CRC over 2^power zero bytes: what a lone bit becomes, for each bit. */
+function advanceOver(power: number): Uint32Array {
+  advances[power] ??= power === 0 ? advanceOverByte() : squared(advanceOver(power - 1));
+  return advances[power];
+}
+
+function advanceOverByte(): Uint32Array {
   let matrix = new Uint32Array(WORD_BITS);
   matrix[0] = POLYNOMIAL;
   for (let bit = 1; bit < WORD_BITS; bit++) matrix[bit] = 2 ** (bit - 1);
   // That was one zero bit: three times doubled it is a byte.
   for (let i = 0; i < 3; i++) matrix = squared(matrix);
-  const advances = [matrix];
-  while (2 ** advances.length <= bytes) advances.push(squared(advances.at(-1) as Uint32Array));
-  return advances;
+  return matrix;
 }
 
 /** A matrix over single bits, one word for each column. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
-import { status as GrpcStatus, Server, ServerCredentials } from '@grpc/grpc-js';
+import { status as GrpcStatus, Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { closedEndpoint } from '../base/testing/free-ports.ts';
 import {
@@ -327,6 +327,66 @@ describe('EtcdConnection', () => {
     connection.setEndpoints([await closedEndpoint()]);
     await expect(connection.range({ key })).rejects.toMatchObject({ code: 'Unavailable' });
     expect(alive.counts.range).toBe(1);
+  });
+});
+
+describe('EtcdConnection during an election', () => {
+  /** A member that refuses so many calls. */
+  async function electing(refusals: number, details = 'etcdserver: no leader') {
+    const member = { refusals, calls: 0, endpoint: '' };
+    const answer = (response: object) => (_call: unknown, done: sendUnaryData<object>) => {
+      member.calls += 1;
+      if (member.refusals-- > 0) done({ code: GrpcStatus.UNAVAILABLE, details });
+      else done(null, response);
+    };
+    const server = new Server();
+    const calls = { range: answer(RangeResponse.create()), put: answer(PutResponse.create()) };
+    server.addService(KVService, calls);
+    member.endpoint = await listen(server);
+    return member;
+  }
+  const patient = { electionWaitMs: 30_000, timeoutMs: 60_000 };
+
+  it.each(['range', 'put'] as const)('waits with a %s for the next leader', async (call) => {
+    const member = await electing(2);
+    await connect([await closedEndpoint(), member.endpoint], patient)[call]({ key });
+    expect(member.calls).toBe(3);
+  });
+
+  it('sends no write again that the former leader may have taken', async () => {
+    const member = await electing(1, 'etcdserver: leader changed');
+    const put = connect([member.endpoint], patient).put({ key });
+    await expect(put).rejects.toMatchObject({ code: 'NoLeader', outcome: 'unknown' });
+    expect(member.calls).toBe(1);
+  });
+
+  it('waits only once where no leader comes, and again after one was there', async () => {
+    const member = await electing(Number.POSITIVE_INFINITY);
+    const connection = connect([member.endpoint], { ...patient, electionWaitMs: 300 });
+    const refused = { code: 'NoLeader', outcome: 'unsent' };
+    await expect(connection.put({ key })).rejects.toMatchObject(refused);
+    Object.assign(member, { calls: 0, refusals: 2 });
+    await expect(connection.put({ key })).rejects.toMatchObject(refused);
+    await expect(connection.range({ key })).rejects.toMatchObject(refused);
+    expect(member.calls).toBe(2);
+    await connection.put({ key });
+    member.refusals = 1;
+    await connection.put({ key });
+    expect(member.calls).toBe(5);
+  });
+
+  it.each(['cancelled', 'closed'])('sends nothing more once it is %s', async (how) => {
+    const member = await electing(Number.POSITIVE_INFINITY);
+    const connection = connect([member.endpoint], patient);
+    const abort = new AbortController();
+    const [channel] = connection.candidates() as [EndpointChannel];
+    const unary = channel.unary.bind(channel);
+    vi.spyOn(channel, 'unary').mockImplementationOnce((...call) =>
+      unary(...call).finally(() => (how === 'closed' ? connection.dispose() : abort.abort())),
+    );
+    const put = connection.put({ key }, { signal: abort.signal });
+    await expect(put).rejects.toMatchObject({ code: 'Cancelled', outcome: 'unsent' });
+    expect(member.calls).toBe(1);
   });
 });
 

@@ -165,6 +165,13 @@ describe('toRemoteError', () => {
     expect(error.message).not.toMatch(/^etcdserver|Last error/);
   });
 
+  it('leaves out the time that grpc-js adds to a failed connection', () => {
+    const details =
+      'No connection established. Last error: Failed to connect (2026-12-26T04:55:50.398Z)';
+    const error = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, details), context);
+    expect(error.message).toBe('cannot connect to 10.0.0.1:2379: Failed to connect');
+  });
+
   it('names the endpoint and asks whether the node runs when a connection is refused', () => {
     const error = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, REFUSED), context);
     expect(error.message).toBe('cannot connect to 10.0.0.1:2379: connection refused');

@@ -381,7 +381,9 @@ function plain(details: string): string {
 /** grpc-js hides the reason at the end of a long sentence. */
 function lastError(details: string): string {
   const reason = /Last error: (?:Error: )?([^\n]*?)(?:\. Resolution note:.*)?$/s.exec(details)?.[1];
-  return (reason ?? details).slice(0, 200).replace(/\.\s*$/, '');
+  // grpc-js adds the time of the failure.
+  const timeless = (reason ?? details).replace(/ \(\d{4}-[\d-]+T[\d:.]+Z\)/, '');
+  return timeless.slice(0, 200).replace(/\.\s*$/, '');
 }
 
 /** The server takes no transaction as large as this one, and did nothing. */

@@ -5,14 +5,17 @@ import { KVService, RangeRequest, type ResponseHeader } from '../proto/etcd/rpc.
 import { type Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { methodName } from './call-parts.ts';
 import { EndpointChannel, type Method } from './channel.ts';
+import { ElectionWait } from './election-wait.ts';
 import { parseEndpoint } from './endpoint.ts';
-import { type RemoteError, toRemoteError, withUnknownOutcome } from './errors.ts';
+import { RemoteError, toRemoteError, withUnknownOutcome } from './errors.ts';
 
 export interface ConnectionOptions {
   /** For one call with all its attempts. */
   timeoutMs?: number;
   /** How long a read waits for one endpoint while there are others to try. */
   attemptTimeoutMs?: number;
+  /** How long calls wait for a leader where no member knows one; not at all if absent. */
+  electionWaitMs?: number;
   /** Plain text or Node's authorities, and nobody, if absent. */
   access?: Access;
   /** Called with the revision that an answer tells; members that lag tell older ones. */
@@ -62,6 +65,7 @@ const isElsewhere = (error: RemoteError): boolean => error.elsewhere;
  */
 export class FailOver implements Disposable {
   readonly #options: ConnectionOptions;
+  readonly #election: ElectionWait;
   #slots = new Map<string, Slot>();
   #next = 0;
   #disposed = false;
@@ -69,6 +73,7 @@ export class FailOver implements Disposable {
   /** Throws InvalidArgument for what is no endpoint. */
   constructor(endpoints: readonly string[], options: ConnectionOptions = {}) {
     this.#options = options;
+    this.#election = new ElectionWait(options.electionWaitMs ?? 0);
     this.setEndpoints(endpoints);
   }
 
@@ -205,7 +210,7 @@ export class FailOver implements Disposable {
   ): Promise<Response> {
     const { attemptTimeoutMs: wantedMs = DEFAULT_ATTEMPT_TIMEOUT_MS } = this.#options;
     const attemptTimeoutMs = wantedMs * this.#patience;
-    return this.#attempts(method, request, { options, route, attemptTimeoutMs, again });
+    return this.#call(method, request, { options, route, attemptTimeoutMs, again });
   }
 
   async write<Request, Response>(
@@ -214,12 +219,10 @@ export class FailOver implements Disposable {
     options: CallOptions = {},
   ): Promise<Response> {
     const again = (error: RemoteError) => error.elsewhere && error.outcome === 'unsent';
-    // Throws where the connection is closed, and then nothing was sent.
-    const route = this.route(options);
     try {
-      return await this.#attempts(method, request, {
+      return await this.#call(method, request, {
         options,
-        route,
+        route: this.route(options),
         // No deadline shorter than the call's own: it would turn a slow success into an unknown
         // outcome.
         attemptTimeoutMs: Number.POSITIVE_INFINITY,
@@ -229,6 +232,21 @@ export class FailOver implements Disposable {
       const failure = toRemoteError(error, { endpoint: '', method: methodName(method) });
       throw failure.outcome === 'unknown' ? withUnknownOutcome(failure) : failure;
     }
+  }
+
+  #call<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+    plan: Plan,
+  ): Promise<Response> {
+    const { options, route, again } = plan;
+    const once = (isRepeated: boolean) => {
+      // The connections may have been replaced or closed meanwhile.
+      if (isRepeated) route.channels = this.candidates();
+      return this.#attempts(method, request, plan);
+    };
+    if (options.requireLeader === false) return once(false);
+    return this.#election.around(once, route.deadline, again);
   }
 
   async #attempts<Request, Response>(
@@ -284,9 +302,9 @@ export class FailOver implements Disposable {
   }
 
   protected assertOpen(): void {
-    if (this.#disposed) {
-      throw new CodedError<ContractErrorCode>('Cancelled', 'the connection is closed');
-    }
+    if (!this.#disposed) return;
+    const rule = { code: 'Cancelled', outcome: 'unsent', elsewhere: false, endpoint: '' } as const;
+    throw new RemoteError(rule, 'the connection is closed');
   }
 }
 

@@ -2,9 +2,10 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { inFull } from '../../../test/support/full.ts';
 import type { WatchItem } from '../../contract/watch/watch.ts';
+import { RemoteError } from '../../remote/errors.ts';
 import { eventually, hasEtcd } from '../../remote/testing/etcd.ts';
 import { bytes, hasLeader, openApp, TestClient, text } from '../testing/client.ts';
 import { followedLeases } from '../testing/leases.ts';
@@ -258,6 +259,22 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     await client.call('nodes.start', { clusterId, node: leader });
     await client.overviewWhere('dev', (o) => o.cluster.upCount === 3, 'all are back');
     watch.close();
+  });
+
+  it('lists keys although no member knew a leader at first', async () => {
+    const rule = { code: 'NoLeader', outcome: 'unsent', elsewhere: true, endpoint: '' } as const;
+    const { etcd } = app.clusters.get('dev');
+    const asked = etcd
+      .candidates()
+      .map((channel) =>
+        vi.spyOn(channel, 'unary').mockRejectedValueOnce(new RemoteError(rule, 'no leader')),
+      );
+    const list = { clusterId: 'dev', prefix: bytes('w/'), limit: 10 };
+    expect(await client.call('keys.list', list)).toMatchObject({ count: 2 });
+    for (const unary of asked) {
+      expect(unary).toHaveBeenCalled();
+      unary.mockRestore();
+    }
   });
 
   it('says so when the quorum is lost', async () => {

@@ -5,6 +5,7 @@ import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
+import { ELECTION_WAIT_MS } from '../../remote/election-wait.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
@@ -69,7 +70,8 @@ export class Cluster implements Disposable {
     this.#access = this.#parts.add(access);
     this.#endpoints = endpoints;
     const onRevision = (revision: number) => this.monitor.learned(revision);
-    this.etcd = this.#parts.add(new EtcdConnection(endpoints, { access, onRevision }));
+    const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
+    this.etcd = this.#parts.add(new EtcdConnection(endpoints, options));
     const members =
       supervisor === null
         ? new RemoteMembers(this.etcd, () => this.#endpoints)

@@ -191,6 +191,7 @@ class DeletionReplay {
   #answersEarly: boolean | null = null;
   /** From then on nothing is expected of a server that answers early, or never. */
   #quietAtMs = Number.POSITIVE_INFINITY;
+  #lookedAtMs = 0;
 
   constructor(channel: EndpointChannel, plan: Plan) {
     this.#channel = channel;
@@ -199,6 +200,7 @@ class DeletionReplay {
 
   async run(): Promise<End> {
     this.#isAnswered = await answersProgress(this.#channel, this.#plan);
+    this.#lookedAtMs = performance.now();
     return listen(
       this.#channel,
       this.#requests(),
@@ -255,6 +257,9 @@ class DeletionReplay {
     const { signal, deadline } = this.#plan;
     const now = performance.now();
     if (signal?.aborted) throw new Error('cancelled');
+    // While this process did not run it heard nothing, whatever was said.
+    this.#quietAtMs += Math.max(0, now - this.#lookedAtMs - 2 * ASK_EVERY_MS);
+    this.#lookedAtMs = now;
     const isQuiet = now > this.#quietAtMs;
     if (now > deadline || (isQuiet && !this.#isAnswered)) return { kind: 'late' };
     return isQuiet && this.#answersEarly === true ? { kind: 'done' } : null;

@@ -58,11 +58,14 @@ function cluster(options: { down?: string; lost?: string; fails?: string; newest
 
 it('restarts one after the other, the leader last', async () => {
   const { rolling, done } = cluster();
+  const told: string[] = [];
+  rolling.turns.on(() => told.push(rolling.waiting.join(' ')));
   await rolling.run(async () => {
     expect(rolling.waiting).toHaveLength(3);
     await expect(rolling.run(async () => {})).rejects.toThrow('already');
   });
   expect(done).toEqual(['n2', 'n3', 'n1']);
+  expect(told).toEqual(['n2 n1 n3', 'n3 n1', 'n1']);
   expect(rolling.waiting).toEqual([]);
 });
 

@@ -4,6 +4,7 @@ import type { ClusterOverview, NodeView } from '../../contract/overview/overview
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { failure } from '../shared/errors.ts';
+import { Signal } from '../shared/signal.ts';
 
 /** A node that has not come back by then ends the round: the others stay as they are. */
 const BACK_WITHIN_MS = 60_000;
@@ -26,6 +27,8 @@ export interface RollingOptions {
 export class RollingRestart implements Disposable {
   /** Those that are still to come, the one that is being restarted first. */
   waiting: string[] = [];
+  /** It is the turn of this node. */
+  readonly turns = new Signal<string>();
   readonly #options: RollingOptions;
   #disposed = false;
 
@@ -58,6 +61,7 @@ export class RollingRestart implements Disposable {
         const { leader } = monitor.overview();
         const next = this.waiting.find((name) => name !== leader) ?? (leader as string);
         this.waiting = [next, ...this.waiting.filter((name) => name !== next)];
+        this.turns.emit(next);
         await supervisor.restartNode(next);
         await this.#untilBack(next);
         this.waiting = this.waiting.filter((name) => name !== next);

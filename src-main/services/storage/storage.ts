@@ -118,9 +118,12 @@ export class StorageInspector implements Disposable {
       if (error === null) sink.push(this.#view());
       else sink.end(error);
     });
+    // All nodes may be restarted between two rounds.
+    const turns = this.#rolling?.turns.on(() => sink.push(this.#view()));
     return {
       dispose: () => {
         subscription.dispose();
+        turns?.dispose();
         if (this.#poller.isWanted) return;
         this.#monitorInterest?.dispose();
         this.#monitorInterest = null;

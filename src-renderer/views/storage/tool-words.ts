@@ -25,7 +25,7 @@ const en = {
     'It is a flag of each node: all {n} are restarted one after the other, the leader last. The cluster serves meanwhile.',
   autoNodesFew:
     'It is a flag of each node, so that they are restarted. So few have no majority without one of them: for about a second nothing is served.',
-  autoProgress: '{node} is restarted; {left} to go after it.',
+  autoProgress: 'Restarting {node}. Nodes after it: {left}.',
   autoCut: {
     one: '{names} still runs with the auto-compaction of before: its restart was cut short.',
     other: '{names} still run with the auto-compaction of before: their restart was cut short.',

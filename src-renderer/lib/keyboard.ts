@@ -160,7 +160,7 @@ function isLetterOnClosedList({ key, target }: KeyEvent): boolean {
   return /^[a-z]$/i.test(key) && CSS.supports('selector(:open)') && !target.matches(':open');
 }
 
-function isTextField(target: EventTarget | null): boolean {
+export function isTextField(target: EventTarget | null): boolean {
   if (typeof HTMLElement === 'undefined' || !(target instanceof HTMLElement)) return false;
   if (target.isContentEditable || target instanceof HTMLTextAreaElement) return true;
   if (target instanceof HTMLSelectElement) return true;

@@ -71,8 +71,9 @@ onEachKind('odd keys of', () => {
   });
 });
 
-/** Holds the answers to a call back until the returned function is called. */
-async function holdBack(page: Page, name: string): Promise<() => void> {
+/** Holds the answers to calls and streams back until the returned function is called. */
+async function holdBack(page: Page, ...names: string[]): Promise<() => void> {
+  test.skip(test.info().project.name.startsWith('electron'), 'answers are held back on a socket');
   const waiting = new Set<number>();
   const held: (() => void)[] = [];
   let isOver = false;
@@ -80,7 +81,7 @@ async function holdBack(page: Page, name: string): Promise<() => void> {
     const server = socket.connectToServer();
     socket.onMessage((message) => {
       const frame = decode(message as Buffer) as ClientFrame;
-      if (frame.t === 'call' && frame.name === name) waiting.add(frame.id);
+      if ('name' in frame && names.includes(frame.name)) waiting.add(frame.id);
       server.send(message);
     });
     server.onMessage((message) => {
@@ -94,6 +95,57 @@ async function holdBack(page: Page, name: string): Promise<() => void> {
     for (const send of held) send();
   };
 }
+
+test(
+  'Enter after a prefix opens its first key, and none of the former list',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await client.put('/a/first', 'former');
+    await client.put('/b/first', 'wanted');
+    const search = page.getByTestId('keys-search');
+    const enter = async (prefix: string) => {
+      await search.fill(prefix);
+      await search.press('Enter');
+    };
+    await goTo(page, 'keys');
+    await search.fill('/a/');
+    await expect(page.getByTestId('keys-say')).toContainText('1 key starts with /a/');
+    await enter('/b/');
+    await expect(page.getByTestId('key-pane')).toContainText('wanted');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+
+    await enter('/none/');
+    await expect(page.getByTestId('keys-none')).toBeVisible();
+    await expect(search).toBeFocused();
+    await enter('/a/');
+    await expect(page.getByTestId('key-pane')).toContainText('former');
+
+    // So it does in the tree, and among the keys that a search finds.
+    await page.keyboard.press('t');
+    await enter('/b/');
+    await expect(page.getByTestId('key-pane')).toContainText('wanted');
+    await expect(page.getByTestId('keys-tree')).toBeFocused();
+    await page.keyboard.press('f');
+    await page.getByTestId('find-text').fill('first');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('find-hit')).toHaveCount(1);
+    await enter('/none/');
+    await expect(page.getByTestId('find-text')).toBeFocused();
+    await enter('/a/');
+    await expect(page.getByTestId('key-pane')).toContainText('former');
+    await expect(page.getByTestId('find-list')).toBeFocused();
+
+    // Who types on before the keys are there keeps the field.
+    const release = await holdBack(page, 'keys.list');
+    await page.reload();
+    await healthy(page);
+    await enter('/b');
+    await page.keyboard.type('/');
+    release();
+    await expect(page.getByTestId('keys-say')).toContainText('1 key starts with /b/');
+    await expect(search).toBeFocused();
+  },
+);
 
 test('an odd name can be seen, is copied as it is, and said in the shell that is chosen', async ({
   page,
@@ -122,8 +174,7 @@ test('an odd name can be seen, is copied as it is, and said in the shell that is
 test(
   'End shows the last key as soon as the cluster has counted them',
   inFull,
-  async ({ page, target: { client } }, info) => {
-    test.skip(info.project.name.startsWith('electron'), 'answers are held back on a socket');
+  async ({ page, target: { client } }) => {
     const name = (i: number) => `/many/${String(i).padStart(4, '0')}`;
     await putMany(client, 1_200, (i) => [name(i), '']);
     // The first listing tells where its first page ends: the next one need not wait for a count.
@@ -141,5 +192,29 @@ test(
     await expect(rows.filter({ hasText: name(499) })).toBeVisible();
     counted();
     await expect(rows.filter({ hasText: name(1_199) })).toBeInViewport({ ratio: 1 });
+  },
+);
+
+test(
+  'a search is begun, cancelled and left before the list is there',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await client.put('/slow', 'link');
+    const release = await holdBack(page, 'keys.list', 'keys.search');
+    await page.reload();
+    await healthy(page);
+    await goTo(page, 'keys');
+    await page.getByRole('main').press('f');
+    await expect(page.getByTestId('find-text')).toBeFocused();
+    await page.keyboard.type('slow');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('find-status')).toHaveText('Searching…');
+    await screenshots(page, 'find-begun');
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('find-status')).toHaveText('Cancelled.');
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('find-bar')).toBeHidden();
+    release();
+    await expect(page.getByTestId('keys-list')).toBeFocused();
   },
 );

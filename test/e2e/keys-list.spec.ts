@@ -73,6 +73,12 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
     await expect(last).toBeVisible({ timeout: 300 });
   }).toPass();
 
+  // A range has no folders.
+  await page.getByTestId('keys-search').fill('/svc/cart .. /svc/checkout');
+  await expect(page.getByTestId('key-row')).toHaveText([/cart.ttl/]);
+  await page.getByTestId('keys-search').fill('');
+  await expect(tree).toBeVisible();
+
   // Another separator makes other folders; the choice outlives the page.
   await page.getByTestId('keys-separator').fill('y');
   await page.getByTestId('keys-separator').press('Enter');

@@ -115,12 +115,16 @@ test.describe('the search through keys', () => {
     await client.put('/shop/config/payments/limits', '3');
     await goTo(page, 'overview');
     const hits = page.getByTestId('find-hit');
+    // Until then Esc would only cancel it.
+    const isDone = () =>
+      expect(page.getByTestId('find-status')).toHaveAttribute('data-state', 'done');
     await page.keyboard.press('Control+k');
     await page.keyboard.type('ments/lim');
     // Alone: there is no prefix to show.
     await expect(page.getByTestId('palette').getByRole('option')).toHaveCount(1);
     await page.keyboard.press('Enter');
     await expect(hits).toHaveText(/payments\/limits/);
+    await isDone();
     await page.keyboard.press('Escape');
     await expect(page.getByTestId('keys-list')).toBeFocused();
 
@@ -130,6 +134,7 @@ test.describe('the search through keys', () => {
     await page.getByTestId('keys-none').getByTestId('find-anywhere').press('Enter');
     await expect(hits).toHaveText(/payments\/limits/);
     await expect(page.getByTestId('keys-search')).toHaveValue('');
+    await isDone();
     await page.keyboard.press('Escape');
 
     // Esc leaves the field, and the next letter is a shortcut again. The other list has the keyboard at once.
@@ -141,5 +146,29 @@ test.describe('the search through keys', () => {
     await expect(page.getByTestId('keys-tree')).toBeFocused();
     await page.keyboard.press('t');
     await expect(page.getByTestId('keys-list')).toBeFocused();
+
+    // The search stays as it is while the list is read for another prefix, and leaves the keyboard where it is.
+    await page.keyboard.press('f');
+    await expect(page.getByTestId('find-text')).toBeFocused();
+    const field = await page.getByTestId('find-text').elementHandle();
+    await page.getByTestId('keys-search').fill('/none');
+    await expect(page.getByTestId('find-none')).toBeVisible();
+    await expect(page.getByTestId('keys-search')).toBeFocused();
+    expect(await field?.evaluate((input) => input.isConnected)).toBe(true);
+    await page.getByTestId('find-none').getByTestId('find-anywhere').press('Enter');
+    await expect(hits).toHaveText(/payments\/limits/);
+    await expect(page.getByTestId('find-text')).toBeFocused();
+    await page.getByTestId('keys-search').press('ArrowDown');
+    await expect(page.getByTestId('find-list')).toBeFocused();
+
+    // So it does where the list cannot be read: the next letters would be shortcuts.
+    await page.getByTestId('cluster-menu').click();
+    await page.getByTestId('menu-stop').click();
+    await page.getByTestId('stop-dialog-do').click();
+    await expect(page.getByTestId('keys-stopped')).toBeVisible({ timeout: 30_000 });
+    await page.getByTestId('keys-search').fill('/shop/');
+    await page.getByTestId('find-text').focus();
+    await expect(page.getByTestId('find-failed')).toBeVisible();
+    await expect(page.getByTestId('find-text')).toBeFocused();
   });
 });

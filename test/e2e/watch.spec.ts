@@ -137,6 +137,11 @@ test.describe('watches', () => {
     await expect(pane.getByTestId('watch-count')).toHaveText('1 of 32 events');
     await pane.getByRole('radio', { name: 'All' }).click();
     await page.keyboard.press('/');
+    await page.keyboard.type('in no event');
+    await expect(pane.getByTestId('watch-none')).toContainText('No event matches');
+    await page.keyboard.press('Enter');
+    await expect(pane).toBeFocused();
+    await page.keyboard.press('/');
     await page.keyboard.type('"run": 2');
     await expect(pane.getByTestId('watch-count')).toHaveText('11 of 32 events');
     await page.keyboard.press('Enter');

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { tick } from 'svelte';
+import { tick, untrack } from 'svelte';
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import { asCallError, errorText } from '../../api/client.ts';
@@ -11,7 +11,7 @@ import type { Anchor } from '../../components/Popover.svelte';
 import { readsInShell } from '../../lib/code/reads.ts';
 import { useApp, useWords } from '../../lib/context.ts';
 import { afterLastRow } from '../../lib/last-row.svelte.ts';
-import { focusPart } from '../../lib/lost-focus.ts';
+import { focusPart, isFocusLost } from '../../lib/lost-focus.ts';
 import BulkMenuButton from './bulk/BulkMenuButton.svelte';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
 import { keysBulkWords } from './bulk/words.ts';
@@ -75,6 +75,10 @@ let root: HTMLElement | undefined = $state();
 let toolbar: ListToolbar | undefined = $state();
 let list: FlatList | TreeList | undefined = $state();
 let finding: SearchPane | undefined = $state();
+/** The search was left while the keys were being read. */
+let isListAwaited = $state(false);
+/** Enter was pressed in the prefix field, which is left once its rows are there. */
+let entering = $state.raw<{ text: string; field: Element | null } | null>(null);
 let menu = $state.raw<{ target: RowTarget; anchor: Anchor } | null>(null);
 
 /** A range has no folders. */
@@ -111,14 +115,36 @@ export function find(): void {
 function leaveFind(): void {
   browser.clearMarks();
   finder.close();
+  isListAwaited = !pages.loaded;
   void tick().then(() => list?.focus());
 }
 
+$effect(() => {
+  if (!isListAwaited || !list) return;
+  isListAwaited = false;
+  if (isFocusLost()) list.focus();
+});
+
+/** The rows of the prefix are still to come. */
+const isReading = $derived.by(() => {
+  if (finder.isOpen) return finder.isAwaited(pages.listed);
+  if (!pages.loaded) return pages.problem === null;
+  return kind === 'tree' && pages.count > 0 && !tree.shows(pages.prefix);
+});
+
+/** Never into the rows of the former prefix: their first key is not the one that is wanted. */
 function enter(): void {
-  list?.focus();
-  if (kind === 'tree') tree.cursor = Math.max(0, tree.cursor);
-  else browser.moveTo(Math.max(0, browser.cursor), true);
+  browser.endPause();
+  entering = { text: browser.prefixText, field: document.activeElement };
 }
+
+$effect(() => {
+  if (entering === null || isReading) return;
+  const isWanted =
+    entering.text === browser.prefixText && entering.field === document.activeElement;
+  entering = null;
+  if (isWanted) untrack(() => (finding ?? list)?.enter());
+});
 
 const told = $derived.by(() => {
   const { folders, marked } = browser;
@@ -182,7 +208,7 @@ const commands: RowCommands = {
       {/snippet}
     </Notice>
   {/if}
-  {#if finder.isOpen && pages.loaded}
+  {#if finder.isOpen}
     <SearchPane
       bind:this={finding}
       {finder}

@@ -67,7 +67,15 @@ export class KeyBrowser {
     if (text === this.prefixText) return;
     this.prefixText = text;
     clearTimeout(this.#searchTimer);
-    this.#searchTimer = setTimeout(() => void this.#search(), SEARCH_DELAY_MS);
+    this.#searchTimer = setTimeout(() => this.endPause(), SEARCH_DELAY_MS);
+  }
+
+  /** Searches now for what was typed, if that is still to be done. */
+  endPause(): void {
+    if (this.#searchTimer === undefined) return;
+    clearTimeout(this.#searchTimer);
+    this.#searchTimer = undefined;
+    void this.#search();
   }
 
   /** Moves the keyboard to a row and opens it, unless it is passed quickly. */

@@ -1,8 +1,10 @@
 import type { KeyPage, KeyRow } from '../../../src-main/contract/keys/rows.ts';
-import type { ContractClient } from '../../api/client.ts';
+import { asCallError, type ContractClient } from '../../api/client.ts';
 import { prefixRangeEnd } from '../../lib/bytes.ts';
 import { EVERY_KEY, type Listed } from './list/listed.ts';
 
+/** A listing of the present is begun anew so often, if its revision is compacted before the first page is whole. */
+const RESTARTS = 2;
 /** Rows in one cached page. */
 export const PAGE_ROWS = 500;
 /** As many as are seen at first: they need not wait for the others of their page. */
@@ -38,7 +40,7 @@ export class KeyPages {
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  #listed: Listed = EVERY_KEY;
+  #listed = $state.raw<Listed>(EVERY_KEY);
   #pages = new Map<number, readonly KeyRow[]>();
   /** Rows of the listing before, which are shown until the new ones are there. */
   #stale = new Map<number, readonly KeyRow[]>();
@@ -114,7 +116,7 @@ export class KeyPages {
     this.#abort = null;
   }
 
-  #restart(): Promise<void> {
+  #restart(restarts = RESTARTS): Promise<void> {
     this.#abort?.abort();
     this.#abort = new AbortController();
     for (const [page, rows] of this.#pages) this.#stale.set(page, rows);
@@ -122,13 +124,13 @@ export class KeyPages {
     this.#starts = new Map();
     this.#wantsNewest = true;
     this.loading = false;
-    return this.#pump();
+    return this.#pump(restarts);
   }
 
   /**
    * Loads until all that is wanted is there; one request at a time, the newest wish decides which.
    */
-  async #pump(): Promise<void> {
+  async #pump(restarts = 0): Promise<void> {
     const abort = this.#abort;
     if (abort === null || this.loading) return;
     this.loading = true;
@@ -145,6 +147,9 @@ export class KeyPages {
       this.#stale = new Map();
     } catch (error) {
       if (abort.signal.aborted) return;
+      const isOvertaken =
+        this.#wantsNewest && this.pinned === null && asCallError(error).code === 'Compacted';
+      if (isOvertaken && restarts > 0) return this.#restart(restarts - 1);
       this.problem = error;
     }
     if (abort.signal.aborted) return;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CallInput } from '../../../src-main/contract/calls.ts';
 import type { KeyPage } from '../../../src-main/contract/keys/rows.ts';
+import { ContractCallError } from '../../api/client.ts';
 import { FakeClient } from '../../testing/fake-client.ts';
 import { FIRST_ROWS, KeyPages, MAX_CACHED_PAGES, PAGE_ROWS } from './key-pages.svelte.ts';
 import { EVERY_KEY } from './list/listed.ts';
@@ -181,6 +182,30 @@ test('a refresh that failed is taken up at the newest revision', async () => {
   expect(pages.problem).not.toBeNull();
   await retry;
   expect([pages.problem, pages.revision, pages.count]).toEqual([null, 200, 11]);
+});
+
+test('a listing of the present that a compaction overtakes is begun anew, but not for ever', async () => {
+  const store = new Store(120);
+  const fake = new FakeClient();
+  const pages = pagesOf(store, fake);
+  const compacted = new ContractCallError('Compacted', 'compacted');
+  let compactions = 1;
+  fake.answer('keys.list', async (request) => {
+    if (request.revision === 0 || compactions-- <= 0) return store.fetch(request);
+    store.revision++;
+    throw compacted;
+  });
+  await pages.open(of('k'));
+  expect([pages.problem, pages.revision, pages.count]).toEqual([null, 101, 120]);
+  expect(keyAt(pages, 119)).toBe(name(119));
+  store.cut = FIRST_ROWS;
+  compactions = 10;
+  await pages.open(of('k'));
+  expect([pages.problem, compactions]).toEqual([compacted, 7]);
+  // The past does not come back.
+  pages.pinned = 50;
+  await pages.open(of('k'));
+  expect([pages.problem, compactions]).toEqual([compacted, 6]);
 });
 
 test('shows the first rows before the others of their page are there', async () => {

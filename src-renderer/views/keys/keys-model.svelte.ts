@@ -62,7 +62,8 @@ export class KeysModel {
   readonly #source: readonly [client: ContractClient, clusterId: string];
   readonly #cluster: () => ViewProps['cluster'];
   #newKey: CreateForm | null = null;
-  #wasAway = false;
+  /** As it was followed last. */
+  #trouble: KeysModel['trouble'] | undefined;
 
   constructor(client: ContractClient, cluster: () => ViewProps['cluster']) {
     const { id } = cluster();
@@ -115,8 +116,10 @@ export class KeysModel {
     this.place = 'list';
     browser.clearMarks();
     Object.assign(finder, { text, mode: 'contains', isOpen: true });
-    if (!browser.pages.loaded || !isEveryKey(browser.pages.listed)) await browser.start('');
+    const isListed = browser.pages.loaded && isEveryKey(browser.pages.listed);
+    const listing = isListed ? undefined : browser.start('');
     finder.run(browser.pages.listed, browser.past);
+    await listing;
   }
 
   /** Many keys have changed: also those that were found are not what they were. */
@@ -126,10 +129,12 @@ export class KeysModel {
     await browser.refresh();
   }
 
-  /** A cluster that is back is read again without being asked. */
+  /** A cluster that is back is read again without being asked, and so is one member where no quorum answered. */
   follow(trouble: KeysModel['trouble']): void {
-    if (this.#wasAway && trouble === null) void this.browser.refresh();
-    this.#wasAway = trouble !== null;
+    const isChanged = this.#trouble !== undefined && this.#trouble !== trouble;
+    const isReadable = trouble === null || (trouble === 'stale' && !this.browser.pages.loaded);
+    if (isChanged && isReadable) void this.browser.refresh();
+    this.#trouble = trouble;
   }
 
   /** A start or an election may take an attempt: reads again after a while. Returns how to stop that. */

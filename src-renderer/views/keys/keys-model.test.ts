@@ -86,6 +86,20 @@ test('the past, the deleted keys and a transaction take turns', async () => {
   expect([model.past, model.browser.past]).toEqual([null, null]);
 });
 
+test('a list that found no leader is read from one member as soon as the quorum counts as lost', async () => {
+  const { fake, model, listed } = setup();
+  await model.go({});
+  model.follow(null);
+  model.follow('stale');
+  expect(listed()).toHaveLength(1);
+  model.follow(null);
+  fake.answer('keys.list', () => Promise.reject(new ContractCallError('NoLeader', 'no leader')));
+  await model.go({ prefix: '/other' });
+  const asked = listed().length;
+  model.follow('stale');
+  expect(listed()).toHaveLength(asked + 1);
+});
+
 test('a list is read again when the cluster is back, and after what may pass by itself', async () => {
   const { fake, model, listed } = setup();
   await model.go({});

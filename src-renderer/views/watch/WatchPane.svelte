@@ -94,14 +94,14 @@ $effect(() => {
 });
 // The first event brings a list, which takes the keys.
 $effect(() => {
-  if (list !== undefined && document.activeElement === panel) list.focus();
+  if (list && document.activeElement === panel) list.focus();
 });
 // Nobody reads in a pane that is gone.
 onDestroy(() => session.leave());
 
 export function focus(): void {
-  if (list !== undefined) list.focus();
-  else if (panel !== undefined) focusPart(panel);
+  if (list) list.focus();
+  else if (panel) focusPart(panel);
 }
 
 export function focusSearch(): void {

@@ -11,6 +11,7 @@ import Skeleton from '../../../components/Skeleton.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { useApp, useWords } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
+import { isTextField } from '../../../lib/keyboard.ts';
 import CopyAs from './CopyAs.svelte';
 import type { ViewKind } from './content.ts';
 import { type HistoryEntry, KeyHistory } from './key-history.svelte.ts';
@@ -56,7 +57,10 @@ const comparedText = $derived.by(() => {
 });
 
 onMount(() => {
-  void history.start(view).then(() => list?.focus());
+  void history.start(view).then(() => {
+    // It may come late, or anew with another version of the key.
+    if (!isTextField(document.activeElement)) list?.focus();
+  });
   return () => history.dispose();
 });
 $effect(() => {

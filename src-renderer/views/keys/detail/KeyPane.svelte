@@ -153,7 +153,7 @@ function leaveDraft(of: Draft): void {
 
 export async function save(): Promise<void> {
   if (refusal !== null || tab !== 'value') return;
-  if (mergePane !== undefined && merge !== null) await mergePane.save();
+  if (mergePane && merge !== null) await mergePane.save();
   else await said(await model.save());
 }
 

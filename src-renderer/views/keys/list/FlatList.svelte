@@ -48,6 +48,12 @@ export function focus(): void {
   list?.focus();
 }
 
+/** From the prefix field to the first row, or to the one that was left. */
+export function enter(): void {
+  focus();
+  browser.moveTo(Math.max(0, browser.cursor), true);
+}
+
 function mark(index: number): void {
   if (!browser.toggleMark(index)) sayLimit(browser.limitOf);
 }

@@ -60,7 +60,7 @@ function onkeydown(event: KeyboardEvent): void {
       event.preventDefault();
       browser.type('');
     }
-  } else if ((event.key === 'ArrowDown' || event.key === 'Enter') && browser.pages.count > 0) {
+  } else if (event.key === 'ArrowDown' || event.key === 'Enter') {
     event.preventDefault();
     onenter();
   }
@@ -75,7 +75,7 @@ function onkeydown(event: KeyboardEvent): void {
       label={viewWords('searchLabel')}
       hideLabel
       placeholder={viewWords('searchPlaceholder')}
-      icon="search"
+      icon="filter"
       kbd="/"
       mono
       testid="keys-search"
@@ -94,7 +94,7 @@ function onkeydown(event: KeyboardEvent): void {
     onchange={onkind}
   />
   <IconButton
-    icon="filter"
+    icon="search"
     outlined
     label="{searchWords('open')} (F)"
     pressed={isFinding}

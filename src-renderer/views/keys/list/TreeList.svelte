@@ -52,6 +52,14 @@ export function focus(): void {
   list?.focus();
 }
 
+/** From the prefix field to the first row, or to the one that was left. */
+export function enter(): void {
+  focus();
+  tree.cursor = Math.max(0, tree.cursor);
+  const row = tree.rows[tree.cursor];
+  if (row?.kind === 'key' && !isOpenKey(row.row.key)) browser.openKey(row.row.key);
+}
+
 function isOpenKey(key: Uint8Array): boolean {
   return browser.opened.key !== null && equalBytes(browser.opened.key, key);
 }

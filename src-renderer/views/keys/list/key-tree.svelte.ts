@@ -104,6 +104,11 @@ export class KeyTree {
     return this.#revision;
   }
 
+  /** Whether the rows are there, and those of this prefix. */
+  shows(prefix: Uint8Array): boolean {
+    return this.rows.length > 0 && equalBytes(this.#root.prefix, prefix);
+  }
+
   /** Opens a folder, or closes it. */
   async toggle(index: number): Promise<void> {
     const row = this.rows[index];

@@ -3,6 +3,7 @@ import { onMount, untrack } from 'svelte';
 import { asCallError, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import Checkbox from '../../../components/Checkbox.svelte';
+import ColumnHead from '../../../components/ColumnHead.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
 import ExactText from '../../../components/ExactText.svelte';
 import IconButton from '../../../components/IconButton.svelte';
@@ -73,13 +74,24 @@ export function focus(): void {
 
 /** Back from the key that is open. */
 export function focusFound(): void {
-  if (list === undefined) focus();
-  else list.focus();
+  if (list) list.focus();
+  else focus();
+}
+
+/** From a field to the first hit, or to the one that was left. */
+export function enter(): void {
+  focusFound();
+  if (hits.length > 0) go(Math.max(0, finder.cursor));
 }
 
 function find(event?: SubmitEvent): void {
   event?.preventDefault();
   finder.run(scope, browser.past);
+}
+
+function findAnywhere(): void {
+  onfindanywhere(finder.text);
+  focus();
 }
 
 function onfieldkey(event: KeyboardEvent): void {
@@ -89,8 +101,7 @@ function onfieldkey(event: KeyboardEvent): void {
     else onclose();
   } else if (event.key === 'ArrowDown' && hits.length > 0) {
     event.preventDefault();
-    list?.focus();
-    go(Math.max(0, finder.cursor));
+    enter();
   }
 }
 
@@ -182,12 +193,12 @@ function onkey(event: KeyboardEvent, index: number): void {
   </div>
   {#if finder.ran !== null}
     <p class="status sm dim" role="status" data-testid="find-status" data-state={finder.state}>
-      <span class="med">{w('found', { n: hits.length })}</span>
+      {#if finder.progress !== null}<span class="med">{w('found', { n: hits.length })}</span>{/if}
       {#if finder.state === 'running'}
-        <span>{w('running', { looked, total })}</span>
+        <span>{finder.progress === null ? w('begun') : w('running', { looked, total })}</span>
         <span class="grow"><Meter value={finder.share} label={w('open')} tone="plain" /></span>
       {:else if finder.state === 'cancelled'}
-        <span>{w('cancelled', { looked, total })}</span>
+        <span>{finder.progress === null ? w('cancelledAtOnce') : w('cancelled', { looked, total })}</span>
       {:else if finder.progress?.isCapped}
         <span>{w('capped', { n: hits.length })}</span>
       {/if}
@@ -219,7 +230,7 @@ function onkey(event: KeyboardEvent, index: number): void {
     testid="find-none"
   >
     {#if !isEveryKey(scope)}
-      <Button testid="find-anywhere" onclick={() => onfindanywhere(finder.text)}>{w('anywhere')}</Button>
+      <Button testid="find-anywhere" onclick={findAnywhere}>{w('anywhere')}</Button>
     {/if}
   </EmptyState>
 {:else}
@@ -241,6 +252,14 @@ function onkey(event: KeyboardEvent, index: number): void {
     {onmenu}
     {onkey}
   >
+    {#snippet heads()}
+      <div class="hit heads" class:two={finder.ran?.inValues} role="row">
+        <span></span>
+        <ColumnHead label={viewWords('colKey')} />
+        {#if finder.ran?.inValues}<ColumnHead label={w('value')} />{/if}
+        <ColumnHead label={viewWords('colMod')} numeric />
+      </div>
+    {/snippet}
     {#snippet row(index)}
       {@const hit = hits[index]}
       {#if hit}
@@ -266,7 +285,7 @@ function onkey(event: KeyboardEvent, index: number): void {
           >
           {#if hit.inValue !== null}
             <span role="gridcell" class="mono ell faint value" title={w('value')}
-              >{hit.inValue.before.slice(-16)}<mark>{hit.inValue.match}</mark>{hit.inValue.after}</span
+              >{hit.inValue.before.slice(-10)}<mark>{hit.inValue.match}</mark>{hit.inValue.after}</span
             >
           {/if}
           <span role="gridcell" class="num faint">{formatInteger(hit.row.modRevision)}</span>
@@ -311,8 +330,12 @@ function onkey(event: KeyboardEvent, index: number): void {
     height: 100%;
     padding: 0 var(--s-4) 0 var(--gutter);
   }
+  .heads {
+    height: 26px;
+    border-bottom: 1px solid var(--line-1);
+  }
   .hit.two {
-    grid-template-columns: 14px minmax(0, auto) minmax(34%, 1fr) 72px;
+    grid-template-columns: 14px repeat(2, minmax(0, 1fr)) 72px;
   }
   .check {
     display: flex;
@@ -323,7 +346,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   mark {
     border-radius: 2px;
     background: var(--warn-soft);
-    color: inherit;
+    color: var(--fg-1);
     font-weight: 600;
   }
 </style>

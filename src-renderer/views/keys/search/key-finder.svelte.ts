@@ -80,6 +80,12 @@ export class KeyFinder {
     if (!isSame) this.run(listed, revision);
   }
 
+  /** Whether the first hit there may still come. */
+  isAwaited(listed: Listed): boolean {
+    if (this.ran === null) return false;
+    return !sameListed(this.ran, listed) || (this.state === 'running' && this.hits.length === 0);
+  }
+
   cancel(): void {
     if (this.state !== 'running') return;
     this.#stop();

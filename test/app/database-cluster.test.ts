@@ -7,6 +7,7 @@ import { silentLogger } from '../../src-main/base/logger.ts';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { type App, createApp } from '../../src-main/services/app/app.ts';
 import { bytes, TestClient, text } from '../../src-main/services/testing/client.ts';
+import { inFull } from '../support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../support/postgres.ts';
 import { builtNodes, requireBuild } from './raftdeck.ts';
 
@@ -94,7 +95,10 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     expect(await client.call('clusters.list', {})).toEqual([]);
   }, 30_000);
 
-  it('goes on with another database, and with the old one where that cannot be used', async () => {
+  it('goes on with another database, and with the old one where that cannot be used', {
+    ...inFull,
+    timeout: 60_000,
+  }, async () => {
     const first = postgres.guardedDatabase(PASSWORD);
     const { id } = await create(first, 3);
     await put(id, 'first');
@@ -111,7 +115,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     await change(postgres.database());
     await whole();
     for (let i = 0; i < 3; i++) expect(await readValue(id)).toBe('');
-  }, 60_000);
+  });
 
   it('starts once the password of its database is unlocked', async () => {
     const passphrase = 'a long passphrase';
@@ -140,7 +144,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     }
   });
 
-  it('has nodes that come and go by themselves', async () => {
+  it('has nodes that come and go by themselves', { ...inFull, timeout: 60_000 }, async () => {
     const { id } = await create(postgres.database());
     await put(id, 'one');
     const added = await client.call('members.add', { clusterId: id, insist: false });
@@ -155,9 +159,12 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     await expect(client.call('members.remove', last)).rejects.toMatchObject({
       code: 'FailedPrecondition',
     });
-  }, 60_000);
+  });
 
-  it('can have TLS and access control, and has no clone', async () => {
+  it('can have TLS and access control, and has no clone', {
+    ...inFull,
+    timeout: 60_000,
+  }, async () => {
     const { id } = await create(postgres.database());
     const secured = await client.call('clusters.secure', { clusterId: id }, 'shop');
     expect(secured.endpoints[0]).toMatch(/^https:/);
@@ -165,5 +172,5 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     expect(await readValue(id)).toBe('safe');
     const clone = client.call('clusters.clone', { clusterId: id, name: 'twin', withData: true });
     await expect(clone).rejects.toMatchObject({ code: 'Unsupported' });
-  }, 60_000);
+  });
 });

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { HashRequest, RequestOp } from '../../src-main/proto/etcd/rpc.ts';
 import { TestCluster, until } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, failure, type GrpcClients, withClients } from './support/grpc.ts';
 
@@ -98,32 +99,36 @@ compatSuite('HashKV', [], (compat) => {
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.dispose());
 
-test('three members of ours have the same sums, before and after a compaction', async () => {
-  cluster = await TestCluster.start({ count: 3 });
-  const members = cluster.members.map(({ clients }) => clients);
-  const [first, second] = members as [GrpcClients, GrpcClients];
-  for (let i = 0; i < 40; i++) {
-    const ops = Array.from({ length: 100 }, (_, k) => put(`key ${(i * 37 + k) % 900}`, `${i}`));
-    await (i % 2 === 0 ? first : second).txn({ success: ops });
-  }
-  const revision = await first.revision();
-  await second.deleteRange({ key: bytes('key 1'), rangeEnd: bytes('key 2') });
-  await first.compact(revision - 10);
-  const head = await first.revision();
-  for (const at of [head, revision, revision - 5]) {
-    const answers = await Promise.all(
-      members.map((member) =>
-        until(`revision ${at}`, async () => {
-          const { hash, compactRevision } = await member.hashKv(at).catch(() => ({
-            ...{ hash: 0, compactRevision: 0 },
-          }));
-          // A member that lags has not heard of the compaction yet.
-          return compactRevision === revision - 10 ? hash : undefined;
-        }),
-      ),
-    );
-    expect(new Set(answers).size, `${answers} at ${at}`).toBe(1);
-  }
-  const other = (await first.hashKv(revision - 5)).hash;
-  expect(other).not.toBe((await first.hashKv(revision)).hash);
-});
+test(
+  'three members of ours have the same sums, before and after a compaction',
+  inFull,
+  async () => {
+    cluster = await TestCluster.start({ count: 3 });
+    const members = cluster.members.map(({ clients }) => clients);
+    const [first, second] = members as [GrpcClients, GrpcClients];
+    for (let i = 0; i < 40; i++) {
+      const ops = Array.from({ length: 100 }, (_, k) => put(`key ${(i * 37 + k) % 900}`, `${i}`));
+      await (i % 2 === 0 ? first : second).txn({ success: ops });
+    }
+    const revision = await first.revision();
+    await second.deleteRange({ key: bytes('key 1'), rangeEnd: bytes('key 2') });
+    await first.compact(revision - 10);
+    const head = await first.revision();
+    for (const at of [head, revision, revision - 5]) {
+      const answers = await Promise.all(
+        members.map((member) =>
+          until(`revision ${at}`, async () => {
+            const { hash, compactRevision } = await member.hashKv(at).catch(() => ({
+              ...{ hash: 0, compactRevision: 0 },
+            }));
+            // A member that lags has not heard of the compaction yet.
+            return compactRevision === revision - 10 ? hash : undefined;
+          }),
+        ),
+      );
+      expect(new Set(answers).size, `${answers} at ${at}`).toBe(1);
+    }
+    const other = (await first.hashKv(revision - 5)).hash;
+    expect(other).not.toBe((await first.hashKv(revision)).hash);
+  },
+);

@@ -1,4 +1,5 @@
 import { freeBasePort, TestCluster } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { hasPostgres, TestPostgres } from '../support/postgres.ts';
 import { expectAccessible, stumbles } from './a11y.ts';
 import { addRemote, expect, goTo, healthy, putMany, screenshots, test } from './fixtures.ts';
@@ -55,7 +56,7 @@ test.describe('nodes on a database', () => {
     await expect(page.getByRole('button', { name: 'Defragment…' })).toHaveCount(0);
   });
 
-  test('of a local cluster come and go', async ({ page }) => {
+  test('of a local cluster come and go', inFull, async ({ page }) => {
     await page.getByTestId('add-cluster').click();
     await page.getByTestId('local-name').fill('shop');
     await page.getByTestId('local-nodes').getByText('1', { exact: true }).click();
@@ -78,7 +79,7 @@ test.describe('nodes on a database', () => {
     await expectAccessible(page, 'change-database');
   });
 
-  test('say that the database is away, and go on when it is back', async ({ page }) => {
+  test('say that the database is away, and go on when it is back', inFull, async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await postgres.kill();
     const health = page.getByTestId('cluster-health');

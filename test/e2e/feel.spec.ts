@@ -286,60 +286,61 @@ test(
   },
 );
 
-test('enlarged twice, a key is read, edited and renamed by keyboard alone', async ({
-  page,
-  target: { client },
-}) => {
-  const textAt = async (key: string) => (await client.get(key)).kvs[0]?.value.toString();
-  await client.put('/large/text', 'before');
-  const before = page.viewportSize() ?? { width: 1280, height: 800 };
-  await page.setViewportSize({ width: 640, height: 400 });
-  await goTo(page, 'keys');
-  await page.getByTestId('keys-search').fill('/large/');
-  await expect(page.getByTestId('keys-say')).toContainText('1 key starts with /large/');
-  await page.getByTestId('keys-search').press('ArrowDown');
-  await expect(page.getByTestId('key-pane')).toContainText('before');
-  await page.keyboard.press('Enter');
-  const editor = page.getByTestId('key-pane').getByRole('textbox', { name: /value/i });
-  await expect(editor).toBeFocused();
-  await expect(editor).toBeInViewport();
-  await expect(page.getByTestId('draft-save')).toBeInViewport({ ratio: 1 });
-  await page.keyboard.press('ControlOrMeta+a');
-  await page.keyboard.type('after');
-  await page.keyboard.press('ControlOrMeta+s');
-  await page.keyboard.press('ControlOrMeta+s');
-  await expect(page.getByTestId('keys-list')).toBeFocused();
-  expect(await textAt('/large/text')).toBe('after');
+test(
+  'enlarged twice, a key is read, edited and renamed by keyboard alone',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const textAt = async (key: string) => (await client.get(key)).kvs[0]?.value.toString();
+    await client.put('/large/text', 'before');
+    const before = page.viewportSize() ?? { width: 1280, height: 800 };
+    await page.setViewportSize({ width: 640, height: 400 });
+    await goTo(page, 'keys');
+    await page.getByTestId('keys-search').fill('/large/');
+    await expect(page.getByTestId('keys-say')).toContainText('1 key starts with /large/');
+    await page.getByTestId('keys-search').press('ArrowDown');
+    await expect(page.getByTestId('key-pane')).toContainText('before');
+    await page.keyboard.press('Enter');
+    const editor = page.getByTestId('key-pane').getByRole('textbox', { name: /value/i });
+    await expect(editor).toBeFocused();
+    await expect(editor).toBeInViewport();
+    await expect(page.getByTestId('draft-save')).toBeInViewport({ ratio: 1 });
+    await page.keyboard.press('ControlOrMeta+a');
+    await page.keyboard.type('after');
+    await page.keyboard.press('ControlOrMeta+s');
+    await page.keyboard.press('ControlOrMeta+s');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    expect(await textAt('/large/text')).toBe('after');
 
-  await page.keyboard.press('F2');
-  await expectAccessible(page, 'bulk-dialog');
-  await expect(page.getByTestId('bulk-to')).toBeFocused();
-  await page.keyboard.type('/large/name');
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('bulk-run')).toBeVisible();
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('bulk-close')).toBeFocused();
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('keys-list')).toBeFocused();
-  await expect(page.getByTestId('key-name')).toContainText('/large/name');
+    await page.keyboard.press('F2');
+    await expectAccessible(page, 'bulk-dialog');
+    await expect(page.getByTestId('bulk-to')).toBeFocused();
+    await page.keyboard.type('/large/name');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('bulk-run')).toBeVisible();
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('bulk-close')).toBeFocused();
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    await expect(page.getByTestId('key-name')).toContainText('/large/name');
 
-  // An edit that changed nothing ends with Esc, and the arrow keys stay with the list.
-  await page.keyboard.press('e');
-  await expect(editor).toBeFocused();
-  await page.keyboard.press('Escape');
-  await expect(page.getByTestId('keys-list')).toBeFocused();
-  await expect(page.getByTestId('value-pane')).toContainText('after');
-  expect(await textAt('/large/text')).toBeUndefined();
-  expect(await textAt('/large/name')).toBe('after');
+    // An edit that changed nothing ends with Esc, and the arrow keys stay with the list.
+    await page.keyboard.press('e');
+    await expect(editor).toBeFocused();
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    await expect(page.getByTestId('value-pane')).toContainText('after');
+    expect(await textAt('/large/text')).toBeUndefined();
+    expect(await textAt('/large/name')).toBe('after');
 
-  // The last key that is listed takes the list with it: one goes on with another prefix.
-  await page.keyboard.press('Delete');
-  await page.getByRole('button', { name: 'Delete the key' }).press('Enter');
-  await expect(page.getByTestId('keys-search')).toBeFocused();
-  expect(await textAt('/large/name')).toBeUndefined();
-  await page.setViewportSize(before);
-  client.close();
-});
+    // The last key that is listed takes the list with it: one goes on with another prefix.
+    await page.keyboard.press('Delete');
+    await page.getByRole('button', { name: 'Delete the key' }).press('Enter');
+    await expect(page.getByTestId('keys-search')).toBeFocused();
+    expect(await textAt('/large/name')).toBeUndefined();
+    await page.setViewportSize(before);
+    client.close();
+  },
+);
 
 test('while Japanese is typed, Esc belongs to the conversion', inFull, async ({ page }) => {
   const input = await page.context().newCDPSession(page);

@@ -185,32 +185,36 @@ test.describe('the detail of a key', () => {
     );
   });
 
-  test('an edit outlives a reload, and is marked in the list', async ({ page, etcd3: client }) => {
-    await client.put('/d/kept').value('one');
-    await client.put('/d/other').value('one');
-    await show(page, '/d/kept');
-    await page.getByTestId('key-edit').click();
-    await write(page, 'draft-input', 'typed, not saved');
-    await page.reload();
-    await show(page, '/d/kept');
-    await expect(page.getByTestId('draft-input')).toContainText('typed, not saved');
-    await expect(page.getByTestId('key-row').filter({ hasText: 'kept' })).toContainText(
-      /edited|已编辑/,
-    );
-    // Someone else writes: the edit knows that it is behind.
-    await client.put('/d/kept').value('two');
-    await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
-    await expect(page.getByTestId('draft-newer')).toBeVisible();
-    await client.put('/d/kept').value('two');
-    await page.getByTestId('keys-search').fill('/d/');
-    await page.getByTestId('key-row').filter({ hasText: 'other' }).click();
-    await page.getByTestId('key-row').filter({ hasText: 'kept' }).click();
-    await expect(page.getByTestId('draft-newer')).toBeVisible();
-    await page.getByTestId('draft-discard').click();
-    await page.reload();
-    await show(page, '/d/kept');
-    await expect(page.getByTestId('value-pane')).toContainText('two');
-  });
+  test(
+    'an edit outlives a reload, and is marked in the list',
+    inFull,
+    async ({ page, etcd3: client }) => {
+      await client.put('/d/kept').value('one');
+      await client.put('/d/other').value('one');
+      await show(page, '/d/kept');
+      await page.getByTestId('key-edit').click();
+      await write(page, 'draft-input', 'typed, not saved');
+      await page.reload();
+      await show(page, '/d/kept');
+      await expect(page.getByTestId('draft-input')).toContainText('typed, not saved');
+      await expect(page.getByTestId('key-row').filter({ hasText: 'kept' })).toContainText(
+        /edited|已编辑/,
+      );
+      // Someone else writes: the edit knows that it is behind.
+      await client.put('/d/kept').value('two');
+      await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+      await expect(page.getByTestId('draft-newer')).toBeVisible();
+      await client.put('/d/kept').value('two');
+      await page.getByTestId('keys-search').fill('/d/');
+      await page.getByTestId('key-row').filter({ hasText: 'other' }).click();
+      await page.getByTestId('key-row').filter({ hasText: 'kept' }).click();
+      await expect(page.getByTestId('draft-newer')).toBeVisible();
+      await page.getByTestId('draft-discard').click();
+      await page.reload();
+      await show(page, '/d/kept');
+      await expect(page.getByTestId('value-pane')).toContainText('two');
+    },
+  );
 
   test(
     'a conflict opens a merge of three texts, and overwrites nothing',
@@ -345,6 +349,12 @@ test.describe('the detail of a key', () => {
       await page.getByTestId('restore-confirm').click();
       await expect(page.getByTestId('key-version')).toHaveText('1');
       expect(await client.get(key)).toBe(value(1));
+      // It is read anew for who comes back to the window, and may be typing elsewhere by then.
+      await client.put(key).value(value(41));
+      await page.getByTestId('keys-search').focus();
+      await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+      await expect(page.getByTestId('history-diff')).toContainText('"maxAttempts": 41,');
+      await expect(page.getByTestId('keys-search')).toBeFocused();
     },
   );
 
@@ -391,17 +401,17 @@ test(
   async ({ page, etcd3: client }) => {
     await client.put('/late/a.json').value('{"retries": 3}');
     await show(page, '/late/a.json');
-    // A slow page hears of a selection later than the text arrives; the fixture fails on what the
+    // A slow page hears of a selection later than the text arrives, this one never. The fixture fails on what the
     // page's policy has to refuse.
-    const session = await page.context().newCDPSession(page);
-    await session.send('Emulation.setCPUThrottlingRate', { rate: 6 });
-    for (let i = 0; i < 8; i++) {
-      await page.getByTestId('key-edit').click();
-      await page.getByTestId('draft-input').fill(`{"retries": ${i + 4}}`);
-      await expect(page.getByTestId('draft-input')).toHaveText(`{"retries": ${i + 4}}`);
-      await expect(page.getByTestId('draft-save')).toBeEnabled();
-      await page.getByTestId('draft-discard').click();
-    }
+    await page.evaluate(() =>
+      addEventListener('selectionchange', (event) => event.stopImmediatePropagation(), true),
+    );
+    await page.getByTestId('key-edit').click();
+    await expect(page.getByTestId('draft-input')).toBeFocused();
+    await page.getByTestId('draft-input').fill('{"retries": 4}');
+    await expect(page.getByTestId('draft-input')).toHaveText('{"retries": 4}');
+    await expect(page.getByTestId('draft-save')).toBeEnabled();
+    await page.getByTestId('draft-discard').click();
   },
 );
 

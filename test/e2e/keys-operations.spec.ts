@@ -36,38 +36,39 @@ async function counts(client: TestClient): Promise<number[]> {
   return [(await client.local('/old/')).size, (await client.local('/new/')).size];
 }
 
-test('a move goes on without its page, is found in the list, and undone there', async ({
-  page,
-  target: { nodes, client },
-}) => {
-  await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
-  await slowDown(nodes, SYNC_MS);
-  await beginToMove(page);
-  await page.reload();
-  await healthy(page);
-  await expect(page.getByTestId('operations-notice')).toContainText(
-    '“Move /old/ → /new/” is running',
-  );
-  await page.getByTestId('operations-show').click();
-  const operation = page.getByTestId('operation');
-  await expect(operation).toHaveAttribute('data-state', 'running');
-  expect(await stumbles(page)).toEqual([]);
-  await screenshots(page, 'operations');
-  await slowDown(nodes, 0);
-  await expect(operation).toHaveAttribute('data-state', 'done');
-  await expect.poll(() => counts(client)).toEqual([0, KEYS]);
+test(
+  'a move goes on without its page, is found in the list, and undone there',
+  inFull,
+  async ({ page, target: { nodes, client } }) => {
+    await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
+    await slowDown(nodes, SYNC_MS);
+    await beginToMove(page);
+    await page.reload();
+    await healthy(page);
+    await expect(page.getByTestId('operations-notice')).toContainText(
+      '“Move /old/ → /new/” is running',
+    );
+    await page.getByTestId('operations-show').click();
+    const operation = page.getByTestId('operation');
+    await expect(operation).toHaveAttribute('data-state', 'running');
+    expect(await stumbles(page)).toEqual([]);
+    await screenshots(page, 'operations');
+    await slowDown(nodes, 0);
+    await expect(operation).toHaveAttribute('data-state', 'done');
+    await expect.poll(() => counts(client)).toEqual([0, KEYS]);
 
-  await client.put('/new/7', 'changed since');
-  await page.getByTestId('operation-undo').click();
-  await expect(operation).toContainText('Undo: Move /old/ → /new/');
-  await expect(operation).toHaveAttribute('data-state', 'done');
-  await expect(page.getByTestId('left-keys')).toContainText('/new/7');
-  await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
-  const rows = page.getByTestId('operations-row');
-  await expect(rows.nth(1)).toHaveAttribute('data-state', 'undone');
-  await page.getByTestId('operation-put-away').click();
-  await expect(rows).toHaveCount(0);
-});
+    await client.put('/new/7', 'changed since');
+    await page.getByTestId('operation-undo').click();
+    await expect(operation).toContainText('Undo: Move /old/ → /new/');
+    await expect(operation).toHaveAttribute('data-state', 'done');
+    await expect(page.getByTestId('left-keys')).toContainText('/new/7');
+    await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
+    const rows = page.getByTestId('operations-row');
+    await expect(rows.nth(1)).toHaveAttribute('data-state', 'undone');
+    await page.getByTestId('operation-put-away').click();
+    await expect(rows).toHaveCount(0);
+  },
+);
 
 test('a move whose app was killed is gone on with', inFull, async () => {
   const dataDir = tempDir();

@@ -29,8 +29,8 @@ export default defineConfig({
   forbidOnly: true,
   reporter: 'list',
   projects: [
-    ...onHost('browser'),
-    // electron.config.ts runs all others there, too. One worker: they share one window.
+    // electron.config.ts runs all others there, too. One worker: they share one window. First, or it would run alone at the end.
     { name: 'electron', testMatch: [WINDOW, 'guard.spec.ts'], workers: 1 },
+    ...onHost('browser'),
   ],
 });

@@ -56,6 +56,8 @@ test.describe('a remote cluster behind TLS and a password', () => {
       await fill('password', 'word');
       await fill('name', 'safe');
       await page.getByTestId('connect-save').click();
+      // The former cluster is healthy, too, and its menu closes with it.
+      await expect(page.getByTestId('cluster-menu')).toContainText('safe');
       await healthy(page);
       const secrets = join(dataDir, 'secrets.json');
       expect(statSync(secrets).mode & 0o777).toBe(0o600);

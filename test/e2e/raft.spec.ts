@@ -83,42 +83,37 @@ test('a leader that is killed: the timeline has the crash and the election, and 
   await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
 });
 
-test(
-  'a leader that is stopped: its stop stands first, and both views tell one time without a leader',
-  ownApp,
-  async ({ page }) => {
-    await goTo(page, 'overview');
-    const row = page.locator('[data-testid="nodes"] [role="row"][data-role="leader"]');
-    await expect(row).toHaveCount(1);
-    const leader = ((await row.getAttribute('data-testid')) ?? '').replace('node-', '');
-    await withNode(page, leader, 'stop');
-    const events = page.getByTestId('events').getByRole('listitem');
-    await expect(events.filter({ hasText: 'Stopped' })).toHaveCount(1);
-    const won = events.filter({ hasText: /after [\d.]+ m?s without a leader/ });
-    await expect(won).toHaveCount(1);
-    const kinds = () =>
-      events.evaluateAll((all) => all.map((one) => one.getAttribute('data-kind')));
-    // The newest first: what followed from it stands above it.
-    await expect
-      .poll(async () => (await kinds()).indexOf('stopped') - (await kinds()).indexOf('leader'))
-      .toBeGreaterThan(0);
-    const [gap = ''] = /after .* without a leader/.exec(await won.innerText()) ?? [];
-    await goTo(page, 'raft');
-    await expect(page.getByTestId('raft-events')).toContainText(gap);
-    await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
-      'not running',
-    );
-    // Its next process knows nothing of that.
-    await goTo(page, 'overview');
-    await page.getByTestId(`start-${leader}`).click();
-    await goTo(page, 'raft');
-    await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
-      'in step',
-    );
-    await expect(page.getByTestId(`lane-${leader}`).locator('.leader')).not.toHaveCount(0);
-    await expect(page.getByTestId('raft-events')).toContainText(gap);
-  },
-);
+test('a leader that is stopped: its stop stands first, and both views tell one time without a leader', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page }) => {
+  await goTo(page, 'overview');
+  const row = page.locator('[data-testid="nodes"] [role="row"][data-role="leader"]');
+  await expect(row).toHaveCount(1);
+  const leader = ((await row.getAttribute('data-testid')) ?? '').replace('node-', '');
+  await withNode(page, leader, 'stop');
+  const events = page.getByTestId('events').getByRole('listitem');
+  await expect(events.filter({ hasText: 'Stopped' })).toHaveCount(1);
+  const won = events.filter({ hasText: /after [\d.]+ m?s without a leader/ });
+  await expect(won).toHaveCount(1);
+  const kinds = () => events.evaluateAll((all) => all.map((one) => one.getAttribute('data-kind')));
+  // The newest first: what followed from it stands above it.
+  await expect
+    .poll(async () => (await kinds()).indexOf('stopped') - (await kinds()).indexOf('leader'))
+    .toBeGreaterThan(0);
+  const [gap = ''] = /after .* without a leader/.exec(await won.innerText()) ?? [];
+  await goTo(page, 'raft');
+  await expect(page.getByTestId('raft-events')).toContainText(gap);
+  await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
+    'not running',
+  );
+  // Its next process knows nothing of that.
+  await goTo(page, 'overview');
+  await page.getByTestId(`start-${leader}`).click();
+  await goTo(page, 'raft');
+  await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText('in step');
+  await expect(page.getByTestId(`lane-${leader}`).locator('.leader')).not.toHaveCount(0);
+  await expect(page.getByTestId('raft-events')).toContainText(gap);
+});
 
 test('links are cut, slowed and made lossy, a disk is slowed: each ends alone', {
   tag: [inFull.tag, ownApp.tag],
@@ -265,7 +260,7 @@ test(
   },
 );
 
-test.describe('a remote etcd of three members', () => {
+test.describe('a remote etcd of three members', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
   let etcd: EtcdCluster;
   test.beforeAll(async () => {

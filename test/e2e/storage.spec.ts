@@ -217,40 +217,51 @@ test('a local cluster that is full is led out of NOSPACE', inFull, async ({ page
   client.close();
 });
 
-test(
-  'auto-compaction: set on a running cluster, node by node, and kept',
-  ownApp,
-  async ({ page, dataDir }) => {
-    await goTo(page, 'storage');
-    const shown = page.getByTestId('auto-compaction');
-    await expect(shown).toContainText('Off');
-    await page.getByTestId('auto-change').click();
-    await page.getByTestId('auto-dialog').getByRole('radio', { name: 'By revisions' }).click();
-    await expectAccessible(page, 'auto-dialog');
-    await page.getByTestId('auto-retention').fill('many');
-    await expect(page.getByTestId('auto-problem')).toBeVisible();
-    await expect(page.getByTestId('auto-submit')).toBeDisabled();
-    await page.getByTestId('auto-retention').fill('5000');
-    await expect(page.getByTestId('auto-nodes')).toContainText('the leader last');
-    await screenshots(page, 'storage-auto');
-    await page.getByTestId('auto-submit').click();
-    await expect(page.getByTestId('auto-progress')).toContainText('is restarted');
-    await expect(page.getByTestId('auto-dialog')).toBeHidden({ timeout: 90_000 });
-    await expect(shown).toContainText('keeps 5000 revisions');
-    const file = join(dataDir, 'clusters', 'dev', 'cluster.json');
-    const { autoCompaction, nodes } = JSON.parse(readFileSync(file, 'utf8'));
-    expect(autoCompaction).toEqual({ mode: 'revision', retention: '5000' });
-    // Each process has the flag.
-    for (const { name } of nodes) {
-      const pidFile = readFileSync(
-        join(dataDir, 'clusters', 'dev', 'nodes', name, 'node.pid'),
-        'utf8',
-      );
-      expect(pidFile).toContain('"--auto-compaction-retention","5000"');
-    }
-    await healthy(page);
-  },
-);
+test('auto-compaction: set on a running cluster, node by node, and kept', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, dataDir }) => {
+  await goTo(page, 'storage');
+  const shown = page.getByTestId('auto-compaction');
+  await expect(shown).toContainText('Off');
+  await page.getByTestId('auto-change').click();
+  await page.getByTestId('auto-dialog').getByRole('radio', { name: 'By revisions' }).click();
+  await expectAccessible(page, 'auto-dialog');
+  await page.getByTestId('auto-retention').fill('many');
+  await expect(page.getByTestId('auto-problem')).toBeVisible();
+  await expect(page.getByTestId('auto-submit')).toBeDisabled();
+  await page.getByTestId('auto-retention').fill('5000');
+  await expect(page.getByTestId('auto-nodes')).toContainText('the leader last');
+  await screenshots(page, 'storage-auto');
+  // All three may be through between two looks of `expect`.
+  const told = await page.getByTestId('auto-dialog').evaluateHandle((dialog) => {
+    const texts: string[] = [];
+    const note = () =>
+      texts.push(dialog.querySelector('[data-testid=auto-progress]')?.textContent ?? '');
+    new MutationObserver(note).observe(dialog, {
+      subtree: true,
+      childList: true,
+      characterData: true,
+    });
+    return texts;
+  });
+  await page.getByTestId('auto-submit').click();
+  await expect(page.getByTestId('auto-dialog')).toBeHidden({ timeout: 90_000 });
+  const named = (await told.jsonValue()).flatMap((text) => /(?<=Restarting )n\d/.exec(text) ?? []);
+  expect([...new Set(named)].sort()).toEqual(['n1', 'n2', 'n3']);
+  await expect(shown).toContainText('keeps 5000 revisions');
+  const file = join(dataDir, 'clusters', 'dev', 'cluster.json');
+  const { autoCompaction, nodes } = JSON.parse(readFileSync(file, 'utf8'));
+  expect(autoCompaction).toEqual({ mode: 'revision', retention: '5000' });
+  // Each process has the flag.
+  for (const { name } of nodes) {
+    const pidFile = readFileSync(
+      join(dataDir, 'clusters', 'dev', 'nodes', name, 'node.pid'),
+      'utf8',
+    );
+    expect(pidFile).toContain('"--auto-compaction-retention","5000"');
+  }
+  await healthy(page);
+});
 
 test.describe('a remote etcd that is full', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');

@@ -5,12 +5,13 @@ import { Worker } from 'node:worker_threads';
 /** An input that keeps the thread for longer is taken for one that never ends. */
 const HANG_MS = 30_000;
 
-/** A thread of its own ends the process when the count in the shared memory stands still. */
+/** A thread of its own ends the process when the count in the shared memory stands still from one look to the next. */
 const WATCHDOG = `
   const { workerData } = require('node:worker_threads');
   const count = new Int32Array(workerData.shared);
   for (let seen = Atomics.load(count, 0); ; seen = Atomics.load(count, 0)) {
-    if (Atomics.wait(count, 0, seen, workerData.hangMs) === 'timed-out') {
+    Atomics.wait(count, 0, seen, workerData.hangMs);
+    if (Atomics.load(count, 0) === seen) {
       require('node:fs').writeSync(2, workerData.message);
       process.kill(process.pid, 'SIGKILL');
     }
@@ -45,7 +46,6 @@ export class LastInput {
   /** Something came to its end. */
   beat(): void {
     Atomics.add(this.#count, 0, 1);
-    Atomics.notify(this.#count, 0);
   }
 
   async close(): Promise<void> {

@@ -47,45 +47,58 @@ async function countAt({ clients }: TestMember, key: string): Promise<number> {
   return (await clients.range({ key: bytes(key), serializable: true })).count;
 }
 
+/**
+ * Renews a lease of two seconds while its leader is paused, and after that one is back. False if the lease ended by
+ * right: on a busy machine two seconds may pass without a renewal.
+ */
+async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean> {
+  const old = await cluster.leader();
+  const others = cluster.others(old);
+  const { clients } = others[0] as TestMember;
+  await until('a lease', () => clients.grant(id, 2).catch(() => undefined));
+  await clients.put({ key: bytes(`pl/${id}`), lease: id });
+
+  // The next leader gives it its whole time again.
+  let renewedAtMs = performance.now();
+  old.signal('SIGSTOP');
+  await cluster.leader(others);
+  const paused = performance.now();
+  let renewals = 0;
+  let hasLapsed = false;
+  const renewUntil = (what: string, holds: () => boolean | Promise<boolean>) =>
+    until(what, async () => {
+      if (hasLapsed) return true;
+      const isSo = await holds();
+      const askedAtMs = performance.now();
+      const ttl = await renew(clients, id);
+      hasLapsed = ttl === 0 && performance.now() - renewedAtMs > 2_000;
+      if (ttl === undefined || hasLapsed) return hasLapsed;
+      expect(ttl).toBe(2);
+      renewedAtMs = askedAtMs;
+      renewals++;
+      return isSo;
+    });
+  // Far beyond its end by the clock of the paused one.
+  await renewUntil('renewals', () => performance.now() - paused > 4_000);
+  old.signal('SIGCONT');
+  await renewUntil('renewals', () => performance.now() - paused > 6_000 && renewals > 3);
+  for (const member of cluster.members) {
+    // The one that was paused has to catch up first.
+    await renewUntil('the key is there', async () => (await countAt(member, `pl/${id}`)) === 1);
+  }
+  return !hasLapsed;
+}
+
 test.concurrent(
   'a paused leader that comes back does not end a lease that was renewed meanwhile',
   inFull,
   async (context) => {
     const cluster = await start(context);
-    for (let round = 0; round < 3; round++) {
-      const old = await cluster.leader();
-      const others = cluster.others(old);
-      const { clients } = others[0] as TestMember;
-      const id = BigInt(7600 + round);
-      await until('a lease', () => clients.grant(id, 2).catch(() => undefined));
-      await clients.put({ key: bytes(`pl/${round}`), lease: id });
-
-      old.signal('SIGSTOP');
-      await cluster.leader(others);
-      // Far beyond its end by the clock of the paused one.
-      const paused = performance.now();
-      let renewals = 0;
-      const keepAlive = async (): Promise<void> => {
-        const ttl = await renew(clients, id);
-        if (ttl === undefined) return;
-        expect(ttl).toBe(2);
-        renewals++;
-      };
-      const renewFor = (ms: number) =>
-        until('renewals', async () => {
-          await keepAlive();
-          return performance.now() - paused > ms || undefined;
-        });
-      await renewFor(4_000);
-      old.signal('SIGCONT');
-      await renewFor(6_000);
-      expect(renewals).toBeGreaterThan(3);
-      for (const member of cluster.members) {
-        // The one that was paused has to catch up first.
-        await until('the key is there', async () => (await countAt(member, `pl/${round}`)) === 1);
-      }
-      expect(await renew(clients, id)).toBe(2);
+    let outlived = 0;
+    for (let id = 7600n; id < 7606n && outlived < 3; id++) {
+      if (await outlivesPause(cluster, id)) outlived++;
     }
+    expect(outlived).toBe(3);
   },
 );
 

@@ -11,5 +11,7 @@ export function surroundings() {
   process.once('exit', () => rmSync(TMPDIR, { recursive: true, force: true }));
   // Each of a thousand Nodes would read these at its start, for longer than it takes otherwise. Only npm needs them.
   const { NODE_EXTRA_CA_CERTS: REGISTRY_CA_CERTS } = process.env;
-  return { TMPDIR, NODE_EXTRA_CA_CERTS: undefined, REGISTRY_CA_CERTS };
+  // Dozens of etcds share two cores: their spare threads would only spin and collect garbage.
+  const go = { GOMAXPROCS: '1', GOGC: '400' };
+  return { TMPDIR, NODE_EXTRA_CA_CERTS: undefined, REGISTRY_CA_CERTS, ...go };
 }

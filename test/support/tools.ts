@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ownPorts } from '../../src-main/base/testing/free-ports.ts';
+import { withTimeToLogIn } from '../../src-main/remote/testing/etcdctl.ts';
 import { onPath as pathOf } from './chromium.mjs';
 
 /** Apart from what `freeBasePort` and `raftdeck up` give, and below the ports of outgoing connections. */
@@ -90,7 +91,8 @@ export interface Ran {
 
 /** Runs etcdctl against the endpoints, to its end. */
 export function etcdctl(endpoints: string[], ...args: string[]): Ran {
-  const result = spawnSync('etcdctl', [`--endpoints=${endpoints.join(',')}`, ...args], {
+  const all = [`--endpoints=${endpoints.join(',')}`, ...withTimeToLogIn(args)];
+  const result = spawnSync('etcdctl', all, {
     encoding: 'utf8',
     env: { ...process.env, ETCDCTL_API: '3' },
     timeout: 30_000,
@@ -116,6 +118,8 @@ export async function until<T>(
 /** For what fetches packages: see surroundings.mjs. */
 export const FOR_NPM = {
   NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? process.env.REGISTRY_CA_CERTS,
+  // `npm ci` has just fetched most of it.
+  npm_config_prefer_offline: 'true',
 };
 
 let appsStarted = 0;

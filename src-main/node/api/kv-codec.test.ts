@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../base/prng.ts';
+import { printed } from '../../base/testing/printed.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import { PutRequest, PutResponse, RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
 import { HeaderWriter } from './header-writer.ts';
@@ -105,11 +106,6 @@ test('an over-long length and a field that comes twice are read as the generated
     expect(outcome(() => decodeRange(one))).toBe(outcome(() => RangeRequest.decode(one)));
   }
 });
-
-/** Everything in it as text: comparing large buffers octet by octet takes a test's time. */
-function printed(message: unknown): string {
-  return JSON.stringify(message, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
-}
 
 function outcome(read: () => unknown): string {
   try {

@@ -81,7 +81,17 @@ function randomBounds(random: Random): RangeBounds {
   return bounds;
 }
 
-const hex = (key: Buffer) => `${key.length}:${key.toString('hex').replace(/(..)\1{15,}/g, '$1*')}`;
+/** Runs of one byte are told by their length. */
+function hex(key: Buffer): string {
+  let text = '';
+  for (let from = 0, at = 1; from < key.length; at++) {
+    if (key[at] === key[from]) continue;
+    text += `${key[from]?.toString(16)}*${at - from} `;
+    from = at;
+  }
+  return text;
+}
+
 const shownRow = ({ key, value }: Row) => `${hex(key)}=${value.toString('latin1')}`;
 const shown = (rows: Iterable<Row>) => Array.from(rows, shownRow);
 

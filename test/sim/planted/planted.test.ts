@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { inFull } from '../../support/full.ts';
 import { SMALL_LIMITS } from '../small-limits.ts';
 import catches from './catches.json' with { type: 'json' };
 import { applyEdits, editsByFile } from './edits.ts';
@@ -42,7 +43,7 @@ test('an edit that is not there, or there twice, says so', () => {
 /** Bundles are built, and seeds run, on a machine that may be busy. */
 const TIMEOUT_MS = 300_000;
 
-describe('the simulator', { timeout: TIMEOUT_MS }, () => {
+describe('the simulator', { ...inFull, timeout: TIMEOUT_MS }, () => {
   let plain = '';
   beforeAll(async () => {
     plain = await buildPlanted(undefined);

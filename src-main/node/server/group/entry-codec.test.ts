@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../base/prng.ts';
+import { printed } from '../../../base/testing/printed.ts';
 import { PutRequest } from '../../../proto/etcd/rpc.ts';
 import { InternalRequest } from '../../../proto/raftdeck/internal.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
@@ -85,8 +86,3 @@ test('fields that this version does not know are skipped', () => {
   const data = Buffer.concat([plain, Buffer.from([0x78, 0x01])]);
   expect(decodeEntry(data)).toEqual(decodeEntry(plain));
 });
-
-/** Everything in it as text: comparing large buffers octet by octet takes a test's time. */
-function printed(message: unknown): string {
-  return JSON.stringify(message, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
-}

@@ -3,6 +3,7 @@ import type { Disposable } from '../base/disposable.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { type Random, seededRandom } from '../base/prng.ts';
+import { Turns } from '../base/turns.ts';
 import { withPassword } from '../contract/clusters/database-url.ts';
 import { isSecure, prepareCertificates } from './certificates.ts';
 import {
@@ -76,7 +77,7 @@ export class ClusterSupervisor {
   readonly #random: Random;
   readonly #members = new Map<string, Member>();
   readonly #changes = new Emitter<ClusterProcesses>();
-  #portTurns: Promise<unknown> = Promise.resolve();
+  readonly #portTurns = new Turns();
   #cancelRenewal = (): void => {};
 
   private constructor(options: ClusterSupervisorOptions) {
@@ -229,7 +230,7 @@ export class ClusterSupervisor {
 
   /** Starts what does not run, all at once: none is started if one port is taken (PortInUse). */
   async start(): Promise<void> {
-    await this.#inPortTurn(() => {
+    await this.#portTurns.take(() => {
       const isDown = (name: string) => this.#member(name).node.snapshot().pid === null;
       return checkPorts(
         this.#definition,
@@ -370,7 +371,7 @@ export class ClusterSupervisor {
         // A crash may have cut it short.
         await restoreWithEtcd(this.#definition, this.clusterDir, end);
       },
-      inPortTurn: (action) => this.#inPortTurn(action),
+      inPortTurn: (action) => this.#portTurns.take(action),
       networkFolder: options.networkFolder ?? networkFolder,
       isDiskFull: options.isDiskFull ?? isDiskFull,
     });
@@ -389,12 +390,6 @@ export class ClusterSupervisor {
     const limits = this.#options.restartLimits ?? DEFAULT_RESTART_LIMITS;
     const isOnDatabase = this.#definition.engine.kind === 'database';
     return isOnDatabase ? { ...limits, maxQuickFailures: Number.POSITIVE_INFINITY } : limits;
-  }
-
-  #inPortTurn<T>(action: () => Promise<T>): Promise<T> {
-    const result = this.#portTurns.then(action);
-    this.#portTurns = result.catch(() => {});
-    return result;
   }
 
   /** Every node gets its turn; the first failure is thrown once all are through. */

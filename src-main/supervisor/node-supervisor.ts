@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { type Clock, settlesWithin } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
+import { Turns } from '../base/turns.ts';
 import { AdoptedChild } from './adopted-child.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
@@ -106,7 +107,7 @@ export class NodeSupervisor {
   #logSeq = 0;
   #disposed = false;
   /** start, stop and restart run one after the other. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
   #ended: Promise<void> = Promise.resolve();
 
   constructor(options: NodeSupervisorOptions) {
@@ -146,7 +147,7 @@ export class NodeSupervisor {
 
   /** Looks for a process that a former supervisor left, and treats it as told. */
   recover(policy: OrphanPolicy): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (this.#child !== null) return;
       this.#orphan = await findOrphan(this.#options.paths.pidFile);
       if (this.#orphan === null) return;
@@ -162,7 +163,7 @@ export class NodeSupervisor {
    * SpawnFailed.
    */
   start(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (this.#orphan !== null) this.#adopt(this.#orphan);
       if (this.#child !== null) {
         if (this.#paused) this.resume();
@@ -184,12 +185,12 @@ export class NodeSupervisor {
 
   /** Asks it to end, and kills it after the deadline. Nothing happens if it does not run. */
   stop(withinMs = this.#options.stopDeadlineMs): Promise<void> {
-    return this.#inTurn(() => this.#end('stop', withinMs));
+    return this.#turns.take(() => this.#end('stop', withinMs));
   }
 
   /** Ends it at once; it stays down. Does not wait for a start or stop under way. */
   kill(): Promise<void> {
-    if (this.#child === null) return this.#inTurn(() => this.#end('kill'));
+    if (this.#child === null) return this.#turns.take(() => this.#end('kill'));
     return this.#end('kill');
   }
 
@@ -220,12 +221,6 @@ export class NodeSupervisor {
     this.#cancelRestart();
     this.#cancelReadiness();
     this.#child?.release?.();
-  }
-
-  #inTurn<T>(action: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(action);
-    this.#queue = result.catch(() => {});
-    return result;
   }
 
   #enter(state: NodeState): void {
@@ -411,7 +406,7 @@ export class NodeSupervisor {
   }
 
   #restartAfterCrash(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (this.#state !== 'backoff' || this.#disposed) return;
       this.#nextRestartAtMs = null;
       if (await this.#options.isDiskFull(this.#options.paths.nodeDir)) {

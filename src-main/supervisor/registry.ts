@@ -2,6 +2,7 @@ import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { onceFree } from '../base/held-file.ts';
+import { Turns } from '../base/turns.ts';
 import { systemErrorCode } from './atomic-file.ts';
 import { prepareDataDir } from './data-dir.ts';
 import {
@@ -49,8 +50,8 @@ export type CreateCluster = Omit<NewCluster, 'id' | 'basePort'> & {
 export class ClusterRegistry {
   readonly dataDir: string;
   readonly #lock: InstanceLock;
-  /** Settles once the newest cluster is there or was refused. */
-  #created: Promise<unknown> = Promise.resolve();
+  /** One after the other: each takes a folder and ports that it found free. */
+  readonly #creations = new Turns();
 
   private constructor(dataDir: string, lock: InstanceLock) {
     this.dataDir = dataDir;
@@ -88,10 +89,7 @@ export class ClusterRegistry {
 
   /** Throws DefinitionInvalid, PortInUse, NoFreePorts, ClusterExists. */
   create(options: CreateCluster): Promise<ClusterDefinition> {
-    // One after the other: each takes a folder and ports that it found free.
-    const created = this.#created.then(() => this.#create(options));
-    this.#created = created.catch(() => {});
-    return created;
+    return this.#creations.take(() => this.#create(options));
   }
 
   async #create(options: CreateCluster): Promise<ClusterDefinition> {

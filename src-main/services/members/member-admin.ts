@@ -1,6 +1,7 @@
 import { idToHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
+import { Turns } from '../../base/turns.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { MemberRow, MemberTable, PromotionRisk } from '../../contract/members/members.ts';
 import { type MemberAction, quorumEffect } from '../../contract/members/quorum.ts';
@@ -46,7 +47,7 @@ export class MemberAdmin implements Disposable {
   /** Who belonged to the cluster when the last change began. */
   #found: readonly Member[] = [];
   /** One change at a time, as etcd itself demands. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
 
   constructor(options: MemberAdminOptions) {
     this.#options = options;
@@ -56,7 +57,7 @@ export class MemberAdmin implements Disposable {
 
   /** Settles once no change is under way; after `dispose` that is soon. */
   get idle(): Promise<unknown> {
-    return this.#queue;
+    return this.#turns.idle;
   }
 
   async list(): Promise<MemberTable> {
@@ -107,7 +108,7 @@ export class MemberAdmin implements Disposable {
   }
 
   add(input: CallParsed<'members.add'>): Promise<CallOutput<'members.add'>> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       const { supervisor } = this.#options;
       if (supervisor !== null && isOnDatabase(supervisor))
         return addDatabaseNode({ ...this.#options, supervisor });
@@ -119,7 +120,7 @@ export class MemberAdmin implements Disposable {
   }
 
   promote(input: CallParsed<'members.promote'>): Promise<Record<string, never>> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       const { etcd, supervisor } = this.#options;
       await this.#check('promote', input.id, input.insist);
       const id = toId(input.id);
@@ -135,7 +136,7 @@ export class MemberAdmin implements Disposable {
   }
 
   update(input: CallParsed<'members.update'>): Promise<Record<string, never>> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (this.#options.supervisor !== null) {
         throw failure('Unsupported', 'the ports of a local node are those it was made with');
       }
@@ -160,7 +161,7 @@ export class MemberAdmin implements Disposable {
   }
 
   remove(input: CallParsed<'members.remove'>): Promise<Record<string, never>> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       const { supervisor } = this.#options;
       if (supervisor !== null && isOnDatabase(supervisor)) {
         await removeDatabaseNode({ ...this.#options, supervisor }, input.id);
@@ -195,7 +196,9 @@ export class MemberAdmin implements Disposable {
     const { etcd, supervisor } = this.#options;
     const nodes = supervisor?.definition.nodes ?? [];
     if (supervisor !== null && isOnDatabase(supervisor)) return Promise.resolve();
-    return this.#inTurn(() => readdress({ etcd, changer: this.#changer, nodes }, urlsOf, running));
+    return this.#turns.take(() =>
+      readdress({ etcd, changer: this.#changer, nodes }, urlsOf, running),
+    );
   }
 
   async moveLeader(input: CallParsed<'members.moveLeader'>): Promise<Record<string, never>> {
@@ -383,7 +386,7 @@ export class MemberAdmin implements Disposable {
     if (this.#disposed) return;
     this.#cancelSettle();
     this.#cancelSettle = this.#options.clock.setTimer(SETTLE_EVERY_MS, () => {
-      void this.#inTurn(() => this.#settleNow());
+      void this.#turns.take(() => this.#settleNow());
     });
   }
 
@@ -418,12 +421,6 @@ export class MemberAdmin implements Disposable {
     } else {
       await this.#removeLocal(supervisor, node.name, node.change === 'removingWithData');
     }
-  }
-
-  #inTurn<T>(action: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(action);
-    this.#queue = result.catch(() => {});
-    return result;
   }
 }
 

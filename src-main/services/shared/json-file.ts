@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
 import { onceFree } from '../../base/held-file.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Turns } from '../../base/turns.ts';
 import { systemErrorCode, writeFileAtomic } from '../../supervisor/atomic-file.ts';
 import { failure } from './errors.ts';
 
@@ -15,7 +16,7 @@ export class JsonFile<T> {
   readonly #schema: z.ZodType<T>;
   readonly #logger: Logger;
   /** Writes run one after the other: the last one wins. */
-  #writing: Promise<void> = Promise.resolve();
+  readonly #turns = new Turns();
 
   constructor(path: string, schema: z.ZodType<T>, logger: Logger) {
     this.path = path;
@@ -45,15 +46,12 @@ export class JsonFile<T> {
 
   /** Throws DataDir. */
   write(value: T): Promise<void> {
-    const write = async () => {
+    return this.#turns.take(async () => {
       try {
         await writeFileAtomic(this.path, `${JSON.stringify(value, null, 2)}\n`);
       } catch (error) {
         throw failure('DataDir', `cannot write ${this.path}: ${errorMessage(error)}`);
       }
-    };
-    const result = this.#writing.then(write);
-    this.#writing = result.catch(() => {});
-    return result;
+    });
   }
 }

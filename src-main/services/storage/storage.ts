@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
+import { Turns } from '../../base/turns.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
 import type { AutoCompaction, RevisionAt } from '../../contract/storage/storage.ts';
@@ -76,7 +77,7 @@ export class StorageInspector implements Disposable {
   #lastRead: { atMs: number; applied: string | null } | null = null;
   readonly work = new MemberWork(() => this.#readSoon());
   /** A member that is defragmented or restarted is away: one at a time. */
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
 
   constructor(options: {
     etcd: EtcdConnection;
@@ -142,7 +143,7 @@ export class StorageInspector implements Disposable {
   }
 
   defragment(input: CallParsed<'storage.defragment'>): Promise<CallOutput<'storage.defragment'>> {
-    return this.#inTurn(() => this.#defragment(input.node));
+    return this.#turns.take(() => this.#defragment(input.node));
   }
 
   async setAutoCompaction(input: CallParsed<'storage.setAutoCompaction'>): Promise<void> {
@@ -150,7 +151,7 @@ export class StorageInspector implements Disposable {
     if (supervisor === null || rolling === null) {
       throw failure('Unsupported', 'the flags of a remote cluster are set where its members run');
     }
-    await this.#inTurn(() => rolling.run(() => supervisor.setAutoCompaction(input.setting)));
+    await this.#turns.take(() => rolling.run(() => supervisor.setAutoCompaction(input.setting)));
     this.#readSoon();
   }
 
@@ -173,12 +174,6 @@ export class StorageInspector implements Disposable {
     this.#rolling?.dispose();
     this.#poller.dispose();
     this.#monitorInterest?.dispose();
-  }
-
-  #inTurn<T>(action: () => Promise<T>): Promise<T> {
-    const result = this.#turn.then(action);
-    this.#turn = result.catch(() => {});
-    return result;
   }
 
   async #defragment(node: string): Promise<CallOutput<'storage.defragment'>> {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Disposable } from '../../../base/disposable.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { Turns } from '../../../base/turns.ts';
 import type { CallParsed } from '../../../contract/calls.ts';
 import type { Keeping, SecretsState } from '../../../contract/clusters/secrets.ts';
 import { failure } from '../../shared/errors.ts';
@@ -41,7 +42,7 @@ export class ProfileSecrets {
   /** Of these, what still lies unencrypted. */
   #open = new Map<string, Secrets>();
   /** Changes run one after the other: each begins with what the last one left. */
-  #changing: Promise<void> = Promise.resolve();
+  readonly #turns = new Turns();
 
   private constructor(files: SecretsFiles, options: SecretsOptions) {
     this.#files = files;
@@ -98,7 +99,7 @@ export class ProfileSecrets {
 
   /** Throws DataDir. */
   replace(id: string, secrets: Secrets): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (isDeepStrictEqual(secrets, this.of(id))) return;
       const all = new Map(this.#secrets).set(id, secrets);
       await this.#save(all, without(this.#open, id));
@@ -107,7 +108,7 @@ export class ProfileSecrets {
 
   /** Of a cluster that is gone. */
   forget(id: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (!this.#kept.has(id) && !this.#secrets.has(id)) return;
       const kept = without(this.#kept, id);
       await this.#save(without(this.#secrets, id), without(this.#open, id), kept);
@@ -116,7 +117,7 @@ export class ProfileSecrets {
 
   /** Throws Unauthenticated. */
   unlock(passphrase: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#turns.take(async () => {
       if (this.#lock === undefined || this.#vault !== null) return;
       const vault = await openLock(this.#lock, passphrase);
       if (vault === null) throw failure('Unauthenticated', 'this is not the passphrase');
@@ -126,7 +127,7 @@ export class ProfileSecrets {
 
   /** Throws FailedPrecondition, Unsupported, InvalidArgument. */
   keep(wanted: CallParsed<'secrets.keep'>): Promise<void> {
-    return this.#inTurn(() => this.#keep(wanted));
+    return this.#turns.take(() => this.#keep(wanted));
   }
 
   async #keep({ keeping, passphrase, forgetsLocked }: CallParsed<'secrets.keep'>): Promise<void> {
@@ -156,12 +157,6 @@ export class ProfileSecrets {
       [this.#keeping, this.#vault, this.#lock, this.#isChosen] = before;
       throw error;
     }
-  }
-
-  #inTurn(change: () => Promise<void>): Promise<void> {
-    const done = this.#changing.then(change);
-    this.#changing = done.catch(() => {});
-    return done;
   }
 
   get #keychain(): Vault | null {

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import type { Disposable } from '../../base/disposable.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Turns } from '../../base/turns.ts';
 import type { Settings } from '../../contract/app/app.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type {
@@ -86,6 +87,8 @@ export class ClustersService {
   readonly #closing = new AbortController();
   /** Clusters that are being made or started; the app does not close before. */
   readonly #begun = new Set<Promise<unknown>>();
+  /** The id of a deleted cluster is free with its folder: nobody may take it before all else of that one is gone. */
+  readonly #ids = new Turns();
 
   private constructor(options: ClustersOptions, profiles: RemoteProfiles, ssh: Ssh) {
     this.#options = options;
@@ -230,7 +233,7 @@ export class ClustersService {
   /** After a crash on the way the next start of the app goes on. */
   async #create(wanted: WantedCluster, isStarted: boolean): Promise<ClusterSummary> {
     const { registry } = this.#options;
-    const definition = await registry.create(wanted);
+    const definition = await this.#ids.take(() => registry.create(wanted));
     const { id } = definition;
     if (isStarted) await this.#want(id, true);
     try {
@@ -352,8 +355,13 @@ export class ClustersService {
 
   async remove(id: string, deleteData: boolean): Promise<void> {
     const cluster = this.get(id);
+    if (cluster.supervisor !== null) await this.#halt(id);
+    await this.#ids.take(() => this.#forget(cluster, deleteData));
+  }
+
+  async #forget(cluster: Cluster, deleteData: boolean): Promise<void> {
+    const { id } = cluster;
     if (cluster.supervisor !== null) {
-      await this.#halt(id);
       await this.#options.registry.delete(id, { deleteData });
       await this.#profiles.secrets.forget(id);
     } else {

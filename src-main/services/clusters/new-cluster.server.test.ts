@@ -3,12 +3,14 @@ import { cp, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '../../base/testing/free-ports.ts';
 import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
+import { ProfileSecrets } from './secrets/profile-secrets.ts';
 
 let dir = '';
 let app: App;
@@ -61,6 +63,21 @@ describe('a new local cluster', () => {
     });
     await expect(retention).rejects.toMatchObject({ code: 'InvalidArgument' });
     expect(await client.call('clusters.list', {})).toEqual([]);
+  });
+
+  it('does not go with one of its name that is being deleted', async () => {
+    const made = { name: 'again', nodes: 1, start: false } as const;
+    const { id } = await client.call('clusters.createLocal', made);
+    let second: Promise<unknown> | undefined;
+    // The folder of the first is gone by then. A slow disk leaves time to make the second.
+    const forget = vi.spyOn(ProfileSecrets.prototype, 'forget').mockImplementationOnce(async () => {
+      second = client.call('clusters.createLocal', made);
+      await Promise.race([second, setTimeout(500)]);
+    });
+    onTestFinished(() => forget.mockRestore());
+    await client.call('clusters.remove', { clusterId: id, deleteData: true }, 'again');
+    await second;
+    expect(await client.call('clusters.list', {})).toMatchObject([{ id, name: 'again' }]);
   });
 });
 

@@ -2,6 +2,7 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../src-main/base/logger.ts';
 import type { ExperimentItem } from '../../src-main/contract/notes/experiments.ts';
@@ -18,6 +19,7 @@ import {
 import { MAX_EXPERIMENTS } from '../../src-main/services/notes/experiments/service.ts';
 import { bytes, TestClient } from '../../src-main/services/testing/client.ts';
 import { ChildProcessLauncher, type Launcher } from '../../src-main/supervisor/launcher.ts';
+import { APP_BASE_PORT } from '../../src-main/supervisor/ports.ts';
 import { inFull } from '../support/full.ts';
 import { builtNodes, requireBuild, tempDir } from './raftdeck.ts';
 
@@ -82,6 +84,21 @@ describe('experiments on the bundled node', () => {
     });
   }
 
+  it('wait for a member that answers late', inFull, async () => {
+    const stream = client.open('notes.try', { experiment: 'pre-vote' });
+    const isWaiting = () => stream.items.some(({ kind }) => kind === 'say') || undefined;
+    await eventually(isWaiting, 'a member is cut off', END_MS);
+    const cut = stream.items.find((item) => item.kind === 'say')?.params.node as string;
+    const { supervisor } = app.clusters.get('notes-experiment');
+    supervisor?.pauseNode(cut);
+    // It is asked after 2.4 s.
+    await setTimeout(6_000);
+    supervisor?.resumeNode(cut);
+    await eventually(() => stream.ends.length > 0 || undefined, 'it ends', END_MS);
+    expect(stream.ends).toEqual([undefined]);
+    expect(stream.items.at(-1)).toEqual({ kind: 'verdict', held: true });
+  });
+
   it('all of them leave nothing behind', async () => {
     const prefix = bytes(EXPERIMENT_PREFIX);
     const { count } = await client.call('keys.list', { clusterId: 'dev', prefix, limit: 10 });
@@ -98,6 +115,10 @@ describe('experiments on the bundled node', () => {
       'its cluster serves',
     );
     expect(await names()).toEqual(['dev', 'notes-experiment']);
+    // As any other cluster it has the first ports that are free and that nobody has claimed.
+    const port = app.clusters.get('notes-experiment').supervisor?.definition.nodes[0]?.clientPort;
+    expect(port).toBeGreaterThanOrEqual(APP_BASE_PORT);
+    expect(port).toBeLessThan(APP_BASE_PORT + 200);
     stream.close();
     await eventually(async () => (await names()).length === 1 || undefined, 'it is gone', 40_000);
     expect(await readdir(join(dir, 'data', 'clusters'))).toEqual(['dev']);

@@ -51,7 +51,7 @@ export async function restore(experiment: ExperimentRun, own: OwnCluster): Promi
   await own.put(survivor, 'v1');
   for (const name of own.followers) await own.kill(name);
   await experiment.until(() => own.isLeaderless(survivor), SETTLE_MS);
-  const refused = (await experiment.refusal(own.put(survivor, 'v2'))) ?? '';
+  const refused = await own.refusalOfPut(survivor, 'v2');
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-experiment-'));
   try {
     const file = join(dir, 'survivor.db');

@@ -44,7 +44,7 @@ export async function learner(experiment: ExperimentRun, own: OwnCluster): Promi
     return copy === 'v1';
   }, SETTLE_MS);
   const current = await own.tryRead(name);
-  const error = (await experiment.refusal(own.put(name, 'v2'))) ?? '';
+  const error = await own.refusalOfPut(name, 'v2');
   await own.kill(name);
   experiment.say(
     'A voter would be missed now: one of two is no majority.',
@@ -118,7 +118,7 @@ export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Pro
   const error = (await experiment.refusal(add(NOWHERE[1]))) ?? '';
   const written = await own.put(own.leader, 'v1');
   await own.kill(follower);
-  const refused = (await experiment.refusal(own.put(own.leader, 'v2'))) ?? '';
+  const refused = await own.refusalOfPut(own.leader, 'v2');
   experiment.check(
     'The cluster has {n} members; one of them has no name yet, for nobody has started it.',
     '集群有 {n} 个成员；其中一个尚无名称，因为还没有启动它。',

@@ -8,10 +8,10 @@ import type { ExperimentRun } from './experiment-run.ts';
 import type { ThrowAways, WantedCluster } from './throw-away.ts';
 
 const START_MS = 30_000;
-/** How long anything that members do by themselves may take. */
+/** How long an answer may take on a busy machine, and anything that members do by themselves. */
 export const SETTLE_MS = 15_000;
-/** Many times an election time-out of a local cluster: a member that has not answered will not. */
-const CALL_TIMEOUT_MS = 2_000;
+/** Many times an election time-out of a local cluster: a member without a quorum that has not answered will not. */
+const REFUSAL_MS = 2_000;
 const VALUE_KEY = 'seat';
 /** Faults end by themselves, should nobody heal them. */
 const FAULTS_MS = 60_000;
@@ -89,14 +89,19 @@ export class OwnCluster {
   }
 
   /** The revision. Through this member and no other. */
-  async put(name: string, value: string, key = VALUE_KEY): Promise<number> {
+  async put(name: string, value: string, key = VALUE_KEY, timeoutMs = SETTLE_MS): Promise<number> {
     const request = { key: this.#experiment.key(key), value: Buffer.from(value) };
     const { header } = await this.#experiment.call(
       { who: this.#who(name), method: 'Put', request: `key=${key} value="${value}"` },
-      () => this.cluster.etcd.putAt(this.url(name), request, this.#limits()),
+      () => this.cluster.etcd.putAt(this.url(name), request, this.#limits(timeoutMs)),
       (response) => `revision=${response.header?.revision ?? 0}`,
     );
     return header?.revision ?? 0;
+  }
+
+  /** Why a put was not taken; empty if it was. */
+  async refusalOfPut(name: string, value: string): Promise<string> {
+    return (await this.#experiment.refusal(this.put(name, value, VALUE_KEY, REFUSAL_MS))) ?? '';
   }
 
   /** The value as this member has it; throws what it answers. */
@@ -205,8 +210,8 @@ export class OwnCluster {
     return { node: this.#label ?? name };
   }
 
-  #limits() {
-    return { timeoutMs: CALL_TIMEOUT_MS, signal: this.#experiment.signal };
+  #limits(timeoutMs = SETTLE_MS) {
+    return { timeoutMs, signal: this.#experiment.signal };
   }
 }
 

@@ -97,8 +97,8 @@ export async function staleCandidate(experiment: ExperimentRun, own: OwnCluster)
 /** Who was cut off asks for votes without a new term first, and so disturbs nobody. */
 export async function preVote(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [cutOff = ''] = own.followers;
-  const before = await own.status(own.leader);
   await own.cut(cutOff);
+  const before = await own.status(cutOff);
   await experiment.until(() => own.isLeaderless(cutOff), SETTLE_MS);
   experiment.say(
     '{node} hears nobody, and asks again and again whether it would be elected.',

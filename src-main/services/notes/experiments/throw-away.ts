@@ -2,19 +2,12 @@
  * Clusters that an experiment starts itself and deletes afterwards, so that nothing of the user's is
  * disturbed.
  */
-import { randomInt } from 'node:crypto';
-import { CodedError } from '../../../base/errors.ts';
 import type { TimingPreset } from '../../../contract/clusters/local.ts';
 import { findEtcd } from '../../../supervisor/etcd-binary.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import type { ClustersService } from '../../clusters/clusters.ts';
 import { failure } from '../../shared/errors.ts';
 
-/** Below those that the system gives to whoever asks for any, and away from the app's own. */
-const FIRST_PORT = 26_000;
-const LAST_PORT = 32_000;
-/** Ports by chance, so that two apps that start one at a time seldom meet. */
-const MAX_PORT_ATTEMPTS = 8;
 const NAME = 'notes-experiment';
 
 export interface WantedCluster {
@@ -53,7 +46,9 @@ export class ThrowAways {
     const chosen = path === null ? { kind: 'bundled' as const } : { kind: 'binary' as const, path };
     const log = snapshotCount === undefined ? {} : { snapshotCount };
     const more = { jsonGateway: engine === 'etcd', v2Api, ...log };
-    const { id } = await this.#create({ ...shape, engine: chosen }, more);
+    // Should the app be killed meanwhile, its next start removes what is left.
+    const wanted = { ...shape, name: NAME, engine: chosen, throwAway: true, start: false };
+    const { id } = await this.#clusters.createLocal(wanted, more);
     const cluster = this.#clusters.get(id);
     // Its members are looked at for as long as it is there.
     const following = cluster.monitor.follow(() => {});
@@ -70,23 +65,6 @@ export class ThrowAways {
     });
     for (const end of await Promise.allSettled(ends)) {
       if (end.status === 'rejected') throw end.reason;
-    }
-  }
-
-  async #create(
-    wanted: Omit<Parameters<ClustersService['createLocal']>[0], 'name' | 'start'>,
-    more: Parameters<ClustersService['createLocal']>[1],
-  ): Promise<{ id: string }> {
-    for (let attempt = 1; ; attempt++) {
-      const basePort = randomInt(FIRST_PORT, LAST_PORT);
-      // Should the app be killed meanwhile, its next start removes what is left.
-      const shape = { ...wanted, name: NAME, basePort, throwAway: true, start: false };
-      try {
-        return await this.#clusters.createLocal(shape, more);
-      } catch (error) {
-        const isTaken = error instanceof CodedError && error.code === 'PortInUse';
-        if (!isTaken || attempt === MAX_PORT_ATTEMPTS) throw error;
-      }
     }
   }
 }

@@ -1,21 +1,19 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
 import { EndpointChannel } from '../../remote/channel.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { ETCD, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
 import { TestFront } from '../../remote/testing/front.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { replayDeletions } from './deletion-replay.ts';
 
 const KEY = Buffer.from('k');
-/** It answers questions for progress only once a watch has caught up. */
-const NEWER = builtEtcd('3.6.17');
-/** What large values may take. */
-const LONG_MS = 6_000;
+/** What large values or a busy machine may take. */
+const STALL_MS = 6_000;
 
 it.skipIf(!hasEtcd)(
   'asks another member when one hangs, and ends when it is cancelled',
@@ -90,33 +88,37 @@ it.skipIf(!hasEtcd)(
   },
 );
 
-it.skipIf(NEWER === undefined)(
-  'waits for a server that takes long over a part of its history',
-  inFull,
-  async () => {
-    const server = await TestEtcd.start({ command: [NEWER as string] });
+describe.each([
+  ['the installed etcd', hasEtcd ? ETCD : undefined],
+  // It answers questions for progress at once.
+  ['etcd 3.5.4', builtEtcd('3.5.4')],
+  // It answers them only once a watch has caught up.
+  ['etcd 3.6.17', builtEtcd('3.6.17')],
+])('%s', (_, binary) => {
+  it.skipIf(binary === undefined)('is waited for where it stalls', inFull, async () => {
+    const server = await TestEtcd.start({ command: [binary as string] });
     const etcd = new EtcdConnection([server.clientUrl]);
-    try {
+    const deletion = async () => {
       await etcd.put({ key: KEY });
-      const { header } = await etcd.deleteRange({ key: KEY });
-      // More than a watch is handed at a time, so that there is a pause after the deletion.
-      await inParallel(Array(2_500).fill(KEY), 50, async (key) => void (await etcd.put({ key })));
+      return (await etcd.deleteRange({ key: KEY })).header?.revision;
+    };
+    try {
+      const first = await deletion();
+      // More than a watch is handed at a time, so that there are pauses between the two.
+      await inParallel(Array(3_500).fill(KEY), 50, async (key) => void (await etcd.put({ key })));
+      const last = await deletion();
       const found: number[] = [];
-      const replayed = await replayDeletions(
-        etcd,
-        { key: KEY },
-        (kv) => {
-          found.push(kv.modRevision);
-          process.kill(server.process.pid, 'SIGSTOP');
-          setTimeout(() => process.kill(server.process.pid, 'SIGCONT'), LONG_MS);
-        },
-        {},
-      );
-      expect(found).toEqual([header?.revision]);
+      const stallAtFirst = ({ modRevision }: { modRevision: number }) => {
+        if (found.push(modRevision) > 1) return;
+        server.signal('SIGSTOP');
+        setTimeout(() => server.signal('SIGCONT'), STALL_MS);
+      };
+      const replayed = await replayDeletions(etcd, { key: KEY }, stallAtFirst, {});
+      expect(found).toEqual([first, last]);
       expect(replayed).toEqual({ compactedAt: 0, isComplete: true });
     } finally {
       etcd.dispose();
       await server.dispose();
     }
-  },
-);
+  });
+});

@@ -1,13 +1,18 @@
+/** Orders of answers that real servers give only by chance. */
 import { EventEmitter } from 'node:events';
 import { afterEach, expect, test, vi } from 'vitest';
 import { replayDeletions } from './deletion-replay.ts';
+
+const key = Buffer.from('k');
+const NEWEST = 9;
 
 afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
 });
 
-test('a pause of the app is not taken for the silence of an old etcd', async () => {
+/** A replay whose watch and fence are open. Time passes only by `pass`. */
+async function opened(progress: 'early' | 'never') {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const now = vi.spyOn(performance, 'now').mockReturnValue(0);
   const pass = async (ms: number) => {
@@ -19,19 +24,57 @@ test('a pause of the app is not taken for the silence of an old etcd', async () 
     stream = Object.assign(new EventEmitter(), { write() {}, cancel() {} });
     return stream;
   };
-  const say = (response: object) => stream.emit('data', { events: [], ...response });
-  const etcd = { range: async () => ({ header: { revision: 9 } }), candidates: () => [{ duplex }] };
+  const header = { revision: NEWEST };
+  const say = (response: object) =>
+    stream.emit('data', { events: [], header, watchId: 0, ...response });
+  const etcd = { range: async () => ({ header }), candidates: () => [{ duplex }] };
   const found: unknown[] = [];
-  const key = Buffer.from('k');
   const replayed = replayDeletions(etcd as never, { key }, (kv) => found.push(kv), {});
   await pass(50);
-  // It answers questions for progress, and does so before it has caught up.
-  say({});
-  await pass(50);
-  for (const response of [{ created: true }, {}, { created: true, watchId: 1 }]) say(response);
+  say({ created: progress === 'never' });
+  await pass(progress === 'never' ? 3_001 : 50);
+  say({ created: true });
+  if (progress === 'early') say({ watchId: -1 });
+  say({ created: true, watchId: 1 });
+  const turn = async (watchId: number, revision = NEWEST) => {
+    say({ created: true, watchId, header: { revision } });
+    say({ canceled: true, watchId, compactRevision: -1 });
+    await pass(50);
+  };
+  return { pass, say, turn, found, replayed };
+}
+
+const DELETION = { events: [{ kv: { key } }] };
+
+test('a pause of the app is not taken for the silence of a proxy', async () => {
+  const { pass, say, found, replayed } = await opened('never');
   await pass(3_000);
-  say({ events: [{ kv: { key } }] });
+  say(DELETION);
   for (let i = 0; i < 30; i++) await pass(50);
+  expect(await replayed).toEqual({ compactedAt: 0, isComplete: false });
+  expect(found).toEqual([{ key }]);
+});
+
+test('the turns of an old etcd count only once it has all revisions', async () => {
+  const { say, turn, found, replayed } = await opened('early');
+  for (const id of [2, 3, 4]) await turn(id, NEWEST - 1);
+  await turn(5);
+  say(DELETION);
+  await turn(6);
   expect(await replayed).toEqual({ compactedAt: 0, isComplete: true });
   expect(found).toEqual([{ key }]);
+});
+
+test('an old etcd that stays silent has not told all', async () => {
+  const { pass, replayed } = await opened('early');
+  for (let i = 0; i < 310; i++) await pass(50);
+  expect(await replayed).toEqual({ compactedAt: 0, isComplete: false });
+});
+
+test('a newer etcd that had caught up before it was asked is asked again', async () => {
+  const { say, replayed } = await opened('early');
+  const cancelReason = 'etcdserver: mvcc: required revision has been compacted';
+  say({ created: true, canceled: true, watchId: -1, cancelReason });
+  say({ watchId: -1 });
+  expect(await replayed).toEqual({ compactedAt: 0, isComplete: true });
 });

@@ -101,13 +101,15 @@ async function replayAnywhere(
   throw failure('Unavailable', 'no endpoint to ask');
 }
 
+type Ask = (request: WatchRequest) => void;
+
 /** Reads the answers of a watch stream until one of them, or the clock, brings the end. */
 async function listen<T>(
   channel: EndpointChannel,
   requests: readonly WatchRequest[],
-  onResponse: (response: WatchResponse) => T | null,
+  onResponse: (response: WatchResponse, ask: Ask) => T | null,
   /** Looks at the clock, and may ask something. */
-  onTick: (ask: (request: WatchRequest) => void) => T | null,
+  onTick: (ask: Ask) => T | null,
 ): Promise<T> {
   const stream = channel.duplex(WatchService.watch, { requireLeader: true });
   const failed = (cause: unknown) =>
@@ -125,9 +127,9 @@ async function listen<T>(
       };
       stream.on('error', (error) => reject(failed(error)));
       stream.on('end', () => reject(failed(new Error('the server ended the stream'))));
-      stream.on('data', (response: WatchResponse) => settle(() => onResponse(response)));
-      for (const request of requests) stream.write(request);
-      const ask = (request: WatchRequest) => void stream.write(request);
+      const ask: Ask = (request) => void stream.write(request);
+      stream.on('data', (response: WatchResponse) => settle(() => onResponse(response, ask)));
+      requests.forEach(ask);
       timer = setInterval(() => settle(() => onTick(ask)), ASK_EVERY_MS);
     });
   } finally {
@@ -176,11 +178,26 @@ function openTimeout(channel: EndpointChannel): RemoteError {
 
 /** Of the second watch on a stream, as all servers count; etcd's grpc-proxy takes no other ids. */
 const FENCE_ID = 1;
+/**
+ * Below every compact revision: that of a store that was never compacted is -1. Not -1 itself, which an old etcd would
+ * take, and for which it would skip the events of all other watches that are catching up.
+ */
+const COMPACTED_ANYWHERE = -2;
+
+interface Witness {
+  id: number;
+  /** Not at a member that lags. */
+  counts: boolean;
+}
 
 /**
  * A watch, and a question for progress right behind it: whoever answers that before it opens a second
- * watch, the fence, does not wait until the first one has caught up (etcd before 3.4.25 and 3.5.8),
- * and has to be given time. All others are asked until they answer.
+ * watch, the fence, may not wait until the first one has caught up (etcd before 3.4.25 and 3.5.8). All others
+ * are asked until they answer.
+ *
+ * Of those that answer early the turns are counted, since silence may be that of a stalled server. They cancel a watch of
+ * a compacted revision in their next turn, ahead of its events: one such witness follows the other. While more than 512
+ * watches catch up, a turn serves only some of them, and the count may come out short.
  */
 class DeletionReplay {
   readonly #channel: EndpointChannel;
@@ -189,13 +206,17 @@ class DeletionReplay {
   #progressSeen = false;
   /** null: not known yet. */
   #answersEarly: boolean | null = null;
-  /** From then on nothing is expected of a server that answers early, or never. */
+  /** That the history takes at most; counted down by witnesses. */
+  #turnsLeft: number;
+  #witness: Witness | null = null;
+  /** From then on nothing is expected of a server that never answers. */
   #quietAtMs = Number.POSITIVE_INFINITY;
   #lookedAtMs = 0;
 
   constructor(channel: EndpointChannel, plan: Plan) {
     this.#channel = channel;
     this.#plan = plan;
+    this.#turnsLeft = Math.ceil((plan.newest - plan.from + 1) / REVISIONS_A_TURN);
   }
 
   async run(): Promise<End> {
@@ -204,7 +225,7 @@ class DeletionReplay {
     return listen(
       this.#channel,
       this.#requests(),
-      (response) => this.#onResponse(response),
+      (response, ask) => this.#onResponse(response, ask),
       (ask) => {
         if (this.#answersEarly === false) ask(PROGRESS);
         return this.#look();
@@ -227,9 +248,12 @@ class DeletionReplay {
     ];
   }
 
-  #onResponse(response: WatchResponse): End | null {
-    const { newest, from, onDeletion } = this.#plan;
+  #onResponse(response: WatchResponse, ask: Ask): End | null {
+    const { newest, onDeletion } = this.#plan;
     const now = performance.now();
+    if (this.#witness !== null && (response.created || response.watchId > FENCE_ID)) {
+      return this.#onWitness(this.#witness, response, ask);
+    }
     if (response.canceled) {
       const { compactRevision, cancelReason } = response;
       // The compact revision itself can still be read.
@@ -238,9 +262,10 @@ class DeletionReplay {
       throw this.#refusal(cancelReason);
     }
     if (response.created) {
-      if (response.watchId === FENCE_ID) this.#answersEarly = this.#progressSeen;
-      const turns = Math.ceil((newest - from + 1) / REVISIONS_A_TURN);
-      this.#quietAtMs = now + Math.max(FIRST_TURN_MS, TURN_MS * turns);
+      this.#quietAtMs = now + Math.max(FIRST_TURN_MS, TURN_MS * this.#turnsLeft);
+      if (response.watchId !== FENCE_ID) return null;
+      this.#answersEarly = this.#progressSeen;
+      if (this.#answersEarly) this.#callWitness(FENCE_ID + 1, ask);
       return null;
     }
     if (response.events.length === 0) {
@@ -253,6 +278,29 @@ class DeletionReplay {
     return null;
   }
 
+  #callWitness(id: number, ask: Ask): void {
+    this.#witness = { id, counts: false };
+    const { key } = this.#plan.range;
+    const startRevision = COMPACTED_ANYWHERE;
+    ask(createRequest({ ...WatchCreateRequest.create(), key, startRevision, filters: NOTHING }));
+  }
+
+  #onWitness(witness: Witness, response: WatchResponse, ask: Ask): End | null {
+    const { created, canceled, cancelReason, watchId, header } = response;
+    if (created && canceled) {
+      if (!/compacted/.test(cancelReason)) throw this.#refusal(cancelReason);
+      // Only servers that wait refuse it at once: this one had caught up before it was asked.
+      this.#answersEarly = false;
+    } else if (created) {
+      witness.counts = (header?.revision ?? 0) >= this.#plan.newest;
+    } else if (canceled && watchId === witness.id) {
+      // The events of the last turn came before the witness of the next one.
+      if (witness.counts && this.#turnsLeft-- <= 0) return { kind: 'done' };
+      this.#callWitness(witness.id + 1, ask);
+    }
+    return null;
+  }
+
   #look(): End | null {
     const { signal, deadline } = this.#plan;
     const now = performance.now();
@@ -260,9 +308,8 @@ class DeletionReplay {
     // While this process did not run it heard nothing, whatever was said.
     this.#quietAtMs += Math.max(0, now - this.#lookedAtMs - 2 * ASK_EVERY_MS);
     this.#lookedAtMs = now;
-    const isQuiet = now > this.#quietAtMs;
-    if (now > deadline || (isQuiet && !this.#isAnswered)) return { kind: 'late' };
-    return isQuiet && this.#answersEarly === true ? { kind: 'done' } : null;
+    const isQuiet = !this.#isAnswered && now > this.#quietAtMs;
+    return isQuiet || now > deadline ? { kind: 'late' } : null;
   }
 
   #refusal(reason: string): RemoteError {

@@ -10,6 +10,8 @@ const shared = {
   testTimeout: 60_000,
   hookTimeout: 60_000,
   expect: { poll: { timeout: 30_000 } },
+  // The summary of a run has only the message of a failure, in which "[ Array(1) ]" tells nothing.
+  chaiConfig: { truncateThreshold: 500 },
   pool: 'forks' as const,
   isolate: false,
 };

@@ -47,6 +47,21 @@ async function countAt({ clients }: TestMember, key: string): Promise<number> {
   return (await clients.range({ key: bytes(key), serializable: true })).count;
 }
 
+/** On a new lease of two seconds, which on a busy machine may end before the put. Tells when the lease was asked for. */
+function putOnLease(clients: GrpcClients, id: bigint, key: string): Promise<number> {
+  return until('a key on a lease', async () => {
+    const askedAtMs = performance.now();
+    try {
+      await clients.grant(id, 2);
+      await clients.put({ key: bytes(key), lease: id });
+      return askedAtMs;
+    } catch {
+      await clients.revoke(id).catch(() => {});
+      return undefined;
+    }
+  });
+}
+
 /**
  * Renews a lease of two seconds while its leader is paused, and after that one is back. False if the lease ended by
  * right: on a busy machine two seconds may pass without a renewal.
@@ -55,8 +70,7 @@ async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean>
   const old = await cluster.leader();
   const others = cluster.others(old);
   const { clients } = others[0] as TestMember;
-  await until('a lease', () => clients.grant(id, 2).catch(() => undefined));
-  await clients.put({ key: bytes(`pl/${id}`), lease: id });
+  await putOnLease(clients, id, `pl/${id}`);
 
   // The next leader gives it its whole time again.
   let renewedAtMs = performance.now();
@@ -113,10 +127,7 @@ test.concurrent(
     const LEASES = 200;
     let granted = 0;
     for (let i = 0; i < LEASES; i++) {
-      const id = BigInt(7_700 + i);
-      granted = performance.now();
-      await clients.grant(id, 2);
-      await clients.put({ key: bytes(`kl/${i}`), lease: id });
+      granted = await putOnLease(clients, BigInt(7_700 + i), `kl/${i}`);
     }
     await clients.put({ key: bytes('kl-kept') });
     await old.kill();

@@ -35,6 +35,13 @@ function connect(endpoints: string[], options = {}): EtcdConnection {
   return connection;
 }
 
+/** For calls with little time, which connecting would use up on a busy machine. */
+async function connected(endpoint: string, options = {}): Promise<EtcdConnection> {
+  const connection = connect([endpoint], options);
+  await connection.candidates()[0]?.ready(30_000);
+  return connection;
+}
+
 const FUTURE = {
   code: GrpcStatus.OUT_OF_RANGE,
   details: 'etcdserver: mvcc: required revision is a future revision',
@@ -228,12 +235,12 @@ describe('EtcdConnection', () => {
     const { defragment } = MaintenanceService;
     server.addService({ defragment }, { defragment: () => calls.push('defragment') });
     const endpoint = await listen(server);
-    const connection = connect([endpoint]);
+    const connection = await connected(endpoint);
     await expect(connection.defragment(endpoint, { timeoutMs: 300 })).rejects.toMatchObject({
       message: expect.stringContaining('goes on with the defragmentation'),
       aftermath: 'ongoing',
     });
-    expect(calls).toHaveLength(1);
+    await expect.poll(() => calls).toHaveLength(1);
     const nobody = await closedEndpoint();
     await expect(connection.defragment(nobody)).rejects.toMatchObject({ aftermath: undefined });
   });
@@ -241,7 +248,7 @@ describe('EtcdConnection', () => {
   it('says the same of a compaction, which the cluster has agreed on by then', async () => {
     const { endpoint } = await kvServer();
     // Half a second instead of two minutes.
-    const connection = connect([endpoint], { access: new Access({ timeoutMs: 20 }) });
+    const connection = await connected(endpoint, { access: new Access({ timeoutMs: 20 }) });
     await expect(connection.compact({ revision: 5, physical: true })).rejects.toMatchObject({
       message: expect.stringContaining('goes on with the compaction'),
       aftermath: 'ongoing',
@@ -523,8 +530,8 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     const etcd = await TestEtcd.start();
     cleanups.push(() => etcd.dispose());
     link.leadsTo(etcd.clientUrl);
-    const connection = connect([link.url], { timeoutMs: 300 });
-    const value = Buffer.alloc(100_000, 'x');
+    const connection = await connected(link.url, { timeoutMs: 1_000 });
+    const value = Buffer.alloc(250_000, 'x');
     await connection.put({ key, value });
     const { kvs } = await connection.range({ key });
     expect(kvs[0]?.value.equals(value)).toBe(true);

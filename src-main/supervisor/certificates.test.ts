@@ -54,7 +54,7 @@ it('a cluster that stays open renews them, too', async () => {
     vi.useRealTimers();
   });
   clock.advance(86_400_000);
-  await vi.waitFor(async () => expect(await program()).not.toBe(before));
+  await expect.poll(program).not.toBe(before);
 });
 
 it('its nodes serve nobody without one', () => {

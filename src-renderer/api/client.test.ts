@@ -163,7 +163,7 @@ describe('streams', () => {
     const { id, credits } = wire.last('open');
     expect(credits).toBe(STREAM_CREDITS);
     for (let i = 0; i < STREAM_CREDITS / 2; i++) wire.frame({ t: 'items', id, items: [[]] });
-    await vi.waitFor(() => expect(wire.last('credit').credits).toBe(STREAM_CREDITS / 2));
+    await expect.poll(() => wire.last('credit').credits).toBe(STREAM_CREDITS / 2);
     expect(batches).toHaveLength(STREAM_CREDITS / 2);
   });
 
@@ -179,10 +179,8 @@ describe('streams', () => {
     await Promise.resolve();
     expect(wire.sent.some((frame) => frame.t === 'credit')).toBe(false);
     release();
-    await vi.waitFor(() => {
-      const granted = wire.sent.reduce((sum, f) => sum + (f.t === 'credit' ? f.credits : 0), 0);
-      expect(granted).toBe(STREAM_CREDITS);
-    });
+    const granted = () => wire.sent.reduce((sum, f) => sum + (f.t === 'credit' ? f.credits : 0), 0);
+    await expect.poll(granted).toBe(STREAM_CREDITS);
   });
 
   it('ends once, with the error that main gave', () => {
@@ -240,7 +238,7 @@ describe('streams', () => {
     const refused = vi.fn();
     client.open('watch.open', input, { onItems: () => {}, onEnd: refused });
     expect(refused).not.toHaveBeenCalled();
-    await vi.waitFor(() => expect(refused).toHaveBeenCalledTimes(1));
+    await expect.poll(() => refused).toHaveBeenCalledTimes(1);
     wire.state('open');
     expect(wire.sent.filter((frame) => frame.t === 'open')).toHaveLength(1);
   });
@@ -261,7 +259,7 @@ describe('streams', () => {
     );
     const { id } = wire.last('open');
     for (let i = 0; i < STREAM_CREDITS / 2; i++) wire.frame({ t: 'items', id, items: [[]] });
-    await vi.waitFor(() => expect(wire.last('credit').credits).toBe(STREAM_CREDITS / 2));
+    await expect.poll(() => wire.last('credit').credits).toBe(STREAM_CREDITS / 2);
     expect(batches).toBe(STREAM_CREDITS / 2);
     expect(reportError).toHaveBeenCalled();
     vi.unstubAllGlobals();

@@ -47,7 +47,7 @@ describe('a request to a guarded cluster', () => {
     const { client, sent, refuse, answer } = guarded(ask);
     const killed = client.call('nodes.kill', node);
     refuse();
-    await vi.waitFor(() => expect(sent).toHaveLength(2));
+    await expect.poll(() => sent).toHaveLength(2);
     expect(ask).toHaveBeenCalledWith({ name: 'nodes.kill', input: node });
     expect(sent[0]).not.toHaveProperty('confirm');
     expect(sent[1]).toEqual({ ...sent[0], confirm: 'prod' });
@@ -71,7 +71,7 @@ describe('a request to a guarded cluster', () => {
     const { client, refuse, sent } = guarded(async () => 'prdo');
     const killed = client.call('nodes.kill', node);
     refuse();
-    await vi.waitFor(() => expect(sent).toHaveLength(2));
+    await expect.poll(() => sent).toHaveLength(2);
     refuse();
     await expect(killed).rejects.toMatchObject(refusal);
     const alone = guarded(null);
@@ -87,7 +87,7 @@ describe('a request to a guarded cluster', () => {
       pass(waitMs);
       const done = client.call('storage.defragment', node);
       refuse();
-      await vi.waitFor(() => expect(sent).toHaveLength(2 * index + 2));
+      await expect.poll(() => sent).toHaveLength(2 * index + 2);
       answer({ beforeBytes: 2, afterBytes: 1 });
       await done;
     }
@@ -100,7 +100,7 @@ describe('a request to a guarded cluster', () => {
     const onEnd = vi.fn();
     client.open('scenarios.play', { clusterId: 'prod', scenario: 'x' }, { onItems, onEnd });
     refuse();
-    await vi.waitFor(() => expect(sent).toHaveLength(2));
+    await expect.poll(() => sent).toHaveLength(2);
     expect(onEnd).not.toHaveBeenCalled();
     frame({ t: 'items', id: sent[1]?.id ?? 0, items: [1] });
     expect(onItems).toHaveBeenCalledWith([1]);

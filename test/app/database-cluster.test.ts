@@ -82,7 +82,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     const changed = await client.call('clusters.setDatabase', { clusterId: id, url });
     expect(changed.health).not.toBe('stopped');
     expect(await readValue(id)).toBe('one');
-  }, 60_000);
+  });
 
   it('is not made if the nodes cannot use it', async () => {
     const url = postgres.guardedDatabase(PASSWORD);
@@ -93,29 +93,30 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     });
     await expect(create('mysql://db/keys')).rejects.toMatchObject({ code: 'InvalidArgument' });
     expect(await client.call('clusters.list', {})).toEqual([]);
-  }, 30_000);
-
-  it('goes on with another database, and with the old one where that cannot be used', {
-    ...inFull,
-    timeout: 60_000,
-  }, async () => {
-    const first = postgres.guardedDatabase(PASSWORD);
-    const { id } = await create(first, 3);
-    await put(id, 'first');
-    const whole = () =>
-      client.overviewWhere(id, ({ cluster }) => cluster.upCount === 3, 'three nodes that answer');
-    const pids = async () => (await whole()).nodes.map(({ process }) => process?.pid);
-    const before = await pids();
-    const change = (url: string) => client.call('clusters.setDatabase', { clusterId: id, url });
-    const wrong = change(first.replace(/:[^:@]*@/, ':wrong@'));
-    await expect(wrong).rejects.toMatchObject({ code: 'FailedPrecondition' });
-    expect(await readValue(id)).toBe('first');
-    // Only the one that tried it was away.
-    expect((await pids()).slice(1)).toEqual(before.slice(1));
-    await change(postgres.database());
-    await whole();
-    for (let i = 0; i < 3; i++) expect(await readValue(id)).toBe('');
   });
+
+  it(
+    'goes on with another database, and with the old one where that cannot be used',
+    inFull,
+    async () => {
+      const first = postgres.guardedDatabase(PASSWORD);
+      const { id } = await create(first, 3);
+      await put(id, 'first');
+      const whole = () =>
+        client.overviewWhere(id, ({ cluster }) => cluster.upCount === 3, 'three nodes that answer');
+      const pids = async () => (await whole()).nodes.map(({ process }) => process?.pid);
+      const before = await pids();
+      const change = (url: string) => client.call('clusters.setDatabase', { clusterId: id, url });
+      const wrong = change(first.replace(/:[^:@]*@/, ':wrong@'));
+      await expect(wrong).rejects.toMatchObject({ code: 'FailedPrecondition' });
+      expect(await readValue(id)).toBe('first');
+      // Only the one that tried it was away.
+      expect((await pids()).slice(1)).toEqual(before.slice(1));
+      await change(postgres.database());
+      await whole();
+      for (let i = 0; i < 3; i++) expect(await readValue(id)).toBe('');
+    },
+  );
 
   it('starts once the password of its database is unlocked', async () => {
     const passphrase = 'a long passphrase';
@@ -130,7 +131,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     await client.call('secrets.unlock', { passphrase });
     await client.overviewWhere(id, ({ cluster }) => cluster.health === 'healthy', 'it serves');
     expect(await readValue(id)).toBe('kept');
-  }, 60_000);
+  });
 
   it('has no quota and no elections', async () => {
     const engine = { kind: 'database', url: postgres.database() } as const;
@@ -144,7 +145,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     }
   });
 
-  it('has nodes that come and go by themselves', { ...inFull, timeout: 60_000 }, async () => {
+  it('has nodes that come and go by themselves', inFull, async () => {
     const { id } = await create(postgres.database());
     await put(id, 'one');
     const added = await client.call('members.add', { clusterId: id, insist: false });
@@ -161,10 +162,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     });
   });
 
-  it('can have TLS and access control, and has no clone', {
-    ...inFull,
-    timeout: 60_000,
-  }, async () => {
+  it('can have TLS and access control, and has no clone', inFull, async () => {
     const { id } = await create(postgres.database());
     const secured = await client.call('clusters.secure', { clusterId: id }, 'shop');
     expect(secured.endpoints[0]).toMatch(/^https:/);

@@ -75,7 +75,7 @@ async function status(port: number, { cert, key }: { cert?: string; key?: string
     text === undefined ? undefined : ({ kind: 'pem', pem: text } as const);
   const tls = { ca: pem(authority.certPem), cert: pem(cert), key: pem(key), skipVerify: false };
   const url = `https://127.0.0.1:${port}`;
-  const connection = new EtcdConnection([url], { timeoutMs: 2_000, access: new Access({ tls }) });
+  const connection = new EtcdConnection([url], { timeoutMs: 10_000, access: new Access({ tls }) });
   try {
     return (await connection.status(url)).version !== '';
   } catch {

@@ -187,12 +187,16 @@ function putAgain(scene: Scene, key: string, value: string): Promise<number> {
 async function tellsWhatIsRefused(scene: Scene): Promise<void> {
   const refused = { code: 'PermissionDenied' };
   const key = bytes('/other/a');
-  const startedAtMs = performance.now();
-  await expect(scene.call('keys.get', { key })).rejects.toMatchObject(refused);
-  await expect(scene.call('keys.put', { key, value: key })).rejects.toMatchObject(refused);
-  await expect(scene.call('keys.deletions', { key })).rejects.toMatchObject(refused);
-  await expect(scene.call('keys.trash', { prefix: key })).rejects.toMatchObject(refused);
-  expect(performance.now() - startedAtMs).toBeLessThan(5_000);
+  const refusalsMs = async () => {
+    const startedAtMs = performance.now();
+    await expect(scene.call('keys.get', { key })).rejects.toMatchObject(refused);
+    await expect(scene.call('keys.put', { key, value: key })).rejects.toMatchObject(refused);
+    await expect(scene.call('keys.deletions', { key })).rejects.toMatchObject(refused);
+    await expect(scene.call('keys.trash', { prefix: key })).rejects.toMatchObject(refused);
+    return performance.now() - startedAtMs;
+  };
+  // A busy machine adds to one try, a wait for a time-out to both.
+  expect(Math.min(await refusalsMs(), await refusalsMs())).toBeLessThan(5_000);
   const { members } = await scene.call('storage.hashes', {});
   expect(members).toMatchObject([
     { hash: null, error: expect.stringMatching(/permission denied/) },

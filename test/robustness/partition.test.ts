@@ -40,7 +40,7 @@ const up = (i: number) =>
   until('status', () =>
     cluster
       .at(i)
-      .client.status()
+      .client.status(2_000)
       .catch(() => undefined),
   );
 const local = (i: number) => cluster.at(i).client.local('');

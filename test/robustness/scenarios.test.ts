@@ -95,7 +95,7 @@ test('a member that is cut off answers serializable reads alone', async () => {
   );
   stream.close();
   await client.call('faults.heal', { clusterId });
-}, 120_000);
+});
 
 async function play(scenario: string): Promise<ScenarioProgress> {
   const stream = client.open('scenarios.play', { clusterId, scenario });
@@ -165,7 +165,7 @@ describe('scenarios on a real cluster', () => {
       'every node runs again',
     );
     expect(overview.nodes).toHaveLength(3);
-  }, 120_000);
+  });
 
   test('what there is none of is refused by name', async () => {
     const stream = client.open('scenarios.play', { clusterId, scenario: 'flood' });
@@ -180,42 +180,38 @@ describe('scenarios on a real cluster', () => {
 test.each([
   ['while it plays', 'watching'],
   ['while it is put right', 'closed'],
-])(
-  'closing the app %s leaves no process behind',
-  async (_when, moment) => {
-    const dir = tempDir();
-    const launcher = new BuiltNodes();
-    const closing = await createApp({ ...options(dir), launcher });
-    try {
-      const client = new TestClient(closing);
-      const made = { name: 'closing', nodes: 3, basePort: await freeBasePort(6) } as const;
-      const { id } = await client.call('clusters.createLocal', made);
-      // On a busy machine that takes longer than a scenario waits for it.
-      const overview = client.open('cluster.overview', { clusterId: id });
-      await until('the cluster is healthy', () =>
-        overview.items.some(({ cluster }) => cluster.health === 'healthy'),
-      );
-      overview.close();
-      const stream = client.open('scenarios.play', { clusterId: id, scenario: 'quorum-lost' });
-      await until('two nodes are killed', async () =>
-        stream.items.some(({ steps }) => steps[2]?.state === 'watching') ? true : undefined,
-      );
-      if (moment === 'closed') stream.close();
-      await closing.close();
-      const alive = launcher.pids.filter(isAlive);
-      expect(launcher.pids.length).toBeGreaterThanOrEqual(3);
-      expect(alive).toEqual([]);
-      // Nothing starts one later either: all that went on has ended.
-      const launched = launcher.pids.length;
-      await new Promise((resolve) => setImmediate(resolve));
-      expect(launcher.pids).toHaveLength(launched);
-    } finally {
-      await closing.close();
-      removeDir(dir);
-    }
-  },
-  120_000,
-);
+])('closing the app %s leaves no process behind', async (_when, moment) => {
+  const dir = tempDir();
+  const launcher = new BuiltNodes();
+  const closing = await createApp({ ...options(dir), launcher });
+  try {
+    const client = new TestClient(closing);
+    const made = { name: 'closing', nodes: 3, basePort: await freeBasePort(6) } as const;
+    const { id } = await client.call('clusters.createLocal', made);
+    // On a busy machine that takes longer than a scenario waits for it.
+    const overview = client.open('cluster.overview', { clusterId: id });
+    await until('the cluster is healthy', () =>
+      overview.items.some(({ cluster }) => cluster.health === 'healthy'),
+    );
+    overview.close();
+    const stream = client.open('scenarios.play', { clusterId: id, scenario: 'quorum-lost' });
+    await until('two nodes are killed', async () =>
+      stream.items.some(({ steps }) => steps[2]?.state === 'watching') ? true : undefined,
+    );
+    if (moment === 'closed') stream.close();
+    await closing.close();
+    const alive = launcher.pids.filter(isAlive);
+    expect(launcher.pids.length).toBeGreaterThanOrEqual(3);
+    expect(alive).toEqual([]);
+    // Nothing starts one later either: all that went on has ended.
+    const launched = launcher.pids.length;
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(launcher.pids).toHaveLength(launched);
+  } finally {
+    await closing.close();
+    removeDir(dir);
+  }
+});
 
 function isAlive(pid: number): boolean {
   try {

@@ -78,21 +78,21 @@ export class TestClient {
     return call((done) => this.kv.range(request, new Metadata(), within(timeoutMs), done));
   }
 
-  status(timeoutMs = 2_000): Promise<StatusResponse> {
+  status(timeoutMs = PATIENCE_MS): Promise<StatusResponse> {
     return call((done) =>
       this.maintenance.status(StatusRequest.create({}), new Metadata(), within(timeoutMs), done),
     );
   }
 
   /** What etcd's status does not tell. */
-  inspect(afterEvent = 0, timeoutMs = 2_000): Promise<RaftResponse> {
+  inspect(afterEvent = 0, timeoutMs = PATIENCE_MS): Promise<RaftResponse> {
     return call((done) =>
       this.inspector.raft({ afterEvent }, new Metadata(), within(timeoutMs), done),
     );
   }
 
   /** Replaces the faults of that member; none heals it. */
-  setFaults(faults: Parameters<typeof FaultSet.fromPartial>[0], timeoutMs = 2_000) {
+  setFaults(faults: Parameters<typeof FaultSet.fromPartial>[0], timeoutMs = PATIENCE_MS) {
     const request = FaultSet.fromPartial(faults);
     return call<FaultSet>((done) =>
       this.faultLab.set(request, new Metadata(), within(timeoutMs), done),

@@ -119,9 +119,7 @@ async function pair(overrides: Partial<PeerHandler> = {}) {
   const b = await member(2n, await port(), overrides);
   a.transport.setPeers([b.address]);
   b.transport.setPeers([a.address]);
-  await vi.waitFor(() =>
-    expect(a.transport.isConnected(2n) && b.transport.isConnected(1n)).toBe(true),
-  );
+  await expect.poll(() => a.transport.isConnected(2n) && b.transport.isConnected(1n)).toBe(true);
   return { a, b };
 }
 
@@ -136,10 +134,10 @@ describe('messages', () => {
       PeerCall.fromPartial({ id: 5, kind: PeerCall_Kind.LEASE_RENEW, leaseId: 9n }),
     );
     a.transport.reply(2n, PeerReply.fromPartial({ id: 5, found: true, ttl: 3, grantedTtl: 4 }));
-    await vi.waitFor(() => expect(b.seen.messages).toHaveLength(100));
+    await expect.poll(() => b.seen.messages).toHaveLength(100);
     expect(b.seen.messages.map((m) => m.term)).toEqual(Array.from({ length: 100 }, (_, i) => i));
-    await vi.waitFor(() => expect(a.seen.calls[0]?.leaseId).toBe(9n));
-    await vi.waitFor(() => expect(b.seen.replies[0]?.ttl).toBe(3));
+    await expect.poll(() => a.seen.calls[0]?.leaseId).toBe(9n);
+    await expect.poll(() => b.seen.replies[0]?.ttl).toBe(3);
     const { sentBytes } = a.traffic.of(2n);
     expect(sentBytes).toBeGreaterThan(100);
     expect(b.traffic.of(1n)).toMatchObject({ receivedBytes: sentBytes, lostFrames: 0 });
@@ -150,28 +148,28 @@ describe('messages', () => {
     const entries = [Entry.fromPartial({ data: Buffer.alloc(1024 * 1024) })];
     const append = { ...message(1n, 2n, 1), entries };
     a.transport.send(0, Array(12).fill(append));
-    await vi.waitFor(() => expect(b.seen.messages).toHaveLength(12));
+    await expect.poll(() => b.seen.messages).toHaveLength(12);
     expect(b.seen.messages.every((m) => m.entries[0]?.data.length === 1024 * 1024)).toBe(true);
   });
 
   test('that claim to be from a third member are dropped', async () => {
     const { a, b } = await pair();
     a.transport.send(0, [message(3n, 2n, 1), message(1n, 2n, 2)]);
-    await vi.waitFor(() => expect(b.seen.messages).toHaveLength(1));
+    await expect.poll(() => b.seen.messages).toHaveLength(1);
     expect(b.seen.messages[0]?.term).toBe(2);
   });
 
   test('to a member that is gone are dropped and reported; it is found again when it is back', async () => {
     const { a, b } = await pair();
     await b.transport.stop();
-    await vi.waitFor(() => expect(a.seen.unreachable).toContain(2n));
+    await expect.poll(() => a.seen.unreachable).toContain(2n);
     a.transport.send(0, [message(1n, 2n, 1)]);
     expect(a.traffic.of(2n).lostFrames).toBe(1);
-    await vi.waitFor(() => expect(a.seen.ended).toEqual([2n]));
+    await expect.poll(() => a.seen.ended).toEqual([2n]);
     const again = await member(2n, b.address.port);
-    await vi.waitFor(() => expect(a.transport.isConnected(2n)).toBe(true), { timeout: 10_000 });
+    await expect.poll(() => a.transport.isConnected(2n)).toBe(true);
     a.transport.send(0, [message(1n, 2n, 2)]);
-    await vi.waitFor(() => expect(again.seen.messages).toHaveLength(1));
+    await expect.poll(() => again.seen.messages).toHaveLength(1);
   });
 });
 
@@ -207,7 +205,7 @@ describe('snapshots', () => {
     const a = await member(1n, await port());
     const { address, server, sockets } = await dying(2n);
     a.transport.setPeers([address]);
-    await vi.waitFor(() => expect(a.transport.isConnected(2n)).toBe(true));
+    await expect.poll(() => a.transport.isConnected(2n)).toBe(true);
     const arrives = once(server, 'snapshot');
     const sent = a.transport.sendSnapshot(2n, header, chunks('one')).catch(String);
     await arrives;
@@ -215,10 +213,11 @@ describe('snapshots', () => {
     const back = await member(2n, address.port, {}, STRANGER.startMs + 1);
     back.transport.setPeers([a.address]);
     expect(await sent).toContain('started anew');
-    await vi.waitFor(() => {
+    const sendAndLook = () => {
       a.transport.send(0, [message(1n, 2n, 1)]);
-      expect(back.seen.messages).not.toEqual([]);
-    });
+      return back.seen.messages;
+    };
+    await expect.poll(sendAndLook).not.toEqual([]);
     for (const socket of sockets) socket.destroy();
   });
 
@@ -239,7 +238,7 @@ describe('snapshots', () => {
       throw new Error('read failed');
     }
     await a.transport.sendSnapshot(2n, header, broken()).catch(() => {});
-    await vi.waitFor(() => expect(String(failure)).toMatch(/cut off|aborted|closed|reset/i));
+    await expect.poll(() => String(failure)).toMatch(/cut off|aborted|closed|reset/i);
     expect(b.seen.snapshots).toEqual([]);
   });
 });
@@ -263,17 +262,17 @@ describe('strangers', () => {
     b.transport.setPeers([]);
     const joined = await member(9n, await port());
     joined.transport.setPeers([b.address]);
-    await vi.waitFor(() => expect(b.transport.canAsk(9n)).toBe(true));
+    await expect.poll(() => b.transport.canAsk(9n)).toBe(true);
     joined.transport.send(0, [message(9n, 2n, 1)]);
-    await vi.waitFor(() => expect(b.seen.messages).toHaveLength(1));
+    await expect.poll(() => b.seen.messages).toHaveLength(1);
     b.transport.send(0, [message(2n, 9n, 2)]);
-    await vi.waitFor(() => expect(joined.seen.messages.map(({ term }) => term)).toEqual([2]));
+    await expect.poll(() => joined.seen.messages.map(({ term }) => term)).toEqual([2]);
     b.transport.setPeers([joined.address]);
     expect(b.transport.isConnected(9n)).toBe(true);
     b.transport.setPeers([]);
-    await vi.waitFor(() => expect(b.transport.canAsk(9n)).toBe(true));
+    await expect.poll(() => b.transport.canAsk(9n)).toBe(true);
     await joined.transport.stop();
-    await vi.waitFor(() => expect(b.transport.isConnected(9n)).toBe(false));
+    await expect.poll(() => b.transport.isConnected(9n)).toBe(false);
     const answers = b.seen.unreachable.length;
     b.transport.send(0, [message(2n, 9n, 3)]);
     expect(b.seen.unreachable).toHaveLength(answers);
@@ -322,7 +321,7 @@ describe('membership', () => {
   test('a version outlives the connection, its duration does not', async () => {
     const { a, b } = await pair();
     await b.transport.stop();
-    await vi.waitFor(() => expect(a.transport.connectedForMs(2n)).toBeUndefined());
+    await expect.poll(() => a.transport.connectedForMs(2n)).toBeUndefined();
     expect(a.transport.apiVersion(2n)).toBe('3.5.2');
   });
 
@@ -346,7 +345,7 @@ describe('membership', () => {
     const removed = await member(REMOVED, await port());
     const b = await member(2n, await port());
     removed.transport.setPeers([b.address]);
-    await vi.waitFor(() => expect(removed.seen.removed).toBe(true));
+    await expect.poll(() => removed.seen.removed).toBe(true);
     expect(b.seen.connected).toEqual([]);
   });
 
@@ -362,7 +361,7 @@ describe('membership', () => {
   test('connections of a member that is gone from the list are closed', async () => {
     const { a, b } = await pair();
     b.transport.setPeers([]);
-    await vi.waitFor(() => expect(a.seen.unreachable).toContain(2n));
+    await expect.poll(() => a.seen.unreachable).toContain(2n);
   });
 
   test('a stranger may ask who is in the cluster', async () => {

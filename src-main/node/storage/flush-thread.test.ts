@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { TestClock } from '../api/testing/call.ts';
 import { openEnvironment } from './environment.ts';
 import { FlushThread } from './flush-thread.ts';
@@ -73,7 +73,7 @@ it('ends after a while without work, and starts again with the next', async () =
     clock.advance(9_000);
     expect([thread.isRunning, value()]).toEqual([true, text]);
     clock.advance(1_000);
-    await vi.waitFor(() => expect(thread.isRunning).toBe(false));
+    await expect.poll(() => thread.isRunning).toBe(false);
     expect(value()).toBe(text);
   }
   await environment.write(layerOf({ a: '3' }).tables);

@@ -83,8 +83,6 @@ function manualClock(): Clock & { fire(): void; readonly armed: number } {
   };
 }
 
-const eventually = <T>(check: () => Promise<T> | T) => expect.poll(check, { timeout: 10_000 });
-
 describe('flushing', () => {
   it('makes everything durable when flush resolves', async () => {
     await open({ clock: manualClock() });
@@ -107,13 +105,13 @@ describe('flushing', () => {
     for (let i = 0; i < 10; i++) put(`a${i}`, 'x');
     store.endBatch();
     put('half', 'x');
-    await eventually(() => afterCrash((copy) => all(copy).length)).toBe(10);
+    await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(10);
     // Ten more rows, but no end of a batch: nothing of them may reach the disk.
     for (let i = 0; i < 10; i++) put(`b${i}`, 'x');
     await new Promise((resolve) => setImmediate(resolve));
     expect(await afterCrash((copy) => all(copy).length)).toBe(10);
     store.endBatch();
-    await eventually(() => afterCrash((copy) => all(copy).length)).toBe(21);
+    await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(21);
   });
 
   it('leaves a half batch alone when a flush ends in its midst', async () => {
@@ -124,13 +122,13 @@ describe('flushing', () => {
     for (let i = 0; i < 10; i++) put(`b${i}`, 'x');
     store.endBatch();
     put('half', 'x');
-    await eventually(() => afterCrash((copy) => all(copy).length)).toBe(10);
+    await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(10);
     for (let turn = 0; turn < 20; turn++) {
       await new Promise((resolve) => setImmediate(resolve));
       expect(await afterCrash((copy) => all(copy).length)).toBe(10);
     }
     store.endBatch();
-    await eventually(() => afterCrash((copy) => all(copy).length)).toBe(21);
+    await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(21);
   });
 
   it('flushes a small overlay when its time is up, at the end of a batch', async () => {
@@ -144,7 +142,7 @@ describe('flushing', () => {
     await new Promise((resolve) => setImmediate(resolve));
     expect(await afterCrash((copy) => all(copy))).toEqual([]);
     store.endBatch();
-    await eventually(() => afterCrash((copy) => all(copy))).toEqual(['a=1', 'b=2']);
+    await expect.poll(() => afterCrash((copy) => all(copy))).toEqual(['a=1', 'b=2']);
   });
 
   it('never shows a half batch after a crash', async () => {

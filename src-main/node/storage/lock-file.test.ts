@@ -5,7 +5,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LOCK_FILE, LockFile, readLockHolder } from './lock-file.ts';
 
 let dir: string;
@@ -84,9 +84,9 @@ describe('the lock of a data folder', () => {
         const [line] = (await once(parent.stdout as Readable, 'data')) as [Buffer];
         const pid = Number(line.toString());
         const state = () => readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ')[1]?.[0];
-        await vi.waitFor(() => expect(command()).toBe('sleep'), { timeout: 10_000 });
+        await expect.poll(command).toBe('sleep');
         parent.stdio[3]?.destroy();
-        await vi.waitFor(() => expect(state()).toBe('Z'), { timeout: 10_000 });
+        await expect.poll(state).toBe('Z');
         writeLock({ pid, startTime: '' });
         LockFile.acquire(dir).release();
       } finally {

@@ -171,11 +171,15 @@ test('new files count from the next connection on; what cannot be used is left',
   expect(await shown()).toBe(next.serial.toString('hex'));
 });
 
-test('old versions are refused, and handshakes that take too long are cut', async () => {
-  const { port } = await serve(options(), { handshakeTimeoutMs: 100 });
+test('old versions are refused', async () => {
+  const { port } = await serve(options());
   const old = { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' } as const;
   expect(await ask(port, undefined, old)).toBeUndefined();
   expect(await ask(port, undefined, { maxVersion: 'TLSv1.2' })).toBeDefined();
+});
+
+test('handshakes that take too long are cut', async () => {
+  const { port } = await serve(options(), { handshakeTimeoutMs: 100 });
   const silent = connectPlain(port, '127.0.0.1').on('error', () => {});
   await once(silent, 'close');
 });

@@ -3,6 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
+import { Access } from '../../remote/access.ts';
 import { EndpointChannel } from '../../remote/channel.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
@@ -13,7 +14,7 @@ import { replayDeletions } from './deletion-replay.ts';
 
 const KEY = Buffer.from('k');
 /** What large values or a busy machine may take. */
-const STALL_MS = 6_000;
+const STALL_MS = 4_000;
 
 it.skipIf(!hasEtcd)(
   'asks another member when one hangs, and ends when it is cancelled',
@@ -97,7 +98,9 @@ describe.each([
 ])('%s', (_, binary) => {
   it.skipIf(binary === undefined)('is waited for where it stalls', inFull, async () => {
     const server = await TestEtcd.start({ command: [binary as string] });
-    const etcd = new EtcdConnection([server.clientUrl]);
+    // A ping that fell into the stall would end the connection.
+    const access = new Access({ keepAliveMs: 600_000 });
+    const etcd = new EtcdConnection([server.clientUrl], { access });
     const deletion = async () => {
       await etcd.put({ key: KEY });
       return (await etcd.deleteRange({ key: KEY })).header?.revision;

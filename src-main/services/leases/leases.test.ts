@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { systemClock } from '../../base/clock.ts';
 import { type LeaseChange, MANY_LEASES } from '../../contract/leases/leases.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -50,13 +50,10 @@ it('reads of many leases only those that are seen, until somebody wants all', as
   };
   const seen = follow('seen');
   await leases.look({ clusterId: 'c', ids: ['1'] });
-  await vi.waitFor(async () => {
-    await leases.look({ clusterId: 'c', ids: ['1', '2'] });
-    expect(seen()).toBe(2);
-  });
+  await expect.poll(() => leases.look({ clusterId: 'c', ids: ['1', '2'] }).then(seen)).toBe(2);
   expect([...asked]).toEqual([1n, 2n]);
   const all = follow('all');
-  await vi.waitFor(() => expect(all()).toBe(ids.length), { timeout: 10_000 });
+  await expect.poll(all).toBe(ids.length);
   leases.dispose();
 });
 
@@ -80,7 +77,7 @@ it('tells the times of leases before it waits for their keys, and asks for these
   const changes: LeaseChange[] = [];
   leases.follow({ push: (change) => void changes.push(change), end: () => {} }, 'all');
   const row = () => followedLeases(changes).leases.get('1');
-  await vi.waitFor(() => expect(row()).toMatchObject({ grantedTtl: 600, keyCount: null }));
+  await expect.poll(row).toMatchObject({ grantedTtl: 600, keyCount: null });
   const look = leases.look({ clusterId: 'c', ids: ['1'] });
   await new Promise((resolve) => setImmediate(resolve));
   release();

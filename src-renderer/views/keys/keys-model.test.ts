@@ -128,10 +128,10 @@ test('a key that could not be read at once is read again as well', async () => {
   expect(model.retryLater()).toBeUndefined();
   fake.answer('keys.get', () => Promise.reject(new ContractCallError('Unavailable', 'refused')));
   model.browser.openKey(utf8Encode('/a/1'));
-  await vi.waitFor(() => expect(model.browser.opened.state.kind).toBe('failed'));
+  await expect.poll(() => model.browser.opened.state.kind).toBe('failed');
   fake.answer('keys.get', () => null);
   const stop = model.retryLater();
   vi.advanceTimersByTime(RETRY_MS);
-  await vi.waitFor(() => expect(model.browser.opened.state.kind).toBe('gone'));
+  await expect.poll(() => model.browser.opened.state.kind).toBe('gone');
   stop?.();
 });

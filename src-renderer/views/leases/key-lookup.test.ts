@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { ContractClient } from '../../api/client.ts';
 import { displayBytes, utf8Encode } from '../../lib/bytes.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
@@ -7,7 +7,7 @@ async function lookUp(call: () => Promise<unknown>): Promise<KeyLookup> {
   const lookup = new KeyLookup({ call } as Pick<ContractClient, 'call'>, 'dev');
   lookup.look('/a');
   expect(lookup.isLooking).toBe(true);
-  await vi.waitFor(() => expect(lookup.isLooking).toBe(false), { timeout: 30_000 });
+  await expect.poll(() => lookup.isLooking).toBe(false);
   return lookup;
 }
 

@@ -58,7 +58,7 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
     child = spawn('sh', ['-c', script], { stdio: 'ignore', env });
     const isLearner = () =>
       etcd?.status(client).then((status) => status.isLearner, String) ?? 'no connection';
-    await expect.poll(isLearner, { timeout: 20_000 }).toBe(true);
+    await expect.poll(isLearner).toBe(true);
   });
 });
 

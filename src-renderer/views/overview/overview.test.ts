@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ClusterHealth, ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type {
   ClusterEvent,
@@ -330,7 +330,7 @@ describe('NodeActions', () => {
     expect(actions.running.get('n1')).toBe('kill');
     expect(fake.lastCall('nodes.kill').input).toEqual({ clusterId: 'c1', node: 'n1' });
     fake.lastCall('nodes.kill').resolve({});
-    await vi.waitFor(() => expect(actions.running.size).toBe(0));
+    await expect.poll(() => actions.running.size).toBe(0);
   });
 
   it('asks before a name that was typed is taken at its word', () => {
@@ -376,9 +376,9 @@ describe('NodeActions', () => {
     actions.ask('kill', 'n1', healthy);
     expect(fake.calls).toHaveLength(1);
     fake.lastCall('nodes.stop').reject(new ContractCallError('FailedPrecondition', 'not running'));
-    await vi.waitFor(() =>
-      expect(actions.failure).toMatchObject({ action: 'stop', text: 'Not running.' }),
-    );
+    await expect
+      .poll(() => actions.failure)
+      .toMatchObject({ action: 'stop', text: 'Not running.' });
     expect(actions.running.size).toBe(0);
     actions.ask('kill', 'n1', healthy);
     expect(actions.failure).toBeNull();
@@ -391,7 +391,7 @@ describe('NodeActions', () => {
     actions.confirm();
     expect(actions.clusterBusy).toBe('stop');
     fake.lastCall('clusters.stop').resolve({});
-    await vi.waitFor(() => expect(actions.clusterBusy).toBeNull());
+    await expect.poll(() => actions.clusterBusy).toBeNull();
   });
 });
 

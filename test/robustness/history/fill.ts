@@ -83,6 +83,6 @@ async function disarm(recorder: Recorder, { client, name }: Target, about: bigin
 }
 
 async function alarmsOf({ client }: Target): Promise<{ member: bigint }[]> {
-  const status = await client.status().catch(() => undefined);
+  const status = await client.status(2_000).catch(() => undefined);
   return status === undefined ? [] : alarmsIn(status);
 }

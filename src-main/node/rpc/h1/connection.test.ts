@@ -78,7 +78,7 @@ describe('short posts', () => {
     for (let i = 0; i < 20; i++) await get(port, '/');
     expect(waiting).toHaveLength(0);
     socket.resume();
-    await expect.poll(() => waiting, { timeout: 10_000 }).toHaveLength(1);
+    await expect.poll(() => waiting).toHaveLength(1);
   });
 
   it('tell of a client that leaves before it is answered, and of no other', async () => {

@@ -232,6 +232,9 @@ const SIMULATED = {
   ],
 };
 
+/** It gives up after a second, which a busy machine may take: `expect.poll` waits as vitest.config.ts says. */
+const TEST_BANS = [/\bvi\.wait(For|Until)\b/];
+
 /** What tests may import besides: Vitest, Node, and the helpers beside them. */
 const TEST_PACKAGES = [
   'vite',
@@ -305,7 +308,7 @@ export function checkFile(file, text) {
       problems.push(`${file}: may not import ${specifier}`);
     }
   }
-  for (const ban of isTest(file) ? [] : bansFor(file, rule)) {
+  for (const ban of isTest(file) ? TEST_BANS : bansFor(file, rule)) {
     if (ban.test(code)) problems.push(`${file}: may not use ${ban.source.replace(/\\b/g, '')}`);
   }
   return problems;

@@ -10,6 +10,7 @@ describe('the import rule', () => {
   test.each([
     ['src-main/node/raft/x.ts', "import { readFileSync } from 'node:fs';"],
     ['src-main/node/raft/x.ts', 'const now = Date.now();'],
+    ['src-main/node/peer/x.test.ts', 'await vi.waitFor(() => expect(seen).toHaveLength(1));'],
     ['src-main/node/raft/x.ts', 'const roll = Math.random();'],
     ['src-main/node/raft/x.ts', "import { LmdbStateStore } from '../storage/lmdb-store.ts';"],
     ['src-main/node/api/x.ts', "import { Server } from '@grpc/grpc-js';"],

@@ -361,6 +361,8 @@ export class ClustersService {
 
   async #forget(cluster: Cluster, deleteData: boolean): Promise<void> {
     const { id } = cluster;
+    // Another removal was first, and the id may be a new cluster's by now.
+    if (this.#clusters.get(id) !== cluster) throw failure('NotFound', `there is no cluster ${id}`);
     if (cluster.supervisor !== null) {
       await this.#options.registry.delete(id, { deleteData });
       await this.#profiles.secrets.forget(id);

@@ -8,6 +8,7 @@ import type { SecureContextOptions } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freeBasePort } from '../../base/testing/free-ports.ts';
 import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
+import { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 import { ProfileSecrets } from './secrets/profile-secrets.ts';
@@ -77,6 +78,21 @@ describe('a new local cluster', () => {
     onTestFinished(() => forget.mockRestore());
     await client.call('clusters.remove', { clusterId: id, deleteData: true }, 'again');
     await second;
+    expect(await client.call('clusters.list', {})).toMatchObject([{ id, name: 'again' }]);
+  });
+
+  it('does not go with a second removal of the one before it', async () => {
+    const made = { name: 'again', nodes: 1, start: false } as const;
+    const { id } = await client.call('clusters.createLocal', made);
+    const remove = () =>
+      client.call('clusters.remove', { clusterId: id, deleteData: true }, 'again');
+    // The one that comes first is slow: the other removal and the new cluster pass it.
+    const stop = vi.spyOn(ClusterSupervisor.prototype, 'stop').mockImplementationOnce(async () => {
+      await remove();
+      await client.call('clusters.createLocal', made);
+    });
+    onTestFinished(() => stop.mockRestore());
+    await expect(remove()).rejects.toMatchObject({ code: 'NotFound' });
     expect(await client.call('clusters.list', {})).toMatchObject([{ id, name: 'again' }]);
   });
 });

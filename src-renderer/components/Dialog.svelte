@@ -178,6 +178,12 @@ function onmousedown(event: MouseEvent): void {
     overflow: auto;
     padding: 2px var(--s-5) var(--s-4);
   }
+  /* Elsewhere it is a band from edge to edge. */
+  .body > :global(.notice) {
+    padding-inline: var(--s-3);
+    border-bottom: 0;
+    border-radius: var(--r-1);
+  }
   footer {
     display: flex;
     align-items: center;

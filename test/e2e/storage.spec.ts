@@ -235,8 +235,7 @@ test('auto-compaction: set on a running cluster, node by node, and kept', {
   // All three may be through between two looks of `expect`.
   const told = await page.getByTestId('auto-dialog').evaluateHandle((dialog) => {
     const texts: string[] = [];
-    const note = () =>
-      texts.push(dialog.querySelector('[data-testid=auto-progress]')?.textContent ?? '');
+    const note = () => texts.push(dialog.textContent ?? '');
     new MutationObserver(note).observe(dialog, {
       subtree: true,
       childList: true,
@@ -246,8 +245,11 @@ test('auto-compaction: set on a running cluster, node by node, and kept', {
   });
   await page.getByTestId('auto-submit').click();
   await expect(page.getByTestId('auto-dialog')).toBeHidden({ timeout: 90_000 });
-  const named = (await told.jsonValue()).flatMap((text) => /(?<=Restarting )n\d/.exec(text) ?? []);
+  const texts = await told.jsonValue();
+  const named = texts.flatMap((text) => /(?<=Restarting )n\d/.exec(text) ?? []);
   expect([...new Set(named)].sort()).toEqual(['n1', 'n2', 'n3']);
+  // Leaving the dialog cancels nothing by then.
+  expect(texts.find((text) => text.includes('node 2 of 3'))).toMatch(/of 3\.\s*Close/);
   await expect(shown).toContainText('keeps 5000 revisions');
   const file = join(dataDir, 'clusters', 'dev', 'cluster.json');
   const { autoCompaction, nodes } = JSON.parse(readFileSync(file, 'utf8'));

@@ -2,6 +2,7 @@
 export const en = {
   'common.cancel': 'Cancel',
   'common.close': 'Close',
+  'common.goesOn': 'What has begun goes on',
   'common.unchanged': 'Nothing was changed',
   'common.copy': 'Copy',
   'common.copied': 'Copied',

@@ -5,6 +5,7 @@ import type { Translation } from './messages.ts';
 export const zh: Translation<typeof en> = {
   'common.cancel': '取消',
   'common.close': '关闭',
+  'common.goesOn': '已开始的操作将继续',
   'common.unchanged': '没有更改',
   'common.copy': '复制',
   'common.copied': '已复制',

@@ -3,6 +3,7 @@ import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../api/client.ts';
 import ActionCode from '../../components/ActionCode.svelte';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
@@ -133,7 +134,7 @@ function onkeydown(event: KeyboardEvent): void {
     </div>
   {/if}
   {#snippet footer()}
-    <Button onclick={onclose} kbd="Esc">{w('cancel')}</Button>
+    <CancelButton running={form.saving} {onclose} />
     <Button
       variant="primary"
       busy={form.saving}

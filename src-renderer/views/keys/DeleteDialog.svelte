@@ -3,6 +3,7 @@ import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { asCallError, errorText } from '../../api/client.ts';
 import ActionCode from '../../components/ActionCode.svelte';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import Notice from '../../components/Notice.svelte';
@@ -68,7 +69,7 @@ async function run(): Promise<void> {
     </Notice>
   {/if}
   {#snippet footer()}
-    <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
+    <span data-autofocus><CancelButton running={plan.isRunning} {onclose} /></span>
     <Button
       variant="dangerFill"
       disabled={isConflict}

@@ -2,6 +2,7 @@
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
@@ -84,7 +85,7 @@ async function submit(event: SubmitEvent): Promise<void> {
     <button type="submit" hidden aria-hidden="true" tabindex="-1"></button>
   </form>
   {#snippet footer()}
-    <Button onclick={onclose} kbd="Esc">{w('cancel')}</Button>
+    <CancelButton {running} {onclose} />
     <Button
       variant="primary"
       disabled={!form.isValid}

@@ -2,6 +2,7 @@
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import ExactText from '../../components/ExactText.svelte';
@@ -102,7 +103,7 @@ async function run(): Promise<void> {
     </Notice>
   {/if}
   {#snippet footer()}
-    <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
+    <span data-autofocus><CancelButton running={plan.phase === 'running'} {onclose} /></span>
     {#if plan.phase === 'failed'}
       <Button onclick={() => void run()}>{w('retry')}</Button>
     {:else}

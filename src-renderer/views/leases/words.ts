@@ -119,7 +119,6 @@ const en = {
     one: 'Revoked 1 lease, deleted {keys}.',
     other: 'Revoked {n} leases, deleted {keys}.',
   },
-  cancel: 'Cancel',
 
   grantTitle: 'Grant lease',
   grantText: 'Attach keys to it with put --lease. When it runs out, they are deleted.',
@@ -242,7 +241,6 @@ const zh: Translation<typeof en> = {
   revoking: '正在撤销',
   revokeFailed: '未能全部撤销：{error}',
   revoked: '已撤销 {n} 个租约，删除{keys}。',
-  cancel: '取消',
 
   grantTitle: '新建租约',
   grantText: '用 put --lease 把键绑定到它。到期时这些键会被删除。',

@@ -6,6 +6,7 @@ import type {
 } from '../../../src-main/contract/storage/storage.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import CodeLine from '../../components/CodeLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
@@ -47,6 +48,7 @@ async function submit(): Promise<void> {
     <Segments
       bind:value={form.mode}
       label={w('autoTitle')}
+      disabled={form.running}
       options={[
         { value: 'off', label: w('autoOff') },
         { value: 'periodic', label: w('autoPeriodic') },
@@ -59,6 +61,7 @@ async function submit(): Promise<void> {
         label={w('autoPeriodicLabel')}
         hideLabel
         width="100px"
+        disabled={form.running}
         testid="auto-retention"
       />
       <span class="sm dim">{w('autoPeriodicHint')}</span>
@@ -68,6 +71,7 @@ async function submit(): Promise<void> {
         label={w('autoRevisionLabel')}
         hideLabel
         width="120px"
+        disabled={form.running}
         testid="auto-retention"
       />
       <span class="sm dim">{w('autoRevisionHint')}</span>
@@ -97,7 +101,7 @@ async function submit(): Promise<void> {
   {#if setting !== undefined}<CodeLine code={flagsOf(setting)} />{/if}
   {#if now.waiting.length > 0}
     <Notice testid="auto-progress">
-      {w('autoProgress', { node: now.waiting[0] ?? '', left: now.waiting.length - 1 })}
+      {w('autoProgress', { node: now.waiting[0] ?? '', at: nodes - now.waiting.length + 1, n: nodes })}
     </Notice>
   {/if}
   {#if form.error !== null}
@@ -106,7 +110,7 @@ async function submit(): Promise<void> {
     </Notice>
   {/if}
   {#snippet footer()}
-    <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('autoCancel')}</Button></span>
+    <span data-autofocus><CancelButton running={form.running} {onclose} /></span>
     <Button
       variant="primary"
       disabled={setting === undefined || isSame}

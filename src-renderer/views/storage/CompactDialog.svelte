@@ -5,6 +5,7 @@ import type { CompactionEffect, RevisionAt } from '../../../src-main/contract/st
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
@@ -204,7 +205,7 @@ async function submit(): Promise<void> {
   {/if}
   {#snippet footer()}
     <span class="left"><Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox></span>
-    <Button onclick={onclose} kbd="Esc">{w('cancel')}</Button>
+    <CancelButton running={form.running} {onclose} />
     <Button
       variant="dangerFill"
       disabled={!plan.ok}

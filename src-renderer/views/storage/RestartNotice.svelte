@@ -12,11 +12,12 @@ import { storageToolWords } from './tool-words.ts';
 /** Nodes that do not run with what is set yet, and what can be done about it. */
 interface Props {
   now: AutoCompactionView;
+  nodes: number;
   whyNot: string;
   set: (setting: AutoCompaction | null) => Promise<unknown>;
 }
 
-const { now, whyNot, set }: Props = $props();
+const { now, nodes, whyNot, set }: Props = $props();
 const w = useWords(storageToolWords);
 let running = $state(false);
 let error = $state.raw<unknown>(null);
@@ -53,6 +54,6 @@ async function restart(): Promise<void> {
   </Notice>
 {:else}
   <Notice testid="auto-restarting">
-    {w('autoProgress', { node: now.waiting[0] ?? '', left: now.waiting.length - 1 })}
+    {w('autoProgress', { node: now.waiting[0] ?? '', at: nodes - now.waiting.length + 1, n: nodes })}
   </Notice>
 {/if}

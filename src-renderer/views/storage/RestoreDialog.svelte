@@ -3,6 +3,7 @@ import { untrack } from 'svelte';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { type ContractClient, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
@@ -94,7 +95,7 @@ async function submit(): Promise<void> {
     <Notice tone="danger" testid="restore-error">{errorText(form.error)}</Notice>
   {/if}
   {#snippet footer()}
-    <Button onclick={onclose} kbd="Esc">{common('cancel')}</Button>
+    <CancelButton running={form.running} {onclose} />
     <Button
       variant="primary"
       disabled={form.problem !== null}

@@ -225,6 +225,7 @@ async function disarm(): Promise<void> {
   {#if view?.autoCompaction && view.autoCompaction.waiting.length > 0}
     <RestartNotice
       now={view.autoCompaction}
+      nodes={cluster.nodeCount}
       {whyNot}
       set={(setting) => model.setAutoCompaction(setting)}
     />

@@ -17,22 +17,21 @@ const en = {
   autoRowEffect: 'From then on',
   autoEffectOff: 'The whole history stays until somebody compacts it, and the database grows.',
   autoEffectPeriodic:
-    'What was current {time} ago or later can be read and watched; older versions go, looked for ten times in that span.',
+    'What was current {time} ago or later can be read and watched. Older versions are removed; the leader checks ten times in that span.',
   autoEffectRevision:
-    'The newest {count} revisions can be read and watched; older versions go, looked for every five minutes.',
+    'The newest {count} revisions can be read and watched. Older versions are removed every five minutes.',
   autoRowNodes: 'Nodes',
   autoNodes:
     'It is a flag of each node: all {n} are restarted one after the other, the leader last. The cluster serves meanwhile.',
   autoNodesFew:
     'It is a flag of each node, so that they are restarted. So few have no majority without one of them: for about a second nothing is served.',
-  autoProgress: 'Restarting {node}. Nodes after it: {left}.',
+  autoProgress: 'Restarting {node}, node {at} of {n}.',
   autoCut: {
     one: '{names} still runs with the auto-compaction of before: its restart was cut short.',
     other: '{names} still run with the auto-compaction of before: their restart was cut short.',
   },
   autoRestart: 'Restart now',
   autoFailed: 'Not done: {error}',
-  autoCancel: 'Cancel',
   autoSame: 'That is what is set',
   autoRunning: 'Restarting',
   autoSubmit: { one: 'Set and restart the node', other: 'Set and restart {n} nodes' },
@@ -167,11 +166,10 @@ const zh: Translation<typeof en> = {
   autoRowNodes: '节点',
   autoNodes: '这是每个节点的参数：{n} 个节点将依次重启，领导者最后。集群期间照常服务。',
   autoNodesFew: '这是每个节点的参数，因此需要重启。节点太少，缺一个便没有多数：约一秒内无法服务。',
-  autoProgress: '正在重启 {node}；之后还有 {left} 个。',
+  autoProgress: '正在重启 {node}（第 {at} 个，共 {n} 个）。',
   autoCut: '{names} 仍按之前的自动压缩设置运行：重启被中断。',
   autoRestart: '立即重启',
   autoFailed: '未完成：{error}',
-  autoCancel: '取消',
   autoSame: '与当前设置相同',
   autoRunning: '正在重启',
   autoSubmit: '设置并重启 {n} 个节点',

@@ -2,6 +2,7 @@
 import type { Snippet } from 'svelte';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
+import CancelButton from '../../components/CancelButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import { useT, useWords } from '../../lib/context.ts';
 import { usersWords } from './words.ts';
@@ -64,7 +65,7 @@ async function submit(event?: Event): Promise<void> {
     <input type="submit" hidden />
   </form>
   {#snippet footer()}
-    <Button kbd="Esc" onclick={onclose}>{t('common.cancel')}</Button>
+    <CancelButton {running} {onclose} />
     <Button
       variant={danger ? 'dangerFill' : 'primary'}
       busy={running}

@@ -4,6 +4,7 @@ import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../../api/client.ts';
 import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
+import CancelButton from '../../../components/CancelButton.svelte';
 import Dialog from '../../../components/Dialog.svelte';
 import DiffView from '../../../components/DiffView.svelte';
 import Notice from '../../../components/Notice.svelte';
@@ -74,7 +75,7 @@ async function run(): Promise<void> {
     />
   {/if}
   {#snippet footer()}
-    <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
+    <span data-autofocus><CancelButton running={plan.isRunning} {onclose} /></span>
     <Button
       variant="primary"
       disabled={!plan.canRun}

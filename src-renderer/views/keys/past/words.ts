@@ -27,7 +27,6 @@ const en = {
   conflict: 'The key has changed since it was shown. Nothing was written; this is it now.',
   failed: 'Not restored: {error}',
   unread: 'The present value cannot be read: {error}',
-  cancel: 'Cancel',
   gone: 'There was no such key at revision {revision}.',
 };
 
@@ -57,7 +56,6 @@ const zh: Translation<typeof en> = {
   conflict: '此键在显示之后已被修改。没有写入任何内容；现在的值如下。',
   failed: '未恢复：{error}',
   unread: '无法读取当前值：{error}',
-  cancel: '取消',
   gone: '修订版本 {revision} 时没有此键。',
 };
 

@@ -285,7 +285,7 @@ function onkey(event: KeyboardEvent, index: number): void {
           >
           {#if hit.inValue !== null}
             <span role="gridcell" class="mono ell faint value" title={w('value')}
-              >{hit.inValue.before.slice(-10)}<mark>{hit.inValue.match}</mark>{hit.inValue.after}</span
+              >{hit.inValue.before.replace(/^.{2,}(?=.{9}$)/su, '…')}<mark>{hit.inValue.match}</mark>{hit.inValue.after}</span
             >
           {/if}
           <span role="gridcell" class="num faint">{formatInteger(hit.row.modRevision)}</span>

@@ -1,0 +1,19 @@
+<!-- Leaves a dialog. Once its work runs nothing is cancelled any more, and the button says so. -->
+<script lang="ts">
+import { useT } from '../lib/context.ts';
+import Button from './Button.svelte';
+
+interface Props {
+  running: boolean;
+  onclose: () => void;
+}
+
+const { running, onclose }: Props = $props();
+const t = useT();
+</script>
+
+<Button
+  kbd={running ? undefined : 'Esc'}
+  title={running ? t('common.goesOn') : undefined}
+  onclick={onclose}
+>{running ? t('common.close') : t('common.cancel')}</Button>

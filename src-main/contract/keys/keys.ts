@@ -97,7 +97,7 @@ export const KEY_CALLS = {
       revisions: number[];
       /** What came before this is not known; 0: nothing was compacted. */
       compactedAt: number;
-      /** False: there were too many, or the search took too long. */
+      /** False: older ones may be missing. There were too many, or the search took too long. */
       isComplete: boolean;
     }>(),
     effect: 'read',

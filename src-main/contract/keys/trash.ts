@@ -24,6 +24,6 @@ export interface KeyTrash {
   keys: DeletedKey[];
   /** Deletions before this are not known; 0: nothing was compacted. */
   compactedAt: number;
-  /** False: there are more, or the search took too long. */
+  /** False: older ones may be missing. There are more, or the search took too long. */
   isComplete: boolean;
 }

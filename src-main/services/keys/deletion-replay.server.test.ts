@@ -43,7 +43,7 @@ it.skipIf(!hasEtcd)(
           (kv) => found.push(kv.modRevision),
           signal === undefined ? {} : { signal },
         );
-      expect(await replay()).toEqual({ compactedAt: 0, isComplete: true });
+      expect(await replay()).toEqual({ compactedAt: 0, since: 1, isComplete: true });
       expect(found).toEqual([header?.revision]);
       expect(failed).toEqual([hanging]);
       const controller = new AbortController();
@@ -118,7 +118,7 @@ describe.each([
       };
       const replayed = await replayDeletions(etcd, { key: KEY }, stallAtFirst, {});
       expect(found).toEqual([first, last]);
-      expect(replayed).toEqual({ compactedAt: 0, isComplete: true });
+      expect(replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
     } finally {
       etcd.dispose();
       await server.dispose();

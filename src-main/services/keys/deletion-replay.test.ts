@@ -51,24 +51,35 @@ test('a pause of the app is not taken for the silence of a proxy', async () => {
   await pass(3_000);
   say(DELETION);
   for (let i = 0; i < 30; i++) await pass(50);
-  expect(await replayed).toEqual({ compactedAt: 0, isComplete: false });
+  expect(await replayed).toEqual({ compactedAt: 0, since: 1, isComplete: false });
   expect(found).toEqual([{ key }]);
 });
 
 test('the turns of an old etcd count only once it has all revisions', async () => {
   const { say, turn, found, replayed } = await opened('early');
-  for (const id of [2, 3, 4]) await turn(id, NEWEST - 1);
-  await turn(5);
+  for (let id = 2; id < 12; id++) await turn(id, NEWEST - 1);
+  for (let id = 12; id < 18; id++) await turn(id);
   say(DELETION);
-  await turn(6);
-  expect(await replayed).toEqual({ compactedAt: 0, isComplete: true });
+  await turn(18);
+  expect(await replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
+  expect(found).toEqual([{ key }]);
+});
+
+test('turns in which a crowd of watches catches up do not count', async () => {
+  const { say, turn, found, replayed } = await opened('early');
+  for (let id = 2; id < 7; id++) await turn(id);
+  say({ canceled: true, watchId: 3, compactRevision: -1 });
+  for (let id = 7; id < 13; id++) await turn(id);
+  say(DELETION);
+  await turn(13);
+  expect(await replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
   expect(found).toEqual([{ key }]);
 });
 
 test('an old etcd that stays silent has not told all', async () => {
   const { pass, replayed } = await opened('early');
   for (let i = 0; i < 310; i++) await pass(50);
-  expect(await replayed).toEqual({ compactedAt: 0, isComplete: false });
+  expect(await replayed).toEqual({ compactedAt: 0, since: NEWEST + 1, isComplete: false });
 });
 
 test('a newer etcd that had caught up before it was asked is asked again', async () => {
@@ -76,5 +87,5 @@ test('a newer etcd that had caught up before it was asked is asked again', async
   const cancelReason = 'etcdserver: mvcc: required revision has been compacted';
   say({ created: true, canceled: true, watchId: -1, cancelReason });
   say({ watchId: -1 });
-  expect(await replayed).toEqual({ compactedAt: 0, isComplete: true });
+  expect(await replayed).toEqual({ compactedAt: 0, since: 1, isComplete: true });
 });

@@ -72,8 +72,9 @@ export async function keyDeletions(
   const found = new Set<number>();
   const note = ({ modRevision }: KeyValue) => found.add(modRevision);
   const range = { key: Buffer.from(input.key) };
-  const { compactedAt, isComplete } = await replayDeletions(etcd, range, note, options);
-  const revisions = [...found].sort((a, b) => b - a).slice(0, MAX_DELETIONS);
+  const { compactedAt, since, isComplete } = await replayDeletions(etcd, range, note, options);
+  const known = [...found].filter((revision) => revision >= since);
+  const revisions = known.sort((a, b) => b - a).slice(0, MAX_DELETIONS);
   const isWhole = revisions.length === found.size;
   return { revisions, compactedAt, isComplete: isComplete && isWhole };
 }

@@ -1,6 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { inFull } from '../../../test/support/full.ts';
 import { MAX_TRASH } from '../../contract/keys/trash.ts';
-import { PutRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
+import { PutRequest, type RequestOp, type WatchResponse } from '../../proto/etcd/rpc.ts';
+import type { EndpointChannel } from '../../remote/channel.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
 import { inParallel } from '../shared/parallel.ts';
@@ -71,6 +73,37 @@ describe.skipIf(!hasEtcd)('keys that were deleted', () => {
     await del('many/', 'many0');
     const found = await trash('many/');
     expect(found.keys).toHaveLength(MAX_TRASH);
+    expect(found.isComplete).toBe(false);
+  });
+
+  it('are not told with a former deletion where the search takes too long', inFull, async () => {
+    const fill = (n: number) =>
+      inParallel(Array(n).fill('e/filler'), 50, async (key) => void (await put(key)));
+    const live = (key: string) => put(key).then(() => del(key));
+    await live('e/lost');
+    await live('e/back');
+    await fill(1_100);
+    await live('e/lost');
+    await fill(2_100);
+    const last = await live('e/back');
+    // The server stalls after its first turn, until the time is over.
+    const now = performance.now.bind(performance);
+    let stalledMs = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + stalledMs);
+    onTestFinished(() => clock.mockRestore());
+    const [channel] = etcd.candidates() as [EndpointChannel];
+    const duplex = channel.duplex.bind(channel);
+    const streams = vi.spyOn(channel, 'duplex').mockImplementation((...call) => {
+      const stream = duplex(...call);
+      return stream.on('data', ({ events }: WatchResponse) => {
+        if (events.length === 0 || stalledMs > 0) return;
+        stream.pause();
+        stalledMs = 16_000;
+      });
+    });
+    onTestFinished(() => streams.mockRestore());
+    const found = await trash('e/');
+    expect(found).toMatchObject({ names: ['e/back'], keys: [{ deletedRevision: last }] });
     expect(found.isComplete).toBe(false);
   });
 

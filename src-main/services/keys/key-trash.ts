@@ -34,15 +34,18 @@ export async function keyTrash(
     isWhole = false;
   };
   const below = { key, rangeEnd: prefixEnd(prefix) };
-  const { compactedAt, isComplete } = await replayDeletions(etcd, below, remember, options).catch(
-    (error: unknown) => {
-      // Somebody who may read this key alone is refused all that begin with it.
-      const isDenied = error instanceof CodedError && error.code === 'PermissionDenied';
-      if (!isDenied || prefix.length === 0) throw error;
-      return replayDeletions(etcd, { key }, remember, options);
-    },
-  );
-  const newest = [...deleted.values()].reverse();
+  const { compactedAt, since, isComplete } = await replayDeletions(
+    etcd,
+    below,
+    remember,
+    options,
+  ).catch((error: unknown) => {
+    // Somebody who may read this key alone is refused all that begin with it.
+    const isDenied = error instanceof CodedError && error.code === 'PermissionDenied';
+    if (!isDenied || prefix.length === 0) throw error;
+    return replayDeletions(etcd, { key }, remember, options);
+  });
+  const newest = [...deleted.values()].filter((one) => one.deletedRevision >= since).reverse();
   const lookup = new KeyLookup(etcd, { keysOnly: true });
   const keys: DeletedKey[] = [];
   let at = 0;

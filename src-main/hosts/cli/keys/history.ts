@@ -8,7 +8,7 @@ import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
 import { type ClusterFlags, type Place, withCluster } from './cluster.ts';
-import { jsonLine, noSuchKey } from './read.ts';
+import { jsonLine, noSuchKey, OLDER_MISSING } from './read.ts';
 import { readWord, type Spelling, showWord } from './spelling.ts';
 
 const DEFAULT_VERSIONS = 20;
@@ -26,11 +26,13 @@ type Event = { revision: number; was: KeyDetail | null };
 export function keyHistory(word: string, flags: HistoryFlags, output: Output): Promise<number> {
   const key = readWord(word, flags);
   return withCluster(flags, async (place) => {
-    const { events, isCompacted } = await eventsOf(place, key, flags.limit ?? DEFAULT_VERSIONS);
-    if (events.length === 0) throw noSuchKey([key], flags);
+    const limit = flags.limit ?? DEFAULT_VERSIONS;
+    const { events, isCompacted, isComplete } = await eventsOf(place, key, limit);
+    if (events.length === 0) throw neverSeen(key, isComplete, flags);
     if (flags.json === true) output.out(events.map((event) => eventJson(key, event)).join(''));
     else output.out(table([['REVISION', 'LEASE', 'VALUE'], ...events.map(eventRow(flags))]));
     if (isCompacted) output.err('What came before is compacted.\n');
+    else if (!isComplete && events.length < limit) output.err(OLDER_MISSING);
     return EXIT_OK;
   });
 }
@@ -39,8 +41,9 @@ async function eventsOf(
   { client, clusterId }: Place,
   key: Uint8Array,
   limit: number,
-): Promise<{ events: Event[]; isCompacted: boolean }> {
-  const { revisions, compactedAt } = await client.call('keys.deletions', { clusterId, key });
+): Promise<{ events: Event[]; isCompacted: boolean; isComplete: boolean }> {
+  const deletions = await client.call('keys.deletions', { clusterId, key });
+  const { revisions, compactedAt, isComplete } = deletions;
   const events: Event[] = [];
   let before: number | undefined;
   let isCompacted = false;
@@ -62,7 +65,16 @@ async function eventsOf(
     isCompacted = deleted <= compactedAt;
     before = deleted;
   }
-  return { events, isCompacted };
+  return { events, isCompacted, isComplete };
+}
+
+function neverSeen(key: Uint8Array, isComplete: boolean, flags: Spelling): Error {
+  const error = noSuchKey([key], flags);
+  if (isComplete) return error;
+  const message = `${error.message}, and the search ended before it found a deletion`;
+  const hint =
+    'if it was deleted longer ago, name a revision at which it was there: raftdeck keys restore --rev';
+  return new CodedError<ContractErrorCode>('NotFound', message, { hint });
 }
 
 function eventJson(key: Uint8Array, { revision, was }: Event): string {
@@ -127,7 +139,7 @@ async function revisionBeforeDeletion(
     const hint = 'raftdeck keys history shows what it was; name one of these with --rev';
     throw new CodedError<ContractErrorCode>('AlreadyExists', message, { hint });
   }
-  const { revisions } = await client.call('keys.deletions', { clusterId, key });
-  if (revisions[0] === undefined) throw noSuchKey([key], flags);
+  const { revisions, isComplete } = await client.call('keys.deletions', { clusterId, key });
+  if (revisions[0] === undefined) throw neverSeen(key, isComplete, flags);
   return revisions[0] - 1;
 }

@@ -2,13 +2,14 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { seededRandom } from '../../../base/prng.ts';
 import { displayBytes } from '../../../contract/escapes.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { hasOpenssl, openssl } from '../../../remote/testing/certificates.ts';
 import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
 import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
+import { DeletionWatch } from '../../../services/keys/deletion-watch.ts';
 import { type Said, said } from '../testing/in-process.ts';
 
 let dir: string;
@@ -51,6 +52,27 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await keys('search', 'three', '/r/')).toMatchObject({ code: 1, stdout: '' });
     // Nothing is left of the apps that these commands were.
     expect(await readdir(dir)).toEqual([]);
+  });
+
+  it('restores nothing from a search for deletions that ended early, and says so', async () => {
+    await result('put', '/e/a', 'one');
+    await keys('delete', '/e/a');
+    const { run } = DeletionWatch.prototype;
+    const late = vi.spyOn(DeletionWatch.prototype, 'run');
+    onTestFinished(() => late.mockRestore());
+    late.mockImplementation(async function (this: DeletionWatch) {
+      await run.call(this);
+      return { kind: 'late' };
+    });
+    for (const verb of ['restore', 'history']) {
+      const { code, stderr } = await keys(verb, '/e/a');
+      expect(code).toBe(1);
+      expect(stderr).toMatch(/the search ended before it found a deletion.*--rev/s);
+    }
+    const early = { code: 0, stderr: 'The search ended early: older deletions may be missing.\n' };
+    expect(await keys('list', '/e/', '--deleted')).toMatchObject({ ...early, stdout: '' });
+    await result('put', '/e/a', 'two');
+    expect(await keys('history', '/e/a')).toMatchObject(early);
   });
 
   it('writes only over what was expected', async () => {

@@ -48,6 +48,8 @@ export function listKeys(
   });
 }
 
+export const OLDER_MISSING = 'The search ended early: older deletions may be missing.\n';
+
 async function listDeleted(
   { client, clusterId }: Place,
   prefix: Uint8Array,
@@ -60,7 +62,7 @@ async function listDeleted(
     return `${showWord(key, flags)}\n`;
   });
   await output.write(lines.join(''));
-  if (!isComplete) output.err('There are more: these were deleted last.\n');
+  if (!isComplete) output.err(OLDER_MISSING);
   return EXIT_OK;
 }
 

@@ -26,8 +26,8 @@ const onServers = {
   testTimeout: 300_000,
   hookTimeout: 300_000,
   sequence: { groupOrder: 1 },
-  // They wait for leases, elections and time-outs half of the time. Ports are kept apart for no more than five.
-  maxWorkers: 5,
+  // They wait for leases, elections and time-outs half of the time. Ports are kept apart for no more than four.
+  maxWorkers: 4,
 };
 
 /** A list of files is made when it is compiled, and would still name those that are gone. */

@@ -8,7 +8,7 @@ const FROM = 10_240;
 const TO = 20_000;
 const MAX_ATTEMPTS = 50;
 /** Workers of a test runner that may run at once, each with ports of its own. */
-const MAX_WORKERS = 5;
+const MAX_WORKERS = 4;
 
 /** Ports that were given out: their servers may be down for a moment, or not up yet. */
 const given = new Set<number>();

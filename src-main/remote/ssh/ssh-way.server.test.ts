@@ -60,6 +60,21 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
     silent.dispose();
   });
 
+  it('keeps a login whose first connection is ended at once', async () => {
+    const ssh = new Ssh();
+    const asked = new Set<SshQuestion>();
+    ssh.questions.follow(([question]) => {
+      if (question === undefined || asked.has(question)) return;
+      asked.add(question);
+      ssh.questions.answer(question.id, question.isSecret ? 'word' : 'yes');
+    });
+    const port = Number(new URL(etcd.clientUrl).port);
+    (await new SshWay('slow', ssh).open('127.0.0.1', port)).destroy();
+    expect(await read('slow', ssh)).toBeGreaterThan(0);
+    expect([...asked].filter(({ isSecret }) => isSecret)).toHaveLength(1);
+    ssh.dispose();
+  });
+
   it('is not waited for where nobody could answer', async () => {
     const ssh = new Ssh();
     await expect(read('bastion', ssh)).rejects.toMatchObject({

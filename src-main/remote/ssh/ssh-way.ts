@@ -10,7 +10,7 @@ import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import type { Way } from '../way.ts';
 import { ProcessStream } from './process-stream.ts';
-import type { Ssh, SshLogin } from './ssh.ts';
+import { type Ssh, type SshLogin, tellLogin } from './ssh.ts';
 import type { SshQuestions } from './ssh-questions.ts';
 
 const POLL_MS = 25;
@@ -49,12 +49,14 @@ export class SshWay implements Way {
 
   async #connect(host: string, port: number): Promise<Duplex> {
     const where = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+    const { path } = this.#login;
+    const isFirst = path !== null && !existsSync(path);
     const { child, said } = await this.#start(['-W', where]);
     const failure = () => this.#failure(said(), where);
     const stream = new ProcessStream(child, failure);
     // Kept until somebody reads: an error without a listener would end the app.
     stream.on('error', () => {});
-    await this.#loggedIn(stream);
+    if (isFirst) await this.#loggedIn(stream, path);
     return stream;
   }
 
@@ -84,11 +86,12 @@ export class SshWay implements Way {
     ];
   }
 
-  /** The shared login is there as soon as ssh was let in. Throws why it was not. */
-  async #loggedIn(stream: Duplex): Promise<void> {
-    const { path } = this.#login;
-    while (path !== null && !existsSync(path) && !stream.destroyed) await sleep(POLL_MS);
+  /** The socket of the shared login is there as soon as ssh was let in. Throws why it was not. */
+  async #loggedIn(stream: Duplex, path: string): Promise<void> {
+    while (!existsSync(path) && !stream.destroyed) await sleep(POLL_MS);
     if (stream.errored !== null) throw stream.errored;
+    // It answers once the login has moved to the background. Until then it would end with this connection.
+    await tellLogin(this.#host, path, 'check');
   }
 
   #failure(said: string, where: string): CodedError {

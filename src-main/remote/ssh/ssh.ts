@@ -13,6 +13,18 @@ export interface SshLogin {
   loggingIn: Promise<unknown>;
 }
 
+/** Resolves when the login has answered, or is found not to be there. */
+export function tellLogin(
+  host: string,
+  path: string | null,
+  command: 'check' | 'exit',
+): Promise<unknown> {
+  const child = spawn('ssh', ['-S', path ?? 'none', '-O', command, '--', host], {
+    stdio: 'ignore',
+  });
+  return new Promise((resolve) => child.once('error', resolve).once('exit', resolve));
+}
+
 /** What this process does by ssh: its logins, and the questions on the way. */
 export class Ssh implements Disposable {
   readonly questions = new SshQuestions();
@@ -31,11 +43,7 @@ export class Ssh implements Disposable {
   dispose(): void {
     this.questions.dispose();
     const dir = this.#dir;
-    const ends = [...this.#logins].map(([host, { path }]) => {
-      const args = ['-S', path ?? 'none', '-O', 'exit', '--', host];
-      const end = spawn('ssh', args, { stdio: 'ignore' });
-      return new Promise((resolve) => end.once('error', resolve).once('exit', resolve));
-    });
+    const ends = [...this.#logins].map(([host, { path }]) => tellLogin(host, path, 'exit'));
     this.#logins.clear();
     this.#dir = null;
     if (dir !== null)

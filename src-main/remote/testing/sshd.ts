@@ -14,7 +14,10 @@ export const hasSshd = existsSync(SSHD) && existsSync(SSH);
 if (!hasSshd) console.warn(`SKIPPED: tests of SSH. There is no ${SSHD} or no ${SSH}.`);
 
 export interface TestSshd {
-  /** In the settings of `bin`'s ssh: "bastion" has a plain key, "locked" one with the passphrase "word". */
+  /**
+   * In the settings of `bin`'s ssh: "bastion" has a plain key, "locked" one with the passphrase "word". So has "slow",
+   * whose ssh takes a second from its login until that is in the background.
+   */
   dir: string;
   /** To be first on PATH. */
   path: string;
@@ -40,7 +43,8 @@ export async function startSshd(): Promise<TestSshd> {
   const host = (name: string, identity: string) =>
     `Host ${name}\n  HostName 127.0.0.1\n  Port ${port}\n  User ${username}\n  IdentityFile ${file(identity)}\n` +
     `  IdentitiesOnly yes\n  UserKnownHostsFile ${file(`known-${name}`)}\n`;
-  await writeFile(file('ssh_config'), host('bastion', 'plain') + host('locked', 'locked'));
+  const slow = `${host('slow', 'locked')}  PermitLocalCommand yes\n  LocalCommand sleep 1\n`;
+  await writeFile(file('ssh_config'), host('bastion', 'plain') + host('locked', 'locked') + slow);
   mkdirSync(file('bin'));
   await writeFile(file('bin/ssh'), `#!/bin/sh\nexec ${SSH} -F ${file('ssh_config')} "$@"\n`);
   await chmod(file('bin/ssh'), 0o755);

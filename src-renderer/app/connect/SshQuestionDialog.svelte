@@ -24,9 +24,10 @@ $effect(() => {
   const stream = follow(app.client, 'ssh.questions', {}, { onItems });
   return () => stream.close();
 });
-// Each question begins empty.
+// Each question begins empty, and keeps what is typed when another one lines up behind it.
+const askedId = $derived(asked?.id);
 $effect(() => {
-  if (asked?.id !== undefined) typed = '';
+  if (askedId !== undefined) typed = '';
 });
 
 function answer(text: string | null): void {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import { EtcdConnection } from '../connection.ts';
-import { type Command, type ServerExit, TestServer } from './server.ts';
+import { type Command, eventually, type ServerExit, TestServer } from './server.ts';
 
 export { eventually } from './server.ts';
 
@@ -107,6 +107,12 @@ export class TestEtcd {
     try {
       const request = { peerURLs: [peerUrl], isLearner: true };
       const { members } = await connection.memberAdd(request);
+      // It ends if the one that it asks has not heard of it yet.
+      for (const member of cluster) {
+        const hasHeard = async () =>
+          (await connection.memberListAt(member.clientUrl)).members.length === members.length;
+        await eventually(async () => (await hasHeard()) || undefined, 'all know the learner');
+      }
       const names = members.map(({ name, peerURLs }) => `${name || 'learner'}=${peerURLs[0]}`);
       learner.setFlag('name', 'learner');
       learner.setFlag('initial-cluster', names.join(','));

@@ -39,8 +39,13 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
       string,
       string,
     ];
-    etcd = new EtcdConnection(members.map(({ clientUrl }) => clientUrl));
+    const urls = members.map(({ clientUrl }) => clientUrl);
+    etcd = new EtcdConnection(urls);
+    // Each answers from its own state, also the new member, which ends where it is told of too few.
+    const counts = () =>
+      Promise.all(urls.map(async (url) => (await etcd?.memberListAt(url))?.members.length));
     await etcd.memberAdd({ peerURLs: [never], isLearner: false });
+    await expect.poll(counts).toEqual([4, 4, 4]);
     const { members: before } = await etcd.memberList();
     // As the app lists them once all were started without --name.
     const table = {
@@ -51,13 +56,18 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
       })) as MemberRow[],
     } as MemberTable;
     await etcd.memberAdd({ peerURLs: [peer], isLearner: true });
+    await expect.poll(counts).toEqual([5, 5, 5]);
 
     const rest = `--data-dir ${dir}/data --listen-client-urls ${client} --advertise-client-urls ${client}`;
     const script = `exec ${startCommand(table, 'default', [peer])('bash')} ${rest}`;
     const env = { ...process.env, PATH: `${dirname(ETCD)}:${process.env.PATH}` };
-    child = spawn('sh', ['-c', script], { stdio: 'ignore', env });
-    const isLearner = () =>
-      etcd?.status(client).then((status) => status.isLearner, String) ?? 'no connection';
+    child = spawn('sh', ['-c', script], { stdio: ['ignore', 'ignore', 'pipe'], env });
+    let said = '';
+    child.stderr?.on('data', (text: Buffer) => {
+      said = `${said}${text}`.slice(-300);
+    });
+    const why = (error: unknown) => `${error}; it said: ${said}`;
+    const isLearner = () => etcd?.status(client).then((status) => status.isLearner, why);
     await expect.poll(isLearner).toBe(true);
   });
 });

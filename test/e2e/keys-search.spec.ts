@@ -69,6 +69,7 @@ test.describe('the search through keys', () => {
     await expect(hits).toHaveCount(1);
     await expect(hits.first()).toContainText('/app/Users/01234');
     await expect(hits.first().locator('mark')).toHaveText('Needle');
+    await expect(page.getByRole('gridcell', { name: /^…note":"a Needle/ })).toBeVisible();
     await screenshots(page, 'find-values');
 
     // Escape ends a search that still runs; of one that has ended it goes back to the list.

@@ -89,6 +89,12 @@ function find(event?: SubmitEvent): void {
   finder.run(scope, browser.past);
 }
 
+/** So little of what comes before a match that the match shows in a narrow column. */
+function endOf(before: string): string {
+  const chars = [...before];
+  return chars.length > 10 ? `…${chars.slice(-9).join('')}` : before;
+}
+
 function findAnywhere(): void {
   onfindanywhere(finder.text);
   focus();
@@ -285,7 +291,7 @@ function onkey(event: KeyboardEvent, index: number): void {
           >
           {#if hit.inValue !== null}
             <span role="gridcell" class="mono ell faint value" title={w('value')}
-              >{hit.inValue.before.replace(/^.{2,}(?=.{9}$)/su, '…')}<mark>{hit.inValue.match}</mark>{hit.inValue.after}</span
+              >{endOf(hit.inValue.before)}<mark>{hit.inValue.match}</mark>{hit.inValue.after}</span
             >
           {/if}
           <span role="gridcell" class="num faint">{formatInteger(hit.row.modRevision)}</span>

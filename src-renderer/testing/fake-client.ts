@@ -108,6 +108,7 @@ export function summary(change: Partial<ClusterSummary> = {}): ClusterSummary {
     upCount: 3,
     unseenCount: 0,
     isMemberListKnown: true,
+    skipsTlsVerification: false,
     health: 'healthy',
     alarms: [],
     ...change,

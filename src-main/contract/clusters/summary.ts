@@ -76,6 +76,8 @@ export interface ClusterSummary extends ClusterTraits, Reach {
   unseenCount: number;
   /** False while nobody told who the members are, as behind a gRPC proxy: there may be others. */
   isMemberListKnown: boolean;
+  /** True if the connection accepts any server certificate. Show this wherever the name is shown. */
+  skipsTlsVerification: boolean;
   health: ClusterHealth;
   /** Alarms in force, e.g. NOSPACE. */
   alarms: string[];

@@ -481,6 +481,7 @@ export class ClusterMonitor implements Disposable {
     const leader = this.#leaderOf(members);
     const now = this.#options.wallClockMs();
     const { id, kind, access } = this.#options;
+    const traits = this.#options.traits();
     const { tokens, missing } = access;
     const judge = this.#judge;
     const voting = judge.votersOf(members, leader);
@@ -489,8 +490,9 @@ export class ClusterMonitor implements Disposable {
     return {
       cluster: {
         id,
-        ...this.#options.traits(),
+        ...traits,
         kind,
+        skipsTlsVerification: traits.tls?.skipVerify === true,
         ...(this.#isOnDatabase ? { store: 'database' as const } : {}),
         endpoints: this.#options.endpoints(),
         nodeCount: members.length,

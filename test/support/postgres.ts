@@ -105,9 +105,15 @@ export class TestPostgres {
 
   /** Runs a statement and answers its rows, columns apart by "|". */
   sql(text: string, database = `cluster${this.#databases}`): string[] {
-    const args = ['-h', '127.0.0.1', '-p', String(this.port), '-U', 'test', '-d', database];
-    const out = this.#run('psql', [...args, '-XAtq', '-v', 'ON_ERROR_STOP=1', '-c', text]);
+    const args = ['-d', this.url(database), '-XAtq', '-v', 'ON_ERROR_STOP=1', '-c', text];
+    const out = this.#run('psql', args);
     return out.split('\n').filter((line) => line !== '');
+  }
+
+  /** Returns the newest database as plain statements, which `sql` can load into an empty one. */
+  dump(): string {
+    const args = ['-d', this.url(`cluster${this.#databases}`), '--inserts', '--no-owner'];
+    return this.#run('pg_dump', args).replace(/^(?:--.*|\\.*)?\n/gm, '');
   }
 
   /** At once, as in a crash. */

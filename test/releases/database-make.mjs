@@ -1,0 +1,89 @@
+// Records what a release writes into PostgreSQL: node test/releases/database-make.mjs <built checkout> <release name>
+// It writes database.sql (a dump) and database.json (etcdctl commands, each with the release's response) to
+// test/releases/<name>/. src-main/node/database/releases.server.test.ts replays both on the current node.
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { runnerImport } from 'vite';
+
+const [checkout, name] = process.argv.slice(2);
+if (name === undefined) {
+  console.error('usage: node test/releases/database-make.mjs <built checkout of a release> <name>');
+  process.exit(2);
+}
+const here = import.meta.dirname;
+const load = async (file) => (await runnerImport(join(here, file), { configFile: false })).module;
+const { TestPostgres } = await load('../support/postgres.ts');
+const { TestCluster } = await load('../support/cluster.ts');
+const { responseTo } = await load('database-responses.ts');
+
+const ROOT = '--user root:secret';
+const READER = '--user reader:pässword';
+const LONG_TTL = 900_000_000;
+
+const postgres = await TestPostgres.start();
+const main = resolve(checkout, 'dist/main/node/main.js');
+const flags = ['--bcrypt-cost', '4'];
+const cluster = await TestCluster.start({ engine: 'database', postgres, main, flags });
+const { endpoints } = cluster;
+
+function run(command, input = '') {
+  const args = [`--endpoints=${endpoints}`, '-w', 'json', ...command.split(' ')];
+  return execFileSync('etcdctl', args, { input, encoding: 'utf8' });
+}
+
+try {
+  run('put /orders/1 tea');
+  run('put /orders/1 more-tea');
+  run('put /orders/2 coffee');
+  run('put /gone/early x');
+  run('del /gone/early');
+  run('put /menü/茶 ☕');
+  run('put /binary', Buffer.of(0, 92, 120, 39, 255, 1));
+  const compacted = JSON.parse(run('put /compacted/here x')).header.revision;
+  run(`compact --physical ${compacted}`);
+
+  const grant = () => BigInt(/"ID":(\d+)/.exec(run(`lease grant ${LONG_TTL}`))[1]).toString(16);
+  const [lease] = [grant(), grant()];
+  run(`put --lease ${lease} /sessions/a leased`);
+  run(`put --lease ${lease} /sessions/b leased`);
+  run('put /orders/1 green-tea');
+  run('del /orders/2');
+  run('put /orders/2 back-again');
+  run('txn', '\nput /orders/3 together\nput /orders/4 together\ndel /compacted/here\n\n\n');
+  const newest = JSON.parse(run('del --prefix /orders/4')).header.revision;
+
+  run('user add root:secret');
+  run('user grant-role root root');
+  run('user add reader:pässword');
+  run('role add orders');
+  run('role grant-permission --prefix orders read /orders/');
+  run('user grant-role reader orders');
+  run('auth enable');
+
+  const revisions = Array.from({ length: newest - compacted + 2 }, (_, i) => compacted - 1 + i);
+  const commands = [
+    ...revisions.map((revision) => `${ROOT} get --prefix / --rev ${revision}`),
+    `${ROOT} get --prefix / --limit 1`,
+    `${ROOT} endpoint hashkv`,
+    `${ROOT} lease list`,
+    `${ROOT} lease timetolive --keys ${lease}`,
+    `${ROOT} user list`,
+    `${ROOT} user get reader`,
+    `${ROOT} role get orders`,
+    `${READER} get --prefix /orders/`,
+    `${READER} get /binary`,
+    `${READER} put /orders/1 denied`,
+    '--user root:wrong get /orders/1',
+    'get /orders/1',
+  ];
+  const lines = commands.map((command) =>
+    JSON.stringify([command, responseTo(endpoints, command)]),
+  );
+  await cluster.at(0).process.kill('SIGTERM');
+  writeFileSync(join(here, name, 'database.json'), `[\n${lines.join(',\n')}\n]\n`);
+  writeFileSync(join(here, name, 'database.sql'), postgres.dump());
+} finally {
+  await cluster.dispose();
+  await postgres.dispose();
+}

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { type Answer, AppProgram, startUp } from './program.ts';
 import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
+import { keyCommandShapes, PASSPHRASE, SECURED, SECURED_QUESTIONS } from './secured.ts';
 import { commandShapes, type Shape, shapeOf } from './shapes.ts';
 
 export interface Answers {
@@ -13,12 +14,16 @@ export interface Answers {
   up: Answer;
   /** What the commands print with --json. */
   commands: Record<string, Shape>;
+  /** The first release had neither secured clusters and a passphrase, nor `raftdeck keys`. */
+  secured?: Record<string, Answer>;
+  keyCommands?: Record<string, Shape>;
 }
 
 const TRIED_PORT = 9_780;
 
 export async function answersOf(checkout: string, home: string): Promise<Answers> {
   const app = await AppProgram.start(checkout, join(home, 'app'));
+  await app.call('secrets.unlock', { passphrase: PASSPHRASE });
   const answers: Answers = { app: {}, clusters: {}, up: null, commands: {} };
   for (const [name, ask] of Object.entries(APP_QUESTIONS)) answers.app[name] = await ask(app);
   for (const id of ['orders', 'copy', 'journal']) {
@@ -27,6 +32,12 @@ export async function answersOf(checkout: string, home: string): Promise<Answers
     for (const [name, ask] of Object.entries(CLUSTER_QUESTIONS)) told[name] = await ask(app, id);
     answers.clusters[id] = told;
   }
+  await started(app, SECURED.clusterId);
+  answers.secured = {};
+  for (const [name, ask] of Object.entries(SECURED_QUESTIONS)) {
+    answers.secured[name] = await ask(app);
+  }
+  answers.keyCommands = await keyCommandShapes(checkout, home, 'journal');
   const up = await startUp(checkout, ['--data-dir', join(home, 'up')]);
   answers.up = await until(() => keysOfUp(app));
   await up.stop();

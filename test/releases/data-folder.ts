@@ -8,8 +8,8 @@ import { join } from 'node:path';
 
 const HOME = '/home/user/raftdeck';
 const PROGRAM = '/opt/raftdeck';
-/** What a node alone writes: bytes, and no paths. */
-const NODE_DATA = /[\\/]member[\\/]/;
+/** Node data, snapshots and the files of operations hold no paths, and a replacement would corrupt them. */
+const OPAQUE = /[\\/]member[\\/]|\.(db|journal|import)$/;
 
 export interface Place {
   home: string;
@@ -41,7 +41,7 @@ function replaceInFiles(home: string, change: (text: string) => string): void {
   for (const entry of readdirSync(home, { recursive: true, withFileTypes: true })) {
     const path = join(entry.parentPath, entry.name);
     if (entry.isSocket()) rmSync(path);
-    if (!entry.isFile() || NODE_DATA.test(path)) continue;
+    if (!entry.isFile() || OPAQUE.test(path)) continue;
     const before = readFileSync(path, 'latin1');
     const after = change(before);
     if (after !== before) writeFileSync(path, after, 'latin1');

@@ -1,5 +1,7 @@
 /** Opens what every release has written with today's build, and misses nothing. */
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
@@ -9,8 +11,19 @@ import { AuthService } from '../../src-main/proto/etcd/auth.ts';
 import { ROOT } from '../support/cluster.ts';
 import { type Answers, keysOfUp } from './answers.ts';
 import { unpack, withPlace } from './data-folder.ts';
-import { type Answer, AppProgram, startUp } from './program.ts';
+import { type Answer, AppProgram, command, startUp } from './program.ts';
 import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
+import {
+  addressFlags,
+  keyCommandShapes,
+  keysBelow,
+  MANY,
+  numberedKeys,
+  PASSPHRASE,
+  PROXY_PORT,
+  SECURED,
+  SECURED_QUESTIONS,
+} from './secured.ts';
 import { commandShapes, missing, shapeOf } from './shapes.ts';
 
 const HERE = import.meta.dirname;
@@ -20,11 +33,13 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
   const home = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
   const said = readFileSync(join(HERE, release, 'answers.json'), 'utf8');
   const then = JSON.parse(withPlace(said, home)) as Answers;
+  const isFirst = then.secured === undefined;
   let app: AppProgram;
 
   beforeAll(async () => {
     unpack(join(HERE, release, 'data'), home);
     app = await AppProgram.start(ROOT, join(home, 'app'));
+    if (!isFirst) await app.call('secrets.unlock', { passphrase: PASSPHRASE });
   });
   afterAll(async () => {
     await app?.stop();
@@ -48,6 +63,60 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
       const found = await app.call('keys.get', { clusterId, key });
       expect([found.modRevision, String(found.value)]).toEqual([revision, 'new']);
     });
+  });
+
+  describe.each(isFirst ? [] : [SECURED.clusterId])('the %s cluster', (clusterId) => {
+    beforeAll(() => started(app, clusterId));
+
+    it.each(Object.entries(SECURED_QUESTIONS))('has its %s', async (name, ask) => {
+      expect(await ask(app)).toMatchObject(then.secured?.[name]);
+    });
+
+    it.each([
+      ['undoes a finished delete', 'keys.bulkUndo', 'b1', '/deleted/', 3],
+      ['undoes a finished import', 'keys.bulkUndo', 'b2', '/imported/', 0],
+      ['resumes a cancelled import', 'keys.goOn', 'b3', '/resumed/', MANY],
+      ['undoes the import that it resumed', 'keys.bulkUndo', 'b3', '/resumed/', 0],
+      ['undoes a cancelled move', 'keys.bulkUndo', 'b4', '/moved/', MANY],
+    ])('%s', async (_, stream, id, prefix, count) => {
+      const progress = await app.follow(stream, { clusterId, id });
+      expect(progress.at(-1)).toMatchObject({ ended: 'done', conflicts: 0 });
+      expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+    });
+
+    it.each([
+      ['undoes a finished command', 'undo', 'b1', '/cli-deleted/', 3],
+      ['resumes a killed command', 'go-on', 'b2', '/cli-killed/', 0],
+      ['undoes the command that it resumed', 'undo', 'b2', '/cli-killed/', MANY],
+    ])('%s by its address', async (_, verb, id, prefix, count) => {
+      await command(ROOT, ['keys', verb, id, ...addressFlags(home)]);
+      expect(await keysBelow(app, prefix)).toEqual(numberedKeys(prefix, count));
+    });
+
+    it('accepts the password of a user', async () => {
+      await app.call('users.logIn', { clusterId, name: 'ann', password: 'änn' });
+      expect(await app.call('users.table', { clusterId })).toMatchObject({ me: 'ann' });
+    });
+  });
+
+  it.skipIf(isFirst)('the password of a proxy is still used', async () => {
+    const proxy = createServer().listen(PROXY_PORT, '127.0.0.1');
+    const clusters: Answer[] = await app.call('clusters.list');
+    const { id: clusterId } = clusters.find(({ name }) => name === 'By proxy');
+    const { endpoints, via } = await app.call('profiles.get', { clusterId });
+    const tested = app.call('clusters.testEndpoints', { clusterId, endpoints, via });
+    const [request, socket] = await once(proxy, 'connect');
+    socket.destroy();
+    proxy.close();
+    await tested;
+    expect(request.headers['proxy-authorization']).toBe(`Basic ${btoa('jo:sesame')}`);
+  });
+
+  it.skipIf(isFirst)('commands for keys print all the fields that they printed', async () => {
+    const now = await keyCommandShapes(ROOT, home, 'journal');
+    for (const [name, shape] of Object.entries(now)) {
+      expect(missing(then.keyCommands?.[name] ?? {}, shape), name).toEqual([]);
+    }
   });
 
   it('its snapshot can be restored', async () => {
@@ -99,7 +168,7 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
     expect(seen).toEqual([{ name: 'root', password: 'pässword' }]);
   });
 
-  it('passwords and pasted keys leave the disk once somebody chooses', async () => {
+  it.runIf(isFirst)('passwords and pasted keys leave the disk once somebody chooses', async () => {
     const texts = () => {
       const files = readdirSync(join(home, 'app')).filter((name) => name.endsWith('.json'));
       return files.map((name) => readFileSync(join(home, 'app', name), 'utf8')).join('\n');

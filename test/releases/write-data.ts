@@ -8,6 +8,8 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Answer, AppProgram, command, startUp } from './program.ts';
 import { until } from './questions.ts';
+import { PASSPHRASE, PROXY_PORT } from './secured.ts';
+import { writeSecured } from './write-secured.ts';
 
 /** Local nodes listen where they did, wherever the data is opened: apart from all ports that tests choose. */
 const PORTS = {
@@ -28,6 +30,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   await inApp('clusters', 'create', 'Orders', '--base-port', String(PORTS.orders));
   const app = await AppProgram.start(checkout, dataDir);
 
+  await app.call('secrets.keep', { keeping: 'passphrase', passphrase: PASSPHRASE });
   await fill(app, 'orders');
   await changeMembers(app, 'orders');
   await inApp('clusters', 'snapshot', 'orders', join(files, 'orders.db'));
@@ -38,6 +41,7 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   }
   await makeOtherClusters(app, join(files, 'orders.db'));
   await writeUpFolder(checkout, app, join(home, 'up'));
+  await writeSecured(checkout, app, home);
   await addProfiles(app, files);
   await writeFile(join(files, 'profiles.json'), (await app.call('profiles.export')).text);
   await keepAll(app);
@@ -146,6 +150,15 @@ async function addProfiles(app: AppProgram, files: string): Promise<void> {
     user: { name: 'root', password: 'pässword' },
     ...{ keepAliveSeconds: 30, timeoutSeconds: 12 },
   });
+  const routes = {
+    'By SSH': { via: { kind: 'ssh', host: `ssh://jo@127.0.0.1:${PROXY_PORT + 1}` } },
+    'By proxy': { via: { kind: 'proxy', url: `http://jo:sesame@127.0.0.1:${PROXY_PORT}` } },
+    Unverified: { tls: { skipVerify: true } },
+  };
+  const endpoints = [`https://127.0.0.1:${PROXY_PORT + 2}`];
+  for (const [name, route] of Object.entries(routes)) {
+    await app.call('clusters.addRemote', { name, endpoints, ...route });
+  }
 }
 
 /** Whatever else the app keeps. */

@@ -1,0 +1,86 @@
+/** The secured local cluster of a recorded release, which also holds the keys of its operations on many keys. */
+import { join } from 'node:path';
+import { type Answer, type AppProgram, command } from './program.ts';
+import { type Shape, shapeOf } from './shapes.ts';
+
+export const PASSPHRASE = 'Zwölf Monde';
+export const PROXY_PORT = 9_790;
+export const SECURED = { clusterId: 'secured', port: 9_710 };
+/** The number of keys in an operation that is interrupted: enough for a dozen transactions. */
+export const MANY = 1_500;
+
+export function tlsFolder(home: string): string {
+  return join(home, 'app', 'clusters', SECURED.clusterId, 'tls');
+}
+
+/** Returns flags that name the cluster by its address, in a data folder that has no connection to it. */
+export function addressFlags(home: string): string[] {
+  const [ca, client] = [join(tlsFolder(home), 'ca.pem'), join(tlsFolder(home), 'client.pem')];
+  return [
+    ...['--endpoints', `https://127.0.0.1:${SECURED.port}`, '--data-dir', join(home, 'cli')],
+    ...['--cacert', ca, '--cert', client, '--key', client],
+  ];
+}
+
+/** Returns the keys that the fixture has, or imports, below a prefix. Each value is its key's number. */
+export function numberedKeys(prefix: string, count: number): Record<string, string> {
+  const numbers = Array.from({ length: count }, (_, i) => String(i).padStart(4, '0'));
+  return Object.fromEntries(numbers.map((number) => [prefix + number, number]));
+}
+
+export async function keysBelow(app: AppProgram, prefix: string): Promise<Record<string, string>> {
+  const scope = { kind: 'prefix', prefix: Buffer.from(prefix) };
+  const input = { clusterId: SECURED.clusterId, scope, format: 'jsonl' };
+  const text = (await app.follow('keys.export', input)).map((item) => item.text ?? '').join('');
+  const rows: Answer[] = text.split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line)));
+  return Object.fromEntries(rows.map(({ key, value }) => [key, value]));
+}
+
+export const SECURED_QUESTIONS: Record<string, (app: AppProgram) => Promise<Answer>> = {
+  'users and roles': async (app) =>
+    asJson(await app.call('users.table', { clusterId: SECURED.clusterId })),
+  'operations on many keys': async (app) => {
+    const input = { clusterId: SECURED.clusterId };
+    return asJson((await app.follow('keys.operations', input, () => true)).at(-1));
+  },
+};
+
+/** Replaces bytes with hexadecimal text. */
+function asJson(answer: Answer): Answer {
+  const text = JSON.stringify(answer, function (this: Answer, name, value) {
+    return this[name] instanceof Uint8Array ? Buffer.from(this[name]).toString('hex') : value;
+  });
+  return JSON.parse(text);
+}
+
+/** Runs each `raftdeck keys` command once, so that each prints one line. The cluster must have no operations. */
+export async function keyCommandShapes(
+  checkout: string,
+  home: string,
+  clusterId: string,
+): Promise<Record<string, Shape>> {
+  const file = join(home, 'shapes.jsonl');
+  const commands = [
+    ['put', '/shapes/a', 'needle'],
+    ['get', '/shapes/a'],
+    ['list', '/shapes/'],
+    ['search', 'needle', '/shapes/', '--values'],
+    ['history', '/shapes/a'],
+    ['export', '--prefix', '/shapes/', '-o', file],
+    ['delete', '--prefix', '/shapes/', '--yes'],
+    ['operations'],
+    ['undo', 'b1'],
+    ['import --dry-run', file],
+    ['move --dry-run', '--prefix', '/shapes/', '--to', '/moved/'],
+    ['import', file, '--to', '/imported'],
+    ['put-away', 'b3'],
+  ] as const;
+  const where = ['--cluster', clusterId, '--data-dir', join(home, 'app')];
+  const shapes: Record<string, Shape> = {};
+  for (const [name, ...args] of commands) {
+    shapes[name] = shapeOf(
+      await command(checkout, ['keys', ...name.split(' '), ...args, ...where]),
+    );
+  }
+  return shapes;
+}

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { homedir, tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
 import { connect, createServer, type SecureContext } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Authority, hasOpenssl, openssl, type Pair } from './testing/certificates.ts';
-import { loadTls, type TlsSettings } from './tls-material.ts';
+import { loadTls, type TlsSettings, tlsStamp } from './tls-material.ts';
 
 const file = (path: string) => ({ kind: 'file', path }) as const;
 const text = (pem: string) => ({ kind: 'pem', pem }) as const;
@@ -34,6 +34,13 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
     openssl(...args, '-out', path);
     return file(path);
   };
+
+  it('are read from the home directory if the path starts with ~', () => {
+    const path = `~/${relative(homedir(), authority.ca)}`;
+    expect(load({ ca: file(path) }).hasAuthority).toBe(true);
+    const stampOf = (ca: string) => tlsStamp({ ca: file(ca), skipVerify: false });
+    expect(stampOf(path)).toBe(stampOf(authority.ca));
+  });
 
   it('are taken in any form, and from either field', async () => {
     const pair = { cert: file(client.cert), key: file(client.key) };

@@ -1,6 +1,7 @@
 /** What a connection with TLS needs, made of the files and texts that the user gave. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorMessage } from '../base/errors.ts';
 import { RemoteError } from './errors.ts';
@@ -82,8 +83,13 @@ export function tlsStamp({ ca, cert, key }: TlsSettings): string {
     .join();
 }
 
+/** Expands a leading `~`, because no shell has seen a path that was typed or pasted into the app. */
+export function expandHome(path: string): string {
+  return path.replace(/^~(?=[/\\])/, () => homedir());
+}
+
 function stamp(path: string): string {
-  const { mtimeMs, size, ino } = statSync(path, { throwIfNoEntry: false }) ?? {};
+  const { mtimeMs, size, ino } = statSync(expandHome(path), { throwIfNoEntry: false }) ?? {};
   return `${mtimeMs}-${size}-${ino}`;
 }
 
@@ -200,9 +206,10 @@ export function readSource(source: PemSource, what: string): Buffer {
     throw unusable(`the ${what} is not in the Secret ${source.name}`);
   }
   try {
-    const { size } = statSync(source.path);
+    const path = expandHome(source.path);
+    const { size } = statSync(path);
     if (size > MAX_BYTES) throw new Error(`it has ${size} bytes`);
-    return decoded(readFileSync(source.path));
+    return decoded(readFileSync(path));
   } catch (error) {
     throw unusable(
       `cannot read the ${what}: ${errorMessage(error)}`,

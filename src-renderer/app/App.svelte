@@ -4,6 +4,7 @@ import type { AppCommand } from '../../src-main/contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../src-main/contract/app/shared.ts';
 import { follow } from '../api/follow.ts';
 import ToastHost from '../components/ToastHost.svelte';
+import { clusterLabel } from '../lib/cluster-label.ts';
 import { registerAll, setAppContext } from '../lib/context.ts';
 import { refuseFiles } from '../lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '../lib/keyboard.ts';
@@ -75,7 +76,8 @@ $effect(() => {
 });
 $effect(() => {
   const shown = view === null ? [] : [app.i18n.t(`nav.${view}`)];
-  document.title = [...shown, ...(cluster === null ? [] : [cluster.name]), 'Raftdeck'].join(' – ');
+  const named = cluster === null ? [] : [clusterLabel(cluster, app.i18n)];
+  document.title = [...shown, ...named, 'Raftdeck'].join(' – ');
 });
 // The overview stream follows the route.
 $effect(() => {

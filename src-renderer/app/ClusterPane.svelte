@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { clusterLabel } from '../lib/cluster-label.ts';
 import { setAppContext } from '../lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
 import PaneHead from './PaneHead.svelte';
@@ -20,7 +21,7 @@ $effect(() => {
 });
 </script>
 
-<section class="pane" tabindex="-1" aria-label={cluster?.name} data-pane={pane.id} data-testid="pane-{pane.id}">
+<section class="pane" tabindex="-1" aria-label={cluster === null ? undefined : clusterLabel(cluster, app.i18n)} data-pane={pane.id} data-testid="pane-{pane.id}">
   {#if cluster !== null}
     <PaneHead
       clusters={app.clusters.list}

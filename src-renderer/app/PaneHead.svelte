@@ -3,6 +3,8 @@ import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts
 import Icon from '../components/Icon.svelte';
 import IconButton from '../components/IconButton.svelte';
 import Select from '../components/Select.svelte';
+import UnverifiedTls from '../components/UnverifiedTls.svelte';
+import { clusterLabel } from '../lib/cluster-label.ts';
 import { useT, useWords } from '../lib/context.ts';
 import { clusterTone, upText } from '../lib/health.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
@@ -24,7 +26,9 @@ const t = useT();
 const w = useWords(paneWords);
 
 const tone = $derived(clusterTone(cluster));
-const options = $derived(clusters.map(({ id, name }) => ({ value: id, label: name })));
+const options = $derived(
+  clusters.map((one) => ({ value: one.id, label: clusterLabel(one, { t }) })),
+);
 
 function switchTo(clusterId: string): void {
   const next = clusters.find((other) => other.id === clusterId) ?? null;
@@ -46,6 +50,7 @@ function switchTo(clusterId: string): void {
     testid="pane-cluster"
     onchange={switchTo}
   />
+  {#if cluster.skipsTlsVerification}<UnverifiedTls iconOnly />{/if}
   <nav aria-label={t('app.sections')}>
     {#each sectionsOf(cluster) as section (section)}
       <button

@@ -20,8 +20,10 @@ const isStopped = $derived(cluster?.health === 'stopped');
 const isGone = $derived(cluster?.health === 'unreachable');
 /** Its members have yet to answer: that no leader is known is no trouble. */
 const isStarting = $derived(cluster?.health === 'starting' && !hasService);
-/** It answers, and does not tell this user who leads. */
-const isUntold = $derived(cluster?.health === 'healthy' && !hasService);
+/** The cluster does not tell this user who leads, or does not respond. */
+const isUntold = $derived(
+  (cluster?.health === 'healthy' || cluster?.isLeaderUnknown === true) && !hasService,
+);
 const role = $derived.by(() => {
   if (isLost || isUntold || isStopped || isStarting) return 'unknown';
   if (isGone) return 'down';

@@ -3,6 +3,7 @@ import ExactText from '../components/ExactText.svelte';
 import Icon from '../components/Icon.svelte';
 import Menu from '../components/Menu.svelte';
 import { displayText } from '../lib/bytes.ts';
+import { clusterLabel } from '../lib/cluster-label.ts';
 import { useT } from '../lib/context.ts';
 import {
   alarmText,
@@ -90,7 +91,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       open={menuOpen}
       {anchor}
       {items}
-      label={t('cluster.menu', { name: cluster.name })}
+      label={t('cluster.menu', { name: clusterLabel(cluster, app.i18n) })}
       onclose={() => {
         menuOpen = false;
       }}

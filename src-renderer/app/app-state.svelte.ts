@@ -3,6 +3,7 @@ import type { AppCommand, AppInfo } from '../../src-main/contract/app/app.ts';
 import type { SecretsState } from '../../src-main/contract/clusters/secrets.ts';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import { type ContractClient, errorText, isPortTaken } from '../api/client.ts';
+import { clusterLabel } from '../lib/cluster-label.ts';
 import { type Shell, shellOf } from '../lib/code/command.ts';
 import type { AppContext, FirstSteps, Kept, PaletteAction } from '../lib/context.ts';
 import { I18n, resolveLanguage } from '../lib/i18n/i18n.svelte.ts';
@@ -125,7 +126,7 @@ export class AppState implements AppContext {
     this.trouble = new TroubleNotifier(
       {
         title: ({ kind, cluster, node }) => {
-          const { name } = cluster;
+          const name = clusterLabel(cluster, this.i18n);
           if (kind === 'crash') return w('crashed', { name, node });
           if (cluster.store === 'database') return w('lostDatabase', { name });
           return cluster.kind === 'local' ? w('lostQuorum', { name }) : w('lostLeader', { name });

@@ -9,7 +9,11 @@ import { clusterIn, dockMenu, jumpList, RecentClusters } from './recent-clusters
 import { nativeWords } from './words.ts';
 
 const words = nativeWords('en', '');
-const clusters = ['a', 'b', 'c'].map((id) => ({ id, name: `cluster ${id}` }));
+const clusters = ['a', 'b', 'c'].map((id) => ({
+  id,
+  name: `cluster ${id}`,
+  skipsTlsVerification: false,
+}));
 
 let dir: string;
 beforeEach(async () => {
@@ -66,4 +70,11 @@ it('counts clusters that cannot be written to', () => {
   const dot = alarmDot(16);
   const opacity = (x: number, y: number) => dot[(y * 16 + x) * 4 + 3];
   expect([opacity(0, 0), opacity(8, 8), opacity(8, 0)]).toEqual([0, 255, 255]);
+});
+
+it('marks a connection that does not verify TLS in the dock and in the jump list', () => {
+  const recents = [{ id: 'a', name: 'far', skipsTlsVerification: true }];
+  const [item] = dockMenu({ words, recents, showCluster: () => {}, addCluster: () => {} });
+  const [category] = jumpList({ words, recents, program: 'app', args: [], removed: [] });
+  expect([item?.label, category?.items[0]?.title]).toEqual(Array(2).fill('far (TLS not verified)'));
 });

@@ -15,7 +15,11 @@ const FLAG = '--cluster=';
 
 const schema = z.object({ clusterIds: z.array(z.string()) });
 
-type Named = Pick<ClusterSummary, 'id' | 'name'>;
+type Named = Pick<ClusterSummary, 'id' | 'name' | 'skipsTlsVerification'>;
+
+function labelOf({ name, skipsTlsVerification }: Named, words: NativeWords): string {
+  return skipsTlsVerification ? words.unverifiedName.replace('{name}', () => name) : name;
+}
 
 export class RecentClusters {
   readonly #file: JsonFile<z.infer<typeof schema>>;
@@ -61,7 +65,10 @@ export interface DockOptions {
 
 /** macOS adds the window and "Quit" by itself. */
 export function dockMenu({ words, recents, showCluster, addCluster }: DockOptions): MenuItem[] {
-  const items = recents.map(({ id, name }) => ({ label: name, click: () => showCluster(id) }));
+  const items = recents.map((cluster) => ({
+    label: labelOf(cluster, words),
+    click: () => showCluster(cluster.id),
+  }));
   return [...items, { label: words.addCluster, click: () => addCluster() }];
 }
 
@@ -78,8 +85,9 @@ export interface JumpOptions {
 /** For Windows, which starts the app anew with the arguments of what was chosen. */
 export function jumpList({ words, recents, program, args, removed }: JumpOptions) {
   const items = recents
-    .map(({ id, name }) => {
-      const quoted = [...args.map((arg) => `"${arg}"`), `${FLAG}${id}`].join(' ');
+    .map((cluster) => {
+      const name = labelOf(cluster, words);
+      const quoted = [...args.map((arg) => `"${arg}"`), `${FLAG}${cluster.id}`].join(' ');
       const icon = { iconPath: program, iconIndex: 0 };
       return {
         type: 'task' as const,

@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
@@ -15,7 +16,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="allowWriting"
-  title={t('cluster.allowTitle', { name: cluster.name })}
+  title={t('cluster.allowTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="allow-writing"
   submitLabel={t('cluster.allowDo')}
   submitTestid="allow-writing-do"

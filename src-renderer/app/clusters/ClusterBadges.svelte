@@ -1,6 +1,7 @@
 <script lang="ts">
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Icon from '../../components/Icon.svelte';
+import UnverifiedTls from '../../components/UnverifiedTls.svelte';
 import { useT, useWords } from '../../lib/context.ts';
 import { guardWords } from './guard-words.ts';
 import { localClusterWords } from './local-words.ts';
@@ -11,6 +12,9 @@ const l = useWords(localClusterWords);
 const g = useWords(guardWords);
 </script>
 
+{#if cluster.skipsTlsVerification}
+  <span class="unverified"><UnverifiedTls /></span>
+{/if}
 {#if cluster.throwAway}
   <span class="badge plain" title={l('throwAwayWhy')} data-testid="throw-away">
     {l('throwAway')}
@@ -40,6 +44,10 @@ const g = useWords(guardWords);
     color: var(--warn);
     font-size: var(--text-sm);
     white-space: nowrap;
+  }
+  .unverified {
+    display: flex;
+    margin-right: var(--s-1);
   }
   .badge.plain {
     background: var(--bg-3);

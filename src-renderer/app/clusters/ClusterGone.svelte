@@ -1,6 +1,7 @@
 <script lang="ts">
 import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 
@@ -12,7 +13,7 @@ const first = $derived(app.clusters.locals[0] ?? app.clusters.remotes[0] ?? null
 <EmptyState title={t('app.clusterGone')} text={t('app.clusterGoneText')} testid="cluster-gone">
   {#if first !== null}
     <Button variant="primary" onclick={() => app.router.toView(first.id, 'overview')}>
-      {t('palette.switch', { name: first.name })}
+      {t('palette.switch', { name: clusterLabel(first, app.i18n) })}
     </Button>
   {:else}
     <Button variant="primary" icon="plus" onclick={() => app.router.go({ kind: 'add' })}>

@@ -4,6 +4,7 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import TextField from '../../components/TextField.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT, useWords } from '../../lib/context.ts';
 import { MAX_GROUP_CHARS } from '../../lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -71,7 +72,7 @@ async function submit(): Promise<void> {
 <ClusterFormDialog
   {app}
   dialog="look"
-  title={w('lookTitle', { name: cluster.name })}
+  title={w('lookTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="cluster-look"
   submitLabel={w('save')}
   busyLabel={w('saving')}

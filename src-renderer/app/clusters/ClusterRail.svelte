@@ -24,6 +24,7 @@ function describe(cluster: ClusterSummary): string {
   const group = cluster.group === null ? [] : [cluster.group];
   return [
     `${cluster.name} (${kind})`,
+    ...(cluster.skipsTlsVerification ? [t('cluster.unverified')] : []),
     ...group,
     up,
     ...mark,
@@ -52,6 +53,9 @@ function describe(cluster: ClusterSummary): string {
       {/if}
       {#if tone === 'danger' || tone === 'warn'}
         <span class={['flag', tone]}><Icon name="alert" size={11} /></span>
+      {/if}
+      {#if cluster.skipsTlsVerification}
+        <span class="unverified"><Icon name="shieldOff" size={12} /></span>
       {/if}
       {#if cluster.readOnly}
         <span class="lock"><Icon name="lock" size={11} /></span>
@@ -197,8 +201,14 @@ function describe(cluster: ClusterSummary): string {
     background: var(--bg-1);
   }
   .lock {
-    position: absolute;
     right: 0;
+  }
+  .unverified {
+    left: 0;
+  }
+  .lock,
+  .unverified {
+    position: absolute;
     top: 0;
     display: grid;
     place-items: center;

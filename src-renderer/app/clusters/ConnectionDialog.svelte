@@ -9,6 +9,7 @@ import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Select from '../../components/Select.svelte';
 import Tabs from '../../components/Tabs.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import {
   CONNECTION_FORMS,
   type ConnectionForm,
@@ -77,7 +78,7 @@ async function certify(isWanted: boolean): Promise<void> {
 
 <Dialog
   {open}
-  title={w('connectTitle', { name: cluster.name })}
+  title={w('connectTitle', { name: clusterLabel(cluster, app.i18n) })}
   width="640px"
   isLeft={app.isDialogLeft}
   testid="connection"

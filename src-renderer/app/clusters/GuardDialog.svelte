@@ -2,6 +2,7 @@
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import TextField from '../../components/TextField.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT, useWords } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { actionText } from './guard.svelte.ts';
@@ -15,7 +16,8 @@ let typed = $state('');
 let tried = $state(false);
 
 const asked = $derived(app.guard.asked);
-const name = $derived(asked === null ? '' : (app.clusters.byId(asked.clusterId)?.name ?? ''));
+const cluster = $derived(asked === null ? null : app.clusters.byId(asked.clusterId));
+const name = $derived(cluster?.name ?? '');
 
 // Each question begins empty.
 $effect(() => {
@@ -33,7 +35,7 @@ function submit(event: Event): void {
 
 <Dialog
   open={asked !== null}
-  title={w('title', { name })}
+  title={w('title', { name: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
   intro={w('intro')}
   width="440px"
   testid="guard-dialog"

@@ -4,6 +4,7 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import Dialog from '../../components/Dialog.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT, useWords } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -21,8 +22,8 @@ const open = $derived(app.dialog === 'remove');
 const isLocal = $derived(cluster.kind === 'local');
 const isOnDatabase = $derived(cluster.engine === 'database');
 const title = $derived.by(() => {
-  const { name, throwAway } = cluster;
-  return throwAway ? w('stopTitle', { name }) : t('cluster.removeTitle', { name });
+  const name = clusterLabel(cluster, app.i18n);
+  return cluster.throwAway ? w('stopTitle', { name }) : t('cluster.removeTitle', { name });
 });
 const intro = $derived.by(() => {
   if (cluster.throwAway) return w('stopIntro');

@@ -3,6 +3,7 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import { asCallError, errorText } from '../../api/client.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
 import { copyText } from '../../lib/clipboard.ts';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import type { AppState, OpenDialog } from '../app-state.svelte.ts';
 import { connectWords } from '../connect/words.ts';
 import { paneWords } from '../pane-words.ts';
@@ -116,7 +117,8 @@ function powerItem(app: AppState, { id, health, throwAway }: ClusterSummary): Me
 }
 
 function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
-  const { id: clusterId, name } = cluster;
+  const clusterId = cluster.id;
+  const name = clusterLabel(cluster, app.i18n);
   const w = app.i18n.words(guardWords);
   const guard: MenuItem = cluster.guarded
     ? {

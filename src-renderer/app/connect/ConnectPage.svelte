@@ -4,6 +4,7 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import TextArea from '../../components/TextArea.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT, useWords } from '../../lib/context.ts';
 import { reveal } from '../../lib/reveal.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -85,7 +86,7 @@ function leave(): void {
 async function save(isWanted = false): Promise<void> {
   const saved = await form.save(isWanted);
   if (saved === null) return;
-  if (clusterId !== null) app.toasts.done(w('saved', { name: saved.name }));
+  if (clusterId !== null) app.toasts.done(w('saved', { name: clusterLabel(saved, app.i18n) }));
   app.router.toView(saved.id, 'overview');
 }
 </script>
@@ -99,7 +100,7 @@ async function save(isWanted = false): Promise<void> {
   }}
 >
   <header class="view-head">
-    <h1>{edited === null ? w('title') : w('titleEdit', { name: edited.name })}</h1>
+    <h1>{edited === null ? w('title') : w('titleEdit', { name: clusterLabel(edited, app.i18n) })}</h1>
     <p class="say ell">{w('say')}</p>
     <div class="acts">
       <IconButton icon="close" label={w('close')} onclick={leave} testid="connect-close" />

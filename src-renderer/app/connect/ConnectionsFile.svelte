@@ -12,6 +12,12 @@ const w = useWords(connectWords);
 let input: HTMLInputElement | undefined = $state();
 let failure = $state<string | null>(null);
 let said = $state<string | null>(null);
+let imported = $state.raw<readonly string[]>([]);
+const unverified = $derived(
+  app.clusters.list
+    .filter(({ name, skipsTlsVerification }) => skipsTlsVerification && imported.includes(name))
+    .map(({ name }) => name),
+);
 
 async function exportAll(): Promise<void> {
   failure = null;
@@ -30,9 +36,11 @@ async function importFile(): Promise<void> {
   if (file === undefined) return;
   failure = null;
   said = null;
+  imported = [];
   try {
     const text = await file.text();
     const { names, incomplete } = await app.client.call('profiles.import', { text });
+    imported = names;
     const rest = incomplete.length === 0 ? '' : w('incomplete', { names: incomplete.join(', ') });
     said = `${w('imported', { n: names.length })}. ${rest}`;
   } catch (error) {
@@ -66,6 +74,9 @@ async function importFile(): Promise<void> {
   {:else}
     <span class="xs faint" role="status" data-testid="profiles-said">
       {said ?? w('transferText')}
+      {#if unverified.length > 0}
+        <b class="t-warn">{w('importedUnverified', { names: unverified.join(', ') })}</b>
+      {/if}
     </span>
   {/if}
 </div>

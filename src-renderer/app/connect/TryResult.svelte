@@ -3,6 +3,7 @@ import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.
 import { asSentence, inWords } from '../../api/errors.ts';
 import CommandLine from '../../components/CommandLine.svelte';
 import Icon from '../../components/Icon.svelte';
+import UnverifiedTls from '../../components/UnverifiedTls.svelte';
 import { inShell } from '../../lib/code/command.ts';
 import { useWords } from '../../lib/context.ts';
 import { formatLatency } from '../../lib/format.ts';
@@ -32,6 +33,7 @@ function isShown(step: Step, shown: EndpointTest): boolean {
 
 function stepText(step: Step, { endpoint }: EndpointTest): string {
   if (step === 'reach') return w('step_reach', { address: endpoint });
+  if (step === 'speak' && form.isTriedUnverified) return w('step_speak_unverified');
   if (step === 'speak') return w(`step_speak_${form.transport}`);
   if (step === 'way') {
     if (form.reach === 'ssh') return w('step_way_ssh', { host: form.sshHost });
@@ -57,7 +59,10 @@ function headline({ ok, problem }: EndpointTest): string {
     <p>{w('untriedText')}</p>
   {:else}
     <div data-testid="try-result" data-ok={test.ok} data-problem={test.problem}>
-      <h2 class={{ dim: form.isStale }}>{headline(test)}</h2>
+      <h2 class={{ dim: form.isStale }}>
+        {headline(test)}
+        {#if form.isTriedUnverified}<UnverifiedTls />{/if}
+      </h2>
       {#if form.isStale}<p class="faint">{w('stale')}</p>{/if}
       <ul>
         {#each steps as step (step)}

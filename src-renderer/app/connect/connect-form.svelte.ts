@@ -127,6 +127,8 @@ export class ConnectForm {
   changes = $state<Changes>('free');
 
   tests = $state.raw<readonly EndpointTest[]>([]);
+  /** True if `tests` ran without TLS verification, whatever the form has been changed to since. */
+  isTriedUnverified = $state(false);
   trying = $state(false);
   saving = $state(false);
   failure = $state<string | null>(null);
@@ -324,12 +326,13 @@ export class ConnectForm {
 
   async #test(): Promise<void> {
     const { clusterId } = this;
-    const settings = this.#settings();
+    const input = this.#input();
     this.tests = await this.#client.call('clusters.testEndpoints', {
-      ...this.#input(),
+      ...input,
       ...(clusterId === null ? {} : { clusterId }),
     });
-    this.#tried = settings;
+    this.#tried = JSON.stringify(input);
+    this.isTriedUnverified = input.tls?.skipVerify === true;
   }
 
   /** Takes the members that a domain's DNS names. */

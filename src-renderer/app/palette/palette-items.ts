@@ -1,5 +1,6 @@
 import type { IconName } from '../../components/icons.ts';
 import { ICONS } from '../../components/icons.ts';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { alarmText, kindText } from '../../lib/health.ts';
 import type { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
@@ -49,7 +50,7 @@ function clusterActions(app: AppState): PaletteItem[] {
     icon: icon ?? 'right',
     danger: danger === true || id === 'stop',
     run,
-    detail: cluster.name,
+    detail: clusterLabel(cluster, app.i18n),
   }));
 }
 
@@ -131,7 +132,7 @@ function clusterItems(app: AppState): PaletteItem[] {
       (cluster): PaletteItem => ({
         id: `switch-${cluster.id}`,
         group: 'clusters',
-        label: app.i18n.t('palette.switch', { name: cluster.name }),
+        label: app.i18n.t('palette.switch', { name: clusterLabel(cluster, app.i18n) }),
         icon: 'server',
         detail: [kindText(cluster, t), ...cluster.alarms.map((alarm) => alarmText(alarm, t))].join(
           ', ',
@@ -143,7 +144,7 @@ function clusterItems(app: AppState): PaletteItem[] {
       (cluster): PaletteItem => ({
         id: `beside-${cluster.id}`,
         group: 'clusters',
-        label: app.i18n.words(paneWords)('openNamed', { name: cluster.name }),
+        label: app.i18n.words(paneWords)('openNamed', { name: clusterLabel(cluster, app.i18n) }),
         icon: 'columns',
         detail: '',
         run: () => app.panes.open(cluster.id),

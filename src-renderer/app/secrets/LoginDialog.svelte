@@ -1,6 +1,7 @@
 <script lang="ts">
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Dialog from '../../components/Dialog.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useWords } from '../../lib/context.ts';
 import LoginForm from '../../views/users/LoginForm.svelte';
 import { UsersModel } from '../../views/users/users-model.svelte.ts';
@@ -36,7 +37,7 @@ $effect(() => {
 
 <Dialog
   {open}
-  title={w('loginTitle', { name: cluster.name })}
+  title={w('loginTitle', { name: clusterLabel(cluster, app.i18n) })}
   intro={w('loginText', { user: user ?? '' })}
   width="480px"
   testid="login-dialog"

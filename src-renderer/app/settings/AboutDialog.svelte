@@ -5,6 +5,7 @@ import Button from '../../components/Button.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT, useWords } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppWords } from './words.ts';
@@ -36,7 +37,7 @@ const rows = $derived.by((): [label: string, value: string][] => {
   const { etcd, licence, versions } = about;
   const host = app.info === null ? [] : [app.info];
   const engines = new Set(app.overview.current?.nodes.flatMap((node) => node.version ?? []));
-  const name = app.cluster?.name ?? '';
+  const name = app.cluster === null ? '' : clusterLabel(app.cluster, app.i18n);
   return [
     ...versions.map(({ name, version }): [string, string] => [name, version]),
     ...host.flatMap((info): [string, string][] => [

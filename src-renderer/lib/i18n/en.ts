@@ -89,6 +89,10 @@ export const en = {
   'cluster.menu': 'Cluster {name}',
   'cluster.others': 'Other clusters…',
   'cluster.otherPorts': 'Use other ports',
+  'cluster.unverified': 'TLS not verified',
+  'cluster.unverifiedName': '{name} (TLS not verified)',
+  'cluster.unverifiedWhy':
+    'This connection accepts any server certificate, so traffic can be intercepted. To verify it, choose “Edit connection…” in the cluster’s menu.',
   'cluster.readOnly': 'Read-only',
   'cluster.readOnlyWhy': 'Marked read-only: Raftdeck refuses everything that changes it',
   'cluster.makeReadOnly': 'Mark read-only',

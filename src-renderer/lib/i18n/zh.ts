@@ -89,6 +89,10 @@ export const zh: Translation<typeof en> = {
   'cluster.menu': '集群 {name}',
   'cluster.others': '其他集群…',
   'cluster.otherPorts': '改用其他端口',
+  'cluster.unverified': 'TLS 未验证',
+  'cluster.unverifiedName': '{name}（TLS 未验证）',
+  'cluster.unverifiedWhy':
+    '此连接接受任何服务器证书，流量可能被截获。如需验证，请在集群菜单中选择“编辑连接…”。',
   'cluster.readOnly': '只读',
   'cluster.readOnlyWhy': '已标记为只读：Raftdeck 拒绝一切改动',
   'cluster.makeReadOnly': '标记为只读',

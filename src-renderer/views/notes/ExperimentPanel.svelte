@@ -1,8 +1,10 @@
 <script lang="ts">
 import type { NoteExperiment } from '../../../src-main/contract/notes/notes.ts';
+import { inWords } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Icon from '../../components/Icon.svelte';
 import Select from '../../components/Select.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useApp, useWords } from '../../lib/context.ts';
 import { fill } from '../../lib/i18n/messages.ts';
 import ExperimentSteps from './ExperimentSteps.svelte';
@@ -56,7 +58,10 @@ const cleaned = $derived.by(() => {
     return { isGone, text: isGone ? w('ui.cleanedCluster', name) : w('ui.leftCluster', name) };
   }
   if (left === 0) return { isGone: true, text: w('ui.cleaned', { keys, leases }) };
-  if (left === null) return { isGone: false, text: w('ui.leftUnknown', { prefix }) };
+  if (left === null) {
+    const error = inWords(cleanup.error ?? '');
+    return { isGone: false, text: w('ui.leftUnknown', { prefix, error }) };
+  }
   return { isGone: false, text: w('ui.left', { left, prefix }) };
 });
 </script>
@@ -76,7 +81,7 @@ const cleaned = $derived.by(() => {
           icon="play"
           testid="experiment-run"
           onclick={start}>
-          {w(runLabel, { cluster: cluster?.name ?? '' })}
+          {w(runLabel, { cluster: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
         </Button>
       {/if}
       {#if cluster !== null && desk.usable.length > 1 && !isAlone}

@@ -6,6 +6,8 @@ import CodeLine from '../../components/CodeLine.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
+import UnverifiedTls from '../../components/UnverifiedTls.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useApp, useWords } from '../../lib/context.ts';
 import { formatClock, formatDateTime, joinSentences } from '../../lib/format.ts';
 import { holdFocus } from '../../lib/hold-focus.ts';
@@ -108,7 +110,10 @@ $effect(() =>
 
 function diagnosisText(): string {
   if (overview === null || sentence === null) return '';
-  const heading = w('diagnosis', { name: cluster.name, at: formatDateTime(app.nowMs) });
+  const heading = w('diagnosis', {
+    name: clusterLabel(cluster, app.i18n),
+    at: formatDateTime(app.nowMs),
+  });
   return diagnosis(cluster, overview, heading, `${sentence.lead} ${sentence.rest}`);
 }
 
@@ -176,6 +181,13 @@ function onkeydown(event: KeyboardEvent): void {
       {/if}
     </div>
   </header>
+
+  {#if cluster.skipsTlsVerification}
+    <Notice isSpoken={false} testid="overview-unverified">
+      <UnverifiedTls />
+      {app.i18n.t('cluster.unverifiedWhy')}
+    </Notice>
+  {/if}
 
   {#if confirmation !== null}
     <Notice tone="warn" testid="confirm">

@@ -6,6 +6,7 @@ import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
+import { clusterLabel } from '../../lib/cluster-label.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
 import { useApp, useT, useWords } from '../../lib/context.ts';
 import { formatBytes, formatClock, formatPercent } from '../../lib/format.ts';
@@ -297,7 +298,7 @@ async function disarm(): Promise<void> {
 
 {#if dialog === 'compact' && view !== null}
   <CompactDialog
-    clusterName={cluster.name}
+    clusterName={clusterLabel(cluster, app.i18n)}
     {view}
     {reach}
     compact={(revision, physical) => model.compact(revision, physical)}

@@ -19,6 +19,10 @@ const permission = z
   .strict();
 export type Permission = z.infer<typeof permission>;
 
+/** A cluster may hold more permissions than one call can set, and old etcd versions accept an empty key. */
+const seenPermissions = z.array(permission.extend({ key: bytes(MAX_KEY_BYTES) })).max(10_000);
+
+/** Every call that changes the cluster succeeds only after the change has been read back. */
 export const USER_CALLS = {
   'users.table': {
     input: inCluster({}),
@@ -50,14 +54,21 @@ export const USER_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'write',
   },
+  /**
+   * With access control on, it throws FailedPrecondition for a user who was created without a password. With access
+   * control off, it creates the user again with the password and the same roles.
+   */
   'users.setPassword': {
     input: inCluster({ name, password }),
     output: gives<Record<string, never>>(),
     effect: 'write',
   },
-  /** These, and no others. */
+  /**
+   * Gives the user exactly these roles. With `seen`, the roles that the caller last read, only the difference is
+   * applied, and changes by other clients are kept.
+   */
   'users.setRoles': {
-    input: inCluster({ name, roles: names }),
+    input: inCluster({ name, roles: names, seen: names.optional() }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
@@ -66,9 +77,17 @@ export const USER_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
-  /** Makes the role if there is none; it has these permissions then, and no others. */
+  /**
+   * Creates the role if necessary and gives it exactly these permissions. With `seen`, the permissions that the caller
+   * last read, only the difference is applied; it throws Conflict if another client changed one of the same ranges or
+   * deleted the role. With `seen: null` it throws AlreadyExists unless the role is new.
+   */
   'users.setRole': {
-    input: inCluster({ name, permissions: z.array(permission).max(1_000) }),
+    input: inCluster({
+      name,
+      permissions: z.array(permission).max(1_000),
+      seen: seenPermissions.nullable().optional(),
+    }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
@@ -77,9 +96,12 @@ export const USER_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
-  /** From now on everybody needs a user. Root gets this password, and the app goes on as root. */
+  /**
+   * Sets root's password, switches access control on, and logs the app in as root. With `expectOff` it throws Conflict
+   * if access control is already on.
+   */
   'users.enable': {
-    input: inCluster({ password }),
+    input: inCluster({ password, expectOff: z.boolean().optional() }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },

@@ -26,7 +26,9 @@ import type { CallHandlers, Handlers, StreamHandlers } from '../session/dispatch
 import { openSnapshot, weighSnapshotItem } from '../storage/snapshot-download.ts';
 import { openSpaceScan } from '../storage/space-scan.ts';
 import { compactionEffect, compareHashes } from '../storage/storage-checks.ts';
-import { addUser, removeRole, removeUser, setRole, setRoles, userTable } from '../users/users.ts';
+import { removeRole, setRole } from '../users/role-changes.ts';
+import { addUser, removeUser, setRoles } from '../users/user-changes.ts';
+import { userTable } from '../users/users.ts';
 import { openWatch, weighWatchItem } from '../watch/watch.ts';
 import { about } from './about.ts';
 import type { AppLog } from './app-log.ts';
@@ -208,12 +210,13 @@ function callHandlers(services: Services): CallHandlers {
     'users.add': (input) => done(addUser(etcd(input), input)),
     'users.setPassword': ({ clusterId, ...user }) =>
       done(clusters.logins.setPassword(clusterId, user)),
-    'users.setRoles': (input) => done(setRoles(etcd(input), input.name, input.roles)),
-    'users.remove': (input) => done(removeUser(etcd(input), input.name)),
-    'users.setRole': (input) => done(setRole(etcd(input), input.name, input.permissions)),
+    'users.setRoles': (input) => done(setRoles(etcd(input), input)),
+    'users.remove': (input) =>
+      done(removeUser(etcd(input), input.name, clusters.get(input.clusterId).user)),
+    'users.setRole': (input) => done(setRole(etcd(input), input)),
     'users.removeRole': (input) => done(removeRole(etcd(input), input.name)),
-    'users.enable': ({ clusterId, password }) =>
-      done(clusters.logins.enableAccess(clusterId, password)),
+    'users.enable': ({ clusterId, password, expectOff }) =>
+      done(clusters.logins.enableAccess(clusterId, password, expectOff)),
     'users.disable': ({ clusterId }) => done(clusters.logins.disableAccess(clusterId)),
 
     'notes.list': () => notes(),

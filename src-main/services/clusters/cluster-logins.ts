@@ -1,26 +1,21 @@
+import { readFile, rm } from 'node:fs/promises';
+import { Turns } from '../../base/turns.ts';
 import { ROOT } from '../../contract/users/rights.ts';
-import { isSecure, userCertificate } from '../../supervisor/certificates.ts';
+import { certificateFiles, isSecure, userCertificate } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { failure } from '../shared/errors.ts';
-import {
-  checkLogin,
-  disableAccess,
-  enableAccess,
-  prepareRoot,
-  setPassword,
-} from '../users/users.ts';
+import { disableAccess, enableAccess } from '../users/auth-switch.ts';
+import { prepareRoot, setPassword } from '../users/user-changes.ts';
+import { checkLogin, isEnabled, type Login } from '../users/users.ts';
 import type { Cluster } from './cluster.ts';
 import type { RemoteProfiles } from './profiles.ts';
-
-export interface Login {
-  name: string;
-  password: string;
-}
 
 /** Whom the app is in each cluster: it must never lock itself out. */
 export class ClusterLogins {
   readonly #profiles: RemoteProfiles;
   readonly #get: (clusterId: string) => Cluster;
+  /** Keeps root's password from changing between the steps that switch access control on. */
+  readonly #queues = new WeakMap<Cluster, Turns>();
 
   constructor(profiles: RemoteProfiles, get: (clusterId: string) => Cluster) {
     this.#profiles = profiles;
@@ -50,13 +45,25 @@ export class ClusterLogins {
     throw failure('FailedPrecondition', 'Raftdeck makes no certificates for this cluster');
   }
 
-  /** First the app knows how to get in again; only then everybody needs a user. */
-  async enableAccess(id: string, password: string): Promise<void> {
-    const { etcd } = this.#get(id);
-    await prepareRoot(etcd, password);
-    await this.#profiles.logIn(id, { name: ROOT, password });
-    await enableAccess(etcd);
-    this.enter(id);
+  /** Saves root's login before it switches access control on, so that the app gets in whatever the outcome. */
+  enableAccess(id: string, password: string, expectOff = false): Promise<void> {
+    const root = { name: ROOT, password };
+    return this.#exclusively(id, async (cluster) => {
+      const { etcd } = cluster;
+      const wasOn = await isEnabled(etcd);
+      if (wasOn && expectOff) {
+        const message = 'another client has switched access control on, so nothing was changed';
+        throw failure('Conflict', message, 'Log in with the password that was set there.');
+      }
+      await (wasOn ? setPassword(etcd, root) : prepareRoot(etcd, password));
+      await removeStalePasswordFile(cluster, root);
+      await this.#profiles.logIn(id, root);
+      try {
+        if (!wasOn) await enableAccess(etcd, password);
+      } finally {
+        this.enter(id);
+      }
+    });
   }
 
   /** Afterwards nobody needs a user in a local cluster; a remote one keeps what its profile says. */
@@ -72,10 +79,20 @@ export class ClusterLogins {
     this.enter(id);
   }
 
-  async setPassword(id: string, login: Login): Promise<void> {
-    const { etcd, user } = this.#get(id);
-    await setPassword(etcd, login.name, login.password);
-    if (user === login.name) await this.#goOnAs(id, login);
+  /** Switches the app's own login to the new password only after that password is known to work. */
+  setPassword(id: string, login: Login): Promise<void> {
+    return this.#exclusively(id, async (cluster) => {
+      await setPassword(cluster.etcd, login);
+      await removeStalePasswordFile(cluster, login);
+      if (cluster.user === login.name) await this.#goOnAs(id, login);
+    });
+  }
+
+  #exclusively(id: string, action: (cluster: Cluster) => Promise<void>): Promise<void> {
+    const cluster = this.#get(id);
+    const queue = this.#queues.get(cluster) ?? new Turns();
+    this.#queues.set(cluster, queue);
+    return queue.take(() => action(cluster));
   }
 
   /** To a local cluster that has the other one's users. */
@@ -95,4 +112,12 @@ export class ClusterLogins {
     const isLocal = cluster.kind === 'local';
     cluster.enter(isLocal ? this.#profiles.localSettings(id) : this.#profiles.settings(id));
   }
+}
+
+/** Deletes a secured cluster's `root-password` file once root has another password, which is not written to disk. */
+async function removeStalePasswordFile({ supervisor }: Cluster, login: Login): Promise<void> {
+  if (supervisor === null || login.name !== ROOT) return;
+  const file = certificateFiles(supervisor.clusterDir).password;
+  const stored = await readFile(file, 'utf8').catch(() => '');
+  if (stored.trim() !== login.password) await rm(file, { force: true });
 }

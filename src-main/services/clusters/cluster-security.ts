@@ -7,7 +7,9 @@ import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { NodeDefinition } from '../../supervisor/definition.ts';
 import { hasSecurePeers, peerUrl } from '../../supervisor/layout.ts';
 import { failure } from '../shared/errors.ts';
-import { disableAccess, enableAccess, isEnabled, isRoot, prepareRoot } from '../users/users.ts';
+import { disableAccess, enableAccess } from '../users/auth-switch.ts';
+import { prepareRoot } from '../users/user-changes.ts';
+import { isEnabled, isRoot } from '../users/users.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
 
@@ -52,6 +54,8 @@ export class ClusterSecurity {
       await this.#change(cluster, supervisor, isOn);
       if (!isOn) await removeCertificates(supervisor.clusterDir);
       await supervisor.setSecuring(undefined);
+      // A cluster without TLS skips the steps above, but may still have access control on.
+      if (!isOn && (await isEnabled(cluster.etcd))) await this.#options.logins.disableAccess(id);
     } catch (error) {
       // Until the nodes were stopped nothing had changed for anybody.
       if (isSecure(supervisor.definition) !== isOn) await supervisor.setSecuring(undefined);
@@ -116,9 +120,10 @@ export class ClusterSecurity {
   /** Whoever was logged in before stays so; else the certificate of the app names root. */
   async #close({ id, etcd }: Cluster, { clusterDir }: ClusterSupervisor): Promise<void> {
     if (await isEnabled(etcd)) return;
-    await prepareRoot(etcd, await rootPassword(clusterDir));
+    const password = await rootPassword(clusterDir);
+    await prepareRoot(etcd, password);
     await this.#options.logins.forget(id);
-    await enableAccess(etcd);
+    await enableAccess(etcd, password);
   }
 }
 

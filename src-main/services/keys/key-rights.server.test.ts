@@ -7,7 +7,8 @@ import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../remote/testing/etcdctl.ts';
 import { newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
-import { addUser, setRole } from '../users/users.ts';
+import { setRole } from '../users/role-changes.ts';
+import { addUser } from '../users/user-changes.ts';
 import type { BulkOperations } from './bulk/bulk-operations.ts';
 import { replayDeletions } from './deletion-replay.ts';
 import { historyBounds } from './history-bounds.ts';
@@ -83,7 +84,10 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
     const key = Buffer.from('/one/key');
     const root = new Access({ user: { name: 'root', password: 'secret' } });
     const all = new EtcdConnection([server.clientUrl], { access: root });
-    await setRole(all, 'reader', [{ right: 'read', key, rangeEnd: Buffer.alloc(0) }]);
+    await setRole(all, {
+      name: 'reader',
+      permissions: [{ right: 'read', key, rangeEnd: Buffer.alloc(0) }],
+    });
     await addUser(all, { name: 'single', password: 'word', roles: ['reader'] });
     await all.put({ key, value: Buffer.from('v') });
     const single = new Access({ user: { name: 'single', password: 'word' } });

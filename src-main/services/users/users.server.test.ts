@@ -11,7 +11,9 @@ import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';
-import { addUser, enableAccess, prepareRoot, userTable } from './users.ts';
+import { enableAccess } from './auth-switch.ts';
+import { addUser, prepareRoot } from './user-changes.ts';
+import { userTable } from './users.ts';
 
 const TELLS_ROOT_ALONE = builtEtcd('3.5.37');
 
@@ -130,7 +132,7 @@ it.skipIf(TELLS_ROOT_ALONE === undefined)(
     try {
       await addUser(anybody, { name: 'mia', password: 'word', roles: [] });
       await prepareRoot(anybody, 'secret');
-      await enableAccess(anybody);
+      await enableAccess(anybody, 'secret');
       const users = [{ name: 'mia', roles: [] }];
       const expected = { enabled: true, me: 'mia', isPartial: true, users, roles: [] };
       expect(await userTable(mia, 'mia')).toEqual(expected);

@@ -1,30 +1,17 @@
+/** Reads users, roles and the state of access control. */
 import { CodedError, errorMessage } from '../../base/errors.ts';
-import { type Right, ROOT } from '../../contract/users/rights.ts';
+import type { Right } from '../../contract/users/rights.ts';
 import type { Permission, UserTable } from '../../contract/users/users.ts';
 import {
-  AuthDisableRequest,
-  AuthEnableRequest,
-  AuthenticateRequest,
-  AuthRoleAddRequest,
-  AuthRoleDeleteRequest,
-  AuthRoleGetRequest,
-  AuthRoleGrantPermissionRequest,
   AuthRoleListRequest,
-  AuthRoleRevokePermissionRequest,
   AuthService,
   AuthStatusRequest,
-  AuthUserAddRequest,
-  AuthUserChangePasswordRequest,
-  AuthUserDeleteRequest,
-  AuthUserGetRequest,
-  AuthUserGrantRoleRequest,
   AuthUserListRequest,
-  AuthUserRevokeRoleRequest,
 } from '../../proto/etcd/auth.ts';
 import { Permission_Type } from '../../proto/etcd/authpb.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 
-const TYPES: Readonly<Record<Right, Permission_Type>> = {
+export const PERMISSION_TYPES: Readonly<Record<Right, Permission_Type>> = {
   read: Permission_Type.READ,
   write: Permission_Type.WRITE,
   both: Permission_Type.READWRITE,
@@ -32,8 +19,13 @@ const TYPES: Readonly<Record<Right, Permission_Type>> = {
 /** Each is asked for by itself. */
 const AT_ONCE = 16;
 
-type Role = UserTable['roles'][number];
-type User = UserTable['users'][number];
+export type Role = UserTable['roles'][number];
+export type User = UserTable['users'][number];
+
+export interface Login {
+  name: string;
+  password: string;
+}
 
 /** Users and roles of a cluster, as far as the user `me` may see them. */
 export async function userTable(etcd: EtcdConnection, me: string | null): Promise<UserTable> {
@@ -41,16 +33,17 @@ export async function userTable(etcd: EtcdConnection, me: string | null): Promis
   const table = { enabled, me: enabled ? me : null };
   try {
     const { users } = await etcd.read(AuthService.userList, AuthUserListRequest.create());
-    const { roles } = await etcd.read(AuthService.roleList, AuthRoleListRequest.create());
+    const roles = await roleNames(etcd);
     const found = await Promise.all([
-      inTurns(users, (name) => userOf(etcd, name)),
-      inTurns(roles, (name) => roleOf(etcd, name)),
+      inTurns(users, (name) => findUser(etcd, name)),
+      inTurns(roles, (name) => findRole(etcd, name)),
     ]);
     return { ...table, isPartial: false, users: found[0], roles: found[1] };
   } catch (error) {
     if (!isCode(error, 'PermissionDenied') || me === null) throw error;
-    const own = await userOf(etcd, me);
-    const roles = await inTurns(own.roles, (name) => roleOf(etcd, name));
+    const own = await findUser(etcd, me);
+    if (own === null) throw error;
+    const roles = await inTurns(own.roles, (name) => findRole(etcd, name));
     return { ...table, isPartial: true, users: [own], roles };
   }
 }
@@ -64,14 +57,7 @@ export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
     if (isRefusal(error)) return true;
     if (!isCode(error, 'Unsupported')) throw error;
   }
-  const nobody = AuthenticateRequest.create();
-  return etcd.read(AuthService.authenticate, nobody).then(
-    () => true,
-    (error: unknown) => {
-      if (isCode(error, 'Unavailable') || isCode(error, 'Timeout')) throw error;
-      return !/not enabled/.test(errorMessage(error));
-    },
-  );
+  return (await tryLogin(etcd, { name: '', password: '' })) !== 'off';
 }
 
 /** Whether the app may do everything there; so may anybody where access control is off. */
@@ -85,151 +71,76 @@ export async function isRoot(etcd: EtcdConnection): Promise<boolean> {
   }
 }
 
-async function userOf(etcd: EtcdConnection, name: string): Promise<User> {
-  const request = { ...AuthUserGetRequest.create(), name };
-  const { roles } = await etcd.read(AuthService.userGet, request);
-  return { name, roles };
+/** Returns null if the user does not exist. */
+export async function findUser(etcd: EtcdConnection, name: string): Promise<User | null> {
+  const response = await etcd.read(AuthService.userGet, { name }).catch(nullIfMissing);
+  return response && { name, roles: response.roles };
 }
 
-async function roleOf(etcd: EtcdConnection, name: string): Promise<Role> {
-  const request = { ...AuthRoleGetRequest.create(), role: name };
-  const { perm } = await etcd.read(AuthService.roleGet, request);
-  const permissions = perm.map(({ permType, key, rangeEnd }): Permission => {
-    const right = permType === TYPES.both ? 'both' : permType === TYPES.write ? 'write' : 'read';
+/** Returns null if the role does not exist. etcd may list the same range more than once. */
+export async function findRole(etcd: EtcdConnection, name: string): Promise<Role | null> {
+  const response = await etcd.read(AuthService.roleGet, { role: name }).catch(nullIfMissing);
+  if (response === null) return null;
+  const { both, write } = PERMISSION_TYPES;
+  const permissions = response.perm.map(({ permType, key, rangeEnd }): Permission => {
+    const right = permType === both ? 'both' : permType === write ? 'write' : 'read';
     return { right, key, rangeEnd };
   });
   return { name, permissions };
 }
 
+export async function roleNames(etcd: EtcdConnection): Promise<string[]> {
+  return (await etcd.read(AuthService.roleList, AuthRoleListRequest.create())).roles;
+}
+
+function nullIfMissing(error: unknown): null {
+  if (/(user|role) name not found/.test(errorMessage(error))) return null;
+  throw error;
+}
+
+/** Reads the names in batches, and skips those that were deleted after they were listed. */
 async function inTurns<T>(
   names: readonly string[],
-  get: (name: string) => Promise<T>,
+  get: (name: string) => Promise<T | null>,
 ): Promise<T[]> {
-  const found: T[] = [];
+  const found: (T | null)[] = [];
   for (let at = 0; at < names.length; at += AT_ONCE) {
     found.push(...(await Promise.all(names.slice(at, at + AT_ONCE).map(get))));
   }
-  return found;
+  return found.filter((one) => one !== null);
 }
 
-export async function addUser(
-  etcd: EtcdConnection,
-  { name, password, roles }: { name: string; password: string | null; roles: readonly string[] },
-): Promise<void> {
-  const options = { noPassword: password === null };
-  const request = { ...AuthUserAddRequest.create(), name, password: password ?? '', options };
-  await etcd.write(AuthService.userAdd, request);
-  for (const role of roles) await grant(etcd, name, role);
-}
-
-export async function setPassword(
-  etcd: EtcdConnection,
-  name: string,
-  password: string,
-): Promise<void> {
-  const request = { ...AuthUserChangePasswordRequest.create(), name, password };
-  await etcd.write(AuthService.userChangePassword, request);
-}
-
-/** New roles first: nobody is without rights in between. */
-export async function setRoles(
-  etcd: EtcdConnection,
-  name: string,
-  roles: readonly string[],
-): Promise<void> {
-  const { roles: before } = await userOf(etcd, name);
-  for (const role of roles) if (!before.includes(role)) await grant(etcd, name, role);
-  for (const role of before) {
-    if (roles.includes(role)) continue;
-    const request = { ...AuthUserRevokeRoleRequest.create(), name, role };
-    await etcd.write(AuthService.userRevokeRole, request);
-  }
-}
-
-async function grant(etcd: EtcdConnection, user: string, role: string): Promise<void> {
-  await etcd.write(AuthService.userGrantRole, { ...AuthUserGrantRoleRequest.create(), user, role });
-}
-
-export async function removeUser(etcd: EtcdConnection, name: string): Promise<void> {
-  await etcd.write(AuthService.userDelete, { ...AuthUserDeleteRequest.create(), name });
-}
-
-export async function removeRole(etcd: EtcdConnection, role: string): Promise<void> {
-  await etcd.write(AuthService.roleDelete, { ...AuthRoleDeleteRequest.create(), role });
-}
-
-export async function setRole(
-  etcd: EtcdConnection,
-  name: string,
-  wanted: readonly Permission[],
-): Promise<void> {
-  const permissions = merged(wanted);
-  const before = await roleOf(etcd, name).catch(async (error: unknown) => {
-    if (!/role name not found/.test(errorMessage(error))) throw error;
-    await etcd.write(AuthService.roleAdd, { ...AuthRoleAddRequest.create(), name });
-    return { name, permissions: [] };
-  });
-  for (const { right, key, rangeEnd } of permissions) {
-    const perm = { permType: TYPES[right], key: Buffer.from(key), rangeEnd: Buffer.from(rangeEnd) };
-    const request = { ...AuthRoleGrantPermissionRequest.create(), name, perm };
-    await etcd.write(AuthService.roleGrantPermission, request);
-  }
-  for (const old of before.permissions) {
-    if (permissions.some((one) => isSameRange(one, old))) continue;
-    const range = { key: Buffer.from(old.key), rangeEnd: Buffer.from(old.rangeEnd) };
-    const request = { ...AuthRoleRevokePermissionRequest.create(), role: name, ...range };
-    await etcd.write(AuthService.roleRevokePermission, request);
-  }
-}
-
-/** A role has one right to each range: etcd forgets the one before. */
-function merged(permissions: readonly Permission[]): Permission[] {
-  const all: Permission[] = [];
-  for (const one of permissions) {
-    const known = all.find((other) => isSameRange(one, other));
-    if (known === undefined) all.push({ ...one });
-    else if (known.right !== one.right) known.right = 'both';
-  }
-  return all;
-}
-
-function isSameRange(a: Permission, b: Permission): boolean {
-  return Buffer.compare(a.key, b.key) === 0 && Buffer.compare(a.rangeEnd, b.rangeEnd) === 0;
-}
-
-/** Throws Unauthenticated. Where access control is off, any password will do. */
+/** Throws Unauthenticated. Returns false if access control is off, because etcd then checks no password. */
 export async function checkLogin(
   etcd: EtcdConnection,
-  { name, password }: { name: string; password: string },
-): Promise<void> {
+  { name, password }: Login,
+): Promise<boolean> {
   try {
     await etcd.read(AuthService.authenticate, { name, password });
+    return true;
   } catch (error) {
-    if (!/not enabled/.test(errorMessage(error))) throw error;
+    if (/not enabled/.test(errorMessage(error))) return false;
+    throw error;
   }
 }
 
-/** Root with this password, so that access control can be switched on. */
-export async function prepareRoot(etcd: EtcdConnection, password: string): Promise<void> {
-  const { users } = await etcd.read(AuthService.userList, AuthUserListRequest.create());
-  if (users.includes(ROOT)) await setPassword(etcd, ROOT, password);
-  else await addUser(etcd, { name: ROOT, password, roles: [] });
-  const { roles } = await userOf(etcd, ROOT);
-  if (!roles.includes(ROOT)) await grant(etcd, ROOT, ROOT);
-}
+/** `off` means that access control is off. */
+export type LoginResult = 'accepted' | 'refused' | 'off';
 
-export async function enableAccess(etcd: EtcdConnection): Promise<void> {
-  await etcd.write(AuthService.authEnable, AuthEnableRequest.create());
-}
-
-export async function disableAccess(etcd: EtcdConnection): Promise<void> {
-  await etcd.write(AuthService.authDisable, AuthDisableRequest.create());
+/** Tests a login without changing the connection's user. It works even if that user is locked out. */
+export async function tryLogin(etcd: EtcdConnection, login: Login): Promise<LoginResult> {
+  try {
+    return (await checkLogin(etcd, login)) ? 'accepted' : 'off';
+  } catch (error) {
+    if (isCode(error, 'Unauthenticated')) return 'refused';
+    throw error;
+  }
 }
 
 function isRefusal(error: unknown): boolean {
   return isCode(error, 'PermissionDenied') || isCode(error, 'Unauthenticated');
 }
 
-function isCode(error: unknown, code: string): boolean {
+export function isCode(error: unknown, code: string): boolean {
   return error instanceof CodedError && error.code === code;
 }

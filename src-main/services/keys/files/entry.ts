@@ -9,6 +9,8 @@ export interface FileEntry {
   value: Buffer;
   /** Of the value that the file was written with; 0: it does not say. */
   modRevision: number;
+  /** The record has no value field. etcdctl omits it both for an empty value and with --keys-only. */
+  isValueOmitted?: boolean;
 }
 
 export type Read = FileEntry | ImportFault;
@@ -59,7 +61,9 @@ export function recordEntry(content: unknown, line: number, format: RecordFormat
   if (typeof key === 'string') return { line, message: key };
   if (typeof value === 'string') return { line, message: value };
   const modRevision = Number(record.modRevision ?? record.mod_revision);
-  return checked({ line, key, value, modRevision: modRevision > 0 ? modRevision : 0 });
+  const entry = { line, key, value, modRevision: modRevision > 0 ? modRevision : 0 };
+  const isValueOmitted = kind !== 'jsonl' && !('value' in record || 'Value' in record);
+  return checked(isValueOmitted ? { ...entry, isValueOmitted } : entry);
 }
 
 /** The bytes, or what is wrong with them. */

@@ -225,6 +225,35 @@ describe('a file with faults', () => {
   });
 });
 
+describe('a file without values', () => {
+  const bare = TWO.map(etcd).map(({ value: _, ...rest }) => rest);
+
+  it.each([
+    ['etcdctl get --keys-only', '/shop/a\n\n/shop/b\n\n'],
+    ['the same with one key', 'a\n\n'],
+    ['the same without its last empty line', '/shop/a\n\n/shop/b\n'],
+    ['the same without empty lines', '/a/1\n/b/1\n/c/1\n/d/1\n'],
+    ['the same with an odd number of keys', '/shop/a\n/shop/b\n/shop/c\n'],
+    ['etcdctl get --keys-only -w json', JSON.stringify({ header: {}, kvs: bare, count: 2 })],
+    ['the same through jq', bare.map((one) => JSON.stringify(one)).join('\n')],
+    ['the same, cut off', JSON.stringify({ header: {}, kvs: bare }).slice(0, -9)],
+  ])('yields a fault and no keys: %s', (_, text) => {
+    const fault = { line: 1, message: expect.stringContaining('keys without values') };
+    expect(read(text)).toMatchObject({ keys: [], faults: [fault] });
+  });
+
+  it.each([
+    ['/a\n\n/b\n1\n', 2],
+    ['/app/dir\n/var/lib\n', 1],
+    [JSON.stringify({ header: {}, kvs: [bare[0], etcd(['/z', '1'])] }), 2],
+    ['{"key":"/a","value":""}', 1],
+    ['key,value\n/a,\n', 1],
+    ['A=\n', 1],
+  ])('is distinguished from %j', (text, count) => {
+    expect(read(text)).toMatchObject({ count, faults: [] });
+  });
+});
+
 it('names the columns of a table that are left out', () => {
   expect(read('key;value;note;\n/a;1;x;\n')).toMatchObject({ leftOut: ['note'], count: 1 });
   expect(read('key,value,base64\n/a,1,\n').leftOut).toEqual([]);

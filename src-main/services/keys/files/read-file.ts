@@ -1,7 +1,7 @@
 /** A file that somebody has, turned into one of ours: JSON lines, the keys of which are checked. */
 import { isUtf8 } from 'node:buffer';
 import { createHash, type Hash, hash } from 'node:crypto';
-import { closeSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
 import {
   type ImportedFile,
@@ -9,6 +9,7 @@ import {
   MAX_IMPORT_SAMPLE,
 } from '../../../contract/keys/transfer.ts';
 import { asText, type FileEntry, type Read } from './entry.ts';
+import { KeysOnlyDetector } from './keys-only.ts';
 import { otherColumns } from './read-table.ts';
 import { formatsOf, readAs } from './recognize.ts';
 import { FileFault, openText, type TextFile } from './text.ts';
@@ -18,6 +19,8 @@ const PIECE_BYTES = 256 * 1024;
 const MAX_MISFITS = 1000;
 /** What is sorted at a time. */
 const RUN_CHARS = 16 * 1024 * 1024;
+const KEYS_ONLY =
+  'the file lists keys without values; export it again with etcdctl get -w json and without --keys-only, or with raftdeck keys export';
 
 export interface ReadingJob {
   from: string;
@@ -41,6 +44,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   const found: ImportedFile = {
     ...{ format: job.format, choices: [], encoding: 'utf-8', isPacked: false, leftOut: [] },
   };
+  let detector: KeysOnlyDetector | undefined;
   try {
     const file = openText(() => piecesOf(job.from, onRead));
     Object.assign(found, { encoding: file.encoding, isPacked: file.isPacked });
@@ -49,12 +53,21 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     found.format = format;
     if (formats.length > 1) found.choices = [...formats];
     if (format === 'csv') found.leftOut = otherColumns(file.head);
-    for (const one of readAs(file, format)) writer.add(one);
+    detector = new KeysOnlyDetector(format === 'lines');
+    for (const one of readAs(file, format)) {
+      writer.add(one);
+      if (!('message' in one)) detector.add(one);
+    }
   } catch (error) {
     if (!(error instanceof FileFault)) throw error;
     writer.add({ line: error.line, message: error.message });
   } finally {
     writer.close();
+  }
+  if (detector?.isKeysOnly) {
+    // All keys are dropped, so that skipping faults does not write them either.
+    truncateSync(job.to);
+    return { ...found, count: 0, faults: [{ line: 1, message: KEYS_ONLY }], faultCount: 1 };
   }
   const { count, faults, faultCount } = writer;
   return { ...found, count, faults, faultCount };

@@ -1,10 +1,11 @@
 import { setFlagsFromString } from 'node:v8';
 import { errorMessage } from '../base/errors.ts';
-import type { Logger } from '../base/logger.ts';
 import { sharedTokens } from './auth/jwt.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ListenerDeps, listenForClients } from './client-listener.ts';
+import type { Handover } from './database/admission.ts';
 import { DatabaseNode } from './database/node.ts';
+import type { OnReset, ResetCause } from './database/seen.ts';
 import { NodeCounters } from './metrics/node-counters.ts';
 import { stopSignal } from './stop-signal.ts';
 
@@ -14,9 +15,19 @@ const RETRY_MS = 1_000;
 
 type ServeDeps = Omit<ListenerDeps, 'secrets' | 'member' | 'counters'>;
 
+const RESET_MESSAGES: Record<ResetCause, string> = {
+  lost: 'the database has lost committed changes, perhaps in a failover',
+  unverified:
+    'cannot verify that the database has all committed changes, because they were compacted',
+  undecodable: 'stopped serving because the access settings cannot be decoded',
+};
+
+/** How a node has ended: by a signal, or by a reset after which another takes over. */
+type End = 'stopped' | { handover: Handover | undefined };
+
 /**
- * Serves what a database keeps, until the process is asked to stop. If the database has lost what it had committed, all
- * connections are closed and the node begins anew: nobody may go on from revisions that never were.
+ * Serves the keys in a database until the process is asked to stop. If the database has lost commits, all client connections
+ * are closed and a new node takes over, which first makes sure that no client can resume from a lost revision.
  */
 export async function serveDatabase(url: string, deps: ServeDeps): Promise<void> {
   const { logger, clock } = deps;
@@ -24,15 +35,14 @@ export async function serveDatabase(url: string, deps: ServeDeps): Promise<void>
   // they keep all that they refer to: a full collection each second.
   setFlagsFromString('--no-allocation-site-pretenuring');
   const stopped = stopSignal(logger).then(() => 'stopped' as const);
-  let end = await serveOnce(url, deps, stopped);
+  let end = await serveOnce(url, deps, stopped, undefined);
   while (end !== 'stopped') {
-    logger.info('beginning anew');
-    end = await serveOnce(url, deps, stopped).catch(async (error: unknown) => {
+    const reset = end;
+    logger.info('reopening the database');
+    end = await serveOnce(url, deps, stopped, reset.handover).catch(async (error: unknown) => {
       // In the middle of a failover it may be away for a while.
       logger.warn('the database cannot be used yet', { reason: errorMessage(error) });
-      const pause = new Promise<'lost'>((resolve) =>
-        clock.setTimer(RETRY_MS, () => resolve('lost')),
-      );
+      const pause = new Promise<End>((resolve) => clock.setTimer(RETRY_MS, () => resolve(reset)));
       return Promise.race([stopped, pause]);
     });
   }
@@ -42,22 +52,17 @@ async function serveOnce(
   url: string,
   deps: ServeDeps,
   stopped: Promise<'stopped'>,
-): Promise<'stopped' | 'lost'> {
+  previous: Handover | undefined,
+): Promise<End> {
   const { config, logger, clock } = deps;
-  let lose: () => void = () => {};
-  const lost = new Promise<'lost'>((resolve) => {
-    lose = () => resolve('lost');
+  let onReset: OnReset = () => {};
+  const reset = new Promise<'reset'>((resolve) => {
+    onReset = (reason, cause) => {
+      logger.error(RESET_MESSAGES[cause], { reason });
+      resolve('reset');
+    };
   });
-  const node = await DatabaseNode.open({
-    config,
-    url,
-    clock,
-    logger,
-    onLoss: (reason) => {
-      warnOfLoss(logger, reason);
-      lose();
-    },
-  });
+  const node = await DatabaseNode.open({ config, url, clock, logger, onReset, previous });
   const secrets = await openSecrets(config, clock);
   // Those of calls know who serves them.
   const counters = new NodeCounters();
@@ -65,15 +70,11 @@ async function serveOnce(
   try {
     const listener = await listenForClients(node, { ...deps, secrets, counters });
     logger.info('serving clients', { urls: config.listenClientUrls });
-    const end = await Promise.race([stopped, lost]);
-    await listener.stop(end === 'lost' ? 0 : STOP_GRACE_MS);
-    return end;
+    const end = await Promise.race([stopped, reset]);
+    await listener.stop(end === 'reset' ? 0 : STOP_GRACE_MS);
+    return end === 'reset' ? { handover: node.handover } : end;
   } finally {
     await node.stop();
     logger.info('stopped');
   }
-}
-
-function warnOfLoss(logger: Logger, reason: string): void {
-  logger.error('the database has lost committed changes, perhaps in a failover', { reason });
 }

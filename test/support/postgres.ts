@@ -49,17 +49,34 @@ export class TestPostgres {
 
   /** `settings` as "name=value". */
   static async start(settings: readonly string[] = []): Promise<TestPostgres> {
-    const dir = tempDir();
-    if (USER.uid !== undefined) chownSync(dir, USER.uid, USER.gid);
-    const [port = 0] = await freePorts(1);
-    const postgres = new TestPostgres(dir, port, settings);
-    const data = join(dir, 'data');
+    const postgres = await TestPostgres.#create(settings);
+    const data = join(postgres.#dir, 'data');
     postgres.#run('initdb', ['-D', data, '-U', 'test', '-A', 'trust', '--no-sync']);
     const rules = join(data, 'pg_hba.conf');
     const others = readFileSync(rules, 'utf8');
     writeFileSync(rules, `host all ${GUARDED} 127.0.0.1/32 scram-sha-256\n${others}`);
     await postgres.start();
     return postgres;
+  }
+
+  static async #create(settings: readonly string[]): Promise<TestPostgres> {
+    const dir = tempDir();
+    if (USER.uid !== undefined) chownSync(dir, USER.uid, USER.gid);
+    const [port = 0] = await freePorts(1);
+    return new TestPostgres(dir, port, settings);
+  }
+
+  /** Starts an asynchronous hot standby of this server. */
+  async startStandby(): Promise<TestPostgres> {
+    const standby = await TestPostgres.#create([]);
+    standby.#databases = this.#databases;
+    const flags = ['--write-recovery-conf', '--checkpoint=fast', '--no-sync'];
+    const data = join(standby.#dir, 'data');
+    standby.#run('pg_basebackup', ['-d', this.url('postgres'), '-D', data, ...flags]);
+    await standby.start();
+    const streaming = "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming'";
+    await until('replication', () => this.sql(streaming, 'postgres')[0]);
+    return standby;
   }
 
   async start(): Promise<void> {

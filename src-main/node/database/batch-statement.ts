@@ -18,8 +18,8 @@ import { decodeLease } from '../storage/schema/small-tables.ts';
 import type { Applied } from './applying.ts';
 import { arrayOf, type Element } from './binary.ts';
 import { prepared, type SqlValue, type Statement } from './connections.ts';
+import type { Head } from './head.ts';
 import type { LoadedRows } from './loaded-rows.ts';
-import type { Head } from './loading.ts';
 import { encodeEvents, isMove, type LogEvent, withoutInnerVersions } from './log-events.ts';
 import { SETTINGS } from './settings.ts';
 import { VERSION_COLUMNS } from './version-rows.ts';
@@ -246,7 +246,8 @@ export function statementOf(
     `revision = ${statement.value(revision)}`,
     `compacted = ${statement.value(compacted)}`,
   ];
-  const seen = statement.value(head.turn);
+  // A restored database can reach the same turn again, but the revision is advanced then.
+  const seen = `turn = ${statement.value(head.turn)} AND revision = ${statement.value(head.revision)}`;
   addKeys(statement, changesOf(rows.events));
   addLeases(statement, rows);
   if (addSettings(statement, rows)) set.push('settings = turn + 1');
@@ -263,7 +264,7 @@ export function statementOf(
     ...[moved, movedAt],
   ];
   return statement.end(
-    `UPDATE head SET ${set.join(', ')} WHERE one = 1 AND turn = ${seen} RETURNING turn`,
+    `UPDATE head SET ${set.join(', ')} WHERE one = 1 AND ${seen} RETURNING turn`,
     `INSERT INTO log (last, turn, first, batch, events, moved, moved_at) SELECT ${log.join(', ')} FROM h RETURNING turn`,
   );
 }

@@ -1,11 +1,13 @@
 /* What the database's text means. */
 
-const BYTES_PREFIX = 2;
+import { assert } from '../../base/assert.ts';
+
+const HEX_PREFIX = '\\x';
 
 export function bytesOf(text: string | null | undefined): Buffer {
-  return text === null || text === undefined
-    ? Buffer.alloc(0)
-    : Buffer.from(text.slice(BYTES_PREFIX), 'hex');
+  if (text === null || text === undefined) return Buffer.alloc(0);
+  assert(text.startsWith(HEX_PREFIX), 'the database does not send bytes in hex format');
+  return Buffer.from(text.slice(HEX_PREFIX.length), 'hex');
 }
 
 export function numberOf(text: string | null | undefined): number {

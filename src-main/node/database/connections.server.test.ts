@@ -1,6 +1,7 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
-import { Connections, unusable } from './connections.ts';
+import { Connections } from './connections.ts';
+import { unusable } from './errors.ts';
 
 describe.skipIf(!hasPostgres)('TLS to the database', () => {
   let url = '';

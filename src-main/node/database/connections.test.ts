@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { TestClock } from '../api/testing/call.ts';
-import { isLost, untilDone } from './connections.ts';
+import { untilDone } from './connections.ts';
+import { isLost } from './errors.ts';
 
 const withCode = (code: string, syscall: string) =>
   Object.assign(new Error(`${code}: ${syscall}`), { code, syscall });

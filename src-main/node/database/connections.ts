@@ -1,11 +1,12 @@
 import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
-import { CodedError, errorMessage } from '../../base/errors.ts';
 import { nodeError } from '../errors.ts';
 import type { DatabaseMetrics } from '../metrics/database-figures.ts';
 import { type RowReader, readMessages } from './binary.ts';
 import { REQUEST_TIMEOUT_MS } from './deadlines.ts';
+import { isConflict, isFollowUp, isLost } from './errors.ts';
+import { configureSession } from './session-settings.ts';
 
 type Scalar = Buffer | string | number | bigint | boolean | null;
 export type SqlValue = Scalar | readonly Scalar[];
@@ -42,8 +43,6 @@ export function prepared(text: string, values: readonly SqlValue[]): Statement {
 const MAX_TRIES = 20;
 const RETRY_MS = 50;
 const CONNECT_TIMEOUT_MS = 5_000;
-/** A transaction whose node is frozen ends after this, so that the others can write again. */
-const FROZEN_MS = 2_000;
 /** A connection that is silent for longer is given up: long enough for a count of many million keys, and for a batch. */
 const SILENCE_MS = 60_000;
 export const WRITE_SILENCE_MS = 10_000;
@@ -59,11 +58,15 @@ function likeLibpq(text: string): string {
 }
 
 class Client extends pg.Client {
+  /** The server's latest error that was not merely the result of an earlier one. */
+  rootCause: unknown;
+
   constructor(config?: string | pg.ClientConfig) {
     super(config);
     const connection = this.connection as pg.Connection & { attachListeners(stream: Duplex): void };
     connection.attachListeners = (stream) =>
       readMessages(stream, (message) => {
+        if (message.name === 'error' && !isFollowUp(message)) this.rootCause = message;
         connection.emit(message.name === 'error' ? 'errorMessage' : message.name, message);
       });
   }
@@ -99,7 +102,7 @@ class RowQuery extends pg.Query {
 }
 
 function readRows(
-  client: pg.PoolClient,
+  client: pg.ClientBase,
   statement: Statement,
   silenceMs: number,
   take: (row: RowReader) => void,
@@ -129,8 +132,14 @@ export class Connections implements Session {
   /** How many there have been. */
   opened = 0;
 
-  /** `onError` hears of connections that broke while nobody used them. */
-  constructor(url: string, name: string, max: number, onError: (error: Error) => void) {
+  /** `onError` is called when an idle connection breaks. A new connection is used only after `admit` has resolved. */
+  constructor(
+    url: string,
+    name: string,
+    max: number,
+    onError: (error: Error) => void,
+    admit?: (session: Session) => Promise<void>,
+  ) {
     this.#pool = new pg.Pool({
       Client,
       connectionString: likeLibpq(url),
@@ -139,12 +148,10 @@ export class Connections implements Session {
       // Those in steady use need no timer to close them.
       min: Math.ceil(max / 2),
       connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
-      // Not among the options: a pooler in between refuses that.
       onConnect: async (client) => {
-        // Several times faster than PostgreSQL's own way. Not every server has it.
-        const compression = client.query('SET default_toast_compression = lz4').catch(() => {});
-        await client.query(`SET idle_in_transaction_session_timeout = ${FROZEN_MS}`);
-        await compression;
+        const session = sessionOn(client, WRITE_SILENCE_MS);
+        await configureSession(session);
+        await admit?.(session);
       },
       keepAlive: true,
       // Statements that do not need each other's answers share a round trip.
@@ -186,16 +193,13 @@ export class Connections implements Session {
   ): Promise<T> {
     const client = await this.#pool.connect();
     try {
-      const options = { query_timeout: silenceMs };
-      const result = await work({
-        run: (statement) => runOn(client, statement, { ...options, types: AS_TEXT }),
-        read: (statement, take) => readRows(client, statement, silenceMs, take),
-      });
+      const result = await work(sessionOn(client, silenceMs));
       client.release();
       return result;
     } catch (error) {
       client.release(true);
-      throw error;
+      // Promise.all over pipelined statements does not always reject with the error of the first that failed.
+      throw isFollowUp(error) && client instanceof Client ? client.rootCause : error;
     }
   }
 
@@ -209,96 +213,34 @@ export class Connections implements Session {
   }
 }
 
-/** Again after a lost connection, until the time of a client is up. Not for what must be done only once. */
+/** Again after a lost connection or a conflict, until the time of a client is up. Not for what must be done only once. */
 export async function untilDone<T>(work: () => Promise<T>, clock: Clock): Promise<T> {
   const end = clock.nowMs() + REQUEST_TIMEOUT_MS;
   for (;;) {
     try {
       return await work();
     } catch (error) {
-      if (!isLost(error)) throw error;
+      if (!isLost(error) && !isConflict(error)) throw error;
       if (clock.nowMs() > end) throw nodeError('Timeout');
       await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
     }
   }
 }
 
+function sessionOn(client: pg.ClientBase, silenceMs: number): Session {
+  const options = { query_timeout: silenceMs, types: AS_TEXT };
+  return {
+    run: (statement) => runOn(client, statement, options),
+    read: (statement, take) => readRows(client, statement, silenceMs, take),
+  };
+}
+
 async function runOn(
-  client: pg.PoolClient,
+  client: pg.ClientBase,
   statement: Statement,
   options: object,
 ): Promise<SqlRow[]> {
   const query: object = { ...statement, ...options, rowMode: 'array' };
   const { rows } = await client.query(query as pg.QueryArrayConfig);
   return rows;
-}
-
-/** The database's own code; empty for an error of the connection. */
-function stateOf(error: unknown): string {
-  return error instanceof pg.DatabaseError ? (error.code ?? '') : '';
-}
-
-/** Classes 08 and 57 but for a cancelled statement, a server that only reads, and a transaction that took too long. */
-const LOST = /^(?:08...|57P0.|25006|25P03|53300)$/;
-
-/**
- * Whether the connection broke, or its server no longer serves writes. Nobody knows then whether a statement that was
- * under way has been done.
- */
-export function isLost(error: unknown): boolean {
-  if (error instanceof CodedError) return false;
-  const state = stateOf(error);
-  return state === '' ? isOfConnection(error) : LOST.test(state);
-}
-
-/** Errors of the disk have codes, too, and so has the end of a client's wish. */
-const OF_DISK = /^(?:ENOSPC|EDQUOT|EROFS|EIO)$/;
-
-function isOfConnection(error: unknown): boolean {
-  if (!(error instanceof Error) || error.name === 'AbortError') return false;
-  const { code, syscall } = error as NodeJS.ErrnoException;
-  if (syscall === 'open' || OF_DISK.test(String(code))) return false;
-  return 'code' in error || /connection|timeout|not queryable|client/i.test(error.message);
-}
-
-/** Another transaction was in the way, and nothing was done: a deadlock, or what an engine refuses instead of waiting. */
-export function isConflict(error: unknown): boolean {
-  return ['40001', '40P01', '55P03'].includes(stateOf(error));
-}
-
-/** By the code of the database, or of the connection. */
-const REMEDIES: Readonly<Record<string, string>> = {
-  NO_PASSWORD: 'write the password into its address',
-  '3D000': 'make it with createdb',
-  '28000': 'make that user, or let it in (pg_hba.conf)',
-  '28P01': 'correct the password in the URL',
-  '42501': 'the user must own the database, or be allowed to create tables there',
-  ECONNREFUSED: 'start the database, or correct its address',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'use a name that is in its certificate',
-};
-const UNKNOWN_AUTHORITY = /self-signed|unable to (get|verify)/i;
-
-/** Why a node cannot start, and what to do. What only people can mend is a CodedError: no restart helps. */
-export function unusable(error: unknown): unknown {
-  if (!(error instanceof Error) || error instanceof CodedError) return error;
-  const code = 'code' in error ? String(error.code) : '';
-  const remedy = UNKNOWN_AUTHORITY.test(error.message)
-    ? 'add sslrootcert=FILE to its URL, with the certificate of its authority'
-    : // The driver has no code for that.
-      REMEDIES[/password must be a/.test(error.message) ? 'NO_PASSWORD' : code];
-  const said = remedy === REMEDIES.NO_PASSWORD ? 'it wants a password' : error.message;
-  const reason = `the database cannot be used: ${said}`;
-  const message = remedy === undefined ? reason : `${reason}; ${remedy}`;
-  const mayPass = remedy === undefined || code === 'ECONNREFUSED';
-  return mayPass
-    ? new Error(message, { cause: error })
-    : new CodedError('DatabaseUnusable', message, { cause: error });
-}
-
-/** What a client is told of an error that is no conflict and no lost connection. */
-export function refusalOf(error: unknown): unknown {
-  // Disk full, or out of memory on the server.
-  return ['53100', '53200'].includes(stateOf(error))
-    ? nodeError('NoSpace', errorMessage(error))
-    : error;
 }

@@ -1,4 +1,5 @@
-import { type Connections, isConflict, isLost, WRITE_SILENCE_MS } from './connections.ts';
+import { type Connections, WRITE_SILENCE_MS } from './connections.ts';
+import { isConflict, isLost } from './errors.ts';
 import { KEPT_TURNS } from './history-cleaner.ts';
 import type { Ready } from './next-batch.ts';
 

@@ -1,7 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { numberOf } from './columns.ts';
-import { type Connections, isLost } from './connections.ts';
+import type { Connections } from './connections.ts';
 import type { Deadlines, Expiring } from './deadlines.ts';
+import { isLost } from './errors.ts';
 
 const RETRY_MS = 50;
 

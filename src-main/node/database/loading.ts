@@ -9,6 +9,7 @@ import { arrayOf, type RowReader } from './binary.ts';
 import { countIn, END } from './blocks.ts';
 import { prepared, type Session, type SqlValue } from './connections.ts';
 import type { Gets } from './gets.ts';
+import { decodeBatchName, HEAD_MISSING, type Head, LAST_BATCH, readHead } from './head.ts';
 import {
   type KeysAt,
   type KnownKeys,
@@ -20,16 +21,6 @@ import { LoadedCounts } from './loaded-counts.ts';
 import { LoadedRows } from './loaded-rows.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
 import type { WantedSpan, Wants } from './wants.ts';
-
-/** The row that orders everything, as it was when something was read or written. */
-export interface Head {
-  turn: number;
-  revision: number;
-  /** -1 if nothing was ever compacted, as in etcd. */
-  compacted: number;
-  /** The turn in which access control or alarms changed last. */
-  settings: number;
-}
 
 /** Thrown for a read at a revision that the same batch has just made: it has to wait for the next one. */
 export const TOO_NEW = new CodedError('TooNew', 'this revision is not written yet');
@@ -46,16 +37,14 @@ const COLUMNS = VERSION_COLUMNS.join(', ');
 const WITHOUT_VALUE = COLUMNS.replace('value', 'NULL::bytea AS value');
 
 /** In the columns of a key. */
-function numbers(first: string, second = '0', third = '0', fourth = '0'): string {
-  return `NULL::bytea, NULL::bytea, ${first}::int8, ${second}::int8, 0, ${third}::int8, ${fourth}::int8`;
+function numbers(first: string, second = '0'): string {
+  return `NULL::bytea, NULL::bytea, ${first}::int8, ${second}::int8, 0, 0::int8, 0::int8`;
 }
 
-function numbersOf(row: RowReader): [bigint, number, number, number] {
+function numbersOf(row: RowReader): [bigint, number] {
   row.bytes();
   row.bytes();
-  const [first, second] = [row.int8(), row.number()];
-  row.int4();
-  return [first, second, row.number(), row.number()];
+  return [row.int8(), row.number()];
 }
 
 /** The keys of one moment: as they are, and as they were at older revisions. */
@@ -157,26 +146,11 @@ export class LoadedState {
     if (this.#present !== undefined) statement.add(this.#present, undefined);
     for (const [revision, rows] of this.#past) statement.add(rows, revision);
     await statement.run(session);
-    assert(this.#head !== undefined, LOST);
+    assert(this.#head !== undefined, HEAD_MISSING);
     known?.follow(changes, this.head.revision);
     for (const { all } of gets) known?.learn(all, this.head.revision);
     return this.head;
   }
-}
-
-const LOST = 'the database has lost the head of the cluster';
-
-/** What most reads ask, and nothing else. */
-const HEAD = { name: 'head', text: 'SELECT turn, revision, compacted, settings FROM head' };
-
-async function readHead(session: Session): Promise<Head> {
-  let head: Head | undefined;
-  await session.read(HEAD, (row) => {
-    const [turn, revision, compacted] = [row.number(), row.number(), row.number()];
-    head = { turn, revision, compacted, settings: row.number() };
-  });
-  assert(head !== undefined, LOST);
-  return head;
 }
 
 function keysIn(
@@ -216,10 +190,12 @@ class LoadStatement {
 
   head(take: (head: Head) => void): void {
     this.#parts.push({
-      select: `${numbers('turn', 'revision', 'compacted', 'settings')} FROM head`,
+      select: `NULL::bytea, ${LAST_BATCH}, turn, revision, 0, compacted, settings FROM head`,
       take: (row) => {
-        const [turn, revision, compacted, settings] = numbersOf(row);
-        take({ turn: Number(turn), revision, compacted, settings });
+        row.bytes();
+        const [lastBatch, turn, revision] = [decodeBatchName(row), row.number(), row.number()];
+        row.int4();
+        take({ turn, revision, compacted: row.number(), settings: row.number(), lastBatch });
       },
     });
   }

@@ -9,6 +9,7 @@ import {
 } from '../storage/schema/revisions.ts';
 import { arrayOf } from './binary.ts';
 import type { Session } from './connections.ts';
+import { BATCH_NAME, decodeBatchName } from './head.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
 import { nameOf } from './wants.ts';
@@ -26,6 +27,8 @@ export interface LogPage {
   last: number;
   /** In which `last` was written. */
   turn: number;
+  /** Identifies the row of `last`, as in `Head`. */
+  lastBatch: string;
   events: LogEvent[];
   /** The turn in which access control or alarms had changed last when this was read. */
   settings: number;
@@ -37,14 +40,15 @@ export async function readPage(session: Session, from: number): Promise<LogPage 
   const statement = {
     name: 'log',
     text:
-      'SELECT first, last, events, (SELECT settings FROM head), turn FROM log ' +
+      `SELECT first, last, events, (SELECT settings FROM head), turn, ${BATCH_NAME} FROM log ` +
       `WHERE last >= $1 AND first <= last ORDER BY last, turn LIMIT ${ROWS}`,
     values: [from],
   };
   await session.read(statement, (row) => {
     const [first, last] = [row.number(), row.number()];
     const events = decodeEvents(Buffer.from(row.bytes() ?? []));
-    rows.push({ first, last, events, settings: row.number(), turn: row.number() });
+    const [settings, turn] = [row.number(), row.number()];
+    rows.push({ first, last, events, settings, turn, lastBatch: decodeBatchName(row) });
   });
   const [start] = rows;
   const end = rows.at(-1);
@@ -54,6 +58,7 @@ export async function readPage(session: Session, from: number): Promise<LogPage 
     first: first === FIRST_CHANGE ? from : Math.max(first, from),
     last: end.last,
     turn: end.turn,
+    lastBatch: end.lastBatch,
     events: rows.flatMap(({ events }) => events).filter(({ place }) => revisionMain(place) >= from),
     settings,
   };

@@ -2,9 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { type Applied, type Asked, applyAll } from './applying.ts';
 import { statementOf } from './batch-statement.ts';
 import type { Statement } from './connections.ts';
+import { batchName, type Head } from './head.ts';
 import { hintRequest } from './hints.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { type Head, LoadedState } from './loading.ts';
+import { LoadedState } from './loading.ts';
 import type { SettingTables } from './settings.ts';
 
 /** A batch that has been run in memory, and only has to be sent. */
@@ -23,8 +24,9 @@ export function readyOf(batch: readonly Asked[], state: LoadedState, applied: Ap
   return { id, batch, state, applied, statement };
 }
 
-export function headAfter({ state: { head }, applied: { revision, compacted } }: Ready): Head {
-  return { ...head, turn: head.turn + 1, revision, compacted };
+export function headAfter({ id, state: { head }, applied: { revision, compacted } }: Ready): Head {
+  const turn = head.turn + 1;
+  return { ...head, turn, revision, compacted, lastBatch: batchName(revision, turn, id) };
 }
 
 /**

@@ -21,8 +21,10 @@ import { nodeStatus } from '../server/node-status.ts';
 import type { StoreSize } from '../storage/types.ts';
 import { ETCD_API_VERSION } from '../version.ts';
 import { systemFiles } from '../wal/files.ts';
-import { Connections, untilDone, unusable } from './connections.ts';
+import { Admission, type Handover } from './admission.ts';
+import { Connections, untilDone } from './connections.ts';
 import { Deadlines } from './deadlines.ts';
+import { unusable } from './errors.ts';
 import { HistoryCleaner } from './history-cleaner.ts';
 import { hasLongKey } from './key-length.ts';
 import { KnownKeys } from './known-keys.ts';
@@ -32,8 +34,8 @@ import { Outage } from './outage.ts';
 import { Reader } from './reader.ts';
 import { DatabaseReads } from './reads.ts';
 import { restoreDatabase } from './restore.ts';
-import { type ClusterIdentity, openSchema } from './schema.ts';
-import { Seen } from './seen.ts';
+import type { ClusterIdentity } from './schema.ts';
+import { type OnReset, Seen } from './seen.ts';
 import { Settings } from './settings.ts';
 import { hashHistory, writeSnapshot } from './snapshot.ts';
 import { Sweeper } from './sweeper.ts';
@@ -53,8 +55,10 @@ export interface DatabaseNodeDeps {
   url: string;
   clock: Clock;
   logger: Logger;
-  /** The database has lost what it had committed: all that is known here must be forgotten. */
-  onLoss(reason: string): void;
+  /** Called once if the node's state can no longer be trusted. The caller must stop the node and open another. */
+  onReset: OnReset;
+  /** The `handover` of the node that this one replaces. */
+  previous?: Handover | undefined;
 }
 
 /** One of any number of nodes that keep their keys in one database, and nothing themselves. */
@@ -70,6 +74,7 @@ export class DatabaseNode implements ServedNode {
   readonly keepsNothing = true;
   readonly #connections: readonly Connections[];
   readonly #seen: Seen;
+  readonly #admission: Admission;
   readonly #reader: Reader;
   readonly #writer: Writer;
   readonly #tail: Tail;
@@ -85,25 +90,34 @@ export class DatabaseNode implements ServedNode {
   /** Connects, and makes the tables if there are none. */
   static async open(deps: DatabaseNodeDeps): Promise<DatabaseNode> {
     const { url, config, logger } = deps;
+    const seen = new Seen(deps.onReset);
+    const admission = new Admission(seen, logger, deps.previous);
     const connect = (max: number) =>
-      new Connections(url, config.name, max, (error) =>
-        logger.debug('an idle connection to the database has ended', { reason: error.message }),
+      new Connections(
+        url,
+        config.name,
+        max,
+        (error) =>
+          logger.debug('an idle connection to the database has ended', { reason: error.message }),
+        (session) => admission.admit(session),
       );
     const connections = connect(READ_CONNECTIONS);
     // Of its own, so that long reads do not keep it waiting.
     const forWrites = connect(1);
     try {
-      const identity = await connections.session(openSchema, SCHEMA_MS).catch((error: unknown) => {
-        throw unusable(error);
-      });
+      const identity = await connections
+        .session((session) => admission.open(session), SCHEMA_MS)
+        .catch(cannotStart);
       if (config.restoreFrom !== undefined) {
         const restored = await restoreDatabase(connections, config.restoreFrom);
         if (restored !== undefined) logger.info('restored from a snapshot', { ...restored });
         else logger.warn('the database has been written to before: the snapshot is not read');
       }
-      const node = new DatabaseNode(deps, connections, forWrites, identity);
-      await node.#nodes.start();
-      await node.linearizableRead();
+      const node = new DatabaseNode({ ...deps, seen, admission }, connections, forWrites, identity);
+      await node.linearizableRead().catch(cannotStart);
+      // The first connection was admitted before the node knew its database.
+      await connections.session((session) => admission.verify(session)).catch(cannotStart);
+      await node.#nodes.start().catch(cannotStart);
       node.#sweeper.start();
       node.#compactor.start();
       return node;
@@ -114,12 +128,12 @@ export class DatabaseNode implements ServedNode {
   }
 
   private constructor(
-    deps: DatabaseNodeDeps,
+    deps: DatabaseNodeDeps & { seen: Seen; admission: Admission },
     connections: Connections,
     forWrites: Connections,
     identity: ClusterIdentity,
   ) {
-    const { config, clock, logger, onLoss } = deps;
+    const { config, clock, logger, seen } = deps;
     const { clusterId, secret } = identity;
     this.clusterId = clusterId;
     this.tokenSecret = secret;
@@ -127,9 +141,8 @@ export class DatabaseNode implements ServedNode {
     const { maxTxnOps, maxRequestBytes } = config;
     this.limits = { maxTxnOps, maxRequestBytes, minLeaseTtlSeconds: MIN_LEASE_TTL_SECONDS };
     this.#connections = [connections, forWrites];
-    const settings = new Settings();
+    const settings = new Settings(seen);
     const deadlines = new Deadlines(clock);
-    const seen = new Seen(onLoss);
     const outage = new Outage(logger, clock);
     const known = new KnownKeys();
     const shared = { connections, settings, seen, known, clock, deadlines, logger, outage };
@@ -138,6 +151,7 @@ export class DatabaseNode implements ServedNode {
     this.#outage = outage;
     this.#clock = clock;
     this.#seen = seen;
+    this.#admission = deps.admission;
     this.#tail = tail;
     this.#reader = new Reader(shared);
     this.#writer = new Writer({
@@ -182,6 +196,10 @@ export class DatabaseNode implements ServedNode {
   readonly leaderChanges = 0;
   readonly quotaBytes = 0;
   readonly roundTrips: NodeMetrics['roundTrips'] = new Map();
+
+  get handover(): Handover | undefined {
+    return this.#admission.handover;
+  }
 
   get proposals(): { pending: number; failed: number } {
     return this.#writer.proposals;
@@ -302,6 +320,10 @@ export class DatabaseNode implements ServedNode {
     const request = { $case: 'compaction', value: { revision, physical: false } } as const;
     this.#writer.write(request, MEMBER).catch(() => {});
   }
+}
+
+function cannotStart(error: unknown): never {
+  throw unusable(error);
 }
 
 /** A call that makes no sense for such a node, and what to do instead. */

@@ -1,11 +1,13 @@
 import type { Clock } from '../../base/clock.ts';
 import { isNodeError } from '../errors.ts';
-import { type Connections, isConflict, isLost, type Session } from './connections.ts';
+import type { Connections, Session } from './connections.ts';
 import type { Deadlines, Expiring } from './deadlines.ts';
+import { isConflict, isLost } from './errors.ts';
 import { type Get, Gets } from './gets.ts';
+import type { Head } from './head.ts';
 import type { KnownKeys } from './known-keys.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
-import { type Head, LoadedState } from './loading.ts';
+import { LoadedState } from './loading.ts';
 import type { Seen } from './seen.ts';
 import type { Settings } from './settings.ts';
 

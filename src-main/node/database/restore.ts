@@ -11,8 +11,9 @@ import type { TableName } from '../storage/types.ts';
 import { statementOf } from './batch-statement.ts';
 import { splitBlocks } from './blocks.ts';
 import type { Connections, Session } from './connections.ts';
+import type { Head } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
-import { type Head, LoadedState } from './loading.ts';
+import { LoadedState } from './loading.ts';
 import type { LogEvent } from './log-events.ts';
 
 /** Changes that are written together. */

@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import pg from 'pg';
 import { CodedError } from '../../base/errors.ts';
 import { splitBlocks } from './blocks.ts';
 import { bytesOf, idOf } from './columns.ts';
-import { isConflict, type Session } from './connections.ts';
+import type { Session } from './connections.ts';
+import { isConflict, RefusedConnection } from './errors.ts';
 
 /** Raised when a node of an older version could no longer work with the tables. 2 has `block`. */
 const FORMAT = 2;
@@ -80,9 +82,61 @@ async function refuseForeignTables(session: Session): Promise<void> {
   });
 }
 
+/** Lists the schemas in which this user has the tables of a cluster. */
+const OUR_SCHEMAS =
+  'SELECT nspname FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = relnamespace ' +
+  "JOIN pg_attribute ON attrelid = c.oid WHERE relname = 'head' AND attname = 'turn' " +
+  "AND has_table_privilege(session_user, c.oid, 'SELECT') ORDER BY nspname";
+
+/**
+ * Returns the schema that has the tables, or that should get them. A changed search_path must not lead to new, empty tables,
+ * because authentication would be off in them.
+ */
+export async function findSchema(session: Session): Promise<string> {
+  const names = async (text: string) => (await session.run({ text })).map(([name]) => name ?? '');
+  const path = await names('SELECT pg_catalog.unnest(pg_catalog.current_schemas(false))');
+  await useSchema(session, 'pg_catalog');
+  const ours = await names(OUR_SCHEMAS);
+  const schema = path.find((name) =>
+    ours.length > 0 ? ours.includes(name) : name !== 'pg_catalog',
+  );
+  if (schema !== undefined) return schema;
+  throw new CodedError(
+    'DatabaseUnusable',
+    `the search_path of the database user does not include the schema ${ours[0] ?? 'public'}`,
+    { hint: 'Add the schema to search_path, and grant the user access to it.' },
+  );
+}
+
+export async function useSchema(session: Session, schema: string): Promise<void> {
+  await session.run({ text: `SET search_path = ${pg.escapeIdentifier(schema)}` });
+}
+
+/** A dump restores `head` before `setting`, and primary keys after all rows. Until then authentication would seem to be off. */
+export async function requireCompleteTables(session: Session): Promise<void> {
+  const keys = await session.run({
+    text: "SELECT 1 FROM pg_index WHERE indrelid = to_regclass('setting') AND indisprimary",
+  });
+  if (keys.length === 0)
+    throw new RefusedConnection(
+      'the tables are missing or incomplete',
+      'finish restoring the database',
+    );
+}
+
+/** A first start that was interrupted leaves some tables, but `head` has no row then. */
+async function refuseIncompleteTables(session: Session): Promise<void> {
+  const [[hasHead, hasSetting] = []] = await session.run({
+    text: "SELECT to_regclass('head') IS NOT NULL, to_regclass('setting') IS NOT NULL",
+  });
+  const rows = hasHead === 't' ? await session.run({ text: 'SELECT 1 FROM head' }) : [];
+  if (hasSetting === 't' || rows.length > 0) await requireCompleteTables(session);
+}
+
 /** Makes the tables in a database that has none. */
 export async function openSchema(session: Session): Promise<ClusterIdentity> {
   await refuseForeignTables(session);
+  await refuseIncompleteTables(session);
   const [[version = ''] = []] = await session.run({ text: 'SELECT version()' });
   // There the first column of a key is hashed unless it says so, and ranges of keys would be read from every tablet.
   const order = /yugabyte|-YB-/i.test(version ?? '') ? 'ASC' : '';

@@ -1,13 +1,36 @@
-import type { Head } from './loading.ts';
+import { nodeError } from '../errors.ts';
+import type { Head } from './head.ts';
 
-/** How far the database has come, as far as this node knows. */
+/**
+ * How far the revision is advanced after commits were lost. It must exceed the number of lost revisions; etcd recommends the
+ * same value for `--bump-revision`.
+ */
+export const REVISION_BUMP = 1_000_000_000;
+
+/**
+ * Why a node must discard its state: the database has lost commits, it may have lost commits but no longer has the log rows
+ * that would show it, or its access settings cannot be decoded.
+ */
+export type ResetCause = 'lost' | 'unverified' | 'undecodable';
+export type OnReset = (reason: string, cause: ResetCause) => void;
+
+export const BUMPED = 'another node has noticed it and advanced the revision';
+
+/**
+ * The newest state of the database that this node has observed. Every result passes through here before a client or a cache
+ * gets it, so that nothing from a different history is used.
+ */
 export class Seen {
-  #head: Head = { turn: -1, revision: 1, compacted: -1, settings: -1 };
-  readonly #onLoss: (reason: string) => void;
+  #head: Head = { turn: -1, revision: 1, compacted: -1, settings: -1, lastBatch: '' };
+  #isReset = false;
+  readonly #onReset: OnReset;
 
-  /** `onLoss` hears of it when the database has gone back: a failover has lost what was committed. */
-  constructor(onLoss: (reason: string) => void) {
-    this.#onLoss = onLoss;
+  constructor(onReset: OnReset) {
+    this.#onReset = onReset;
+  }
+
+  get head(): Head {
+    return this.#head;
   }
 
   get turn(): number {
@@ -22,19 +45,40 @@ export class Seen {
     return this.#head.compacted;
   }
 
-  /** `from` is the turn that was known when the statement was sent: answers may overtake each other. */
-  saw(head: Head, from: number): void {
-    if (head.turn < from) {
-      this.#onLoss(`the database is at turn ${head.turn} and was at ${from} before`);
-    } else if (head.turn >= this.#head.turn) this.#head = head;
+  /**
+   * Records a head that was read, or throws if it does not continue the known history. `from` is the turn that was known when
+   * the statement was sent, because responses can overtake each other; omit it for a read from an older snapshot.
+   */
+  saw(head: Head, from = -1): void {
+    const reason = this.#isReset ? '' : divergence(this.#head, head, from);
+    if (reason !== undefined) throw this.reset(reason, 'lost');
+    if (head.turn >= this.#head.turn) this.#head = head;
   }
 
-  /** The log has come to this turn, and to the revision that it ended with. It does not tell the rest. */
-  follow(turn: number, revision: number): void {
-    if (turn > this.#head.turn) this.#head = { ...this.#head, turn, revision };
+  /** Like `saw`, for a row of the log, which has only these fields. */
+  follow(turn: number, revision: number, lastBatch: string): void {
+    this.saw({ ...this.#head, turn, revision, lastBatch });
   }
 
   wrote(head: Head): void {
     if (head.turn > this.#head.turn) this.#head = head;
   }
+
+  /** Takes the node out of service: `saw` throws from now on. Returns the error for requests that are in progress. */
+  reset(reason: string, cause: ResetCause): Error {
+    if (!this.#isReset) this.#onReset(reason, cause);
+    this.#isReset = true;
+    return nodeError('Timeout');
+  }
+}
+
+/** Returns why `head` cannot follow `known`, or undefined if it can. */
+export function divergence(known: Head, head: Head, from: number): string | undefined {
+  if (known.turn < 0) return undefined;
+  if (head.turn < from) return `the database is at turn ${head.turn} and was at ${from} before`;
+  if (head.turn === known.turn && head.lastBatch !== known.lastBatch && head.lastBatch !== '') {
+    return `the database has a different commit at revision ${head.revision}`;
+  }
+  // This node may have seen more of the lost revisions than the node that advanced the revision.
+  return head.revision - known.revision > REVISION_BUMP / 2 ? BUMPED : undefined;
 }

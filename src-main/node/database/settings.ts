@@ -1,13 +1,21 @@
+import { assert } from '../../base/assert.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { AlarmTable } from '../alarm/alarm-table.ts';
 import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';
 import type { TableName } from '../storage/types.ts';
-import { bytesOf, numberOf } from './columns.ts';
 import type { Session } from './connections.ts';
+import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
+import type { Seen } from './seen.ts';
+import { checkSettingRows, type SettingRow } from './setting-rows.ts';
 
 /** Tables that every node has in memory as a whole, since they are small and each request asks them. */
 export const SETTINGS: ReadonlySet<TableName> = new Set<TableName>(['meta', 'alarms']);
+
+const READ = {
+  text: `SELECT ${HEAD_COLUMNS}, kind, key, value FROM head LEFT JOIN setting ON true`,
+};
 
 export interface SettingTables {
   readonly users: AccessTable;
@@ -26,10 +34,12 @@ export class Settings implements SettingTables {
   readonly users: AccessTable;
   readonly access: Access;
   readonly alarms: AlarmTable;
+  readonly #seen: Seen;
   #turn = -1;
   #refreshing: Promise<void> | undefined;
 
-  constructor() {
+  constructor(seen: Seen) {
+    this.#seen = seen;
     const { users, access, alarms } = tablesIn(this.#rows);
     this.users = users;
     this.access = access;
@@ -60,18 +70,28 @@ export class Settings implements SettingTables {
     return copy;
   }
 
+  /** Replaces the settings only if all of them can be decoded; otherwise the node stops serving. */
   async #read(session: Session): Promise<void> {
-    const rows = await session.run({
-      text:
-        'SELECT settings, NULL, NULL::bytea, NULL::bytea FROM head UNION ALL ' +
-        'SELECT 0, kind, key, value FROM setting',
+    let head: Head | undefined;
+    const rows: SettingRow[] = [];
+    await session.read(READ, (row) => {
+      head = decodeHead(row);
+      const [kind, key, value] = [row.bytes(), row.bytes() ?? [], row.bytes() ?? []];
+      if (kind === undefined) return;
+      rows.push({ kind: kind.toString(), key: Buffer.from(key), value: Buffer.from(value) });
     });
-    this.#rows.clear();
-    for (const [turn, kind, key, value] of rows) {
-      if (kind === null) this.#turn = numberOf(turn);
-      else this.#rows.learn(kind as TableName, bytesOf(key), bytesOf(value));
+    assert(head !== undefined, HEAD_MISSING);
+    this.#seen.saw(head);
+    try {
+      checkSettingRows(rows, this.users.isUsed);
+    } catch (error) {
+      this.#seen.reset(errorMessage(error), 'undecodable');
+      throw error;
     }
+    this.#rows.clear();
+    for (const { kind, key, value } of rows) this.#rows.learn(kind as TableName, key, value);
     this.users.load();
     this.alarms.load();
+    this.#turn = head.settings;
   }
 }

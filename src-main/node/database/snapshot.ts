@@ -16,8 +16,9 @@ import { encodeLease } from '../storage/schema/small-tables.ts';
 import type { Row } from '../storage/types.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections, Session } from './connections.ts';
+import type { Head } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
-import { type Head, LoadedState } from './loading.ts';
+import { LoadedState } from './loading.ts';
 import type { Settings } from './settings.ts';
 import { hashedRows, historyRows } from './snapshot-rows.ts';
 

@@ -182,8 +182,9 @@ export class Tail implements WatchHub {
 
   /** Who may see these changes is known here once they are handed out: another node may have taken a right away. */
   async #read(from: number): Promise<LogPage | undefined> {
-    const { connections, settings } = this.#deps;
+    const { connections, settings, seen } = this.#deps;
     const page = await readPage(connections, from);
+    if (page !== undefined) seen.follow(page.turn, page.last, page.lastBatch);
     while (page !== undefined && !settings.areOf(page.settings)) {
       await settings.refresh(connections);
     }
@@ -217,8 +218,7 @@ export class Tail implements WatchHub {
     this.#hub.reload();
   }
 
-  #publish({ last, turn, events }: LogPage, replaced: ReplacedVersions): void {
-    this.#deps.seen.follow(turn, last);
+  #publish({ last, events }: LogPage, replaced: ReplacedVersions): void {
     let changes: Change[] = [];
     for (const [i, { place, row }] of events.entries()) {
       const revision = revisionMain(place);
@@ -259,6 +259,7 @@ export class Tail implements WatchHub {
         first: from,
         last,
         turn: 0,
+        lastBatch: '',
         events: [],
         settings: 0,
       };

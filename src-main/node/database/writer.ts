@@ -1,4 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { Logger } from '../../base/logger.ts';
 import type { Asker } from '../../proto/raftdeck/internal.ts';
 import type { Caller } from '../api/backend.ts';
 import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/types.ts';
@@ -6,19 +8,14 @@ import { nodeError } from '../errors.ts';
 import type { DatabaseFigures } from '../metrics/database-figures.ts';
 import type { KvOperations } from '../mvcc/types.ts';
 import { type Answer, type Applied, applyAll, changesSettings } from './applying.ts';
-import {
-  type Connections,
-  isConflict,
-  isLost,
-  refusalOf,
-  type Session,
-  WRITE_SILENCE_MS,
-} from './connections.ts';
+import { type Connections, type Session, WRITE_SILENCE_MS } from './connections.ts';
 import type { Deadlines } from './deadlines.ts';
+import { isConflict, isLost, refusalOf } from './errors.ts';
 import { fateOf } from './fate.ts';
+import { type Head, isSameHead } from './head.ts';
 import { hintRequest } from './hints.ts';
 import type { KnownKeys } from './known-keys.ts';
-import { type Head, LoadedState } from './loading.ts';
+import { LoadedState } from './loading.ts';
 import { headAfter, type Ready, readyAfter, readyOf } from './next-batch.ts';
 import type { Seen } from './seen.ts';
 import type { Settings } from './settings.ts';
@@ -51,6 +48,7 @@ export interface WriterDeps {
   clock: Clock;
   deadlines: Deadlines;
   figures: DatabaseFigures;
+  logger: Logger;
   /** Called after each batch that was written. */
   onWritten(): void;
 }
@@ -147,16 +145,21 @@ export class Writer {
     return true;
   }
 
-  /** Until each of them is answered, whatever happens to the database meanwhile. */
+  /**
+   * Writes a batch, and retries while the database is unavailable. Rejects only if the batch is known not to be written: once
+   * it was sent, any error can hide a commit, so every error leads to the outcome check.
+   */
   async #finish(batch: Waiting[], next?: Next): Promise<void> {
     let sent: Ready | undefined;
+    /** An error that a retry would only repeat. */
+    let failure: unknown;
     for (;;) {
-      const left = batch.filter(({ isOver, caller }) => !isOver && caller?.aborted !== true);
-      // Whether a write was done has to be known before anything is written again.
-      if (left.length === 0 && sent === undefined) return;
       try {
         if (sent !== undefined && (await this.#settle(batch, sent))) return;
         sent = undefined;
+        if (failure !== undefined) break;
+        const left = batch.filter(({ isOver, caller }) => !isOver && caller?.aborted !== true);
+        if (left.length === 0) return;
         await this.#writeAll(left, next, (write) => {
           sent = write;
           batch = left;
@@ -164,17 +167,27 @@ export class Writer {
         return;
       } catch (error) {
         if (isConflict(error)) this.#deps.figures.lostRaces++;
-        else if (!isLost(error)) throw error;
-        if (batch.every(({ isOver }) => isOver)) return;
+        else if (!isLost(error) && failure === undefined) {
+          failure = error;
+          continue;
+        }
+        if (batch.every(({ isOver }) => isOver)) {
+          this.#deps.logger.warn('a write has timed out', { reason: errorMessage(error) });
+          return;
+        }
         await new Promise<void>((resolve) => this.#deps.clock.setTimer(RETRY_MS, resolve));
       }
     }
+    throw failure;
   }
 
   /** False if it was not written, and may be sent again. */
   async #settle(batch: Waiting[], sent: Ready): Promise<boolean> {
     const fate = await fateOf(sent, this.#deps.connections);
-    if (fate === 'written') this.#answer(batch, sent.applied);
+    if (fate === 'written') {
+      this.#deps.seen.wrote(headAfter(sent));
+      await this.#answer(batch, sent.applied);
+    }
     if (fate === 'unknown') for (const one of batch) one.fail(nodeError('Timeout'));
     return fate !== 'lost';
   }
@@ -185,15 +198,13 @@ export class Writer {
     next: Next | undefined,
     onSend: (sent: Ready) => void,
   ): Promise<void> {
-    const { connections, settings } = this.#deps;
-    const applied = await connections.session(
+    const applied = await this.#deps.connections.session(
       async (session) =>
         (await this.#writeAlone(session, batch, next, onSend)) ??
         (await this.#writeLocked(session, batch, onSend)),
       WRITE_SILENCE_MS,
     );
-    if (batch.some(changesSettings)) await settings.refresh(connections);
-    this.#answer(batch, applied);
+    await this.#answer(batch, applied);
   }
 
   /**
@@ -219,7 +230,7 @@ export class Writer {
     const { state, applied, statement } = ready;
     if (statement === undefined) {
       // What was read has to be true, too.
-      return (await state.load(session)).turn === turn ? applied : undefined;
+      return isSameHead(await state.load(session), last.head) ? applied : undefined;
     }
     this.#last = undefined;
     onSend(ready);
@@ -239,7 +250,7 @@ export class Writer {
     state.recall(this.#deps.known, head);
     for (;;) {
       if (state.isWanting) await state.load(session);
-      if (state.head.turn !== head.turn || state.present.rowCount > MAX_KEYS) return undefined;
+      if (!isSameHead(state.head, head) || state.present.rowCount > MAX_KEYS) return undefined;
       const applied = applyAll(state, this.#deps.settings, batch);
       if (applied !== undefined) return readyOf(batch, state, applied);
     }
@@ -295,7 +306,9 @@ export class Writer {
     const now = headAfter(ready);
     seen.wrote(now);
     if (isAlone) known.wrote(head.revision + 1, now.revision, present.events);
-    this.#last = { id: ready.id, head: now, isAlone, connection: connections.opened };
+    // Only a write under the lock checks that the settings in memory are current.
+    const needsLock = !isAlone || ready.batch.some(changesSettings);
+    this.#last = { id: ready.id, head: now, isAlone: !needsLock, connection: connections.opened };
   }
 
   async #apply(session: Session, state: LoadedState, batch: Waiting[]): Promise<Applied> {
@@ -311,7 +324,8 @@ export class Writer {
     }
   }
 
-  #answer(batch: Waiting[], { answers, operations }: Applied): void {
+  async #answer(batch: Waiting[], { answers, operations }: Applied): Promise<void> {
+    if (batch.some(changesSettings)) await this.#deps.settings.refresh(this.#deps.connections);
     for (const kind of ['put', 'delete', 'range', 'txn'] as const) {
       this.operations[kind] += operations[kind];
     }

@@ -1,0 +1,68 @@
+import type { Logger } from '../../base/logger.ts';
+import type { Session } from './connections.ts';
+import { bumpRevision, compareHistory, type Lineage } from './lineage.ts';
+import { type ClusterIdentity, findSchema, openSchema, useSchema } from './schema.ts';
+import type { Seen } from './seen.ts';
+import { durabilityWarnings } from './session-settings.ts';
+
+/** What a node passes to its successor when it discards its state. */
+export interface Handover extends Lineage {
+  schema: string;
+}
+
+/** Checks each new connection before its first use: it must lead to the same tables, cluster and history as earlier ones. */
+export class Admission {
+  readonly #seen: Seen;
+  readonly #logger: Logger;
+  readonly #previous: Handover | undefined;
+  readonly #warned = new Set<string>();
+  #schema: string | undefined;
+  #identity: ClusterIdentity | undefined;
+  #instance = '';
+
+  constructor(seen: Seen, logger: Logger, previous: Handover | undefined) {
+    this.#seen = seen;
+    this.#logger = logger;
+    this.#previous = previous;
+    this.#schema = previous?.schema;
+  }
+
+  /** Undefined until the database is open. */
+  get handover(): Handover | undefined {
+    if (this.#identity === undefined || this.#schema === undefined) return undefined;
+    const { head } = this.#seen;
+    return { ...this.#identity, schema: this.#schema, instance: this.#instance, head };
+  }
+
+  async admit(session: Session): Promise<void> {
+    this.#schema ??= await findSchema(session);
+    await useSchema(session, this.#schema);
+    const [warnings] = await Promise.all([durabilityWarnings(session), this.verify(session)]);
+    for (const warning of warnings) {
+      if (!this.#warned.has(warning)) this.#logger.warn(warning);
+      this.#warned.add(warning);
+    }
+  }
+
+  /** Opens the tables. If the predecessor has seen commits that are gone, the revision is advanced first. */
+  async open(session: Session): Promise<ClusterIdentity> {
+    const previous = this.#previous;
+    if (previous !== undefined && (await compareHistory(session, previous)).mismatch) {
+      const revision = await bumpRevision(session, previous.head.revision);
+      if (revision !== undefined) {
+        this.#logger.warn('advanced the revision and compacted all earlier ones', { revision });
+      }
+    }
+    this.#identity = await openSchema(session);
+    return this.#identity;
+  }
+
+  /** Resets the node and throws unless the database has everything that the node has seen. */
+  async verify(session: Session): Promise<void> {
+    const known = this.handover;
+    if (known === undefined) return;
+    const { instance, mismatch } = await compareHistory(session, known);
+    if (mismatch !== undefined) throw this.#seen.reset(mismatch.reason, mismatch.cause);
+    this.#instance = instance;
+  }
+}

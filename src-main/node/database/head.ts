@@ -1,0 +1,55 @@
+import { assert } from '../../base/assert.ts';
+import type { RowReader } from './binary.ts';
+import type { Session } from './connections.ts';
+
+/** The row that orders everything, as it was when something was read or written. */
+export interface Head {
+  turn: number;
+  revision: number;
+  /** -1 if nothing was ever compacted, as in etcd. */
+  compacted: number;
+  /** The turn in which access control or alarms changed last. */
+  settings: number;
+  /**
+   * Identifies the newest row of `log` as "last turn batch"; empty if there is none. A failover can hand out turns and
+   * revisions twice, but a batch id is random and so belongs to one history.
+   */
+  lastBatch: string;
+}
+
+export const HEAD_MISSING = 'the database has lost the head of the cluster';
+
+/** An expression for `lastBatch`, over a row of `log`. */
+export const BATCH_NAME = "concat_ws(' ', log.last, log.turn, log.batch)::bytea";
+export const LAST_BATCH: string = `(SELECT ${BATCH_NAME} FROM log ORDER BY last DESC, turn DESC LIMIT 1)`;
+/** The columns that `decodeHead` reads. */
+export const HEAD_COLUMNS: string = `turn, revision, compacted, settings, ${LAST_BATCH}`;
+
+export function isSameHead(a: Head, b: Head): boolean {
+  return a.turn === b.turn && a.lastBatch === b.lastBatch;
+}
+
+export function batchName(last: number, turn: number, id: string): string {
+  return `${last} ${turn} ${id}`;
+}
+
+export function decodeBatchName(row: RowReader): string {
+  return row.bytes()?.toString('latin1') ?? '';
+}
+
+export function decodeHead(row: RowReader): Head {
+  const [turn, revision, compacted] = [row.number(), row.number(), row.number()];
+  return { turn, revision, compacted, settings: row.number(), lastBatch: decodeBatchName(row) };
+}
+
+/** Most reads need only this statement. */
+const HEAD = { name: 'head', text: `SELECT ${HEAD_COLUMNS} FROM head` };
+
+export async function readHead(session: Session): Promise<Head> {
+  let head: Head | undefined;
+  await session.read(HEAD, (row) => {
+    head = decodeHead(row);
+  });
+  assert(head !== undefined, HEAD_MISSING);
+  return head;
+}

@@ -75,7 +75,8 @@ export default (): Configuration => {
       runAsNode: true,
       enableNodeOptionsEnvironmentVariable: false,
       enableNodeCliInspectArguments: false,
-      enableCookieEncryption: true,
+      // The window has no cookies. Encrypting them would open the keychain at every start, which may prompt the user.
+      enableCookieEncryption: false,
       enableEmbeddedAsarIntegrityValidation: true,
       onlyLoadAppFromAsar: true,
       // Pages come from app://, never from file://.

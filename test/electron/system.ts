@@ -43,35 +43,39 @@ export const powerMonitor = emitting(
   {} satisfies Members<PowerMonitor>,
 );
 
-/** As a keyring that holds one key for the app. It is in the window's profile here, and no secret. */
-const PREFIX = Buffer.from('v11');
+/**
+ * docs/api/safe-storage.md. RAFTDECK_TEST_KEYRING is `none` on a desktop that Electron knows no keyring for, and
+ * `stopped` on one whose secret service is not running. Both fall back to Chromium's fixed key, tagged v10.
+ */
+const keyring = (): string | undefined => process.env.RAFTDECK_TEST_KEYRING;
 
-function keyringKey(): Buffer {
+function keyOf(tag: string): Buffer {
+  // The keyring is a file in the window's profile. It exists once the app has used safeStorage.
   const file = join(app.getPath('userData'), 'test-keyring');
   if (!existsSync(file)) writeFileSync(file, randomBytes(32), { mode: 0o600 });
-  return readFileSync(file);
+  if (tag === 'v10') return Buffer.alloc(32, 'peanuts');
+  if (tag === 'v11' && keyring() === undefined) return readFileSync(file);
+  throw new Error('Error while decrypting');
 }
-
-/** docs/api/safe-storage.md; RAFTDECK_TEST_KEYRING=none is a desktop without one. */
-const hasKeyring = process.env.RAFTDECK_TEST_KEYRING !== 'none';
 
 export const safeStorage = strict('safeStorage', {
   getSelectedStorageBackend() {
     if (!life.isReady) return 'unknown';
-    return hasKeyring ? 'gnome_libsecret' : 'basic_text';
+    return keyring() === 'none' ? 'basic_text' : 'gnome_libsecret';
   },
-  isAsyncEncryptionAvailable: async () => life.isReady,
+  isAsyncEncryptionAvailable: async () => life.isReady && keyOf('v10').length > 0,
   async encryptStringAsync(text) {
     needsReady('safeStorage cannot be used before app is ready');
+    const tag = keyring() === undefined ? 'v11' : 'v10';
     const nonce = randomBytes(12);
-    const cipher = createCipheriv('aes-256-gcm', keyringKey(), nonce);
+    const cipher = createCipheriv('aes-256-gcm', keyOf(tag), nonce);
     const body = Buffer.concat([cipher.update(text, 'utf8'), cipher.final()]);
-    return Buffer.concat([PREFIX, nonce, cipher.getAuthTag(), body]);
+    return Buffer.concat([Buffer.from(tag), nonce, cipher.getAuthTag(), body]);
   },
   async decryptStringAsync(encrypted) {
     needsReady('safeStorage cannot be used before app is ready');
-    if (!encrypted.subarray(0, 3).equals(PREFIX)) throw new Error('Error while decrypting');
-    const decipher = createDecipheriv('aes-256-gcm', keyringKey(), encrypted.subarray(3, 15));
+    const key = keyOf(encrypted.toString('latin1', 0, 3));
+    const decipher = createDecipheriv('aes-256-gcm', key, encrypted.subarray(3, 15));
     decipher.setAuthTag(encrypted.subarray(15, 31));
     const body = [decipher.update(encrypted.subarray(31)), decipher.final()];
     return { result: Buffer.concat(body).toString(), shouldReEncrypt: false };

@@ -139,6 +139,7 @@ function checkPackage(system: System, cpu: Cpu): void {
     expect(isOn('RunAsNode')).toBe(true);
     expect(isOn('OnlyLoadAppFromAsar')).toBe(true);
     expect(isOn('EnableNodeOptionsEnvironmentVariable')).toBe(false);
+    expect(isOn('EnableCookieEncryption')).toBe(false);
     const command = join(resources, 'bin', layout.command);
     expect(readdirSync(join(resources, 'bin'))).toEqual([layout.command]);
     if (system === 'win') return;

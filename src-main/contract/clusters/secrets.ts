@@ -1,7 +1,6 @@
 /** Passwords and pasted keys: what becomes of them when the app ends. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { none } from '../fields.ts';
 
 /** By the system's keychain, in a file that a passphrase locks, or nowhere. */
 export const KEEPINGS = ['keychain', 'passphrase', 'memory'] as const;
@@ -33,7 +32,8 @@ export const SECRET_CALLS = {
 export const SECRET_STREAMS = {
   /** At once and after each change. */
   'secrets.follow': {
-    input: none,
+    /** passive: does not check the keychain, which may prompt the user. The state may then be `unchecked`. */
+    input: z.object({ passive: z.boolean().default(false) }).strict(),
     output: gives<SecretsState>(),
     effect: 'app',
   },
@@ -43,8 +43,8 @@ export interface SecretsState {
   keeping: Keeping;
   /** They wait for their passphrase, or for the desktop app if a keychain has them. */
   isLocked: boolean;
-  /** Some lie unencrypted where an earlier version put them, until somebody chooses. */
+  /** An earlier version stored some unencrypted or with a fixed key. They stay so until the user chooses. */
   areOpen: boolean;
   /** unprotected: this Linux has no keyring, and what Electron does instead protects nothing. */
-  keychain: 'ready' | 'unprotected' | 'none';
+  keychain: 'ready' | 'unprotected' | 'none' | 'unchecked';
 }

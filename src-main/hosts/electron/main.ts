@@ -69,8 +69,7 @@ async function run(): Promise<void> {
   const showFolder = () => void shell.openPath(dataDir);
   const showWindow = () => window.show();
   const options = { dataDir, hostKind: 'electron', logger, showFolder, showWindow } as const;
-  const keychain = await systemKeychain();
-  const raftdeck = await createApp({ ...options, keychain, onBusy: busyTeller() });
+  const raftdeck = await createApp({ ...options, keychain: systemKeychain, onBusy: busyTeller() });
   const followTheme = () => {
     nativeTheme.themeSource = raftdeck.settings.get().theme;
   };

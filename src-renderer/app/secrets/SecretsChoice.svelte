@@ -1,6 +1,7 @@
 <script lang="ts">
 import type { Keeping, SecretsState } from '../../../src-main/contract/clusters/secrets.ts';
 import { errorText } from '../../api/client.ts';
+import { followNewest } from '../../api/follow.ts';
 import Button from '../../components/Button.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
@@ -19,6 +20,14 @@ let again = $state('');
 let touched = $state(false);
 let running = $state(false);
 let failure = $state('');
+
+const isUnchecked = $derived(secrets.keychain === 'unchecked');
+// This stream makes the app check the keychain. The result arrives in `secrets`.
+$effect(() => {
+  if (!isUnchecked) return;
+  const stream = followNewest(app.client, 'secrets.follow', {}, { onState() {} });
+  return () => stream.close();
+});
 
 const keepings = $derived(
   (['keychain', 'passphrase', 'memory'] as const).filter(
@@ -67,6 +76,8 @@ async function keep(wanted: { keeping: Keeping; passphrase?: string }): Promise<
 
 {#if secrets.isLocked && !isElsewhere}
   <SecretsUnlock {app} />
+{:else if isUnchecked}
+  <p class="xs faint" role="status">{w('checking')}</p>
 {:else}
 <div class="choice">
   <Segments

@@ -19,7 +19,7 @@ $effect(() => {
   const onState = (state: SecretsState) => {
     app.secrets = state;
   };
-  const stream = followNewest(app.client, 'secrets.follow', {}, { onState });
+  const stream = followNewest(app.client, 'secrets.follow', { passive: true }, { onState });
   return () => stream.close();
 });
 </script>

@@ -12,6 +12,7 @@ const en = {
   text_memory: 'They are in memory alone: you log in again after a restart.',
   text_open:
     'Until you choose, those of an earlier version stay in their file. A passphrase lets them outlive a restart.',
+  checking: 'Checking the keychain…',
   noKeyring: 'This desktop has no keyring that could protect them.',
   elsewhere:
     'They are in the keychain of the desktop app, which opens them there. A choice made here forgets them.',
@@ -23,7 +24,7 @@ const en = {
   using: 'Encrypting',
   askTitle: 'Where should passwords be kept?',
   askText:
-    'Earlier versions wrote passwords and pasted keys into a file, unencrypted. They still work. Choose what becomes of them.',
+    'Earlier versions wrote passwords and pasted keys into a file without protecting them. They still work. Choose what becomes of them.',
   later: 'Later',
   lockedTitle: 'Unlock passwords and keys',
   lockedText: 'Without them you log in to each cluster by hand.',
@@ -47,6 +48,7 @@ const zh: Translation<typeof en> = {
   text_passphrase: '保存在只有口令才能打开的文件中。Raftdeck 启动时会询问口令；口令无法找回。',
   text_memory: '仅保存在内存中：重启后需要重新登录。',
   text_open: '在你选择之前，早期版本保存的内容仍留在其文件中。使用口令可在重启后继续使用。',
+  checking: '正在检查钥匙串…',
   noKeyring: '此桌面没有可以保护它们的密钥环。',
   elsewhere: '它们保存在桌面应用的钥匙串中，只能在那里打开。在此处选择会将其删除。',
   passphrase: '口令',
@@ -56,7 +58,7 @@ const zh: Translation<typeof en> = {
   use: '使用此口令',
   using: '正在加密',
   askTitle: '密码应保存在哪里？',
-  askText: '早期版本把密码和粘贴的密钥未加密地写入文件。它们仍然有效，请选择如何处理。',
+  askText: '早期版本把密码和粘贴的密钥写入了文件，但未加保护。它们仍然有效，请选择如何处理。',
   later: '以后再说',
   lockedTitle: '解锁密码和密钥',
   lockedText: '不解锁则需要逐个登录集群。',

@@ -8,7 +8,7 @@ import type { Keeping, SecretsState } from '../../../contract/clusters/secrets.t
 import { failure } from '../../shared/errors.ts';
 import { Signal } from '../../shared/signal.ts';
 import { type KeptSecrets, openPart, type Secrets, SecretsFiles } from './secrets-files.ts';
-import { newLock, openLock, type PassphraseLock, type Vault } from './vault.ts';
+import { type Keychain, newLock, openLock, type PassphraseLock, type Vault } from './vault.ts';
 
 const MIN_PASSPHRASE_CHARS = 8;
 
@@ -16,20 +16,22 @@ export interface SecretsOptions {
   /** False: nothing is written, whatever was chosen. */
   keepsSecrets?: boolean;
   /** The system's; absent where there is none, as outside of the desktop app. */
-  keychain?: Vault | 'unprotected';
+  keychain?: Keychain;
   /** For whoever cannot be asked. */
   passphrase?: string;
 }
 
 /**
  * Passwords and pasted keys of all clusters. On the disk they are locked or not at all; what an earlier version wrote
- * unencrypted is used as it is until there is a vault or somebody chooses.
+ * unencrypted or with a fixed key is used as it is until there is a vault or somebody chooses.
  */
 export class ProfileSecrets {
   readonly #files: SecretsFiles;
   readonly #options: SecretsOptions;
   readonly #changes = new Signal<SecretsState>();
   #keeping: Keeping;
+  /** The keychain is checked when it is first needed, because that may prompt the user. */
+  #keychainState: SecretsState['keychain'];
   /** Not merely what this host does where nobody said anything. */
   #isChosen = false;
   #lock: PassphraseLock | undefined;
@@ -47,7 +49,9 @@ export class ProfileSecrets {
   private constructor(files: SecretsFiles, options: SecretsOptions) {
     this.#files = files;
     this.#options = options;
-    this.#keeping = this.#keychain === null ? 'memory' : 'keychain';
+    const { keychain } = options;
+    this.#keeping = keychain === undefined ? 'memory' : 'keychain';
+    this.#keychainState = keychain === undefined ? 'none' : 'unchecked';
   }
 
   /** Throws DataDir. */
@@ -67,17 +71,19 @@ export class ProfileSecrets {
   }
 
   get state(): SecretsState {
-    const { keychain } = this.#options;
+    const isLocked = this.#isLocked;
     return {
-      keeping: this.#keeping,
-      isLocked: this.#isLocked,
-      areOpen: this.#open.size > 0,
-      keychain: keychain === 'unprotected' ? keychain : keychain === undefined ? 'none' : 'ready',
+      // Without an open vault, new secrets stay in memory.
+      keeping: this.#vault === null && !isLocked ? 'memory' : this.#keeping,
+      isLocked,
+      areOpen: this.#open.size > 0 || [...this.#kept.values()].some(this.#hasFixedKey),
+      keychain: this.#keychainState,
     };
   }
 
-  /** At once and after each change. */
-  follow(listener: (state: SecretsState) => void): Disposable {
+  /** Reports the state now and after each change. Unless `isPassive` is set, it checks the keychain first. */
+  async follow(listener: (state: SecretsState) => void, isPassive = false): Promise<Disposable> {
+    if (!isPassive) await this.#turns.take(() => this.#checkKeychain());
     listener(this.state);
     return this.#changes.on(listener);
   }
@@ -94,13 +100,15 @@ export class ProfileSecrets {
 
   /** There are more that nobody has unlocked yet. */
   hasLocked(id: string): boolean {
-    return this.#isLocked && this.#kept.get(id)?.locked !== undefined;
+    return this.#isLocked && this.#isProtected(this.#kept.get(id));
   }
 
   /** Throws DataDir. */
   replace(id: string, secrets: Secrets): Promise<void> {
     return this.#turns.take(async () => {
       if (isDeepStrictEqual(secrets, this.of(id))) return;
+      const needsVault = !isDeepStrictEqual(secrets, openPart(secrets));
+      if (needsVault && this.#keeping === 'keychain') await this.#checkKeychain();
       const all = new Map(this.#secrets).set(id, secrets);
       await this.#save(all, without(this.#open, id));
     });
@@ -137,7 +145,8 @@ export class ProfileSecrets {
     let vault: Vault | null = null;
     let lock: PassphraseLock | undefined;
     if (keeping === 'keychain') {
-      vault = this.#keychain;
+      await this.#checkKeychain();
+      vault = this.#keychainState === 'ready' ? (this.#options.keychain ?? null) : null;
       if (vault === null) throw failure('Unsupported', 'there is no keychain here');
     } else if (keeping === 'passphrase') {
       if (passphrase === undefined) throw failure('InvalidArgument', 'there is no passphrase');
@@ -159,14 +168,20 @@ export class ProfileSecrets {
     }
   }
 
-  get #keychain(): Vault | null {
-    const { keychain = null } = this.#options;
-    return keychain === 'unprotected' ? null : keychain;
+  get #isLocked(): boolean {
+    if (this.#keeping === 'memory' || this.#vault !== null) return false;
+    if (this.#keeping === 'passphrase' || this.#keychainState === 'none') return true;
+    return [...this.#kept.values()].some((kept) => this.#isProtected(kept));
   }
 
-  get #isLocked(): boolean {
-    return this.#keeping !== 'memory' && this.#vault === null;
+  #isProtected(kept: KeptSecrets | undefined): boolean {
+    return kept?.locked !== undefined && !this.#hasFixedKey(kept);
   }
+
+  readonly #hasFixedKey = (kept: KeptSecrets | undefined): boolean => {
+    if (this.#keeping !== 'keychain' || kept?.locked === undefined) return false;
+    return this.#options.keychain?.hasFixedKey?.(kept.locked) === true;
+  };
 
   async #read(): Promise<void> {
     const file = await this.#files.locked.read();
@@ -180,24 +195,49 @@ export class ProfileSecrets {
   }
 
   async #openVault(): Promise<void> {
-    const { passphrase } = this.#options;
-    if (this.#keeping === 'keychain' && this.#keychain !== null) await this.#use(this.#keychain);
-    else if (passphrase !== undefined) await this.unlock(passphrase);
+    const { passphrase, keychain } = this.#options;
+    if (this.#keeping === 'keychain') {
+      const hasLocked = [...this.#kept.values()].some(({ locked }) => locked !== undefined);
+      const isNeeded = hasLocked || this.#open.size > 0 || keychain?.isUsable === undefined;
+      if (isNeeded) await this.#checkKeychain();
+    } else if (passphrase !== undefined) await this.unlock(passphrase);
   }
 
-  /** What was given meanwhile is newer than what was locked. */
-  async #use(vault: Vault): Promise<void> {
-    const found = new Map(this.#secrets);
-    for (const [id, { open, locked }] of this.#kept) {
-      if (locked === undefined) continue;
-      const text = await opened(vault, locked);
-      if (text !== null) found.set(id, { ...open, ...JSON.parse(text), ...found.get(id) });
+  /** Finds out once whether the keychain protects secrets, and opens those that it holds. */
+  async #checkKeychain(): Promise<void> {
+    const { keychain } = this.#options;
+    if (keychain === undefined || this.#keychainState !== 'unchecked') return;
+    const isUsable = (await keychain.isUsable?.().catch(() => false)) ?? true;
+    this.#keychainState = isUsable ? 'ready' : 'unprotected';
+    if (this.#keeping === 'keychain') {
+      if (isUsable) return this.#use(keychain);
+      this.#secrets = await this.#withUnlocked(keychain, this.#hasFixedKey);
     }
+    this.#changes.emit(this.state);
+  }
+
+  /** Opens the secrets with this vault, and moves those that are not yet protected into it. */
+  async #use(vault: Vault): Promise<void> {
+    const found = await this.#withUnlocked(vault, () => true);
     this.#vault = vault;
-    const hasNews = this.#secrets.size > 0;
+    const hasNews = this.#secrets.size > 0 || this.state.areOpen;
     this.#secrets = found;
     if (hasNews) await this.#save(found, new Map());
     this.#changes.emit(this.state);
+  }
+
+  /** Returns the known secrets together with the stored ones. A secret that was entered meanwhile is newer. */
+  async #withUnlocked(
+    vault: Vault,
+    isWanted: (kept: KeptSecrets) => boolean,
+  ): Promise<Map<string, Secrets>> {
+    const found = new Map(this.#secrets);
+    for (const [id, kept] of this.#kept) {
+      if (kept.locked === undefined || !isWanted(kept)) continue;
+      const text = await opened(vault, kept.locked);
+      if (text !== null) found.set(id, { ...kept.open, ...JSON.parse(text), ...found.get(id) });
+    }
+    return found;
   }
 
   /** `open`: what stays unencrypted, since nobody has chosen yet. */
@@ -210,6 +250,8 @@ export class ProfileSecrets {
       const kept = new Map(before);
       // While they are locked, new ones wait in memory for the passphrase.
       for (const [id, one] of this.#isLocked ? [] : secrets) {
+        const isUnchanged = one === this.#secrets.get(id);
+        if (this.#vault === null && isUnchanged && this.#hasFixedKey(kept.get(id))) continue;
         if (!open.has(id)) kept.set(id, await keptOf(one, this.#vault));
       }
       await this.#write(kept);

@@ -14,6 +14,14 @@ export interface Vault {
   unlock(locked: string): Promise<string>;
 }
 
+/** The vault of the operating system. */
+export interface Keychain extends Vault {
+  /** Returns whether it encrypts with a secret key now. May prompt the user. If absent, it always does. */
+  isUsable?(): Promise<boolean>;
+  /** Returns whether this text was encrypted with a key that is publicly known. */
+  hasFixedKey?(locked: string): boolean;
+}
+
 const CIPHER = 'aes-256-gcm';
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;

@@ -15,6 +15,7 @@ import { type Answer, AppProgram, command, startUp } from './program.ts';
 import { APP_QUESTIONS, CLUSTER_QUESTIONS, keysThenAndNow, started, until } from './questions.ts';
 import {
   addressFlags,
+  asWrittenByElectron,
   keyCommandShapes,
   keysBelow,
   MANY,
@@ -38,6 +39,7 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
 
   beforeAll(async () => {
     unpack(join(HERE, release, 'data'), home);
+    for (const id of isFirst ? [] : ['b1', 'b3']) asWrittenByElectron(home, id);
     app = await AppProgram.start(ROOT, join(home, 'app'));
     if (!isFirst) await app.call('secrets.unlock', { passphrase: PASSPHRASE });
   });

@@ -1,4 +1,5 @@
 /** The secured local cluster of a recorded release, which also holds the keys of its operations on many keys. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Answer, type AppProgram, command } from './program.ts';
 import { type Shape, shapeOf } from './shapes.ts';
@@ -20,6 +21,16 @@ export function addressFlags(home: string): string[] {
     ...['--endpoints', `https://127.0.0.1:${SECURED.port}`, '--data-dir', join(home, 'cli')],
     ...['--cacert', ca, '--cert', client, '--key', client],
   ];
+}
+
+/** Gives the V8 records of a journal format 16, which Electron 45 writes. Their other bytes are the same. */
+export function asWrittenByElectron(home: string, id: string): void {
+  const path = join(home, 'app', 'operations', SECURED.clusterId, `${id}.journal`);
+  const bytes = readFileSync(path);
+  for (let at = 0; at < bytes.length; at += 4 + bytes.readUInt32LE(at)) {
+    if (bytes[at + 4] === 0xff) bytes[at + 5] = 16;
+  }
+  writeFileSync(path, bytes);
 }
 
 /** Returns the keys that the fixture has, or imports, below a prefix. Each value is its key's number. */

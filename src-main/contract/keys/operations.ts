@@ -34,7 +34,8 @@ export const KEY_OPERATION_STREAMS = {
 
 export interface KeyOperation {
   id: string;
-  kind: BulkAction['kind'] | 'import' | 'undo';
+  /** unreadable: its journal is damaged or from a later version. `error` has the cause; it can only be removed. */
+  kind: BulkAction['kind'] | 'import' | 'undo' | 'unreadable';
   /** null: an import or an undoing. */
   action: BulkAction | null;
   /** What it is about: folders and keys, the first ones of so many. */

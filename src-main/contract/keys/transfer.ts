@@ -21,7 +21,10 @@ const importId = z.string().regex(/^i[0-9]{1,9}$/);
 const overwrite = z.boolean();
 
 export const KEY_TRANSFER_CALLS = {
-  /** Begins to take a file; an earlier one of this cluster is forgotten. Its content tells what it is unless it is said. */
+  /**
+   * Starts staging a file and deletes an earlier one of this cluster. The format is detected unless it is given. The
+   * file is deleted at the latest when the caller disconnects.
+   */
   'keys.importOpen': {
     input: inCluster({ format: importFormat.optional() }),
     output: gives<{ id: string }>(),

@@ -15,6 +15,7 @@ import { ClusterRegistry } from '../../supervisor/registry.ts';
 import { ClusterLooks } from '../clusters/cluster-looks.ts';
 import { ClustersService } from '../clusters/clusters.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
+import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
 import { NotesExperiments } from '../notes/experiments/service.ts';
 import { loadNotes } from '../notes/notes.ts';
 import { OwnNotes } from '../notes/own-notes.ts';
@@ -81,6 +82,7 @@ export async function createApp(options: AppOptions): Promise<App> {
   const registry = await openRegistry(options);
   try {
     const logger = await AppLog.open(dataDir, options.logger);
+    await sweepLeftovers(dataDir, logger);
     const settings = await SettingsService.open(dataDir, logger);
     const readOnly = await ClusterMarks.open(dataDir, 'read-only', logger);
     const guarded = await ClusterMarks.open(dataDir, 'guarded', logger);

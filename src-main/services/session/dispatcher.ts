@@ -27,6 +27,8 @@ import {
 export interface CallContext extends Confirmed {
   /** Aborted when the client cancels or is gone. */
   signal: AbortSignal;
+  /** Aborted when the client is gone. Releases resources that the client holds between calls. */
+  sessionEnded?: AbortSignal;
 }
 
 export type CallHandlers = {
@@ -88,6 +90,7 @@ export class Session implements Disposable {
   readonly #calls = new Map<number, AbortController>();
   readonly #streams = new Map<number, OutgoingStream>();
   readonly #onDispose: () => void;
+  readonly #ended = new AbortController();
   #disposed = false;
 
   constructor(
@@ -129,6 +132,7 @@ export class Session implements Disposable {
     for (const stream of this.#streams.values()) stream.dispose();
     this.#calls.clear();
     this.#streams.clear();
+    this.#ended.abort();
   }
 
   #onFrame(frame: ClientFrame): void {
@@ -169,7 +173,8 @@ export class Session implements Disposable {
       const callName = frame.name as CallName;
       const input: unknown = CALLS[callName].input.parse(frame.input ?? {});
       const handler = this.#handlers.calls[callName] as AnyCallHandler;
-      const context = { signal: controller.signal, confirm: frame.confirm };
+      const sessionEnded = this.#ended.signal;
+      const context = { signal: controller.signal, sessionEnded, confirm: frame.confirm };
       const output = await untilAborted(handler(input, context), controller.signal);
       this.#send({ t: 'result', id: frame.id, output });
     } catch (error) {

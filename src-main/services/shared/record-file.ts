@@ -1,17 +1,24 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { deserialize, serialize } from 'node:v8';
+import {
+  decodeRecord,
+  encodeRecord,
+  failsChecksum,
+  HEADER_BYTES,
+  recordSize,
+} from './record-format.ts';
 
-/** Before each record: its length. */
-const HEAD_BYTES = 4;
+const SCAN_BYTES = 64 * 1024;
 
 /**
- * Records that are added one after the other and outlive the process that wrote them: one that was
- * cut off while it was written is as if it had never been.
+ * An append-only file of records, in the format of record-format.ts. A last record that a crash left incomplete is
+ * ignored. Any other damage is an error.
  */
 export class RecordFile<T> {
   readonly #file: FileHandle;
   /** Where each record begins, and where the next one will. */
   readonly #starts: number[];
+  /** False while part of a record may follow the last complete one. */
+  #endsCleanly = false;
 
   private constructor(file: FileHandle, starts: number[]) {
     this.#file = file;
@@ -23,7 +30,7 @@ export class RecordFile<T> {
     return new RecordFile<T>(await open(path, 'wx+', 0o600), [0]);
   }
 
-  /** One that is there. Throws ENOENT. */
+  /** Opens an existing file without changing it. Throws ENOENT, or if a record header is damaged. */
   static async open<T>(path: string): Promise<RecordFile<T>> {
     const file = await open(path, 'r+');
     try {
@@ -40,23 +47,22 @@ export class RecordFile<T> {
 
   /** Once it resolves, the record is there whatever becomes of this process. */
   async add(record: T): Promise<void> {
-    const body = serialize(record);
-    const head = Buffer.alloc(HEAD_BYTES);
-    head.writeUInt32LE(body.length);
+    const bytes = encodeRecord(record);
     const start = this.#starts.at(-1) as number;
-    const bytes = Buffer.concat([head, body]);
+    // The remainder of a longer, incomplete record would be read as the next one.
+    if (!this.#endsCleanly) await this.#file.truncate(start);
+    this.#endsCleanly = false;
     for (let at = 0; at < bytes.length; ) {
       at += (await this.#file.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
     }
+    this.#endsCleanly = true;
     this.#starts.push(start + bytes.length);
   }
 
-  /** The record with this number, counted from 0. */
+  /** Returns the record with this index, counted from 0. Throws if it cannot be decoded. */
   async at(index: number): Promise<T> {
-    const start = (this.#starts[index] as number) + HEAD_BYTES;
-    const body = Buffer.alloc((this.#starts[index + 1] as number) - start);
-    await this.#file.read(body, 0, body.length, start);
-    return deserialize(body);
+    const [start, end] = this.#starts.slice(index, index + 2) as [number, number];
+    return decodeRecord(await readAt(this.#file, start, end - start)) as T;
   }
 
   close(): Promise<void> {
@@ -66,15 +72,29 @@ export class RecordFile<T> {
 
 async function startsOf(file: FileHandle): Promise<number[]> {
   const { size } = await file.stat();
-  const head = Buffer.alloc(HEAD_BYTES);
   const starts = [0];
-  for (let start = 0; start + HEAD_BYTES < size; ) {
-    await file.read(head, 0, HEAD_BYTES, start);
-    const length = head.readUInt32LE();
-    start += HEAD_BYTES + length;
-    // Zeroes are what a machine that lost its power may leave.
-    if (length === 0 || start > size) break;
+  for (let start = 0; start < size; ) {
+    const bytes = recordSize(await readAt(file, start, HEADER_BYTES));
+    // A power failure can leave zeros in place of the last bytes that were written.
+    if (bytes === null && !(await isZeroed(file, start + HEADER_BYTES, size))) {
+      throw new Error(`invalid record header at byte ${start}`);
+    }
+    if (bytes === null || start + bytes > size) break;
+    start += bytes;
     starts.push(start);
   }
+  const [start = 0, end = 0] = starts.slice(-2);
+  if (end > start && failsChecksum(await readAt(file, start, end - start))) starts.pop();
   return starts;
+}
+
+async function isZeroed(file: FileHandle, start: number, end: number): Promise<boolean> {
+  for (let at = start; at < end; at += SCAN_BYTES) {
+    if ((await readAt(file, at, SCAN_BYTES)).some((byte) => byte !== 0)) return false;
+  }
+  return true;
+}
+
+async function readAt(file: FileHandle, start: number, length: number): Promise<Buffer> {
+  return (await file.read(Buffer.alloc(length), 0, length, start)).buffer;
 }

@@ -19,10 +19,19 @@ import { checkReading, firstKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
 import type { OperationFile, Work } from './operation-file.ts';
-import { OperationFolder } from './operation-folder.ts';
-import { canGoOn, placesOf, toProgress, toView, undoneOf, writesPerKey } from './operation-view.ts';
-import { checkPlace, settle, stepsOf } from './operation-work.ts';
+import { type KeptOperation, OperationFolder } from './operation-folder.ts';
+import {
+  canGoOn,
+  placesOf,
+  toProgress,
+  toView,
+  undoneOf,
+  unreadableView,
+  writesPerKey,
+} from './operation-view.ts';
+import { settle, stepsOf } from './operation-work.ts';
 import { type Patience, patientReader } from './patience.ts';
+import { checkSameCluster } from './same-cluster.ts';
 
 /** Whether it can begin is to be known soon. */
 const BEGIN_PATIENCE_MS = 5_000;
@@ -88,13 +97,14 @@ export class BulkOperations implements Disposable {
     { id, stays, skipFaults = false, ...choice }: ImportRunInput & Stays,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
-    return this.#start(sink, stays, async () => {
-      const file = await this.imports.lastRead(id);
-      checkReading(file, skipFaults);
-      const { path, count, isNew } = file;
-      const work: Work = { kind: 'import', format: 'jsonl', count, isNew, ...choice };
-      return this.#create(work, await firstKey(path), path);
-    });
+    return this.#start(sink, stays, () =>
+      this.imports.beginOperation(id, async (file) => {
+        checkReading(file, skipFaults);
+        const { path, count, isNew } = file;
+        const work: Work = { kind: 'import', format: 'jsonl', count, isNew, ...choice };
+        return this.#create(work, await firstKey(path), path);
+      }),
+    );
   }
 
   /**
@@ -108,7 +118,7 @@ export class BulkOperations implements Disposable {
       if (before?.now.ended === 'done') {
         throw failure('NotFound', 'this operation has been undone already');
       }
-      if (before !== undefined) return this.#open(before.id);
+      if (before !== undefined) return this.#resume(before);
       await this.#settle(id);
       const { place, work } = undone.begun;
       return this.#create({ kind: 'undo', of: id, writesPerKey: writesPerKey(work) }, place);
@@ -119,10 +129,11 @@ export class BulkOperations implements Disposable {
   goOn({ id, stays }: { id: string } & Stays, sink: StreamSink<BulkProgress>) {
     return this.#start(sink, stays, async () => {
       const all = await this.#folder.all();
-      if (!canGoOn(await this.#folder.get(id), all)) {
+      const kept = await this.#folder.get(id);
+      if (!canGoOn(kept, all)) {
         throw failure('FailedPrecondition', 'there is nothing left to do of this operation');
       }
-      return this.#open(id);
+      return this.#resume(kept);
     });
   }
 
@@ -141,13 +152,14 @@ export class BulkOperations implements Disposable {
       );
     }
     const all = await this.#folder.all();
+    const kept = all.find((one) => one.id === id);
     const undoing = all.find((one) => undoneOf(one) === id);
-    if (undoing !== undefined && undoing.now.ended !== 'done') {
+    if (kept !== undefined && undoing !== undefined && undoing.now.ended !== 'done') {
       const hint = 'Let the undoing go on to its end first, or put that away.';
       throw failure('FailedPrecondition', 'this operation is undone in part', hint);
     }
-    const kept = all.find((one) => one.id === id);
     const undone = kept?.now.ended === 'done' ? undoneOf(kept) : null;
+    await this.imports.closeFor(id);
     await this.#folder.remove(id);
     if (undone !== null) return this.putAway(undone);
     this.#changes.emit();
@@ -156,8 +168,13 @@ export class BulkOperations implements Disposable {
   /** All operations, and again whenever one comes further. */
   follow(sink: StreamSink<KeyOperation[]>): StreamSource {
     const tell = async () => {
-      const all = await this.#folder.all();
-      sink.push(all.map((one) => toView(one, all, this.#running?.id === one.id)));
+      const listed = await this.#folder.list();
+      const all = listed.filter((one) => 'begun' in one);
+      sink.push(
+        listed.map((one) =>
+          'begun' in one ? toView(one, all, this.#running?.id === one.id) : unreadableView(one),
+        ),
+      );
     };
     const push = () => void tell().catch((error: unknown) => sink.end(error));
     push();
@@ -167,7 +184,7 @@ export class BulkOperations implements Disposable {
   leftAlone(id: string, sink: StreamSink<LeftKey[]>): StreamSource {
     const folder = this.#folder;
     return pausable(sink, async function* () {
-      const journal = await folder.open((await folder.get(id)).id);
+      const journal = await folder.open(id);
       try {
         for await (const keys of journal.left()) yield [...keys];
       } finally {
@@ -178,6 +195,7 @@ export class BulkOperations implements Disposable {
 
   dispose(): void {
     this.#isDisposed = true;
+    this.imports.dispose();
     this.#running?.controller.abort();
   }
 
@@ -202,6 +220,8 @@ export class BulkOperations implements Disposable {
       this.#run(opened, controller.signal, sink).catch((error: unknown) => sink.end(error));
     } catch (error) {
       this.#running = null;
+      // A journal may have turned out to be unreadable.
+      this.#changes.emit();
       throw error;
     }
     return { dispose: () => (stays === true ? undefined : controller.abort()) };
@@ -232,6 +252,7 @@ export class BulkOperations implements Disposable {
     try {
       // The disk may be full.
       await journal.stands(end).finally(() => journal.close());
+      if (end.ended === 'done') await folder.removeImport(id);
       await folder.tidy();
     } finally {
       this.#running = null;
@@ -252,11 +273,18 @@ export class BulkOperations implements Disposable {
     return this.#folder.create(begun, file);
   }
 
+  /** An undo that has changed nothing yet cannot identify its cluster, but the operation that it undoes can. */
+  async #resume(kept: KeptOperation): Promise<Opened> {
+    const undone = undoneOf(kept);
+    if (undone !== null) await this.#settle(undone);
+    return this.#open(kept.id);
+  }
+
   /** Throws FailedPrecondition where the cluster is another one by now. */
   async #open(id: string): Promise<Opened> {
     const journal = await this.#folder.open(id);
     try {
-      await checkPlace(this.#soon, journal);
+      await checkSameCluster(this.#soon, journal);
       return { id, journal };
     } catch (error) {
       await journal.close();

@@ -2,10 +2,15 @@
 import { rmSync } from 'node:fs';
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Disposable } from '../../../base/disposable.ts';
+import { Turns } from '../../../base/turns.ts';
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
 import { failure } from '../../shared/errors.ts';
+import { scratchName } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReadFile } from '../files/read-file.ts';
+
+export const STAGING_FOLDER = 'staged';
 
 /** How it is to be read; what is not said, the content tells. */
 export interface ReadingChoice {
@@ -24,90 +29,143 @@ export interface StagedKeys extends ReadFile {
 interface Staged {
   id: string;
   format: ImportFormat | undefined;
+  folder: string;
   size: number;
-  /** Pieces that are not on disk yet. */
-  writing: Promise<void>;
+  /** Writing, reading and deleting the files take turns, so that nothing is written after the deletion. */
+  turns: Turns;
+  /** Aborted when the file is closed. */
+  lifetime: AbortController;
+  /** Set if a chunk is missing. */
+  writeError: unknown;
   readings: number;
   read: { as: string; keys: StagedKeys } | null;
+  /** The ids of the operations that have imported it. */
+  operations: string[];
 }
 
-/** A new file takes the place of the last. */
-export class ImportStaging {
+/**
+ * Holds one file at a time. The file may contain secrets, so it is deleted when it is closed or replaced, when its
+ * owner disconnects, when its operation is removed, and with the cluster or the app. See leftovers.ts for crashes.
+ */
+export class ImportStaging implements Disposable {
   readonly #folder: string;
   #staged: Staged | null = null;
   #nextId = 1;
 
   /** `folder` need not be there yet. */
   constructor(folder: string) {
-    this.#folder = join(folder, 'staged');
-    // An app that was killed may have left one.
-    rmSync(this.#folder, { recursive: true, force: true });
+    this.#folder = join(folder, STAGING_FOLDER);
   }
 
-  open(format?: ImportFormat): string {
+  /** Returns the id of a new, empty file, which is closed when `ownerGone` is aborted. */
+  open(format?: ImportFormat, ownerGone?: AbortSignal): string {
+    this.#closeLater(this.#staged?.id);
     const id = `i${this.#nextId++}`;
-    const before = this.#staged?.writing.catch(() => {}) ?? Promise.resolve();
-    const writing = before.then(() => this.#clear());
-    // Whoever hands over a piece is told.
-    writing.catch(() => {});
-    this.#staged = { id, format, size: 0, writing, readings: 0, read: null };
+    const lifetime = new AbortController();
+    const folder = join(this.#folder, scratchName());
+    this.#staged = {
+      ...{ id, format, folder, lifetime, turns: new Turns(), writeError: null },
+      ...{ size: 0, readings: 0, read: null, operations: [] },
+    };
+    ownerGone?.addEventListener('abort', () => this.#closeLater(id), { signal: lifetime.signal });
+    // A failure is reported by the next call.
+    this.add(id, new Uint8Array()).catch(() => {});
     return id;
   }
 
   /** Throws NotFound. */
-  async add(id: string, bytes: Uint8Array): Promise<void> {
-    const staged = this.#get(id);
-    staged.size += bytes.length;
-    staged.writing = staged.writing.then(() => appendFile(this.#path, bytes, { mode: 0o600 }));
-    await staged.writing;
+  add(id: string, bytes: Uint8Array): Promise<void> {
+    return this.#use(id, async (staged) => {
+      staged.lifetime.signal.throwIfAborted();
+      try {
+        if (staged.size === 0) await mkdir(staged.folder, { recursive: true, mode: 0o700 });
+        await appendFile(join(staged.folder, 'file'), bytes, { mode: 0o600 });
+        staged.size += bytes.length;
+      } catch (error) {
+        staged.writeError = error;
+        throw error;
+      }
+    });
   }
 
   async close(id: string): Promise<void> {
     if (this.#staged?.id !== id) return;
-    const { writing } = this.#staged;
+    const { lifetime, turns, folder } = this.#staged;
     this.#staged = null;
-    await writing.catch(() => {});
-    await rm(this.#folder, { recursive: true, force: true });
+    lifetime.abort();
+    await turns.take(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
+  }
+
+  /** Closes the file if this operation has imported it. */
+  async closeFor(operationId: string): Promise<void> {
+    if (this.#staged?.operations.includes(operationId)) await this.close(this.#staged.id);
   }
 
   /** Its keys, read anew only where it is to be read in another way. Throws NotFound, Cancelled. */
-  async read(
+  read(
     id: string,
     choice: ReadingChoice = {},
     signal = new AbortController().signal,
     onRead: (share: number) => void = () => {},
   ): Promise<StagedKeys> {
-    const staged = this.#get(id);
-    await staged.writing;
-    const { format = staged.format ?? null, prefix = new Uint8Array() } = choice;
-    const as = `${format} ${Buffer.from(prefix).toString('base64')}`;
-    if (staged.read?.as === as) return staged.read.keys;
-    const to = join(this.#folder, `keys-${++staged.readings}`);
-    const job = { from: this.#path, to, format, prefix };
-    const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
-    if (staged.read !== null) await rm(staged.read.keys.path, { force: true });
-    staged.read = { as, keys: { ...file, path: to } };
-    return staged.read.keys;
+    return this.#use(id, (staged) => {
+      return readKeys(staged, choice, AbortSignal.any([signal, staged.lifetime.signal]), onRead);
+    });
   }
 
-  /** As it was read last. Throws NotFound. */
-  async lastRead(id: string): Promise<StagedKeys> {
-    return this.#get(id).read?.keys ?? this.read(id);
+  /** Calls `begin` with the keys as they were read last, and keeps them until it has finished. Throws NotFound. */
+  beginOperation<T extends { id: string }>(
+    id: string,
+    begin: (keys: StagedKeys) => Promise<T>,
+  ): Promise<T> {
+    return this.#use(id, async (staged) => {
+      const keys = staged.read?.keys ?? (await readKeys(staged, {}, staged.lifetime.signal));
+      const operation = await begin(keys);
+      staged.operations.push(operation.id);
+      return operation;
+    });
   }
 
-  get #path(): string {
-    return join(this.#folder, 'file');
+  dispose(): void {
+    this.#closeLater(this.#staged?.id);
+    try {
+      // The process may exit before that has finished.
+      rmSync(this.#folder, { recursive: true, force: true });
+    } catch {
+      // Windows cannot delete open files. The next start deletes them.
+    }
   }
 
-  async #clear(): Promise<void> {
-    await rm(this.#folder, { recursive: true, force: true });
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    // Without a piece it is an empty file.
-    await appendFile(this.#path, '', { mode: 0o600 });
+  #closeLater(id = ''): void {
+    // Files that cannot be deleted now are deleted when the app exits or starts.
+    this.close(id).catch(() => {});
   }
 
-  #get(id: string): Staged {
-    if (this.#staged?.id === id) return this.#staged;
-    throw failure('NotFound', 'the file is not there any more', 'Choose it again.');
+  async #use<T>(id: string, work: (staged: Staged) => Promise<T>): Promise<T> {
+    const staged = this.#staged;
+    if (staged?.id !== id) {
+      throw failure('NotFound', 'the file is not there any more', 'Choose it again.');
+    }
+    return staged.turns.take(() =>
+      staged.writeError === null ? work(staged) : Promise.reject(staged.writeError),
+    );
   }
+}
+
+async function readKeys(
+  staged: Staged,
+  { format: chosen, prefix = new Uint8Array() }: ReadingChoice,
+  signal: AbortSignal,
+  onRead: (share: number) => void = () => {},
+): Promise<StagedKeys> {
+  const format = chosen ?? staged.format ?? null;
+  const as = `${format} ${Buffer.from(prefix).toString('base64')}`;
+  if (staged.read?.as === as) return staged.read.keys;
+  signal.throwIfAborted();
+  const to = join(staged.folder, `keys-${++staged.readings}`);
+  const job = { from: join(staged.folder, 'file'), to, format, prefix };
+  const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
+  if (staged.read !== null) await rm(staged.read.keys.path, { force: true });
+  staged.read = { as, keys: { ...file, path: to } };
+  return staged.read.keys;
 }

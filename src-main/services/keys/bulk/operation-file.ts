@@ -1,11 +1,15 @@
-/** An operation on many keys as a file: what was asked for, and each transaction of it. */
+/**
+ * The journal of an operation on many keys: a RecordFile of Entry values. The first entry is `begun`. Each transaction
+ * adds `tried` before it is sent and `answered` after its response. Changing these types changes the stored format.
+ */
+import { z } from 'zod';
 import type { BulkAction, BulkScope } from '../../../contract/keys/bulk.ts';
 import type { LeftKey } from '../../../contract/keys/operations.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import type { BulkStep } from './bulk-change.ts';
 import { type Attempt, type BulkJournal, NOTHING_DONE, type Standing } from './bulk-runner.ts';
 
-/** Files of another version are left alone. */
+/** The version of the entries. A journal of another version is reported as unreadable. */
 const VERSION = 1;
 
 export type Work =
@@ -40,7 +44,27 @@ type Entry =
   /** It ended, or goes on. */
   | { kind: 'stands'; now: Standing };
 
-interface Done {
+const keys = z.array(z.instanceof(Uint8Array));
+const range = z.object({ prefix: z.instanceof(Uint8Array) });
+const scope = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('keys'), keys }),
+  range.extend({ kind: z.literal('prefix') }),
+  z.object({ kind: z.literal('several'), ranges: z.array(range), keys }),
+]);
+/** The fields that the list of operations needs. Journals of earlier releases have no checksums to protect them. */
+const listedFields = z.object({
+  begun: z.object({
+    startedAtMs: z.number().min(0).max(8.64e15),
+    work: z.discriminatedUnion('kind', [
+      z.object({ kind: z.literal('bulk'), scope, action: z.object({ kind: z.string() }) }),
+      z.object({ kind: z.literal('import') }),
+      z.object({ kind: z.literal('undo'), of: z.string(), writesPerKey: z.number() }),
+    ]),
+  }),
+  now: z.object({ changed: z.number(), total: z.number(), conflictSample: z.array(z.object({})) }),
+});
+
+export interface Done {
   entry: number;
   steps: readonly BulkStep[];
   revision: number;
@@ -70,15 +94,21 @@ export class OperationFile implements BulkJournal {
     return new OperationFile(records, { begun, now: NOTHING_DONE, doubtful: null });
   }
 
-  /** Throws where it is no such file, or one of a later version. */
-  static async open(path: string): Promise<OperationFile> {
+  /**
+   * Throws if the file is damaged or has a later version. Only the first and last entries are checked, unless
+   * `verifies` is set.
+   */
+  static async open(path: string, { verifies = false } = {}): Promise<OperationFile> {
     const records = await RecordFile.open<Entry>(path);
     try {
       const begun = records.length === 0 ? null : await records.at(0);
       if (begun?.kind !== 'begun' || begun.version !== VERSION) {
-        throw new Error(`${path} is no operation that this version can read`);
+        throw new Error('the first entry is missing or has an unknown version');
       }
-      return new OperationFile(records, { begun, ...(await lastOf(records)) });
+      for (let entry = 1; verifies && entry < records.length; entry++) await records.at(entry);
+      const found = { begun, ...(await lastOf(records)) };
+      if (!listedFields.safeParse(found).success) throw new Error('an entry is invalid');
+      return new OperationFile(records, found);
     } catch (error) {
       await records.close();
       throw error;
@@ -107,6 +137,15 @@ export class OperationFile implements BulkJournal {
       if (tried !== null && record.revision !== null) yield { ...tried, revision: record.revision };
       tried = null;
     }
+  }
+
+  /** Returns the last transaction that was applied, or null. */
+  async lastDone(): Promise<Done | null> {
+    for (let entry = this.#records.length - 2; entry > 0; entry--) {
+      if ((await this.#records.at(entry)).kind !== 'tried') continue;
+      for await (const done of this.done(entry)) return done;
+    }
+    return null;
   }
 
   /** Keys that were left alone, as they were met. */

@@ -1,6 +1,13 @@
-/** The operations on many keys of one cluster, on disk. */
-import { copyFile, link, mkdir, readdir, rm } from 'node:fs/promises';
+/**
+ * The operations on many keys of one cluster, on disk:
+ *
+ *     b3.journal   the operation, see operation-file.ts
+ *     b3.import    the keys of an unfinished import
+ *     b3.removed   an empty file that keeps the highest id from being used again
+ */
+import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type CodedError, errorMessage } from '../../../base/errors.ts';
 import { MAX_OPERATIONS_KEPT } from '../../../contract/keys/operations.ts';
 import { failure } from '../../shared/errors.ts';
 import type { Standing } from './bulk-runner.ts';
@@ -12,44 +19,75 @@ export interface KeptOperation {
   now: Standing;
 }
 
+/** An operation whose journal is damaged or was written by a later version. It can only be removed. */
+export interface UnreadableOperation {
+  id: string;
+  modifiedAtMs: number;
+  error: CodedError;
+}
+
+type Operations = Map<string, KeptOperation | UnreadableOperation>;
+
 export class OperationFolder {
   readonly #path: string;
   /** Oldest first; null: nobody has asked yet. */
-  #kept: Promise<Map<string, KeptOperation>> | null = null;
+  #kept: Promise<Operations> | null = null;
 
   constructor(path: string) {
     this.#path = path;
   }
 
-  /** The newest first. */
-  async all(): Promise<KeptOperation[]> {
+  /** Returns every operation, newest first. */
+  async list(): Promise<(KeptOperation | UnreadableOperation)[]> {
     return [...(await this.#all()).values()].reverse();
   }
 
-  /** Throws NotFound. */
+  /** Returns the readable operations, newest first. */
+  async all(): Promise<KeptOperation[]> {
+    return (await this.list()).filter((one) => 'begun' in one);
+  }
+
+  /** Throws NotFound, or DataDir if its journal is unreadable. */
   async get(id: string): Promise<KeptOperation> {
     const kept = (await this.#all()).get(id);
-    if (kept !== undefined) return kept;
-    throw failure('NotFound', 'what this operation changed is not known any more');
+    if (kept === undefined) {
+      throw failure('NotFound', 'what this operation changed is not known any more');
+    }
+    if ('error' in kept) throw kept.error;
+    return kept;
   }
 
   /** `file`: what an import brings; nobody may change it afterwards. */
   async create(begun: Begun, file?: string): Promise<{ id: string; journal: OperationFile }> {
     const kept = await this.#all();
     await mkdir(this.#path, { recursive: true, mode: 0o700 });
-    const id = `b${Math.max(0, ...[...kept.keys()].map(numberOf)) + 1}`;
-    if (file !== undefined) {
-      const path = this.importPath(id);
-      // Some file systems have no links.
-      await link(file, path).catch(() => copyFile(file, path));
+    const id = `b${Math.max(0, ...(await readdir(this.#path)).map(numberOf)) + 1}`;
+    try {
+      if (file !== undefined) {
+        const path = this.importPath(id);
+        // Some file systems have no links.
+        await link(file, path).catch(() => copyFile(file, path));
+      }
+      const journal = await OperationFile.create(this.#journalPath(id), begun);
+      kept.set(id, { id, begun, now: journal.now });
+      return { id, journal };
+    } catch (error) {
+      await this.removeImport(id);
+      throw error;
     }
-    const journal = await OperationFile.create(this.#journalPath(id), begun);
-    kept.set(id, { id, begun, now: journal.now });
-    return { id, journal };
   }
 
-  open(id: string): Promise<OperationFile> {
-    return OperationFile.open(this.#journalPath(id));
+  /** Opens a journal after checking all its records. Throws NotFound, or DataDir if it is unreadable. */
+  async open(id: string): Promise<OperationFile> {
+    await this.get(id);
+    try {
+      return await OperationFile.open(this.#journalPath(id), { verifies: true });
+    } catch (cause) {
+      const unreadable = await this.#unreadable(id, cause);
+      const kept = await this.#all();
+      if (kept.has(id)) kept.set(id, unreadable);
+      throw unreadable.error;
+    }
   }
 
   /** Of an import: the file that it brings. */
@@ -57,15 +95,26 @@ export class OperationFolder {
     return join(this.#path, `${id}.import`);
   }
 
+  /** Deletes the keys of an import that will not be resumed. */
+  async removeImport(id: string): Promise<void> {
+    const path = this.importPath(id);
+    for (const file of [path, `${path}.lines`]) await rm(file, { force: true });
+  }
+
   async note(id: string, now: Standing): Promise<void> {
     const kept = (await this.#all()).get(id);
-    if (kept !== undefined) kept.now = now;
+    if (kept !== undefined && 'now' in kept) kept.now = now;
   }
 
   async remove(id: string): Promise<void> {
-    (await this.#all()).delete(id);
-    await rm(this.#journalPath(id), { force: true });
-    await rm(this.importPath(id), { force: true });
+    const kept = await this.#all();
+    if (!kept.has(id)) return;
+    // The journal is deleted last, so that a crash leaves no data of an unlisted operation.
+    await this.removeImport(id);
+    // Removing an operation must work on a full disk, too.
+    await this.#reserve(id).catch(() => {});
+    await rm(this.#journalPath(id), { recursive: true, force: true });
+    kept.delete(id);
   }
 
   /** Drops the oldest that are done, beyond so many; what an unfinished undoing needs stays. */
@@ -79,24 +128,45 @@ export class OperationFolder {
     for (const { id } of old) await this.remove(id);
   }
 
-  #all(): Promise<Map<string, KeptOperation>> {
+  /** A command that was printed for this id must never undo a later operation. */
+  async #reserve(id: string): Promise<void> {
+    const names = await readdir(this.#path);
+    if (names.some((name) => numberOf(name) > numberOf(id))) return;
+    await writeFile(join(this.#path, `${id}.removed`), '', { mode: 0o600 });
+    const older = names.filter((name) => name.endsWith('.removed') && name !== `${id}.removed`);
+    for (const name of older) await rm(join(this.#path, name));
+  }
+
+  #all(): Promise<Operations> {
     this.#kept ??= this.#read();
     return this.#kept;
   }
 
-  async #read(): Promise<Map<string, KeptOperation>> {
+  async #read(): Promise<Operations> {
     const names = await readdir(this.#path).catch(() => []);
     const ids = names.flatMap((name) => /^(b\d{1,9})\.journal$/.exec(name)?.[1] ?? []);
-    const kept = new Map<string, KeptOperation>();
+    const kept: Operations = new Map();
     for (const id of ids.sort((a, b) => numberOf(a) - numberOf(b))) {
-      // What cannot be read was written by a later version, or never begun.
-      const journal = await this.open(id).catch(() => null);
-      if (journal === null) continue;
-      const { begun, now } = journal;
-      kept.set(id, { id, begun, now });
-      await journal.close();
+      try {
+        const journal = await OperationFile.open(this.#journalPath(id));
+        kept.set(id, { id, begun: journal.begun, now: journal.now });
+        await journal.close();
+      } catch (cause) {
+        kept.set(id, await this.#unreadable(id, cause));
+      }
     }
     return kept;
+  }
+
+  async #unreadable(id: string, cause: unknown): Promise<UnreadableOperation> {
+    const path = this.#journalPath(id);
+    const error = failure(
+      'DataDir',
+      `cannot read the journal ${path}: ${errorMessage(cause)}`,
+      'If a newer version of Raftdeck wrote it, use that version. Otherwise remove the operation from the list.',
+    );
+    const modifiedAtMs = Math.round((await lstat(path).catch(() => null))?.mtimeMs ?? Date.now());
+    return { id, modifiedAtMs, error };
   }
 
   #journalPath(id: string): string {
@@ -104,6 +174,7 @@ export class OperationFolder {
   }
 }
 
-function numberOf(id: string): number {
-  return Number(id.slice(1));
+/** Returns the number in an id or in the name of an operation's file, and 0 for other names. */
+function numberOf(name: string): number {
+  return Number(/^b(\d{1,9})(\.|$)/.exec(name)?.[1] ?? 0);
 }

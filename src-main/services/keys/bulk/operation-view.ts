@@ -1,8 +1,9 @@
 /** An operation on many keys as its list and its stream tell of it. */
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation } from '../../../contract/keys/operations.ts';
+import { NOTHING_DONE } from './bulk-runner.ts';
 import type { Work } from './operation-file.ts';
-import type { KeptOperation } from './operation-folder.ts';
+import type { KeptOperation, UnreadableOperation } from './operation-folder.ts';
 
 type All = readonly KeptOperation[];
 
@@ -55,6 +56,16 @@ export function toView(kept: KeptOperation, all: All, isRunning: boolean): KeyOp
     isRunning,
     canGoOn: !isRunning && canGoOn(kept, all),
     error: now.error,
+  };
+}
+
+export function unreadableView({ id, modifiedAtMs, error }: UnreadableOperation): KeyOperation {
+  const { at, behind, total, passed, error: _, ...progress } = NOTHING_DONE;
+  return {
+    ...{ id, kind: 'unreadable', startedAtMs: modifiedAtMs, error: error.message },
+    ...{ action: null, places: [], placeCount: 0, undoes: null, looked: 0, total: 0 },
+    ...{ writesPerKey: 1, isRunning: false, canGoOn: false },
+    progress: { ...progress, id, ended: 'failed', canUndo: false },
   };
 }
 

@@ -1,7 +1,6 @@
 /** The steps of an operation, from where it stands. */
 import { rename, rm } from 'node:fs/promises';
 import type { EtcdConnection } from '../../../remote/connection.ts';
-import { failure } from '../../shared/errors.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { BulkStep } from './bulk-change.ts';
 import { findRevision } from './bulk-doubt.ts';
@@ -56,21 +55,6 @@ async function readAgain(path: string, kept: 'jsonl' | 'yaml', signal: AbortSign
   const job = { from: path, to, format: kept === 'yaml' ? null : kept, prefix: new Uint8Array() };
   await readInThread(job, signal, () => {});
   await rename(to, path);
-}
-
-/** An address may lead to another cluster by now, or to one that was put back to an earlier state. */
-export async function checkPlace(
-  etcd: PlanEtcd,
-  { begun: { etcdId, place }, now }: OperationFile,
-): Promise<void> {
-  const { header } = await etcd.range({ key: place, countOnly: true }, {});
-  const hint = 'Put this operation away: what it changed is not there.';
-  if (header?.clusterId !== etcdId) {
-    throw failure('FailedPrecondition', 'this was done on another cluster than this one', hint);
-  }
-  if (header.revision < now.revision) {
-    throw failure('FailedPrecondition', 'the cluster is older than what was done here', hint);
-  }
 }
 
 /** Finds out what became of an attempt that was cut off, and writes it down. */

@@ -76,9 +76,12 @@ const isAllOfFrom = $derived(
       <p class="t-warn" data-testid="operation-error">
         {operation.error === null ? w('cutOffText') : w('failed', { error: asSentence(operation.error) })}
       </p>
+    {:else if state === 'unreadable'}
+      <p class="t-warn">{w('unreadableText')}</p>
+      <p class="sm dim key" data-testid="operation-error">{asSentence(operation.error ?? '')}</p>
     {/if}
     <dl class="kv">
-      <dt>{w('begun')}</dt>
+      <dt>{w(state === 'unreadable' ? 'modified' : 'begun')}</dt>
       <dd>{formatDateTime(operation.startedAtMs)}</dd>
       {#if places.length > 0 && !isAllOfFrom}
         <dt>{w('place')}</dt>
@@ -99,19 +102,23 @@ const isAllOfFrom = $derived(
       {/if}
     </dl>
     {#if !isRunning}
-      <BulkOutcome
-        {progress}
-        isUndone={operation.kind === 'undo'}
-        writesPerKey={operation.writesPerKey}
-        client={model.client}
-        clusterId={model.clusterId}
-      />
+      {#if state !== 'unreadable'}
+        <BulkOutcome
+          {progress}
+          isUndone={operation.kind === 'undo'}
+          writesPerKey={operation.writesPerKey}
+          client={model.client}
+          clusterId={model.clusterId}
+        />
+      {/if}
       <!-- An undoing that is to go on needs what it undoes. -->
       <footer hidden={state === 'undoneInPart'}>
         <Button testid="operation-put-away" onclick={() => void model.putAway(id)}>
           {w('putAway')}
         </Button>
-        <p class="sm faint">{w('kept', { max: MAX_OPERATIONS_KEPT })}</p>
+        <p class="sm faint">
+          {state === 'unreadable' ? w('unreadableKept') : w('kept', { max: MAX_OPERATIONS_KEPT })}
+        </p>
       </footer>
     {/if}
   </div>

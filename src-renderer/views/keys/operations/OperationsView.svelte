@@ -67,14 +67,15 @@ function choose(index: number): void {
           {@const one = all[i]}
           {#if one !== undefined}
             {@const state = model.stateOf(one)}
+            {@const warns = state === 'cutOff' || state === 'unreadable'}
             {@const way = model.wayOf(one)}
             {@const isInPart = way.total > 0 && way.looked < way.total}
             <div class="row" data-testid="operations-row" data-state={state}>
               <span class="ell" title={operationTitle(w, one, all, 200)}>
                 {operationTitle(w, one, all, TITLE_CHARS)}
               </span>
-              <span class="state" class:t-warn={state === 'cutOff'}>
-                {#if state === 'cutOff'}<Icon name="alert" size={12} />{/if}{w(state)}
+              <span class="state" class:t-warn={warns}>
+                {#if warns}<Icon name="alert" size={12} />{/if}{w(state)}
               </span>
               <span class="xs faint">{formatWhen(one.startedAtMs, app.nowMs)}</span>
               <span class="xs faint num">{isInPart ? w('looked', way) : ''}</span>

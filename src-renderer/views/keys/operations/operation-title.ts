@@ -14,6 +14,7 @@ export function operationTitle(
 ): string {
   const { action, kind, undoes, total } = operation;
   const short = (key: Uint8Array) => displayShort(key, maxChars);
+  if (kind === 'unreadable') return w('unknown', { id: operation.id });
   if (action === null) {
     if (kind === 'import') return total === 0 ? w('importSome') : w('import', { n: total });
     let [isRedone, undone] = [false, all.find(({ id }) => id === undoes)];

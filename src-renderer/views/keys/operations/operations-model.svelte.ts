@@ -10,7 +10,8 @@ export type OperationState =
   | 'cancelled'
   | 'cutOff'
   | 'undone'
-  | 'undoneInPart';
+  | 'undoneInPart'
+  | 'unreadable';
 
 /** The operations on many keys of one cluster, and what can be done to each. */
 export class OperationsModel {
@@ -47,7 +48,8 @@ export class OperationsModel {
     this.all?.find(({ id }) => id === this.#chosenId) ?? this.pressing ?? this.all?.[0] ?? null,
   );
 
-  stateOf({ id, isRunning, progress }: KeyOperation): OperationState {
+  stateOf({ id, kind, isRunning, progress }: KeyOperation): OperationState {
+    if (kind === 'unreadable') return 'unreadable';
     if (isRunning) return 'running';
     const undoing = this.all?.find(({ undoes }) => undoes === id);
     if (undoing !== undefined) return undoing.progress.ended === 'done' ? 'undone' : 'undoneInPart';

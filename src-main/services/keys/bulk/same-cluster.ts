@@ -1,0 +1,59 @@
+/** Keeps an operation from being undone or resumed on any cluster but the one that it ran on. */
+import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import { RemoteError } from '../../../remote/errors.ts';
+import { failure } from '../../shared/errors.ts';
+import type { PlanEtcd } from './bulk-plan.ts';
+import type { Done, OperationFile } from './operation-file.ts';
+
+/**
+ * Throws FailedPrecondition unless the cluster has the id, the revision and the history that the journal records.
+ * The id is not enough: etcd derives it from the token and the peer URLs, so a re-created cluster has the same one.
+ */
+export async function checkSameCluster(etcd: PlanEtcd, journal: OperationFile): Promise<void> {
+  const { etcdId, place, work } = journal.begun;
+  const { header } = await etcd.range({ key: place, countOnly: true }, {});
+  const hint = 'Put this operation away: what it changed is not there.';
+  if (header?.clusterId !== etcdId) {
+    throw failure('FailedPrecondition', 'this was done on another cluster than this one', hint);
+  }
+  const checkedAt = work.kind === 'undo' ? 0 : work.revision;
+  if (header.revision < Math.max(journal.now.revision, checkedAt)) {
+    throw failure('FailedPrecondition', 'the cluster is older than what was done here', hint);
+  }
+  const last = await journal.lastDone();
+  if (last !== null && (await isContradicted(etcd, last))) {
+    const message =
+      'the history of this cluster does not contain this operation, so the cluster was restored or re-created';
+    throw failure('FailedPrecondition', message, hint);
+  }
+}
+
+/** Compares one change of a transaction with the history of its key, before and after. */
+async function isContradicted(etcd: PlanEtcd, { steps, revision }: Done): Promise<boolean> {
+  const change = steps.flatMap(({ changes }) => changes).find(({ put }) => put !== 'stays');
+  if (change === undefined || change.put === 'stays') return false;
+  const { key, expectModRevision, put, old } = change;
+  const lacks = async (at: number, value: Buffer | null) => {
+    const row = await readAt(etcd, key, at);
+    if (row === 'unknown') return false;
+    return row?.modRevision !== at || (value !== null && !row.value.equals(value));
+  };
+  if (old !== null && (await lacks(expectModRevision, old.value))) return true;
+  if (put !== null) return lacks(revision, put.value);
+  const after = await readAt(etcd, key, revision);
+  return after !== 'unknown' && after?.modRevision === expectModRevision;
+}
+
+async function readAt(
+  etcd: PlanEtcd,
+  key: Buffer,
+  revision: number,
+): Promise<KeyValue | undefined | 'unknown'> {
+  try {
+    return (await etcd.range({ key, revision }, {})).kvs[0];
+  } catch (error) {
+    const code = error instanceof RemoteError ? error.code : null;
+    if (code === 'Compacted' || code === 'PermissionDenied') return 'unknown';
+    throw error;
+  }
+}

@@ -129,11 +129,13 @@ export class AppState implements AppContext {
           const name = clusterLabel(cluster, this.i18n);
           if (kind === 'crash') return w('crashed', { name, node });
           if (cluster.store === 'database') return w('lostDatabase', { name });
+          if (cluster.isLeaderUnknown) return w('notResponding', { name });
           return cluster.kind === 'local' ? w('lostQuorum', { name }) : w('lostLeader', { name });
         },
         body: ({ kind, cluster }) => {
           if (kind === 'crash') return w('crashedText');
           if (cluster.store === 'database') return w('lostDatabaseText');
+          if (cluster.isLeaderUnknown) return w('notRespondingText');
           if (cluster.kind === 'remote') return w('lostLeaderText');
           return w('lostQuorumText', { up: cluster.upCount, n: cluster.nodeCount });
         },

@@ -42,7 +42,11 @@ export function upText(cluster: ClusterSummary, t: I18n['t']): string {
  * What is said of a cluster that elects nobody: of a remote one it is known only that those who
  * answer have no leader.
  */
-export function leaderlessKey({ kind }: ClusterSummary): 'cluster.noQuorum' | 'cluster.noLeader' {
+export function leaderlessKey({
+  kind,
+  isLeaderUnknown,
+}: ClusterSummary): 'cluster.noQuorum' | 'cluster.noLeader' | 'cluster.notResponding' {
+  if (isLeaderUnknown) return 'cluster.notResponding';
   return kind === 'local' ? 'cluster.noQuorum' : 'cluster.noLeader';
 }
 

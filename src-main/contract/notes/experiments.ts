@@ -38,8 +38,15 @@ export type ExperimentItem =
   | { kind: 'event'; who: ExperimentActor; text: string; atMs: number }
   /** What was looked at in the end. A claim was seen to hold when all of an experiment's checks did. */
   | { kind: 'check'; text: NoteText; params: ExperimentParams; held: boolean }
-  /** What was removed again; `left` keys are still there, null where nobody could tell. */
-  | { kind: 'cleanup'; keys: number; leases: number; left: number | null; cluster: string | null }
+  /** What was removed again; `left` keys are still there, or null if `error` prevented the cleanup. */
+  | {
+      kind: 'cleanup';
+      keys: number;
+      leases: number;
+      left: number | null;
+      cluster: string | null;
+      error?: string;
+    }
   | { kind: 'verdict'; held: boolean };
 
 export const EXPERIMENT_STREAMS = {

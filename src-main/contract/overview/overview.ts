@@ -51,6 +51,8 @@ export interface NodeView {
   error: string | null;
   /** What the node itself reports as wrong, e.g. "NOSPACE". */
   warnings: string[];
+  /** Set while a defragmentation that this app started is running on the member. */
+  isDefragmenting?: boolean;
   /** Local clusters only. */
   process: {
     state: NodeProcessState;
@@ -89,6 +91,13 @@ export interface ClusterEvent {
     | 'unreachable';
   /** English one-liner; the renderer may word it by kind and detail instead. */
   text: string;
+  /**
+   * A 'leader' event has `term` and at most one duration: `noLeaderMs` (the observed time without a
+   * leader), `withinMs` (an upper bound for that time) or `electedWithinMs` (the election was not
+   * observed, and took place at most this long before `atMs`). `unseen` marks a leader that was found
+   * in office, and `replaced` one whose cluster was restored or re-created.
+   * A 'noLeader' event with `unconfirmed` is the report of its node alone.
+   */
   detail: Record<string, string | number>;
 }
 
@@ -103,7 +112,7 @@ export interface ClusterOverview {
   leaderSinceMs: number | null;
   /** Somebody looked when it won; otherwise it may have led for longer than is known. */
   isLeaderSinceExact: boolean;
-  /** Set while there is no leader, or no answer from the database. */
+  /** Set while the cluster does not serve this app. It may have a leader: see `isLeaderUnknown`. */
   noLeaderSinceMs: number | null;
   quorum: number;
   /** The voters and how many of them a quorum can count on now. Of nodes on a database one is enough. */

@@ -116,11 +116,19 @@ export interface RaftEventView {
   index: number;
   /** Of a won election: how long there was no leader before, as the overview tells it. */
   noLeaderMs?: number;
+  /** For a won election: an upper bound for the time without a leader, if that was not measured. */
+  withinMs?: number;
+  /** The change of leader was not observed. It took place at most this long before `atMs`. */
+  electedWithinMs?: number;
+  /** For 'unreachable': the member may still run, but is slow or being defragmented by this app. */
+  cause?: 'timeout' | 'defragmentation';
 }
 
 export interface RaftView {
   members: RaftMemberView[];
   leader: string | null;
+  /** As in ClusterSummary. */
+  isLeaderUnknown?: boolean;
   term: number | null;
   quorum: number;
   /** Newest first, bounded. */

@@ -117,7 +117,10 @@ export function appMenu(options: MenuOptions): MenuItem[] {
 
 export interface TrayOptions {
   words: NativeWords;
-  clusters: readonly Pick<ClusterSummary, 'id' | 'name' | 'kind' | 'health' | 'readOnly'>[];
+  clusters: readonly Pick<
+    ClusterSummary,
+    'id' | 'name' | 'kind' | 'health' | 'isLeaderUnknown' | 'readOnly'
+  >[];
   show(): void;
   showCluster(id: string): void;
   start(id: string): void;
@@ -133,8 +136,8 @@ export function trayMenu(options: TrayOptions): MenuItem[] {
     SEPARATOR,
     ...(locals.length === 0 ? [{ label: words.allDown, enabled: false }] : []),
     ...locals.map(
-      ({ id, name, health, readOnly }): MenuItem => ({
-        label: `${name}: ${healthWord(words, health)}`,
+      ({ id, name, health, isLeaderUnknown, readOnly }): MenuItem => ({
+        label: `${name}: ${healthWord(words, health, isLeaderUnknown)}`,
         submenu: [
           { label: words.showCluster, click: () => options.showCluster(id) },
           health === 'stopped'

@@ -58,6 +58,7 @@ const en = {
     'The clusters go on. Reload it, or quit and look into app.log in the data folder.',
   health_healthy: 'healthy',
   health_degraded: 'degraded',
+  notResponding: 'not responding',
   health_noQuorum: 'no quorum',
   health_noDatabase: 'no database',
   health_stopped: 'stopped',
@@ -122,6 +123,7 @@ const zh: NativeWords = {
   pageEndedDetail: '集群仍在运行。请重新加载，或退出后查看数据文件夹中的 app.log。',
   health_healthy: '正常',
   health_degraded: '降级',
+  notResponding: '无响应',
   health_noQuorum: '无法定人数',
   health_noDatabase: '数据库无响应',
   health_stopped: '已停止',
@@ -135,6 +137,11 @@ export function nativeWords(language: Settings['language'], locale: string): Nat
   return /^zh\b/i.test(wanted) ? zh : en;
 }
 
-export function healthWord(words: NativeWords, health: ClusterHealth): string {
+export function healthWord(
+  words: NativeWords,
+  health: ClusterHealth,
+  isLeaderUnknown = false,
+): string {
+  if (isLeaderUnknown) return words.notResponding;
   return words[`health_${health}`];
 }

@@ -111,12 +111,13 @@ test.skipIf(!hasEtcd)('says since when a leader leads only if somebody saw it wi
     await eventually(() => seen?.noLeaderSinceMs ?? undefined, 'the loss of the leader counts');
     await etcd.start();
     const later = await eventually(leads, 'it leads again');
-    expect(later.isLeaderSinceExact).toBe(true);
-    // An outage of the whole cluster is a break, and how long it took is told.
-    const [back, lost] = later.events.filter(({ kind }) => /leader/i.test(kind));
-    expect(back).toMatchObject({ kind: 'leader', detail: { noLeaderMs: expect.any(Number) } });
-    expect(back?.detail).not.toHaveProperty('unseen');
-    expect(lost).toMatchObject({ kind: 'noLeader', detail: { silent: 1 } });
+    // The app saw only silence, so it cannot know how long there was no leader.
+    const [back, before] = later.events.filter(({ kind }) => /leader/i.test(kind));
+    expect(Object.keys(back?.detail ?? {})).toEqual([
+      'term',
+      later.isLeaderSinceExact ? 'withinMs' : 'electedWithinMs',
+    ]);
+    expect(before).toEqual(atFirst.events[0]);
   } finally {
     following.dispose();
     monitor.dispose();

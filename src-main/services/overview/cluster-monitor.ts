@@ -11,13 +11,14 @@ import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { Signal } from '../shared/signal.ts';
-import { areOnDatabase, DATABASE, databaseJudge } from './database-nodes.ts';
+import { areOnDatabase, DATABASE, databaseJudge, findDatabase } from './database-nodes.ts';
 import { electionIn, sinceLost } from './election.ts';
 import { EventLog, type NewEvent } from './event-log.ts';
-import { LeaderTimes } from './leader-times.ts';
+import { LeaderHistory, type NewLeader } from './leader-history.ts';
 import { MemberAnswers } from './member-answers.ts';
 import type { MemberAddress, MemberSource } from './member-list.ts';
-import { changesOf, isSameLeader } from './overview-events.ts';
+import { Outage } from './outage.ts';
+import { changesOf } from './overview-events.ts';
 import {
   canElect,
   isAlive,
@@ -51,6 +52,8 @@ const LOOK_MS = 3_000;
 const PUBLISH_DELAY_MS = 25;
 /** And what a run of many writes brings. */
 const WRITES_DELAY_MS = 100;
+/** A longer pause between polls means that the app was suspended. */
+const SUSPENDED_MS = 15_000;
 
 export interface MonitorOptions {
   id: string;
@@ -77,10 +80,12 @@ export class ClusterMonitor implements Disposable {
   readonly #answers: MemberAnswers;
   readonly #probe: ServiceProbe;
   #last: { members: MemberFacts[]; leader: Leadership | null } = { members: [], leader: null };
-  readonly #times: LeaderTimes;
+  readonly #history: LeaderHistory;
+  readonly #outage = new Outage();
+  #notedAtMs = 0;
+  /** The names of the members that this app is defragmenting. */
+  readonly #defragmenting = new Set<string>();
   #revision: number | null = null;
-  /** What was published last was what every member had just said, or failed to. */
-  #wasComplete = false;
   /** No member answers: the next one that does may begin anew, without the data of before. */
   #isSilent = true;
   /** Connections are new, and not every member was asked through them: that none leads is not known yet. */
@@ -102,8 +107,8 @@ export class ClusterMonitor implements Disposable {
     this.#toMembers = new EtcdConnection(options.endpoints(), { access });
     this.#answers = new MemberAnswers(this.#toMembers, () => this.#ownAddresses());
     this.#probe = new ServiceProbe(this.#connection, options.wallClockMs);
-    this.#times = new LeaderTimes(options.kind);
     this.#log = new EventLog(options.wallClockMs);
+    this.#history = new LeaderHistory(this.#log);
   }
 
   /** The newest known, at once, and then every one. `background` asks less often. */
@@ -122,7 +127,6 @@ export class ClusterMonitor implements Disposable {
         if (this.#isWanted()) return;
         this.#stopTicking();
         this.#answers.age();
-        this.#wasComplete = false;
       },
     };
   }
@@ -171,7 +175,6 @@ export class ClusterMonitor implements Disposable {
     this.#membersReadAtMs = Number.NEGATIVE_INFINITY;
     this.#isAnew = true;
     this.#isSilent = true;
-    this.#wasComplete = false;
     this.#connection.reconnect(this.#options.endpoints());
     this.#toMembers.reconnect(this.#options.endpoints());
     this.poke();
@@ -188,6 +191,12 @@ export class ClusterMonitor implements Disposable {
   record(event: NewEvent): void {
     this.#log.add(event);
     this.#publishSoon();
+  }
+
+  /** Explains the member's silence as a defragmentation until the result is disposed of. */
+  defragmenting(member: string): Disposable {
+    this.#defragmenting.add(member);
+    return { dispose: () => void this.#defragmenting.delete(member) };
   }
 
   /** As known now; roles and sizes for other services. */
@@ -230,9 +239,11 @@ export class ClusterMonitor implements Disposable {
 
   /** While nobody looked there may have been a leader, unless too few of our own nodes ran. */
   #doubtGap(...seen: MemberFacts[][]): void {
-    if (this.#isWanted() || this.#times.noLeaderSinceMs === null) return;
+    const nowMs = this.#options.wallClockMs();
+    const wasPolled = this.#isWanted() && nowMs - this.#notedAtMs < SUSPENDED_MS;
+    if (wasPolled || this.#outage.sinceMs === null) return;
     if (this.#options.kind === 'local' && !seen.some(canElect)) return;
-    this.#times.noLeaderSinceMs = this.#options.wallClockMs();
+    this.#outage.sinceMs = nowMs;
   }
 
   #stopTicking(): void {
@@ -349,7 +360,17 @@ export class ClusterMonitor implements Disposable {
       const { name, peerUrl, isLearner, process } = address;
       const { url, ...answer } = this.#answers.of(address);
       const memberId = answer.memberId ?? address.listedId ?? null;
-      const facts = { name, peerUrl, isLearner, process, clientUrl: url, ...answer, memberId };
+      const isDefragmenting = this.#defragmenting.has(name);
+      const facts = {
+        name,
+        peerUrl,
+        isLearner,
+        process,
+        clientUrl: url,
+        ...answer,
+        memberId,
+        isDefragmenting,
+      };
       if (process === null) return facts;
       const isDown = process.pid === null || process.paused;
       // That nobody listens yet is no error of a process that is starting.
@@ -375,8 +396,9 @@ export class ClusterMonitor implements Disposable {
     }
     const wasElecting = this.#last.leader === null;
     const members = this.#facts();
-    const leader = this.#leaderOf(members);
     this.#isAnew &&= !this.#isComplete();
+    if (!this.#isAnew && !this.#isOnDatabase) this.#noteLeader(members);
+    const leader = this.#leaderOf(members);
     if (!this.#isAnew) {
       this.#note(members, leader);
       this.#last = { members, leader };
@@ -391,7 +413,8 @@ export class ClusterMonitor implements Disposable {
 
   /** Whom members still name may be gone: a cluster that answers nobody has no leader. */
   #leaderOf(members: readonly MemberFacts[]): Leadership | null {
-    return this.#isServed() === false ? null : this.#judge.leaderOf(members);
+    if (this.#isServed() === false) return null;
+    return this.#isOnDatabase ? findDatabase(members) : this.#history.leaderOf(members);
   }
 
   #isServed(): boolean | null {
@@ -404,6 +427,12 @@ export class ClusterMonitor implements Disposable {
     this.#cancelTick = this.#options.clock.setTimer(this.#intervalMs(), () => this.#tick());
   }
 
+  #noteLeader(members: readonly MemberFacts[]): void {
+    const now = { wallMs: this.#options.wallClockMs(), monotonicMs: performance.now() };
+    const elected = this.#history.observe(members, now);
+    if (elected !== null && !this.#isProbed) void this.#timeElection(elected);
+  }
+
   #note(members: MemberFacts[], leader: Leadership | null): void {
     const now = this.#options.wallClockMs();
     const before = this.#last;
@@ -414,24 +443,25 @@ export class ClusterMonitor implements Disposable {
       before.leader = null;
     }
     this.#doubtGap(before.members, members);
-    const gap = this.#times.gapUntil(now, this.#wasComplete);
-    for (const event of changesOf(before, { members, leader }, gap)) {
+    this.#notedAtMs = now;
+    for (const event of changesOf(before, { members, leader }, this.#outage.lengthAt(now))) {
       // A node that has just been started did not come back from a silence.
       const isFirstWord = event.kind === 'reachable' && kind === 'local';
       if (!isFirstWord || this.#log.isAway(event.node ?? '')) this.#log.add(event);
     }
-    const isNew = leader !== null && !isSameLeader(before.leader, leader);
-    if (isNew && !this.#isProbed) void this.#timeElection(leader, gap.isSeen);
-    if (leader === null) {
-      const isMissed = kind === 'remote' ? this.#isServed() === false : members.some(isAlive);
-      this.#times.sawNone(now, gap, isMissed);
-    } else {
-      const facts = members.find(({ name }) => name === leader.name);
-      this.#times.sawLeader(now, gap, isNew, facts);
-      if (leader === DATABASE) this.#times.ledAtMs = this.#probe.servedAtMs;
-    }
-    this.#wasComplete = this.#isComplete();
+    if (leader === null) this.#noteOutage(members, now);
+    else this.#outage.served(now);
     this.#noteHeaders(members);
+  }
+
+  #noteOutage(members: readonly MemberFacts[], nowMs: number): void {
+    if (this.#options.kind === 'local') {
+      if (members.some(isAlive)) this.#outage.failing(nowMs);
+      else this.#outage.stopped();
+    } else if (this.#isServed() === false) {
+      const servedAtMs = this.#probe.servedAtMs ?? nowMs;
+      this.#outage.failing(nowMs - servedAtMs < SUSPENDED_MS ? servedAtMs : nowMs);
+    } else this.#outage.recovering(nowMs);
   }
 
   #noteHeaders(members: readonly MemberFacts[]): void {
@@ -445,17 +475,13 @@ export class ClusterMonitor implements Disposable {
   }
 
   /** Looks come every now and then. Nodes of ours on this machine know to the millisecond. */
-  async #timeElection(leader: Leadership, isSeen: boolean): Promise<void> {
-    const seen = {
-      noLeaderSinceMs: this.#times.noLeaderSinceMs,
-      ledUntilMs: this.#times.ledUntilMs,
-    };
+  async #timeElection({ leader, before }: NewLeader): Promise<void> {
     try {
       const { events } = await this.#toMembers.inspectRaft(this.urlOf(leader.name) ?? '', 0);
       const election = electionIn(events, leader.term);
       if (election === null) return;
-      this.#log.time(isSeen ? sinceLost(election, seen) : election);
-      if (isSameLeader(this.#last.leader, leader)) this.#times.wonAt(election.wonAtMs);
+      this.#log.time(before === null ? election : sinceLost(election, before));
+      this.#history.wonAt(leader, election.wonAtMs);
       this.#publishSoon();
     } catch {
       // An etcd, or a user who is told nothing: what was seen from here stands.
@@ -468,13 +494,18 @@ export class ClusterMonitor implements Disposable {
     nowMs: number,
   ): ClusterHealth {
     const isWanted = this.#isWanted();
-    const isLeaderless = isWanted && this.#times.noLeaderSinceMs !== null;
-    const noLeaderForMs = isLeaderless ? nowMs - (this.#times.noLeaderSinceMs ?? nowMs) : 0;
-    const service = { isServed: this.#isServed(), noLeaderForMs };
+    const noLeaderForMs = isWanted ? nowMs - (this.#outage.sinceMs ?? nowMs) : 0;
+    const isLeaderUnknown = this.#isLeaderUnknown(members, leader);
+    const service = { isServed: this.#isServed(), noLeaderForMs, isLeaderUnknown };
     const health = this.#judge.healthOf(this.#options.kind, members, leader, service);
     const isTrouble = health === 'noQuorum' || health === 'noDatabase' || health === 'unreachable';
     // Who has yet to be asked is not missing.
     return isTrouble && isWanted && !this.#isComplete() ? 'starting' : health;
+  }
+
+  #isLeaderUnknown(members: readonly MemberFacts[], leader: Leadership | null): boolean {
+    if (leader !== null || this.#isOnDatabase) return false;
+    return this.#history.leaderOf(members) !== null || !this.#history.isLeaderMissing(members);
   }
 
   #compose(members: MemberFacts[]): ClusterOverview {
@@ -485,7 +516,14 @@ export class ClusterMonitor implements Disposable {
     const { tokens, missing } = access;
     const judge = this.#judge;
     const voting = judge.votersOf(members, leader);
-    const nodes = members.map((member) => toNodeView(member, judge.roleOf(member, leader)));
+    // A member that responds keeps its role, even while reads through the cluster time out.
+    const reported = this.#isOnDatabase ? leader : this.#history.leaderOf(members);
+    const nodes = members.map((member) =>
+      toNodeView(member, judge.roleOf(member, member.status === null ? leader : reported)),
+    );
+    const health = this.#healthOf(members, leader, now);
+    const isImpaired = health === 'degraded' || health === 'noQuorum';
+    const tenure = this.#history.tenureOf(leader);
     const terms = this.#isOnDatabase ? [] : nodes.flatMap((node) => node.term ?? []);
     return {
       cluster: {
@@ -499,7 +537,8 @@ export class ClusterMonitor implements Disposable {
         upCount: members.filter(({ reach }) => reach === 'answers' || reach === 'refuses').length,
         unseenCount: members.filter(({ reach }) => reach === 'unseen').length,
         isMemberListKnown: isList(this.#options.members.current()),
-        health: this.#healthOf(members, leader, now),
+        health,
+        ...(isImpaired && this.#isLeaderUnknown(members, leader) ? { isLeaderUnknown: true } : {}),
         ...lastCrashOf(members),
         ...(tokens?.isRefused ? { refusedUser: tokens.user } : {}),
         ...(missing === null ? {} : { missingKey: missing }),
@@ -508,10 +547,11 @@ export class ClusterMonitor implements Disposable {
       clusterIdHex: this.#clusterIdHex,
       revision: this.#revision,
       leader: leader?.name || null,
-      term: terms.length === 0 ? null : Math.max(...terms),
-      leaderSinceMs: this.#times.leaderSinceMs,
-      isLeaderSinceExact: this.#times.isExact,
-      noLeaderSinceMs: this.#times.noLeaderSinceMs,
+      // A member that is cut off may campaign in a higher term than the leader's.
+      term: terms.length === 0 ? null : (leader?.term ?? Math.max(...terms)),
+      leaderSinceMs: this.#isOnDatabase ? this.#outage.servedSinceMs : (tenure?.sinceMs ?? null),
+      isLeaderSinceExact: tenure?.isExact ?? false,
+      noLeaderSinceMs: this.#outage.sinceMs,
       quorum: voting.quorum,
       voting,
       nodes,

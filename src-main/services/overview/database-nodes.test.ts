@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberReach } from '../../contract/overview/overview.ts';
 import { StatusResponse } from '../../proto/etcd/rpc.ts';
-import { areOnDatabase, DATABASE, databaseJudge } from './database-nodes.ts';
+import { areOnDatabase, DATABASE, databaseJudge, findDatabase } from './database-nodes.ts';
 import { changesOf } from './overview-events.ts';
 import { type MemberFacts, toNodeView } from './overview-model.ts';
 
@@ -52,7 +52,7 @@ describe('health', () => {
     ['unreachable', ['silent', 'silent'], false, 100],
   ] as [string, Sketch[], boolean, number][])('%s (case %#)', (health, sketches, isServed, ms) => {
     const facts = nodes(...sketches);
-    const database = isServed ? databaseJudge.leaderOf(facts) : null;
+    const database = isServed ? findDatabase(facts) : null;
     const service = { isServed, noLeaderForMs: ms };
     expect(databaseJudge.healthOf('remote', facts, database, service)).toBe(health);
   });
@@ -72,13 +72,12 @@ it('needs one node, and gives nobody a role of Raft', () => {
 
 it('tells of the database, and of no leader', () => {
   const members = nodes('serving', 'serving');
-  const gap = { noLeaderMs: null, withinMs: 10, isSeen: true };
   const [up, away] = [
     { members, leader: DATABASE },
     { members, leader: null },
   ];
-  expect(changesOf(up, up, gap)).toEqual([]);
-  expect(changesOf(up, away, gap)).toMatchObject([{ kind: 'noDatabase', node: null }]);
-  const [back] = changesOf(away, up, { ...gap, noLeaderMs: 812.4 });
+  expect(changesOf(up, up, null)).toEqual([]);
+  expect(changesOf(up, away, null)).toMatchObject([{ kind: 'noDatabase', node: null }]);
+  const [back] = changesOf(away, up, 812.4);
   expect(back).toMatchObject({ kind: 'database', node: null, detail: { awayMs: 812 } });
 });

@@ -23,9 +23,12 @@ function hasDatabase({ status }: MemberFacts): boolean {
   return status !== null && status.leader !== 0n;
 }
 
-export const databaseJudge: Judge = {
-  leaderOf: (members) => (members.some(hasDatabase) ? DATABASE : null),
+/** Returns DATABASE if a node reaches the database. */
+export function findDatabase(members: readonly MemberFacts[]): Leadership | null {
+  return members.some(hasDatabase) ? DATABASE : null;
+}
 
+export const databaseJudge: Judge = {
   roleOf(member, database) {
     if (member.status !== null) {
       return database !== null && hasDatabase(member) ? 'serving' : 'waiting';

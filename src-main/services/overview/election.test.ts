@@ -87,23 +87,3 @@ it('counts from the pause of a leader, or from when one that hangs was last hear
   expect(length()).toBe(550);
   expect(log.list()[1]).toMatchObject({ kind: 'noLeader', node: 'n2', atMs: 1_400 });
 });
-
-it('tells an election once, although a look has missed the leader since', () => {
-  let nowMs = 1_000;
-  const log = new EventLog(() => nowMs++);
-  const seeLeader = () => {
-    log.add({ node: 'n2', kind: 'leader', text: '', detail: { term: 3 } });
-    log.time({ term: 3, wonAtMs: 900, lostAtMs: null, heardAtMs: null });
-  };
-  const miss = () => log.add({ node: 'n2', kind: 'noLeader', text: '', detail: { term: 3 } });
-  const kinds = () => log.list().map(({ kind }) => kind);
-  seeLeader();
-  miss();
-  seeLeader();
-  expect(kinds()).toEqual(['leader']);
-  // That break was real, and stays where it was seen.
-  log.add({ node: 'n2', kind: 'paused', text: '' });
-  miss();
-  seeLeader();
-  expect(kinds()).toEqual(['leader', 'noLeader', 'paused', 'leader']);
-});

@@ -24,9 +24,20 @@ export class EventLog {
     this.#wallClockMs = wallClockMs;
   }
 
-  add(event: NewEvent): void {
+  /** Returns the id of the new event. */
+  add(event: NewEvent): number {
     const { node, kind, text, detail = {}, atMs = this.#wallClockMs() } = event;
-    this.#keep([{ id: this.#nextId++, atMs, node, kind, text, detail }, ...this.#events]);
+    const id = this.#nextId++;
+    this.#keep([{ id, atMs, node, kind, text, detail }, ...this.#events]);
+    return id;
+  }
+
+  update(id: number, changes: Pick<ClusterEvent, 'node' | 'text'>): void {
+    this.#keep(this.#events.map((event) => (event.id === id ? { ...event, ...changes } : event)));
+  }
+
+  remove(id: number): void {
+    this.#events = this.#events.filter((event) => event.id !== id);
   }
 
   /** Puts the newest election, and the loss before it, where the nodes' own clocks have them. */
@@ -35,19 +46,21 @@ export class EventLog {
       ({ kind, detail }) => kind === 'leader' && detail.term === term,
     );
     const won = this.#events[at];
-    if (won === undefined || this.#wasSeenBefore(won)) return;
+    if (won === undefined) return;
+    const { unseen, electedWithinMs, ...detail } = won.detail;
     const before = this.#events.find(({ id, kind }) => id < won.id && /leader/i.test(kind));
     const lost = before?.kind === 'noLeader' ? before : undefined;
     const last = this.#events.find(
       ({ node, kind }) => node === before?.node && (LEADS.has(kind) || FALLS.has(kind)),
     );
     // The others notice later that it was killed. When one began to hang nobody knows, only when it was last heard.
-    const fellAtMs = last !== undefined && FALLS.has(last.kind) ? last.atMs : null;
+    const hasFallen = last !== undefined && FALLS.has(last.kind);
+    // If the election was not observed, other leaders may have come and gone since then.
+    const fellAtMs = hasFallen && electedWithinMs === undefined ? last.atMs : null;
     const lostAtMs =
       fellAtMs !== null && noticedAtMs !== null
         ? Math.min(fellAtMs, noticedAtMs)
         : (heardAtMs ?? noticedAtMs);
-    const { unseen, ...detail } = won.detail;
     if (unseen === 1) delete detail.noLeaderMs;
     if (lostAtMs !== null) {
       detail.noLeaderMs = wonAtMs - lostAtMs;
@@ -64,23 +77,6 @@ export class EventLog {
     if (before?.kind === 'leader' && before.node !== null && lostAtMs !== null && unseen !== 1) {
       this.add({ ...leaderLost(before.node, Number(before.detail.term)), atMs: lostAtMs });
     }
-  }
-
-  /**
-   * One who is seen again in its term was not elected again. If nothing happened to it meanwhile it has led all the time, and
-   * one look had old answers: that it was lost is taken back.
-   */
-  #wasSeenBefore(won: ClusterEvent): boolean {
-    const own = this.#events.filter(({ node, id }) => node === won.node && id <= won.id);
-    const isOfTerm = ({ kind, detail }: ClusterEvent) =>
-      kind === 'leader' && detail.term === won.detail.term;
-    const first = own.find((event) => event !== won && isOfTerm(event));
-    if (first === undefined) return false;
-    const since = own.filter(({ id }) => id > first.id);
-    if (since.every(({ kind }) => kind === 'leader' || kind === 'noLeader')) {
-      this.#events = this.#events.filter((event) => !since.includes(event));
-    }
-    return true;
   }
 
   drop(kind: ClusterEvent['kind']): void {

@@ -1,6 +1,6 @@
 import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
 import { DATABASE } from './database-nodes.ts';
-import { leaderLost, type NewEvent } from './event-log.ts';
+import type { NewEvent } from './event-log.ts';
 import { isAlive, type Leadership, type MemberFacts, ownWarnings } from './overview-model.ts';
 
 export interface Seen {
@@ -8,24 +8,20 @@ export interface Seen {
   leader: Leadership | null;
 }
 
-/** The time before there was a leader. */
-export interface LeaderGap {
-  noLeaderMs: number | null;
-  /** Since the last leader said that it leads; null: none did. */
-  withinMs: number | null;
-  /** Somebody looked: the leader was elected just now, and not at some time before. */
-  isSeen: boolean;
-}
-
-/** What happened between two looks at a cluster, for the list of events. */
-export function changesOf(before: Seen, after: Seen, gap: LeaderGap): NewEvent[] {
+/**
+ * Returns the events between two polls, except for changes of leader, which LeaderHistory reports.
+ * `outageMs` is the length of the outage that ends now, if there was one.
+ */
+export function changesOf(before: Seen, after: Seen, outageMs: number | null): NewEvent[] {
   const events: NewEvent[] = [];
   for (const member of after.members) {
     const was = before.members.find((m) => m.name === member.name);
     if (was !== undefined) events.push(...memberChanges(was, member));
   }
   events.push(...membership(before.members, after.members));
-  events.push(...leaderChanges(before, after, gap));
+  if (after.leader === DATABASE || before.leader === DATABASE) {
+    events.push(...databaseChanges(before, after, outageMs));
+  }
   return events;
 }
 
@@ -48,58 +44,22 @@ function membership(before: readonly MemberFacts[], after: readonly MemberFacts[
   ];
 }
 
-/** A member may be known by its address first and by its name later. */
-export function isSameLeader(a: Leadership | null, b: Leadership | null): boolean {
-  const isOne = a?.memberId == null ? a?.name === b?.name : a.memberId === b?.memberId;
-  return isOne && a?.term === b?.term;
-}
-
-function leaderChanges(before: Seen, after: Seen, gap: LeaderGap): NewEvent[] {
-  const { leader } = after;
-  if (leader === DATABASE || before.leader === DATABASE) return databaseChanges(before, after, gap);
-  if (leader === null) {
-    // Whoever is told nothing from now on does not see a leader go.
-    const isUntold = after.members.some(({ reach }) => reach === 'refuses');
-    return before.leader === null || isUntold ? [] : lostLeader(before.leader, after.members);
-  }
-  if (isSameLeader(before.leader, leader)) return [];
-  const detail: Record<string, string | number> = { term: leader.term };
-  if (gap.noLeaderMs !== null) detail.noLeaderMs = Math.round(gap.noLeaderMs);
-  // Between two looks there was none for a while: for how long is only known to be less than this.
-  else if (before.leader !== null && gap.isSeen && gap.withinMs !== null) {
-    detail.withinMs = Math.round(gap.withinMs);
-  }
-  if (!gap.isSeen) detail.unseen = 1;
-  const text = `${leader.name} leads in term ${leader.term}`;
-  return [{ node: leader.name, kind: 'leader', text, detail }];
-}
-
-function databaseChanges(before: Seen, after: Seen, gap: LeaderGap): NewEvent[] {
+function databaseChanges(before: Seen, after: Seen, outageMs: number | null): NewEvent[] {
   const { leader, members } = after;
   if (leader === before.leader) return [];
   if (leader !== null) {
     const detail: Record<string, number> = {};
-    // Nodes that have just been started did not miss it.
-    if (gap.withinMs !== null && gap.noLeaderMs !== null)
-      detail.awayMs = Math.round(gap.noLeaderMs);
+    if (outageMs !== null) detail.awayMs = Math.round(outageMs);
     return [{ node: null, kind: 'database', text: 'the database answers', detail }];
   }
   const lost = { node: null, kind: 'noDatabase' as const };
-  if (members.some(isAlive)) return [{ ...lost, text: 'the database does not answer' }];
-  // Nodes of ours were stopped, or nothing leads to the others from here.
-  if (members.some(({ process }) => process !== null)) return [];
-  return [{ ...lost, text: 'no node answers from here', detail: { silent: 1 } }];
-}
-
-function lostLeader({ name, term }: Leadership, members: readonly MemberFacts[]): NewEvent[] {
-  if (!members.some(isAlive)) {
-    // A cluster that is being stopped has no leader for a good reason.
-    if (members.some(({ process }) => process !== null)) return [];
-    // Whether it lost its leader or this app its way there is not known.
-    const text = 'no member answers from here';
-    return [{ node: name, kind: 'noLeader', text, detail: { term, silent: 1 } }];
+  // Only a node that responds can show that the database is at fault.
+  if (members.some((member) => isAlive(member) && member.status !== null)) {
+    return [{ ...lost, text: 'the database does not answer' }];
   }
-  return [leaderLost(name, term)];
+  const isStopped = members.some(({ process }) => process !== null) && !members.some(isAlive);
+  if (isStopped) return [];
+  return [{ ...lost, text: 'no node answers from here', detail: { silent: 1 } }];
 }
 
 function memberChanges(was: MemberFacts, is: MemberFacts): NewEvent[] {
@@ -132,7 +92,10 @@ function reachChange(was: MemberFacts, is: MemberFacts): NewEvent | null {
   if (!is.wasHeard) return null;
   if (is.status === null && is.error !== null && was.error === null) {
     const text = `${is.name} does not answer: ${is.error}`;
-    return { node: is.name, kind: 'unreachable', text, detail: { error: is.error } };
+    const detail: NewEvent['detail'] = { error: is.error };
+    if (is.isSlow) detail.timeout = 1;
+    if (is.isDefragmenting) detail.defragmenting = 1;
+    return { node: is.name, kind: 'unreachable', text, detail };
   }
   if (is.status !== null && was.status === null && was.error !== null && was.wasHeard) {
     return { node: is.name, kind: 'reachable', text: `${is.name} answers again` };

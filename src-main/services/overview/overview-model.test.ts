@@ -245,64 +245,36 @@ describe('changesOf', () => {
     const members = cluster(...sketches);
     return { members, leader: findLeader(members) };
   };
-  const kinds = (before: Seen, after: Seen) => changesOf(before, after, GAP).map((e) => e.kind);
+  const kinds = (before: Seen, after: Seen) => changesOf(before, after, null).map((e) => e.kind);
   const up = { leader: 1n };
-  const GAP = { noLeaderMs: 812.4, withinMs: null, isSeen: true };
 
   it('says nothing when nothing changes', () => {
     expect(kinds(seen(up, up, up), seen(up, up, up))).toEqual([]);
   });
 
-  it('tells a killed leader and the next one', () => {
+  it('names a defragmentation as the cause of a silence', () => {
+    const busy = seen({ slow: true });
+    const members = busy.members.map((one) => ({ ...one, isDefragmenting: true }));
+    expect(changesOf(seen(up), { ...busy, members }, null)).toMatchObject([
+      { kind: 'unreachable', detail: { timeout: 1, defragmenting: 1 } },
+    ]);
+  });
+
+  it('reports a killed node', () => {
     const killed = { signal: 'SIGKILL', code: null, cause: 'kill', atMs: 1, reason: '' } as const;
     const gone = { down: true, process: { lastExit: killed } };
-    expect(kinds(seen(up, up, up), seen(gone, up, up))).toEqual(['killed', 'noLeader']);
-    const next = { leader: 2n, term: 2 };
-    const [event] = changesOf(seen(gone, up, up), seen(gone, next, next), GAP);
-    expect(event).toMatchObject({
-      kind: 'leader',
-      node: 'n2',
-      detail: { term: 2, noLeaderMs: 812 },
-    });
-  });
-
-  it('tells a change of leader between two looks as a break of unknown length', () => {
-    const next = { leader: 2n, term: 2 };
-    const gap = { noLeaderMs: null, withinMs: 930.2, isSeen: true };
-    const [event] = changesOf(seen(up, up, up), seen(next, next, next), gap);
-    expect(event).toMatchObject({ kind: 'leader', detail: { term: 2, withinMs: 930 } });
-  });
-
-  it('does not say that a cluster lost its leader where no member answers any more', () => {
-    const far = (all: Seen) => ({
-      ...all,
-      members: all.members.map((m) => ({ ...m, process: null })),
-    });
-    const events = changesOf(far(seen(up, up)), far(seen({}, {})), GAP);
-    expect(events.at(-1)).toMatchObject({ kind: 'noLeader', detail: { silent: 1 } });
-  });
-
-  it('sees no lost leader where the user is no longer told who leads', () => {
-    const refuses = seen({ reach: 'refuses' });
-    const members = refuses.members.map((m) => ({ ...m, process: null }));
-    expect(kinds({ ...seen(up), members }, { ...refuses, members })).toEqual([]);
-  });
-
-  it('sees no lost leader in a cluster that is stopped', () => {
-    const stopping = { ...up, process: { state: 'stopping' as const } };
-    const before = seen(up, up, up);
-    expect(kinds(before, seen(stopping, stopping, stopping))).toEqual([]);
+    expect(kinds(seen(up, up, up), seen(gone, up, up))).toEqual(['killed']);
   });
 
   it('tells what ended a node by when it was asked to, or did', () => {
     const asked = { ...up, process: { state: 'stopping' as const, sinceMs: 40 } };
     const exit = { code: 0, signal: null, cause: 'stop', atMs: 90, reason: '' } as const;
     const stopped = { down: true, process: { lastExit: exit } };
-    const [stop] = changesOf(seen(up, up, asked), seen(up, up, stopped), GAP);
+    const [stop] = changesOf(seen(up, up, asked), seen(up, up, stopped), null);
     expect(stop).toMatchObject({ kind: 'stopped', atMs: 40 });
     const lastExit = { ...exit, cause: 'crash' } as const;
     const crashed = { down: true, process: { state: 'crashed' as const, lastExit } };
-    const [crash] = changesOf(seen(up, up, up), seen(up, up, crashed), GAP);
+    const [crash] = changesOf(seen(up, up, up), seen(up, up, crashed), null);
     expect(crash).toMatchObject({ kind: 'crashed', atMs: 90 });
   });
 

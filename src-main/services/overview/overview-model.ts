@@ -34,6 +34,8 @@ export interface MemberFacts {
   wasHeard: boolean;
   /** When its last answer came, by performance.now(); null if the last question had none. */
   saidAtMs: number | null;
+  /** This app has started a defragmentation of the member, which has not finished. */
+  isDefragmenting?: boolean;
   /** Local clusters only. */
   process: NodeSnapshot | null;
 }
@@ -138,6 +140,8 @@ export interface Service {
   /** A linearizable read was answered; null: not known. */
   isServed: boolean | null;
   noLeaderForMs: number;
+  /** Nothing but silence suggests that the leader is missing. */
+  isLeaderUnknown?: boolean;
 }
 
 /** Every member tells the alarms of all: those that are its own. */
@@ -186,7 +190,8 @@ export function healthOf(
   const heard = members.filter(({ isLearner, status }) => !isLearner && status !== null).length;
   const starting = heard < quorum && members.some((m) => m.process?.state === 'starting');
   if (starting || members.every(({ status }) => status === null)) {
-    return isElecting ? 'starting' : 'noQuorum';
+    if (!isElecting) return 'noQuorum';
+    return service.isLeaderUnknown && !starting ? 'degraded' : 'starting';
   }
   return canElect(members) && isElecting ? 'degraded' : 'noQuorum';
 }
@@ -202,8 +207,6 @@ export const PATIENCE_MS = 5_000;
 
 /** How a cluster is judged by what its members say. */
 export interface Judge {
-  /** Who leads; null: nobody is served. */
-  leaderOf(members: readonly MemberFacts[]): Leadership | null;
   roleOf(member: MemberFacts, leader: Leadership | null): NodeRole;
   votersOf(members: readonly MemberFacts[], leader: Leadership | null): Quorum;
   healthOf(
@@ -214,7 +217,7 @@ export interface Judge {
   ): ClusterHealth;
 }
 
-export const raftJudge: Judge = { leaderOf: findLeader, roleOf, votersOf, healthOf };
+export const raftJudge: Judge = { roleOf, votersOf, healthOf };
 
 export function toNodeView(member: MemberFacts, role: NodeRole): NodeView {
   const { status, process } = member;
@@ -236,6 +239,7 @@ export function toNodeView(member: MemberFacts, role: NodeRole): NodeView {
     latencyMs: member.latencyMs,
     error: member.error,
     warnings: ownWarnings(member),
+    ...(member.isDefragmenting ? { isDefragmenting: true } : {}),
     process:
       process === null
         ? null

@@ -65,7 +65,11 @@ export function memberOf(node: NodeView, leader: string | null): RaftMemberView 
     ...{ name: node.name, memberId: node.memberId, source: answers ? 'status' : null },
     reach: node.reach,
     ...{ error: node.error, process: node.process?.state ?? null, role: node.role },
-    ...{ term: node.term, vote: null, leader: answers ? leader : null },
+    ...{
+      term: node.term,
+      vote: null,
+      leader: answers && node.role !== 'candidate' ? leader : null,
+    },
     ...{ commit: node.commitIndex, applied: node.appliedIndex },
     ...{ firstIndex: null, lastIndex: null, lastTerm: null, election: null, log: null },
     ...{ installing: false, followers: [], faults: null, metrics: null },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ClusterEvent } from '../../contract/overview/overview.ts';
-import { eventsSeen, gapsBefore } from './raft-seen.ts';
+import { eventsSeen, withDurations } from './raft-seen.ts';
 
 const event = (id: number, kind: ClusterEvent['kind'], node: string, term = 0): ClusterEvent => ({
   ...{ id, kind, node, atMs: id * 1_000, text: '' },
@@ -53,9 +53,16 @@ it('leaves the start of the process that tells to itself, which is a moment late
   expect(seen(null)).toEqual(['started 1000', 'stopped 2000', 'started 3000']);
 });
 
-it('knows how long there was no leader before an election, where that was seen', () => {
-  const won = { ...event(2, 'leader', 'n1', 4), detail: { term: 4, noLeaderMs: 56 } };
-  expect([...gapsBefore([won, ...EVENTS])]).toEqual([[4, 56]]);
+it('keeps the duration of each election, even if a term repeats after a restore', () => {
+  const won = (id: number, noLeaderMs: number) => ({
+    ...event(id, 'leader', 'n1'),
+    detail: { term: 4, noLeaderMs },
+  });
+  const events = [won(2, 56), won(1, 700)];
+  const seen = eventsSeen(events, () => null).toReversed();
+  expect(seen.map(({ noLeaderMs }) => noLeaderMs)).toEqual([56, 700]);
+  const reported = seen.map(({ noLeaderMs: _, ...rest }) => rest);
+  expect(withDurations(reported, events)).toEqual(seen);
 });
 
 it('gives each of them an id of its own', () => {

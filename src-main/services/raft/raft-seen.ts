@@ -41,13 +41,18 @@ export function eventsSeen(
         ...{ role: 'follower', member: null, index: 0, ...view },
       });
     const process = PROCESS_KINDS[kind];
-    if (process !== undefined) add(node, { kind: process });
+    if (process !== undefined) add(node, { kind: process, ...causeOf(event) });
+    const durations = durationsOf(event);
     const isTold = (name: string) => (tellsSinceMs(name) ?? Number.POSITIVE_INFINITY) <= atMs;
     const addLost = (name: string) => {
-      if (!isTold(name)) add(name, { kind: 'leaderLost', member: name });
+      const { electedWithinMs } = durations;
+      const when = electedWithinMs === undefined ? {} : { electedWithinMs };
+      if (!isTold(name)) add(name, { kind: 'leaderLost', member: name, ...when });
     };
     if (kind === 'started' && atMs < launchOf(node)) add(node, { kind });
-    if (kind === 'noLeader') {
+    if (kind === 'noLeader' && detail.unconfirmed === 1) {
+      if (!isTold(node)) add(node, { kind: 'leaderLost' });
+    } else if (kind === 'noLeader') {
       addLost(node);
       leader = null;
     }
@@ -57,19 +62,45 @@ export function eventsSeen(
       if (isTold(node)) continue;
       // It led when the app began to look: when it was elected is not known.
       if (detail.unseen === 1) add(node, { kind: 'leaderKnown', role: 'leader', member: node });
-      else add(node, { kind: 'role', role: 'leader' });
+      else add(node, { kind: 'role', role: 'leader', ...durations });
     }
   }
   return seen;
 }
 
-/** How long there was no leader before the election of each term. */
-export function gapsBefore(events: readonly ClusterEvent[]): ReadonlyMap<number, number> {
-  return new Map(
-    events.flatMap(({ kind, detail: { term, noLeaderMs, unseen } }) =>
-      kind === 'leader' && !unseen && typeof term === 'number' && typeof noLeaderMs === 'number'
-        ? [[term, noLeaderMs]]
-        : [],
-    ),
-  );
+/**
+ * Adds the overview's time without a leader to the elections that members reported themselves. Both
+ * lists are newest first. Each duration is used once, because terms repeat after a restore.
+ */
+export function withDurations(
+  reported: readonly RaftEventView[],
+  events: readonly ClusterEvent[],
+): RaftEventView[] {
+  const unused = new Set(events.filter(({ kind }) => kind === 'leader'));
+  return reported.map((event) => {
+    if (event.kind !== 'role' || event.role !== 'leader') return event;
+    const won = [...unused].find(
+      (one) => one.node === event.node && one.detail.term === event.term,
+    );
+    if (won === undefined) return event;
+    unused.delete(won);
+    // The member knows when it won, even if the app did not observe it.
+    const { electedWithinMs: _, ...durations } = durationsOf(won);
+    return { ...event, ...durations };
+  });
+}
+
+function causeOf({ detail }: ClusterEvent): Pick<RaftEventView, 'cause'> {
+  if (detail.defragmenting === 1) return { cause: 'defragmentation' };
+  return detail.timeout === 1 ? { cause: 'timeout' } : {};
+}
+
+type Durations = Pick<RaftEventView, 'noLeaderMs' | 'withinMs' | 'electedWithinMs'>;
+
+function durationsOf({
+  detail: { noLeaderMs, withinMs, electedWithinMs },
+}: ClusterEvent): Durations {
+  if (typeof noLeaderMs === 'number') return { noLeaderMs };
+  if (typeof withinMs === 'number') return { withinMs };
+  return typeof electedWithinMs === 'number' ? { electedWithinMs } : {};
 }

@@ -22,7 +22,7 @@ import {
   memberOf,
   type Names,
 } from './raft-model.ts';
-import { eventsSeen, gapsBefore } from './raft-seen.ts';
+import { eventsSeen, withDurations } from './raft-seen.ts';
 
 const POLL_MS = 500;
 /** A member that hangs must not hold up what the others tell. */
@@ -242,22 +242,14 @@ export class RaftInspector implements Disposable {
   }
 
   #view(): RaftView {
-    const { nodes, leader, term, quorum, events: changes } = this.#monitor.overview();
+    const { cluster, nodes, leader, term, quorum, events: changes } = this.#monitor.overview();
     const names = namesOf(nodes);
     const seen = eventsSeen(changes, (name) => this.#told.get(name)?.tellsSinceMs ?? null);
-    const gaps = gapsBefore(changes);
-    const told = this.#events.map((event) => ({
+    const told = withDurations(this.#events, changes).map((event) => ({
       ...event,
       member: event.member && (names.get(event.member) ?? event.member),
     }));
-    const events = [...told, ...seen.toReversed()]
-      .sort(newestFirst)
-      .slice(0, MAX_EVENTS)
-      .map((event) => {
-        const isWon = event.kind === 'role' && event.role === 'leader';
-        const noLeaderMs = isWon ? gaps.get(event.term) : undefined;
-        return noLeaderMs === undefined ? event : { ...event, noLeaderMs };
-      });
+    const events = [...told, ...seen.toReversed()].sort(newestFirst).slice(0, MAX_EVENTS);
     const sorted = nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
     const members = sorted.map((node) => {
       const { raft = null, faults = null, isAsking = false } = this.#told.get(node.name) ?? {};
@@ -273,6 +265,7 @@ export class RaftInspector implements Disposable {
     const timing = [...this.#told.values()].find(({ raft }) => raft !== null)?.raft?.timing;
     return {
       ...{ members, leader, term, quorum, events },
+      ...(cluster.isLeaderUnknown ? { isLeaderUnknown: true } : {}),
       timing:
         timing === undefined
           ? null

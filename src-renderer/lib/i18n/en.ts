@@ -76,6 +76,7 @@ export const en = {
   'cluster.seen': 'Seen through {up} of {n}',
   'cluster.served': 'Answers',
   'cluster.noQuorum': 'No quorum',
+  'cluster.notResponding': 'Not responding',
   'cluster.noLeader': 'No leader',
   'cluster.noDatabase': 'Database does not answer',
   'cluster.stopped': 'Stopped',

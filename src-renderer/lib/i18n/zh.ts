@@ -76,6 +76,7 @@ export const zh: Translation<typeof en> = {
   'cluster.seen': '通过 {up}/{n} 看到',
   'cluster.served': '有应答',
   'cluster.noQuorum': '失去法定人数',
+  'cluster.notResponding': '无响应',
   'cluster.noLeader': '无领导者',
   'cluster.noDatabase': '数据库无响应',
   'cluster.stopped': '已停止',

@@ -4,8 +4,8 @@ import Button from '../../components/Button.svelte';
 import type { RoleStretch } from '../../components/RoleLane.svelte';
 import RoleLanes from '../../components/RoleLanes.svelte';
 import { useApp, useWords } from '../../lib/context.ts';
-import { formatClock, formatDuration, formatLatency } from '../../lib/format.ts';
-import { type Stretch, serviceOf } from './service.ts';
+import { formatClock, formatDuration, formatGap } from '../../lib/format.ts';
+import { type Break, type Stretch, serviceOf } from './service.ts';
 import { overviewWords } from './words.ts';
 
 const { overview }: { overview: ClusterOverview } = $props();
@@ -25,13 +25,19 @@ const note = $derived.by(() => {
   const known = formatDuration(forMs, app.i18n.language);
   if (breaks.length === 0)
     return w(isOnDatabase ? 'dbServiceWhole' : 'serviceWhole', { for: known });
-  const longest = formatLatency(Math.max(...breaks.map(lengthOf)));
+  if (!isOnDatabase && breaks.some(({ isMeasured }) => !isMeasured))
+    return w('serviceUnmeasured', { n: breaks.length, for: known });
+  const longest = formatGap(Math.max(...breaks.map(lengthOf)), app.i18n.language);
   return w(isOnDatabase ? 'dbServiceBreaks' : 'serviceBreaks', {
     n: breaks.length,
     for: known,
     longest,
   });
 });
+function breakTitle({ isMeasured }: Break) {
+  if (isOnDatabase) return 'dbServiceBreak';
+  return isMeasured ? 'serviceBreak' : 'serviceUnknown';
+}
 const stretches = $derived.by((): RoleStretch[] => {
   const { spanMs, served, breaks } = service;
   const startMs = overview.atMs - spanMs;
@@ -50,11 +56,11 @@ const stretches = $derived.by((): RoleStretch[] => {
       }),
     })),
     ...breaks.map((one) => ({
-      role: 'candidate' as const,
+      role: one.isMeasured ? ('candidate' as const) : ('unknown' as const),
       ...place(one),
-      title: w(isOnDatabase ? 'dbServiceBreak' : 'serviceBreak', {
+      title: w(breakTitle(one), {
         at: at(one),
-        for: formatLatency(lengthOf(one)),
+        for: formatGap(lengthOf(one), app.i18n.language),
       }),
     })),
   ];

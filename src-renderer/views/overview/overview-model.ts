@@ -4,7 +4,7 @@ import type {
   NodeView,
 } from '../../../src-main/contract/overview/overview.ts';
 import { inWords } from '../../api/client.ts';
-import { formatBytes, formatGap, formatLatency, type Language } from '../../lib/format.ts';
+import { formatBytes, formatGap, type Language } from '../../lib/format.ts';
 import type { WordsLookup } from '../../lib/i18n/i18n.svelte.ts';
 import type { overviewWords } from './words.ts';
 
@@ -53,17 +53,21 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
   switch (kind) {
     case 'leader': {
       const named = { node, term: text('term') };
-      const { noLeaderMs, withinMs } = detail;
+      const { noLeaderMs, withinMs, electedWithinMs } = detail;
+      if (detail.replaced === 1) return w('evLeaderReplaced', named);
       // The time is when the app first looked, not when it won.
       if (detail.unseen === 1) return w('evLeaderAlready', named);
       if (typeof noLeaderMs === 'number') {
         return w('evLeaderAfter', { ...named, for: formatGap(noLeaderMs, language) });
       }
+      if (typeof electedWithinMs === 'number') {
+        return w('evLeaderUnobserved', { ...named, for: formatGap(electedWithinMs, language) });
+      }
       if (typeof withinMs !== 'number') return w('evLeader', named);
-      return w('evLeaderWithin', { ...named, for: formatLatency(withinMs) });
+      return w('evLeaderWithin', { ...named, for: formatGap(withinMs, language) });
     }
     case 'noLeader':
-      return detail.silent === 1 ? w('evSilent') : w('evNoLeader', { node });
+      return detail.unconfirmed === 1 ? w('evReportsNoLeader') : w('evNoLeader', { node });
     case 'database': {
       const { awayMs } = detail;
       if (typeof awayMs !== 'number') return w('evDatabase');
@@ -103,6 +107,7 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
     case 'reachable':
       return w('evReachable');
     case 'unreachable':
+      if (detail.defragmenting === 1) return w('evDefragmenting');
       return w('evUnreachable', { error: inWords(text('error')) });
     default:
       return event.text;

@@ -170,12 +170,22 @@ describe('the sentence of a remote cluster', () => {
     expect(say(cluster, o)).toContain('Seen through a proxy');
   });
 
+  it('reports silence as silence, with its cause if that is known', () => {
+    const cluster = { ...remote('noQuorum'), isLeaderUnknown: true };
+    const silent = (isDefragmenting: boolean) =>
+      overview([far('m1', { reach: 'silent', isDefragmenting })], { leader: null });
+    expect(say(cluster, silent(false))).toBe(
+      'Not responding. No member has reported a change of leader.',
+    );
+    expect(say(remote('unreachable'), silent(true))).toContain('Raftdeck is defragmenting m1');
+  });
+
   it('does not say that a quorum is lost, nor how to give the cluster up', () => {
     const o = overview([unseen('m1'), far('m2', { role: 'candidate' }), unseen('m3')], {
       ...{ leader: null, noLeaderSinceMs: 2_000 },
     });
     expect(say(remote('noQuorum'), o)).toMatch(
-      /^No leader\. Reads and writes have not been answered since [\d:]+, for 40 s\. Seen through 1 of 3/,
+      /^No leader\. No read has succeeded since [\d:]+, for 40 s\. Seen through 1 of 3/,
     );
     expect(say(remote('unreachable'), o)).toContain('Whether the cluster runs is not known.');
     for (const health of ['noQuorum', 'unreachable'] as const) {
@@ -423,7 +433,7 @@ describe('the service', () => {
       breaks: [{ fromMs: 50_000, toMs: 50_700 }],
     });
     const lost = at(60_000, [...events, event(5, 58_000, 'noLeader')], null);
-    expect(lost.breaks.at(-1)).toEqual({ fromMs: 58_000, toMs: 60_000 });
+    expect(lost.breaks.at(-1)).toEqual({ fromMs: 58_000, toMs: 60_000, isMeasured: true });
   });
 
   it('does not call it a break when the cluster was stopped', () => {
@@ -464,6 +474,13 @@ describe('the service', () => {
       ],
       breaks: [{ fromMs: 29_100, toMs: 30_000 }],
     });
+  });
+
+  it('does not measure a break during which the cluster was not observed', () => {
+    const late = { ...event(2, 50_000, 'leader'), detail: { electedWithinMs: 40_000 } };
+    expect(at(60_000, [event(1, 1_000, 'leader'), late]).breaks).toEqual([
+      { fromMs: 10_000, toMs: 50_000, isMeasured: false },
+    ]);
   });
 
   it('shows as much as is known, within bounds', () => {

@@ -79,6 +79,9 @@ export function recoverySteps(
     const isLocal = cluster.kind === 'local';
     return [{ ...step(w('stepDatabase'), w('stepDatabaseText')), logs: isLocal }];
   }
+  if (overview.nodes.some(({ isDefragmenting }) => isDefragmenting)) {
+    return [step(w('stepDefragment'), w('stepDefragmentText'))];
+  }
   if (cluster.engine === 'database') return databaseSteps(overview, w);
   return cluster.kind === 'local'
     ? localSteps(overview, w)
@@ -105,6 +108,9 @@ function localSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[
   const missing = quorum - alive;
   const order = startOrder(overview);
   if (missing <= 0) {
+    if (overview.cluster.isLeaderUnknown) {
+      return [{ ...step(w('stepSilent'), w('stepSilentText')), logs: true }];
+    }
     return [{ title: w('stepReach'), text: w('stepReachText'), start: [], logs: true }];
   }
   const first = order.slice(0, missing);

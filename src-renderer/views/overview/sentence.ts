@@ -10,6 +10,7 @@ export function sentenceOf(saying: Saying): Sentence {
   const { cluster, overview, w } = saying;
   const said = cluster.store === 'database' ? databaseSentence(saying) : null;
   if (said !== null) return said;
+  if (isOnlySilent(saying)) return notResponding(saying);
   const up = upNodes(overview).length;
   const n = overview.nodes.length;
   switch (cluster.health) {
@@ -35,8 +36,28 @@ export function sentenceOf(saying: Saying): Sentence {
       return cluster.kind === 'local' ? lost(saying) : unanswered(saying, 'danger');
     default:
       if (overview.leader !== null || cluster.health === 'healthy') return led(saying);
+      if (cluster.isLeaderUnknown) return led(saying);
       return cluster.kind === 'local' ? electing(saying) : unanswered(saying, 'warn');
   }
+}
+
+/** Returns whether requests time out although nothing shows that the cluster has lost its leader. */
+function isOnlySilent({ cluster, overview }: Saying): boolean {
+  if (cluster.health === 'unreachable') return overview.nodes.some((node) => node.isDefragmenting);
+  // A user who may not call Status sees no leader even while reads succeed.
+  const isUntold =
+    overview.noLeaderSinceMs === null && overview.nodes.some(({ reach }) => reach === 'refuses');
+  return cluster.isLeaderUnknown === true && !isUntold;
+}
+
+function notResponding(saying: Saying): Sentence {
+  const { cluster, overview, w } = saying;
+  const node = overview.nodes.find(({ isDefragmenting }) => isDefragmenting)?.name;
+  const why = node === undefined ? w('sayLeaderUnknown') : w('sayDefragmenting', { node });
+  const isTimed = cluster.kind === 'remote' && overview.noLeaderSinceMs !== null;
+  const since = isTimed ? w('sayUnanswered', sinceWhen(saying)) : '';
+  const tone = cluster.health === 'degraded' || node !== undefined ? 'warn' : 'danger';
+  return { tone, lead: w('leadNotResponding'), rest: joinSentences(since, why) };
 }
 
 function lost(saying: Saying): Sentence {

@@ -16,12 +16,17 @@ export interface Stretch {
   toMs: number;
 }
 
+export interface Break extends Stretch {
+  /** False if the leader changed within this period, but the time without one was not observed. */
+  isMeasured: boolean;
+}
+
 export interface Service {
   spanMs: number;
   /** There was a leader, or the database answered; oldest first. */
   served: Stretch[];
   /** Neither was so. A cluster that stays stopped, or has yet to elect its first one, has no break. */
-  breaks: Stretch[];
+  breaks: Break[];
 }
 
 /** How long there was none before this event; undefined if there was one. */
@@ -30,57 +35,73 @@ function gapOf({ detail }: ClusterEvent): number | undefined {
   return typeof forMs === 'number' ? forMs : undefined;
 }
 
+/** Returns how long before this event the previous leader was last observed; 0 if that is unknown. */
+function unobservedMs({ detail }: ClusterEvent): number {
+  return Number(detail.withinMs ?? detail.electedWithinMs ?? 0);
+}
+
 /** From when the leader was last heard: that it is gone is noticed later. */
-function breakOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Stretch {
+function breakOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Break {
   const { atMs } = event;
-  const forMs = gapOf(event) ?? 0;
+  const forMs = gapOf(event) ?? unobservedMs(event);
   const fromMs = Math.max(last?.fromMs ?? 0, Math.min(noticedAtMs, atMs - forMs));
   if (last !== undefined) last.toMs = Math.min(last.toMs, fromMs);
-  return { fromMs, toMs: atMs };
+  return { fromMs, toMs: atMs, isMeasured: gapOf(event) !== undefined };
 }
 
 /** Whether there was a leader, or a database, without whom nobody is served, from what the cluster's events tell. */
 export function serviceOf(overview: ClusterOverview): Service {
-  const { atMs, leaderSinceMs } = overview;
+  const { atMs, cluster, leaderSinceMs } = overview;
   const served: Stretch[] = [];
-  const breaks: Stretch[] = [];
+  const breaks: Break[] = [];
   let ledFromMs: number | null = null;
   let lostAtMs: number | null = null;
   let endedAtMs: number | null = null;
+  let leader: string | null = null;
+  let hasLeaderEnded = false;
+  let isLossConfirmed = true;
   for (const event of overview.events.toReversed()) {
     const { kind, atMs: nowMs, detail } = event;
-    if (kind === 'stopped' || kind === 'killed' || kind === 'crashed') endedAtMs = nowMs;
+    if (kind === 'stopped' || kind === 'killed' || kind === 'crashed') {
+      endedAtMs = nowMs;
+      hasLeaderEnded ||= event.node === leader;
+    }
     if ((kind === 'noLeader' || kind === 'noDatabase') && ledFromMs !== null) {
       served.push({ fromMs: ledFromMs, toMs: nowMs });
-      [ledFromMs, lostAtMs] = [null, nowMs];
+      [ledFromMs, lostAtMs, isLossConfirmed] = [null, nowMs, detail.unconfirmed !== 1];
     }
     if (kind !== 'leader' && kind !== 'database') continue;
-    if (ledFromMs !== null && typeof detail.withinMs === 'number') {
-      lostAtMs = Math.max(ledFromMs, nowMs - detail.withinMs);
+    // Every election interrupts service, even one that began and ended between two polls.
+    const isUnmeasured = kind === 'leader' && gapOf(event) === undefined && !hasLeaderEnded;
+    if (ledFromMs !== null && (isUnmeasured || typeof detail.withinMs === 'number')) {
+      lostAtMs = Math.max(ledFromMs, nowMs - unobservedMs(event));
       served.push({ fromMs: ledFromMs, toMs: lostAtMs });
       ledFromMs = null;
     }
     if (lostAtMs !== null) breaks.push(breakOf(lostAtMs, event, served.at(-1)));
     // No event of a lost leader: the cluster was stopped meanwhile.
-    const wasStopped = ledFromMs !== null && gapOf(event) !== undefined;
+    const wasStopped = ledFromMs !== null && (gapOf(event) !== undefined || hasLeaderEnded);
     if (wasStopped) {
       served.push({ fromMs: ledFromMs ?? nowMs, toMs: endedAtMs ?? nowMs });
       const isRestart = endedAtMs !== null && nowMs - endedAtMs <= RESTART_MS;
       if (isRestart) breaks.push(breakOf(nowMs, event, served.at(-1)));
     }
     if (ledFromMs === null || wasStopped) ledFromMs = nowMs;
-    lostAtMs = null;
+    [lostAtMs, leader, hasLeaderEnded] = [null, event.node, false];
   }
   ledFromMs ??= lostAtMs === null ? leaderSinceMs : null;
-  const endMs = isServed(overview) ? atMs : (endedAtMs ?? atMs);
+  const isSilent = cluster.isLeaderUnknown === true || cluster.health === 'unreachable';
+  const knownUntilMs = (isSilent ? overview.noLeaderSinceMs : null) ?? endedAtMs ?? atMs;
+  const endMs = isServed(overview) ? atMs : Math.max(ledFromMs ?? 0, knownUntilMs);
   if (ledFromMs !== null) served.push({ fromMs: ledFromMs, toMs: endMs });
-  if (lostAtMs !== null) breaks.push({ fromMs: lostAtMs, toMs: atMs });
+  if (lostAtMs !== null)
+    breaks.push({ fromMs: lostAtMs, toMs: atMs, isMeasured: !isSilent && isLossConfirmed });
 
   const firstMs = Math.min(atMs, ...served.map(({ fromMs }) => fromMs));
   const spanMs = Math.min(MAX_SPAN_MS, Math.max(MIN_SPAN_MS, atMs - firstMs));
-  const within = (all: Stretch[]) =>
+  const within = <T extends Stretch>(all: T[]) =>
     all
       .filter(({ toMs }) => toMs > atMs - spanMs)
-      .map(({ fromMs, toMs }) => ({ fromMs: Math.max(fromMs, atMs - spanMs), toMs }));
+      .map((one) => ({ ...one, fromMs: Math.max(one.fromMs, atMs - spanMs) }));
   return { spanMs, served: within(served), breaks: within(breaks) };
 }

@@ -21,7 +21,7 @@ const MARK_WORDS = {
   members: 'markMembers',
   faults: 'markFaults',
 } as const;
-const ROLES = ['leader', 'candidate', 'follower', 'down'] as const;
+const ROLES = ['leader', 'candidate', 'follower', 'down', 'unknown'] as const;
 
 let span = $state<Span>('span10');
 

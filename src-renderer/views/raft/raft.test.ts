@@ -239,6 +239,22 @@ describe('the timeline', () => {
     ]);
   });
 
+  test('a leader that stops responding is still the leader afterwards, unless it was replaced', () => {
+    const rolesWith = (...between: RaftEventView[]) => {
+      const silence = [
+        event(60_000, 'n1', { kind: 'reachable' }),
+        ...between,
+        event(40_000, 'n1', { kind: 'unreachable', cause: 'timeout' }),
+        event(20_000, 'n1', { kind: 'leaderKnown', member: 'n1' }),
+      ];
+      const [n1] = lanesOf(view({ events: silence, atMs: 100_000 }), 100_000);
+      return n1?.stretches.map(({ role }) => role).slice(-3);
+    };
+    expect(rolesWith()).toEqual(['leader', 'unknown', 'leader']);
+    const replaced = event(50_000, 'n1', { kind: 'leaderLost', member: 'n1' });
+    expect(rolesWith(replaced)).toEqual(['leader', 'unknown', 'follower']);
+  });
+
   test('a node that was stopped stays down, whatever it did on its way out', () => {
     const stopped = [
       event(80_000, 'n1', { kind: 'started' }),

@@ -45,6 +45,7 @@ export function sentenceOf(
     if (isUntold) return { lead: w('sayUntold'), rest: '', tone: 'plain' };
     return { lead: w('sayNobody'), rest: '', tone: 'danger' };
   }
+  if (view.isLeaderUnknown) return { lead: w('sayLeaderUnknown'), rest: '', tone: 'warn' };
   if (view.leader === null) {
     return { lead: w('sayNoLeader'), rest: whyNobodyLeads(view, answering, w), tone: 'danger' };
   }
@@ -97,13 +98,14 @@ export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate
   if (faults.length > 0) return warn(faults.join(', '));
   if (isMissed(member, view)) return { text: w('noAnswer'), tone: 'danger' };
   if (role === 'leader') return plain(w('stateLeads'));
+  if (view.isLeaderUnknown && role !== 'candidate') return plain(w('stateOnline'));
   if (member.leader === null || role === 'candidate') return warn(w('stateAlone'));
   const n = lagOf(member, view);
   return n > BEHIND_ENTRIES ? warn(w('stateBehind', { n })) : plain(w('stateInStep'));
 }
 
 export function eventText(event: RaftEventView, w: RaftTranslate, language: Language): string {
-  const { kind, role, index, node, noLeaderMs } = event;
+  const { kind, role, index, node, noLeaderMs, withinMs, electedWithinMs } = event;
   const term = String(event.term);
   const member = event.member ?? '';
   switch (kind) {
@@ -116,12 +118,17 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
         candidate: 'evRoleCandidate',
         leader: 'evRoleLeader',
       } as const;
-      if (noLeaderMs === undefined) return w(words[role], { term });
-      return w('evRoleLeaderAfter', { term, for: formatGap(noLeaderMs, language) });
+      const lasting = (ms: number) => ({ term, for: formatGap(ms, language) });
+      if (noLeaderMs !== undefined) return w('evRoleLeaderAfter', lasting(noLeaderMs));
+      if (withinMs !== undefined) return w('evRoleLeaderWithin', lasting(withinMs));
+      if (electedWithinMs !== undefined)
+        return w('evRoleLeaderUnobserved', lasting(electedWithinMs));
+      return w(words[role], { term });
     }
     case 'leaderKnown':
       return member === node ? w('evLeaderSelf', { term }) : w('evLeaderKnown', { member, term });
     case 'leaderLost':
+      if (event.member === null) return w('evReportsNoLeader');
       return member === node ? w('evLeadsNoMore') : w('evLeaderLost', { member });
     case 'confChange':
       return w('evConfChange', { index });
@@ -144,7 +151,7 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
     case 'resumed':
       return w('evResumed');
     case 'unreachable':
-      return w('evUnreachable');
+      return w(event.cause === 'defragmentation' ? 'evDefragmenting' : 'evUnreachable');
     case 'reachable':
       return w('evReachable');
   }

@@ -51,28 +51,26 @@ export function spanOf(view: RaftView, chosen: Span): number {
 /** The role that an event leaves a member in; null if it keeps the one it had. */
 function roleAfter(
   event: RaftEventView,
-  before: NodeRole | null,
-  /** And before that one. */
-  earlier: NodeRole,
+  /** The role that the member had when it last responded. */
+  held: NodeRole,
 ): NodeRole | null {
   switch (event.kind) {
     case 'started':
-    case 'reachable':
       return 'follower';
     case 'role':
       return event.role === 'preCandidate' ? 'candidate' : event.role;
     case 'leaderKnown':
       return event.member === event.node ? 'leader' : null;
-    case 'leaderLost':
-      return before === 'leader' && event.member === event.node ? 'follower' : null;
     case 'killed':
     case 'crashed':
     case 'stopped':
     case 'paused':
-    case 'unreachable':
       return 'down';
+    case 'unreachable':
+      return event.cause === undefined ? 'down' : 'unknown';
     case 'resumed':
-      return earlier;
+    case 'reachable':
+      return held;
     default:
       return null;
   }
@@ -93,6 +91,35 @@ function lostMs({ events, atMs }: RaftView, name: string): number {
   return lost?.atMs ?? atMs;
 }
 
+type RoleChange = Pick<Stretch, 'id' | 'role' | 'fromMs'>;
+
+/** Returns one member's changes of role, from its events, oldest first. Silence changes no role. */
+function roleChanges(own: readonly RaftEventView[]): RoleChange[] {
+  const changes: RoleChange[] = [];
+  let held: NodeRole = 'follower';
+  let hasEnded = false;
+  for (const event of own) {
+    // On its way out it hands over, and that is no new life.
+    const isAfterwards: boolean = hasEnded && event.kind !== 'started';
+    hasEnded = isAfterwards || ENDS.has(event.kind);
+    if (isAfterwards) continue;
+    const last = changes.at(-1);
+    let role = roleAfter(event, held);
+    if (event.kind === 'leaderLost' && event.member === event.node) {
+      held = 'follower';
+      if (last?.role === 'leader') role = held;
+    }
+    if (role === null) continue;
+    if (role !== 'down' && role !== 'unknown') held = role;
+    const unobservedFromMs = event.atMs - (event.electedWithinMs ?? 0);
+    if (last !== undefined && unobservedFromMs < event.atMs && last.fromMs < unobservedFromMs) {
+      changes.push({ id: `${event.id}-unobserved`, role: 'unknown', fromMs: unobservedFromMs });
+    }
+    if (role !== changes.at(-1)?.role) changes.push({ id: event.id, role, fromMs: event.atMs });
+  }
+  return changes;
+}
+
 /** Who was what when, from what happened; the span ends now. */
 export function lanesOf(view: RaftView, spanMs: number): Lane[] {
   const startMs = view.atMs - spanMs;
@@ -101,21 +128,11 @@ export function lanesOf(view: RaftView, spanMs: number): Lane[] {
   const place = (atMs: number) => Math.min(1, Math.max(0, (atMs - startMs) / spanMs));
   return view.members.map(({ name, role }) => {
     const own = view.events.filter(({ node }) => node === name).toReversed();
-    const turns: { id: string; role: NodeRole; fromMs: number }[] = [];
-    let hasEnded = false;
-    for (const event of own) {
-      // On its way out it hands over, and that is no new life.
-      const isAfterwards: boolean = hasEnded && event.kind !== 'started';
-      hasEnded = isAfterwards || ENDS.has(event.kind);
-      if (isAfterwards) continue;
-      const before = turns.at(-1)?.role ?? null;
-      const after = roleAfter(event, before, turns.at(-2)?.role ?? 'follower');
-      if (after === null || after === before) continue;
-      turns.push({ id: event.id, role: after, fromMs: event.atMs });
-    }
+    const turns = roleChanges(own);
     const early = roleBefore(own.at(0), turns.length === 0 ? role : 'follower');
     if (early !== null) turns.unshift({ id: name, role: early, fromMs: knownMs });
-    const endMs = role === 'unknown' ? lostMs(view, name) : view.atMs;
+    const endMs =
+      role === 'unknown' && turns.at(-1)?.role === 'leader' ? lostMs(view, name) : view.atMs;
     const stretches = turns.flatMap((turn, i): Stretch[] => {
       const toMs = turns[i + 1]?.fromMs ?? Math.max(turn.fromMs, endMs);
       if (toMs < startMs) return [];

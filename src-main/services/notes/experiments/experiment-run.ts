@@ -284,7 +284,7 @@ export class ExperimentRun {
   }
 
   /** Removes all keys and leases of this run, also after it was ended; what fails is `left`. */
-  async cleanUp(): Promise<{ keys: number; leases: number; left: number | null }> {
+  async cleanUp(): Promise<{ keys: number; leases: number; left: number | null; error?: string }> {
     for (const watch of this.#watches) watch.close();
     const range = { key: Buffer.from(this.prefix), rangeEnd: prefixEnd(Buffer.from(this.prefix)) };
     const options = { timeoutMs: CLEANUP_TIMEOUT_MS };
@@ -304,7 +304,7 @@ export class ExperimentRun {
       return { keys: deleted, leases, left: count };
     } catch (error) {
       if (!(error instanceof RemoteError)) throw error;
-      return { keys: 0, leases, left: null };
+      return { keys: 0, leases, left: null, error: error.message };
     }
   }
 

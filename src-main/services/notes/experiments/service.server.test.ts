@@ -153,7 +153,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     for (const node of ['n1', 'n2']) await client.call('nodes.kill', { clusterId: 'dev', node });
     const { items, error } = await run('cas-loses');
     expect(error).toBeDefined();
-    expect(items.at(-1)).toMatchObject({ kind: 'cleanup', left: null });
+    expect(items.at(-1)).toMatchObject({ kind: 'cleanup', left: null, error: expect.any(String) });
     expect(items.some((item) => item.kind === 'verdict')).toBe(false);
   });
 });

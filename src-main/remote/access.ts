@@ -1,5 +1,6 @@
 import type { Disposable } from '../base/disposable.ts';
 import { TokenKeeper } from './auth-token.ts';
+import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback } from './endpoint.ts';
 import { Gate } from './gate.ts';
 import { environmentProxy } from './proxy-env.ts';
@@ -25,6 +26,8 @@ const NO_SETTINGS: TlsSettings = { skipVerify: false };
 
 /** What all connections to one cluster share: the way there, its TLS settings and the user's token. */
 export class Access implements Disposable {
+  /** Shared by all connections that use this access. If null, each connection identifies the cluster on its own. */
+  identity: ClusterIdentity | null = null;
   #settings: AccessSettings = {};
   #tokens: TokenKeeper | null = null;
   /** To all members, where the user gave a way. */

@@ -76,13 +76,13 @@ export function timeLeft<T extends { timeoutMs: number }>(limits: T, deadline: n
 }
 
 /** How a stream ends that could not begin. */
-export function asStatus(error: unknown): StatusObject {
+export function asStatus(error: unknown): StatusObject & { cause: unknown } {
   const cause = error instanceof Error && isServiceError(error.cause) ? error.cause : null;
   const { code, details }: Pick<ServiceError, 'code' | 'details'> = cause ?? {
     code: GrpcStatus.FAILED_PRECONDITION,
     details: errorMessage(error),
   };
-  return { code, details, metadata: new Metadata() };
+  return { code, details, metadata: new Metadata(), cause: error };
 }
 
 export function methodName(method: { path: string }): string {

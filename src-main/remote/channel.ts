@@ -2,12 +2,10 @@ import { setMaxListeners } from 'node:events';
 import { setImmediate as afterInput } from 'node:timers/promises';
 import {
   type CallOptions,
-  Client,
   type ClientDuplexStream,
   type ClientReadableStream,
   type ClientUnaryCall,
   connectivityState,
-  credentials,
   status as GrpcStatus,
   InterceptingCall,
   type Interceptor,
@@ -22,8 +20,10 @@ import {
   LeaseService,
   MaintenanceService,
   RangeRequest,
+  type ResponseHeader,
+  StatusRequest,
 } from '../proto/etcd/rpc.ts';
-import { Access } from './access.ts';
+import { Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { isStaleToken, mayBeStaleToken, type TokenKeeper } from './auth-token.ts';
 import {
   asLate,
@@ -37,9 +37,18 @@ import {
   untilItBegins,
   wayFailed,
 } from './call-parts.ts';
-import { type Endpoint, hostAndPort } from './endpoint.ts';
-import { type CallContext, isGivenUp, RemoteError, toRemoteError } from './errors.ts';
-import { TlsCredentials } from './tls-credentials.ts';
+import type { ClusterIdentity, Witness } from './cluster-identity.ts';
+import type { Endpoint } from './endpoint.ts';
+import {
+  appliedElsewhere,
+  type CallContext,
+  clusterReplaced,
+  isGivenUp,
+  RemoteError,
+  toRemoteError,
+} from './errors.ts';
+import { identify } from './identify.ts';
+import { MAX_BACKOFF_MS, Transport } from './transport.ts';
 
 /** A generated method of src-main/proto/etcd/rpc.ts, without the parts that only servers need. */
 export interface Method<Request, Response> {
@@ -57,12 +66,10 @@ export interface CallLimits {
   requireLeader?: boolean;
   /** There are other members to try, so nobody waits long for one that hangs. */
   hasOthers?: boolean;
+  /** Fails without sending the call if the cluster no longer has this ID. */
+  clusterId?: bigint | undefined;
 }
 
-const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** A restarted node is found again within half a second. */
-const INITIAL_BACKOFF_MS = 100;
-const MAX_BACKOFF_MS = 500;
 /** A connection is taken for dead that was silent for so long while a call waited, and is older than that. */
 const SILENT_MS = 900;
 const MIN_AGE_MS = 3_000;
@@ -88,11 +95,6 @@ const NOTHING: RangeRequest = {
 };
 /** For the next try after the longest pause to succeed. */
 const RECONNECT_MS = MAX_BACKOFF_MS + 100;
-/**
- * What one message may hold: a single value can be as large as a server's --max-request-bytes.
- * Listings are paged so that they stay below etcd clients' usual 4 MiB.
- */
-const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 /** A message gets as much more time as a slow link takes for it. */
 const MIN_BYTES_PER_MS = 32;
 /** How long an answer with values may take that has begun. Its head comes at once, however long the rest is. */
@@ -102,7 +104,10 @@ const SIGN_IN_TIMEOUT_MS = 5_000;
 /** The key of the token in a call's metadata (rpctypes.TokenFieldNameGRPC). */
 const TOKEN_KEY = 'token';
 
-/** One connection to one endpoint. Calls fail with RemoteError. */
+/**
+ * One connection to one endpoint. No call is sent on a network connection until the cluster at its other end has been
+ * identified and admitted. Calls fail with RemoteError.
+ */
 export class EndpointChannel implements Disposable {
   readonly endpoint: Endpoint;
   readonly #access: Access;
@@ -112,71 +117,114 @@ export class EndpointChannel implements Disposable {
   /** Each has a read that still waits go over the new connection. */
   readonly #moves = new Set<() => void>();
   #isProbing = false;
-  #client: Client;
-  /** Why nothing can be sent: certificates that cannot be used. */
-  #unusable: unknown;
-  /** Of the certificates that the client was made with. */
-  #tlsStamp = '';
-  /** Something failed since then: perhaps because they have been renewed. */
+  /** null for a channel that is only used to identify its cluster. */
+  readonly #identity: ClusterIdentity | null;
+  readonly #witness: Witness;
+  #transport: Transport;
+  /** The transport that `connect` has already begun to verify. */
+  #prepared: Transport | null = null;
+  /** A call failed on this transport, perhaps because the certificates have been renewed. */
   #isSuspect = false;
   #isDisposed = false;
-  /** By performance.now(): since when there is this client, and when it had its last answer. */
-  #madeAtMs = 0;
+  /** By performance.now(): when the last response arrived. */
   #heardAtMs = 0;
 
-  constructor(endpoint: Endpoint, access: Access = new Access()) {
+  constructor(endpoint: Endpoint, access = new Access(), identity: ClusterIdentity | null = null) {
     this.endpoint = endpoint;
     this.#access = access;
     this.#tokens = access.tokens;
-    this.#client = this.#newClient();
+    this.#identity = identity;
+    this.#transport = new Transport(endpoint, this.#access);
+    this.#witness = { url: endpoint.url, currentClusterId: () => this.#currentClusterId() };
+    identity?.witnesses.add(this.#witness);
   }
 
-  #newClient(): Client {
-    const { endpoint } = this;
-    const access = this.#access;
-    let creds = credentials.createInsecure();
-    this.#unusable = undefined;
+  /** Calls in flight on the old transport finish or fail on their own. */
+  #replaceTransport(): void {
+    if (this.#isDisposed) return;
+    this.#transport.client.close();
+    this.#transport = new Transport(this.endpoint, this.#access);
     this.#isSuspect = false;
-    this.#madeAtMs = performance.now();
-    if (endpoint.secure) {
-      this.#tlsStamp = access.tlsStamp;
+  }
+
+  /** Replaces a transport that has closed, that leads to a former cluster, or that failed with outdated certificates. */
+  #renew(): void {
+    const { clusterId, isAdmitted, isSpent, tlsError, tlsStamp } = this.#transport;
+    const isFormer =
+      isAdmitted && this.#identity !== null && clusterId !== this.#identity.clusterId;
+    if (isFormer) for (const cut of [...this.#cuts]) cut();
+    const hasFailed = this.#isSuspect || tlsError !== undefined;
+    const isOutdated = hasFailed && this.endpoint.secure && this.#access.tlsStamp !== tlsStamp;
+    if (isSpent || isFormer || isOutdated) this.#replaceTransport();
+  }
+
+  /** Waits for the route and the certificates. */
+  async #prepare(): Promise<void> {
+    await this.#access.prepare(this.#transport.tlsError !== undefined)?.catch((cause: unknown) => {
+      const { address } = this.endpoint;
+      throw wayFailed({ code: 'Unavailable', outcome: 'unsent', endpoint: address }, cause);
+    });
+    this.#renew();
+    if (this.#transport.tlsError !== undefined) throw this.#transport.tlsError;
+  }
+
+  /** Returns a header that names the cluster and member at this address; its IDs are 0 if the server hides them. */
+  async identify(limits: CallLimits): Promise<ResponseHeader> {
+    await this.#prepare();
+    return this.#identify(this.#transport, limits);
+  }
+
+  #identify(transport: Transport, { timeoutMs, signal }: CallLimits): Promise<ResponseHeader> {
+    const limits = signal === undefined ? { timeoutMs } : { timeoutMs, signal };
+    const request = StatusRequest.create();
+    return identify({
+      client: transport.client,
+      status: () => this.#sendOn(transport, MaintenanceService.status, request, limits, null),
+      deadline: performance.now() + timeoutMs,
+      endpoint: this.endpoint.address,
+    });
+  }
+
+  async #currentClusterId(): Promise<bigint> {
+    const transport = this.#transport;
+    if (!transport.isAdmitted || !transport.isReady) return 0n;
+    const limits = { timeoutMs: SOON_MS * this.#access.patience };
+    return (await this.#identify(transport, limits).catch(() => null))?.clusterId ?? 0n;
+  }
+
+  /** Identifies and admits the cluster of a transport, unless that has been done. */
+  async #verify(transport: Transport, limits: CallLimits): Promise<void> {
+    if (transport.tlsError !== undefined) throw transport.tlsError;
+    if (transport.clusterId === undefined) {
+      const soonMs = limits.hasOthers ? SOON_MS * this.#access.patience : Number.POSITIVE_INFINITY;
+      const timeoutMs = Math.min(limits.timeoutMs, soonMs);
+      const { clusterId } = await this.#identify(transport, { ...limits, timeoutMs });
+      transport.clusterId ??= clusterId;
+    }
+    if (transport.clusterId !== 0n && !transport.isAdmitted) {
       try {
-        const tls = access.tls();
-        // Through a gate the certificate is still the member's own.
-        creds = new TlsCredentials(tls, tls.serverName ?? hostAndPort(endpoint.address).host);
+        await this.#identity?.admit(this.endpoint.url, transport.clusterId);
+        transport.isAdmitted = true;
       } catch (error) {
-        this.#unusable = error;
+        // Behind a load balancer the next connection may reach the right cluster.
+        if (transport === this.#transport) this.#replaceTransport();
+        throw error;
       }
     }
-    const gate = access.gateTo(endpoint);
-    return new Client(
-      gate === null ? endpoint.address : `unix:${gate.path(endpoint.address)}`,
-      creds,
-      {
-        'grpc.keepalive_time_ms': access.keepAliveMs,
-        'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
-        // etcd hangs up on pings while no call is open (clientv3's default, too).
-        'grpc.keepalive_permit_without_calls': 0,
-        'grpc.initial_reconnect_backoff_ms': INITIAL_BACKOFF_MS,
-        'grpc.max_reconnect_backoff_ms': MAX_BACKOFF_MS,
-        'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
-        'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
-        // Sockets of its own, so that closing this channel closes them.
-        'grpc.use_local_subchannel_pool': 1,
-        'grpc.service_config_disable_resolution': 1,
-        // A gate leads there, with the reason where it fails.
-        'grpc.enable_http_proxy': 0,
-        ...(gate === null ? {} : { 'grpc.default_authority': endpoint.address }),
-      },
-    );
+    const [wanted, current] = [limits.clusterId, this.#identity?.clusterId];
+    if (wanted && current && wanted !== current) throw clusterReplaced(this.endpoint.address);
   }
 
-  /** Certificates are files, and files are renewed: a connection that fails is made anew with what is there now. */
-  #renew(): void {
-    const mayHelp = this.#isSuspect || this.#unusable !== undefined;
-    if (!mayHelp || !this.endpoint.secure || this.#access.tlsStamp === this.#tlsStamp) return;
-    this.#client.close();
-    this.#client = this.#newClient();
+  /** Returns a transport that calls may be sent on. */
+  async #verified(limits: CallLimits): Promise<Transport> {
+    this.#renew();
+    const transport = this.#transport;
+    await this.#verify(transport, limits);
+    if (transport === this.#transport) return transport;
+    // It was replaced, and therefore closed, during the check.
+    const next = this.#transport;
+    await this.#verify(next, limits);
+    return next;
   }
 
   /**
@@ -186,20 +234,18 @@ export class EndpointChannel implements Disposable {
   #leaveSilent(startedAtMs: number): void {
     const now = performance.now();
     const isSilent = this.#heardAtMs < startedAtMs && now - startedAtMs > SILENT_MS;
-    if (this.#isDisposed || !isSilent || now - this.#madeAtMs < MIN_AGE_MS) return;
-    const old = this.#client;
-    if (old.getChannel().getConnectivityState(false) !== connectivityState.READY) return;
-    this.#client = this.#newClient();
+    const { createdAtMs, isReady } = this.#transport;
+    if (this.#isDisposed || !isSilent || !isReady || now - createdAtMs < MIN_AGE_MS) return;
+    this.#replaceTransport();
     for (const cut of [...this.#cuts]) cut();
-    old.close();
     for (const move of [...this.#moves]) move();
   }
 
   /** Learns whether anything comes back for a call that waits. */
   async #probe(startedAtMs: number, token: string | null): Promise<void> {
     const now = performance.now();
-    if (this.#isProbing || this.#heardAtMs > startedAtMs || now - this.#madeAtMs < MIN_AGE_MS)
-      return;
+    const isNew = now - this.#transport.createdAtMs < MIN_AGE_MS;
+    if (this.#isProbing || this.#heardAtMs > startedAtMs || isNew) return;
     this.#isProbing = true;
     const limits = { timeoutMs: PROBE_MS * this.#access.patience };
     try {
@@ -220,9 +266,19 @@ export class EndpointChannel implements Disposable {
     return this.#tokens !== null;
   }
 
-  /** Connects beforehand, so that the next call need not wait for it. */
+  /** Connects and identifies the cluster in advance, so that the next call does not have to wait for either. */
   connect(): void {
-    if (this.#unusable === undefined) this.#client.getChannel().getConnectivityState(true);
+    this.#renew();
+    const transport = this.#transport;
+    if (this.#prepared === transport) return;
+    this.#prepared = transport;
+    this.#verify(transport, this.#defaultLimits).catch(() => {
+      this.#prepared = null;
+    });
+  }
+
+  get #defaultLimits(): CallLimits {
+    return { timeoutMs: DEFAULT_TIMEOUT_MS * this.#access.patience };
   }
 
   async unary<Request, Response>(
@@ -230,14 +286,13 @@ export class EndpointChannel implements Disposable {
     request: Request,
     limits: CallLimits,
   ): Promise<Response> {
-    await this.#access.prepare(this.#unusable !== undefined)?.catch((cause: unknown) => {
-      const { address } = this.endpoint;
-      throw wayFailed({ code: 'Unavailable', outcome: 'unsent', endpoint: address }, cause);
-    });
-    this.#renew();
-    if (this.#unusable !== undefined) throw this.#unusable;
-    const deadline = performance.now() + limits.timeoutMs;
+    if (limits.signal?.aborted) throw neverSent(this.#context(method));
+    await this.#prepare();
+    const connectedBy = performance.now() + limits.timeoutMs;
     await this.#triedAnew(limits.timeoutMs);
+    await this.#verified(timeLeft(limits, connectedBy));
+    // The check may have waited for other addresses. That must not leave a write too little time to be confirmed.
+    const deadline = performance.now() + limits.timeoutMs;
     // Who logs in needs no token, and may be another one because the user of before is refused.
     const tokens = method.path === AuthService.authenticate.path ? null : this.#tokens;
     if (tokens === null) return this.#ask(method, request, timeLeft(limits, deadline), null);
@@ -298,7 +353,8 @@ export class EndpointChannel implements Disposable {
    * what waits for this was not sent yet.
    */
   async #heard(limits: CallLimits, token: string | null): Promise<void> {
-    if (performance.now() - Math.max(this.#heardAtMs, this.#madeAtMs) <= MIN_AGE_MS) return;
+    const { createdAtMs } = this.#transport;
+    if (performance.now() - Math.max(this.#heardAtMs, createdAtMs) <= MIN_AGE_MS) return;
     const { hasOthers = false } = limits;
     const soonMs = hasOthers ? SOON_MS * this.#access.patience : Number.POSITIVE_INFINITY;
     const check = { ...limits, timeoutMs: Math.min(limits.timeoutMs / 2, soonMs) };
@@ -311,17 +367,15 @@ export class EndpointChannel implements Disposable {
   }
 
   get isReady(): boolean {
-    const { READY } = connectivityState;
-    return this.#client.getChannel().getConnectivityState(false) === READY;
+    return this.#transport.isReady;
   }
 
   /** Whether it is connected by then; false as soon as that failed. */
   async ready(timeoutMs: number): Promise<boolean> {
-    await this.#access.prepare(this.#unusable !== undefined)?.catch(() => {});
-    this.#renew();
-    if (this.#unusable !== undefined || this.#isDisposed) return false;
+    await this.#prepare().catch(() => {});
+    if (this.#transport.tlsError !== undefined || this.#isDisposed) return false;
     const { IDLE, CONNECTING } = connectivityState;
-    const channel = this.#client.getChannel();
+    const channel = this.#transport.client.getChannel();
     const deadline = Date.now() + timeoutMs;
     let state = channel.getConnectivityState(true);
     while ((state === IDLE || state === CONNECTING) && Date.now() < deadline) {
@@ -339,7 +393,7 @@ export class EndpointChannel implements Disposable {
    */
   async #triedAnew(timeoutMs: number): Promise<void> {
     const { TRANSIENT_FAILURE } = connectivityState;
-    const channel = this.#client.getChannel();
+    const channel = this.#transport.client.getChannel();
     if (channel.getConnectivityState(false) !== TRANSIENT_FAILURE) return;
     const deadline = Date.now() + Math.min(RECONNECT_MS, timeoutMs / 2);
     await new Promise<void>((resolve) => {
@@ -347,7 +401,28 @@ export class EndpointChannel implements Disposable {
     });
   }
 
-  #send<Request, Response>(
+  /** Sends a call on a verified transport, and checks the cluster ID of the response too. */
+  async #send<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+    limits: CallLimits,
+    token: string | null,
+  ): Promise<Response> {
+    const transport = await this.#verified(limits);
+    const response = await this.#sendOn(transport, method, request, limits, token);
+    const clusterId = (response as { header?: ResponseHeader }).header?.clusterId;
+    if (!clusterId || clusterId === transport.clusterId) return response;
+    // A proxy can change its backend while our connection to the proxy stays open.
+    transport.clusterId = clusterId;
+    transport.isAdmitted = false;
+    await this.#verify(transport, limits).catch((error: RemoteError) => {
+      throw READS.has(method.path) ? error : appliedElsewhere(error);
+    });
+    return response;
+  }
+
+  #sendOn<Request, Response>(
+    transport: Transport,
     method: Method<Request, Response>,
     request: Request,
     limits: CallLimits,
@@ -373,7 +448,7 @@ export class EndpointChannel implements Disposable {
         const timeoutMs = limits.timeoutMs + message.length / MIN_BYTES_PER_MS;
         const transferMs = method.path === KVService.range.path ? MAX_TRANSFER_MS : 0;
         const options: CallOptions = { deadline: Date.now() + timeoutMs + transferMs };
-        const call = this.#client.makeUnaryRequest(
+        const call = transport.client.makeUnaryRequest(
           method.path,
           (bytes: Buffer) => bytes,
           method.responseDeserialize,
@@ -411,14 +486,13 @@ export class EndpointChannel implements Disposable {
     method: Method<Request, Response>,
     options: { requireLeader: boolean },
   ): ClientDuplexStream<Request, Response> {
-    const { interceptors = [] } = this.#streamOptions('watch');
     this.#renew();
-    return this.#client.makeBidiStreamRequest(
+    return this.#transport.client.makeBidiStreamRequest(
       method.path,
       method.requestSerialize,
       method.responseDeserialize,
       leaderMetadata(options.requireLeader),
-      { interceptors: [this.#cuttable, ...interceptors] },
+      { interceptors: [this.#cuttable, ...this.#interceptors('watch')] },
     );
   }
 
@@ -449,19 +523,20 @@ export class EndpointChannel implements Disposable {
     request: Request,
   ): ClientReadableStream<Response> {
     this.#renew();
-    return this.#client.makeServerStreamRequest(
+    return this.#transport.client.makeServerStreamRequest(
       method.path,
       method.requestSerialize,
       method.responseDeserialize,
       request,
       new Metadata(),
-      this.#streamOptions('download'),
+      { interceptors: this.#interceptors('download') },
     );
   }
 
   dispose(): void {
     this.#isDisposed = true;
-    this.#client.close();
+    this.#identity?.witnesses.delete(this.#witness);
+    this.#transport.client.close();
   }
 
   /** Throws RemoteError; null where authentication is not switched on, as etcd's own client does. */
@@ -487,16 +562,16 @@ export class EndpointChannel implements Disposable {
     return cause === null ? error : wayFailed(error, cause);
   }
 
-  #streamOptions(purpose: 'watch' | 'download'): CallOptions {
-    if (this.#unusable === undefined && this.#tokens === null) return {};
-    return { interceptors: [this.#intercept(purpose)] };
+  #interceptors(purpose: 'watch' | 'download'): Interceptor[] {
+    return this.#transport.isAdmitted && this.#tokens === null ? [] : [this.#intercept(purpose)];
   }
 
-  /** A stream is handed out at once, and begins when its token is there. */
+  /** A stream is returned immediately, and starts once its cluster is admitted and its token is available. */
   #intercept(purpose: 'watch' | 'download'): Interceptor {
     const tokens = this.#tokens;
+    const transport = this.#transport;
     const token = async () => {
-      if (this.#unusable !== undefined) throw this.#unusable;
+      await this.#verify(transport, this.#defaultLimits);
       return tokens === null ? null : tokens.token(() => this.#signIn(tokens), purpose);
     };
     return (options, nextCall) =>

@@ -417,11 +417,12 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   });
 
   it('sends nobody to a member that was found to hang, and finds it again', async () => {
-    const members = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    const members = await TestEtcd.startCluster(3);
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
-    const [hanging] = members as [TestEtcd, TestEtcd];
+    const leads = await Promise.all(members.map((member) => member.leads()));
+    const hanging = members[leads.indexOf(false)] as TestEtcd;
     const urls = members.map(({ clientUrl }) => clientUrl);
-    // The other one may take its time: a busy machine is no member that hangs.
+    // The others may take its time: a busy machine is no member that hangs.
     const connection = connect(urls, { attemptTimeoutMs: 30_000, timeoutMs: 30_000 });
     const isHanging = ({ endpoint }: EndpointChannel) => endpoint.url === hanging.clientUrl;
     const asked = vi.spyOn(connection.candidates().find(isHanging) as EndpointChannel, 'unary');

@@ -58,6 +58,17 @@ export class EtcdConnection extends FailOver {
     return this.#versions.mayBe(fact, this.endpoints);
   }
 
+  /** Returns key calls for an operation with several steps; they fail once the cluster no longer has this ID. */
+  pinnedTo(clusterId: bigint): Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive' | 'mayBe'> {
+    return {
+      range: (request, options) => this.range(request, { ...options, clusterId }),
+      txn: (request, options) => this.txn(request, { ...options, clusterId }),
+      leaseTimeToLive: (id, keys, options) =>
+        this.leaseTimeToLive(id, keys, { ...options, clusterId }),
+      mayBe: (fact) => this.mayBe(fact),
+    };
+  }
+
   async range(request: Partial<RangeRequest>, options: CallOptions = {}): Promise<RangeResponse> {
     const full = { ...RangeRequest.create(), ...request };
     return this.#range(full, options, this.route(options));

@@ -56,6 +56,13 @@ export class RemoteError extends CodedError<ContractErrorCode> {
   }
 }
 
+/** The address belongs to another cluster than the connection, so the call was not sent. */
+export class WrongClusterError extends RemoteError {
+  constructor(endpoint: string, message: string, hint: string) {
+    super({ code: 'Unavailable', outcome: 'unsent', elsewhere: true, endpoint }, message, { hint });
+  }
+}
+
 interface Rule {
   /** gRPC status; absent matches any. */
   status?: GrpcStatus;
@@ -314,6 +321,8 @@ export function isServiceError(error: unknown): error is ServiceError {
 /** Whatever a call threw, as an error of ours. */
 export function toRemoteError(error: unknown, context: CallContext): RemoteError {
   if (error instanceof RemoteError) return error;
+  // A stream that could not start carries the reason in its status; see asStatus.
+  if (isServiceError(error) && error.cause instanceof RemoteError) return error.cause;
   if (!isServiceError(error)) {
     const rule = { code: 'Internal', outcome: 'unknown', elsewhere: false } as const;
     return new RemoteError({ ...rule, endpoint: context.endpoint }, errorMessage(error), {
@@ -338,6 +347,14 @@ export function toRemoteError(error: unknown, context: CallContext): RemoteError
   );
 }
 
+/** The failure of an operation with several calls whose cluster was replaced between two of them. */
+export function clusterReplaced(endpoint = ''): RemoteError {
+  const rule = { code: 'FailedPrecondition', outcome: 'unsent', elsewhere: false } as const;
+  const message = 'the cluster was restored or re-created during this operation';
+  const hint = 'Check the data in the new cluster, then start the operation again.';
+  return new RemoteError({ ...rule, endpoint }, message, { hint });
+}
+
 /** A read at a revision that the member does not have, or not yet. */
 export function isFutureRevision(error: unknown): boolean {
   const cause = error instanceof RemoteError ? error.cause : null;
@@ -350,6 +367,12 @@ export function isGivenUp({ outcome, cause }: RemoteError): boolean {
   const { DEADLINE_EXCEEDED, CANCELLED } = GrpcStatus;
   const isOurs = isServiceError(cause) && [DEADLINE_EXCEEDED, CANCELLED].includes(cause.code);
   return outcome === 'unknown' && isOurs;
+}
+
+/** A write whose response revealed that a proxy had passed it to another cluster. */
+export function appliedElsewhere({ endpoint, message }: RemoteError): RemoteError {
+  const rule = { code: 'FailedPrecondition', outcome: 'unknown', elsewhere: true } as const;
+  return new RemoteError({ ...rule, endpoint, aftermath: 'applied' }, message);
 }
 
 /** A write that has or may have happened: says so, so that nobody repeats it blindly. */

@@ -5,9 +5,11 @@ import { KVService, RangeRequest, type ResponseHeader } from '../proto/etcd/rpc.
 import { type Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { methodName } from './call-parts.ts';
 import { EndpointChannel, type Method } from './channel.ts';
+import { ClusterIdentity } from './cluster-identity.ts';
 import { ElectionWait } from './election-wait.ts';
 import { parseEndpoint } from './endpoint.ts';
-import { RemoteError, toRemoteError, withUnknownOutcome } from './errors.ts';
+import { RemoteError, toRemoteError, WrongClusterError, withUnknownOutcome } from './errors.ts';
+import { surveyAddresses } from './survey.ts';
 
 export interface ConnectionOptions {
   /** For one call with all its attempts. */
@@ -27,6 +29,8 @@ export interface CallOptions {
   signal?: AbortSignal;
   /** A member that has no leader refuses instead of answering; true unless told otherwise. */
   requireLeader?: boolean;
+  /** Fails without sending the call if the cluster no longer has this ID. */
+  clusterId?: bigint;
 }
 
 const DEFAULT_ATTEMPT_TIMEOUT_MS = 1_500;
@@ -66,6 +70,7 @@ const isElsewhere = (error: RemoteError): boolean => error.elsewhere;
 export class FailOver implements Disposable {
   readonly #options: ConnectionOptions;
   readonly #election: ElectionWait;
+  readonly #identity: ClusterIdentity;
   #slots = new Map<string, Slot>();
   #next = 0;
   #disposed = false;
@@ -74,6 +79,12 @@ export class FailOver implements Disposable {
   constructor(endpoints: readonly string[], options: ConnectionOptions = {}) {
     this.#options = options;
     this.#election = new ElectionWait(options.electionWaitMs ?? 0);
+    this.#identity =
+      options.access?.identity ??
+      new ClusterIdentity({
+        addresses: () => this.endpoints,
+        survey: (urls) => surveyAddresses(urls, options.access),
+      });
     this.setEndpoints(endpoints);
   }
 
@@ -167,7 +178,7 @@ export class FailOver implements Disposable {
   }
 
   #newSlot(url: string): Slot {
-    const channel = new EndpointChannel(parseEndpoint(url), this.#options.access);
+    const channel = new EndpointChannel(parseEndpoint(url), this.#options.access, this.#identity);
     return { channel, failedAtMs: null };
   }
 
@@ -266,6 +277,7 @@ export class FailOver implements Disposable {
         requireLeader: options.requireLeader ?? true,
         hasOthers: !isLast,
         ...(options.signal === undefined ? {} : { signal: options.signal }),
+        clusterId: options.clusterId,
       };
       try {
         const response = await channel.unary(method, request, limits);
@@ -316,4 +328,7 @@ const WEIGHTS: Partial<Record<ContractErrorCode, number>> = {
   // A learner takes no such call.
   FailedPrecondition: 0,
 };
-const weight = ({ code }: RemoteError): number => WEIGHTS[code] ?? 1;
+/** An address of another cluster explains more than one that refuses the connection. */
+const WRONG_CLUSTER_WEIGHT = 1.5;
+const weight = (error: RemoteError): number =>
+  error instanceof WrongClusterError ? WRONG_CLUSTER_WEIGHT : (WEIGHTS[error.code] ?? 1);

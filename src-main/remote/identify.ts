@@ -1,0 +1,73 @@
+/** Reads the cluster ID of a server without sending it any credentials. */
+import type { Client } from '@grpc/grpc-js';
+import {
+  ResponseHeader,
+  WatchCreateRequest,
+  type WatchResponse,
+  WatchService,
+} from '../proto/etcd/rpc.ts';
+import { leaderMetadata, notSent } from './call-parts.ts';
+import { type RemoteError, toRemoteError } from './errors.ts';
+
+export interface IdentifyOptions {
+  client: Client;
+  /** Sends an anonymous Status request on `client`. */
+  status: () => Promise<{ header?: ResponseHeader | undefined }>;
+  /** By performance.now(). */
+  deadline: number;
+  /** host:port, for errors. */
+  endpoint: string;
+}
+
+/**
+ * Returns a response header of the server. Its cluster ID is 0 if the server does not reveal it before a login, which
+ * applies to learners and gRPC proxies of recent etcd versions with auth enabled. A learner accepts no writes, and the
+ * response to the login identifies a proxy. Throws a RemoteError with the outcome "unsent".
+ */
+export async function identify(options: IdentifyOptions): Promise<ResponseHeader> {
+  const { client, status, deadline, endpoint } = options;
+  const failureOf = (error: unknown) => toRemoteError(error, { endpoint, method: 'Status' });
+  try {
+    const { header } = await status().catch((error: unknown) => {
+      if (!needsLogin(failureOf(error))) throw error;
+      return rejectedWatch(client, deadline);
+    });
+    return header ?? ResponseHeader.create();
+  } catch (thrown) {
+    const error = failureOf(thrown);
+    const isLearner = error.code === 'FailedPrecondition';
+    if (isLearner || needsLogin(error) || error.code === 'Unsupported') {
+      return ResponseHeader.create();
+    }
+    throw notSent(error);
+  }
+}
+
+function needsLogin({ code }: RemoteError): boolean {
+  return code === 'Unauthenticated' || code === 'PermissionDenied';
+}
+
+/**
+ * With auth enabled, recent etcd versions reject anonymous calls with a bare status. A watch is the exception: it is
+ * rejected inside its stream, with a full header, even without a quorum.
+ */
+function rejectedWatch(client: Client, deadline: number): Promise<Pick<WatchResponse, 'header'>> {
+  const { path, requestSerialize, responseDeserialize } = WatchService.watch;
+  return new Promise((resolve, reject) => {
+    const stream = client.makeBidiStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      leaderMetadata(false),
+      { deadline: Date.now() + deadline - performance.now() },
+    );
+    stream.on('data', (response: WatchResponse) => {
+      resolve(response);
+      stream.cancel();
+    });
+    stream.on('error', reject);
+    stream.on('status', () => resolve({ header: undefined }));
+    const value = { ...WatchCreateRequest.create(), key: Buffer.from([0]) };
+    stream.write({ requestUnion: { $case: 'createRequest', value } });
+  });
+}

@@ -1,0 +1,119 @@
+/** A grpc-js client that can be tied to the one connection whose cluster has been identified. */
+import { ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
+import type { Access } from './access.ts';
+import { type Endpoint, hostAndPort } from './endpoint.ts';
+import { TlsCredentials } from './tls-credentials.ts';
+
+const KEEPALIVE_TIMEOUT_MS = 5_000;
+/** A restarted node is found again within half a second. */
+const INITIAL_BACKOFF_MS = 100;
+export const MAX_BACKOFF_MS = 500;
+/**
+ * What one message may hold: a single value can be as large as a server's --max-request-bytes.
+ * Listings are paged so that they stay below etcd clients' usual 4 MiB.
+ */
+const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
+
+export class Transport {
+  readonly client: Client;
+  /** Set if the certificates cannot be loaded; nothing may be sent then. */
+  readonly tlsError: unknown;
+  /** Identifies the certificate files that the client was created with. */
+  readonly tlsStamp: string;
+  /** By performance.now(). */
+  readonly createdAtMs = performance.now();
+  /**
+   * The cluster at the other end: undefined until it is checked, 0 if the server does not reveal it.
+   * Once this is set the client no longer reconnects, because the next connection may reach another cluster.
+   */
+  clusterId: bigint | undefined;
+  /** Whether `clusterId` has been accepted as the ID of the connection's cluster. */
+  isAdmitted = false;
+
+  constructor(endpoint: Endpoint, access: Access) {
+    let inner = credentials.createInsecure();
+    this.tlsStamp = endpoint.secure ? access.tlsStamp : '';
+    if (endpoint.secure) {
+      try {
+        const tls = access.tls();
+        // Through a tunnel the certificate is still the member's own.
+        inner = new TlsCredentials(tls, tls.serverName ?? hostAndPort(endpoint.address).host);
+      } catch (error) {
+        this.tlsError = error;
+      }
+    }
+    const gate = access.gateTo(endpoint);
+    this.client = new Client(
+      gate === null ? endpoint.address : `unix:${gate.path(endpoint.address)}`,
+      new GuardedCredentials(inner, () => this.clusterId === undefined),
+      {
+        'grpc.keepalive_time_ms': access.keepAliveMs,
+        'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
+        // etcd hangs up on pings while no call is open (clientv3's default, too).
+        'grpc.keepalive_permit_without_calls': 0,
+        'grpc.initial_reconnect_backoff_ms': INITIAL_BACKOFF_MS,
+        'grpc.max_reconnect_backoff_ms': MAX_BACKOFF_MS,
+        'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+        'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
+        // Sockets of its own, so that closing this client closes them.
+        'grpc.use_local_subchannel_pool': 1,
+        'grpc.service_config_disable_resolution': 1,
+        // Proxies are reached through a gate, which reports why a connection failed.
+        'grpc.enable_http_proxy': 0,
+        ...(gate === null ? {} : { 'grpc.default_authority': endpoint.address }),
+      },
+    );
+  }
+
+  get state(): connectivityState {
+    return this.client.getChannel().getConnectivityState(false);
+  }
+
+  get isReady(): boolean {
+    return this.state === connectivityState.READY;
+  }
+
+  /** Whether the identified connection has closed, so that a new transport is needed. */
+  get isSpent(): boolean {
+    return this.clusterId !== undefined && !this.isReady;
+  }
+}
+
+type Connector = ChannelCredentials['_createSecureConnector'];
+
+/**
+ * Lets the owner veto new connections. grpc-js reconnects and resends queued calls automatically, and its
+ * credentials are the only hook that runs for every connection.
+ */
+class GuardedCredentials extends ChannelCredentials {
+  readonly #inner: ChannelCredentials;
+  readonly #mayConnect: () => boolean;
+
+  constructor(inner: ChannelCredentials, mayConnect: () => boolean) {
+    super();
+    this.#inner = inner;
+    this.#mayConnect = mayConnect;
+  }
+
+  override _isSecure(): boolean {
+    return this.#inner._isSecure();
+  }
+
+  override _equals(other: ChannelCredentials): boolean {
+    return this === other;
+  }
+
+  override _createSecureConnector(...args: Parameters<Connector>): ReturnType<Connector> {
+    const connector = this.#inner._createSecureConnector(...args);
+    return {
+      connect: async (socket) => {
+        if (this.#mayConnect()) return connector.connect(socket);
+        socket.destroy();
+        throw new Error('the connection was closed');
+      },
+      waitForReady: () => connector.waitForReady(),
+      getCallCredentials: () => connector.getCallCredentials(),
+      destroy: () => connector.destroy(),
+    };
+  }
+}

@@ -34,6 +34,12 @@ export const CLUSTER_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'destroy',
   },
+  /** Confirms that the user has seen the `replacement` of the cluster's summary. */
+  'clusters.dismissReplacement': {
+    input: inCluster({}),
+    output: gives<ClusterSummary>(),
+    effect: 'app',
+  },
   /** A remote one is forgotten; a local one is stopped, and its data deleted if asked. */
   'clusters.remove': {
     input: inCluster({ deleteData: z.boolean() }),

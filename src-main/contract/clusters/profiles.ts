@@ -95,9 +95,15 @@ const access = {
   timeoutSeconds: z.number().int().min(1).max(MAX_TIMEOUT_SECONDS).optional(),
 };
 
+/** The cluster that the addresses are known to belong to, in hex. Absent: it is learned from them. */
+const etcdClusterId = z
+  .string()
+  .regex(/^[0-9a-f]{1,16}$/)
+  .optional();
+
 export const PROFILE_CALLS = {
   'clusters.addRemote': {
-    input: z.object({ name: clusterName, ...access }).strict(),
+    input: z.object({ name: clusterName, etcdClusterId, ...access }).strict(),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
@@ -120,7 +126,7 @@ export const PROFILE_CALLS = {
   },
   /** Replaces all of it; what is kept and not named is deleted. */
   'profiles.edit': {
-    input: inCluster({ name: clusterName, ...access }),
+    input: inCluster({ name: clusterName, etcdClusterId, ...access }),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
@@ -139,7 +145,7 @@ export const PROFILE_CALLS = {
 } as const satisfies Calls;
 
 export type ProfileInput = z.infer<(typeof PROFILE_CALLS)['clusters.addRemote']['input']>;
-export type AccessInput = Omit<ProfileInput, 'name'>;
+export type AccessInput = Omit<ProfileInput, 'name' | 'etcdClusterId'>;
 export type PemInput = z.infer<typeof pemInput>;
 export type Via = z.infer<typeof via>;
 
@@ -197,6 +203,8 @@ export type EndpointProblem =
   | 'authOff'
   /** No failure: etcd takes the client certificate's name as the user, who may not read all. */
   | 'certificateUser'
+  /** The addresses of the list belong to different clusters. */
+  | 'mixedClusters'
   | 'notEtcd'
   | 'version'
   | 'other';

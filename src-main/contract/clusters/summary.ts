@@ -49,6 +49,18 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   securing?: 'on' | 'off' | undefined;
   /** Why it did not start with the app, until it is started or stopped; local clusters only. */
   startFailure?: ContractError | undefined;
+  /** The ID, in hex, of the etcd cluster that it belongs to, once a member has responded; remote clusters only. */
+  etcdClusterId?: string | undefined;
+  /** Set from a restore or re-creation of the cluster until the user dismisses the notice; remote clusters only. */
+  replacement?: ClusterReplacement | undefined;
+  /** Why one of its addresses is not used, while a member of another cluster responds there. */
+  wrongCluster?: ContractError | undefined;
+}
+
+/** All addresses of a connection have started to report a new cluster ID. Both IDs are in hex. */
+export interface ClusterReplacement {
+  clusterId: string;
+  previousId: string;
 }
 
 /** PEM files on this machine. */
@@ -79,6 +91,8 @@ export interface ClusterSummary extends ClusterTraits, Reach {
   /** True if the connection accepts any server certificate. Show this wherever the name is shown. */
   skipsTlsVerification: boolean;
   health: ClusterHealth;
+  /** Set if no leader is known although no member reports its loss, as when requests time out. */
+  isLeaderUnknown?: boolean;
   /** Alarms in force, e.g. NOSPACE. */
   alarms: string[];
   /** Whom the app logs in as there, if the cluster refuses the password that is known, or none is. */

@@ -107,6 +107,7 @@ function callHandlers(services: Services): CallHandlers {
     'clusters.setReadOnly': (input) => clusters.mark(input.clusterId, 'readOnly', input.readOnly),
     'clusters.setLook': ({ clusterId, ...look }) => clusters.setLook(clusterId, look),
     'clusters.arrange': (input) => done(clusters.arrange(input.clusterIds)),
+    'clusters.dismissReplacement': (input) => clusters.dismissReplacement(input.clusterId),
     'clusters.guard': (input) => clusters.mark(input.clusterId, 'guarded', true),
     'clusters.unguard': (input) => clusters.mark(input.clusterId, 'guarded', false),
     'clusters.remove': (input) => done(clusters.remove(input.clusterId, input.deleteData)),
@@ -149,7 +150,9 @@ function callHandlers(services: Services): CallHandlers {
     'keys.trash': (input, context) => keyTrash(etcd(input), input, context),
     'keys.bounds': (input, context) =>
       historyBounds(etcd(input), storage(input).compactRevision, context, input.prefix),
-    'keys.importOpen': (input) => ({ id: imports(input).open(input.format) }),
+    'keys.importOpen': (input, { sessionEnded }) => ({
+      id: imports(input).open(input.format, sessionEnded),
+    }),
     'keys.importChunk': (input) => done(imports(input).add(input.id, input.bytes)),
     'keys.importClose': (input) => done(imports(input).close(input.id)),
     'keys.bulkCancel': (input) => {
@@ -236,7 +239,7 @@ function streamHandlers({ clusters, scenarios, experiments, commands }: Services
     },
     'secrets.follow': {
       mode: 'latest',
-      open: (_, sink) => clusters.secrets.follow((state) => sink.push(state)),
+      open: ({ passive }, sink) => clusters.secrets.follow((state) => sink.push(state), passive),
     },
     'ssh.questions': {
       mode: 'latest',

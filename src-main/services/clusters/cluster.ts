@@ -4,9 +4,11 @@ import type { ClusterKind, ClusterTraits } from '../../contract/clusters/summary
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
+import { ClusterIdentity } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { ELECTION_WAIT_MS } from '../../remote/election-wait.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
+import { surveyAddresses } from '../../remote/survey.ts';
 import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { clientUrl } from '../../supervisor/layout.ts';
@@ -25,6 +27,12 @@ import { StorageInspector } from '../storage/storage.ts';
 export interface Times {
   clock: Clock;
   wallClockMs: () => number;
+}
+
+/** The etcd cluster ID of a remote connection: the saved one, and a callback to save a new one. */
+interface SavedId {
+  clusterId: bigint | undefined;
+  onChange: (clusterId: bigint, previous: bigint | undefined) => void;
 }
 
 /** One cluster that the app knows, with all that watches it. */
@@ -46,6 +54,7 @@ export class Cluster implements Disposable {
   readonly pageEnds = new PageEnds();
   readonly #traits: () => ClusterTraits;
   readonly #access: Access;
+  readonly #identity: ClusterIdentity;
   /** Those that the user gave; a remote cluster's can be changed. */
   #endpoints: string[];
   readonly #parts = new DisposableStore();
@@ -57,18 +66,30 @@ export class Cluster implements Disposable {
       endpoints: string[];
       supervisor: ClusterSupervisor | null;
       access: Access;
+      saved?: SavedId;
     },
     operationsDir: string,
     times: Times,
   ) {
-    const { id, traits, endpoints, supervisor, access } = identity;
+    const { id, traits, endpoints, supervisor, access, saved } = identity;
     this.id = id;
     this.times = times;
     this.kind = supervisor === null ? 'remote' : 'local';
     this.supervisor = supervisor;
-    this.#traits = traits;
     this.#access = this.#parts.add(access);
     this.#endpoints = endpoints;
+    this.#identity = new ClusterIdentity({
+      addresses: () => (supervisor === null ? this.#endpoints : runningNodes(supervisor)),
+      survey: (urls) => surveyAddresses(urls, access),
+      isLocal: supervisor !== null,
+      clusterId: saved?.clusterId,
+      onChange: (clusterId, previous) => {
+        saved?.onChange(clusterId, previous);
+        if (previous !== undefined) this.#forgetFormerCluster();
+      },
+    });
+    access.identity = this.#identity;
+    this.#traits = () => ({ ...traits(), ...this.#rejection() });
     const onRevision = (revision: number) => this.monitor.learned(revision);
     const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
     this.etcd = this.#parts.add(new EtcdConnection(endpoints, options));
@@ -80,7 +101,7 @@ export class Cluster implements Disposable {
       new ClusterMonitor({
         id,
         kind: this.kind,
-        traits,
+        traits: this.#traits,
         endpoints: () => supervisor?.definition.nodes.map(clientUrl) ?? this.#endpoints,
         access,
         members,
@@ -128,19 +149,20 @@ export class Cluster implements Disposable {
   }
 
   static remote(
-    profile: { id: string; endpoints: string[]; access: Access },
+    profile: { id: string; endpoints: string[]; access: Access; saved?: SavedId },
     traits: () => ClusterTraits,
     operationsDir: string,
     times: Times,
   ): Cluster {
     const endpoints = profile.endpoints.map((endpoint) => parseEndpoint(endpoint).url);
-    const { id, access } = profile;
-    const identity = { id, access, traits, endpoints, supervisor: null };
+    const identity = { ...profile, traits, endpoints, supervisor: null };
     return new Cluster(identity, operationsDir, times);
   }
 
-  /** Remote clusters only: from now on by these endpoints, and let in like this. */
-  reach(endpoints: readonly string[], settings: AccessSettings): void {
+  /** Remote clusters only: replaces the endpoints, the credentials and the expected cluster ID, and reconnects. */
+  reach(endpoints: readonly string[], settings: AccessSettings, clusterId?: bigint): void {
+    if (clusterId !== this.#identity.clusterId) this.storage.forgetHistory();
+    this.#identity.reset(clusterId);
     this.#endpoints = endpoints.map((endpoint) => parseEndpoint(endpoint).url);
     this.#access.replace(settings);
     this.#reconnect();
@@ -184,6 +206,19 @@ export class Cluster implements Disposable {
     this.monitor.reconnect();
   }
 
+  #forgetFormerCluster(): void {
+    const { tokens } = this.#access;
+    tokens?.drop(tokens.known());
+    this.storage.forgetHistory();
+    this.monitor.reconnect();
+  }
+
+  #rejection(): Pick<ClusterTraits, 'wrongCluster'> {
+    const error = this.#identity.rejection;
+    if (error === undefined) return {};
+    return { wrongCluster: { code: error.code, message: error.message, hint: error.hint ?? '' } };
+  }
+
   get name(): string {
     return this.#traits().name;
   }
@@ -217,4 +252,9 @@ export class Cluster implements Disposable {
     this.disconnect();
     this.supervisor?.dispose();
   }
+}
+
+/** Another server may listen on the port of a stopped node, so only running nodes define a local cluster. */
+function runningNodes(supervisor: ClusterSupervisor): string[] {
+  return supervisor.snapshot().nodes.flatMap((node) => (node.pid === null ? [] : node.clientUrl));
 }

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Disposable } from '../../base/disposable.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -35,12 +36,13 @@ import { localCertificates } from '../shared/local-access.ts';
 import { Signal } from '../shared/signal.ts';
 import { Cluster, type Times } from './cluster.ts';
 import { clearCopies, cloneOf, newCopy, saveSnapshot } from './cluster-clone.ts';
+import { ClusterIds } from './cluster-ids.ts';
 import { ClusterLogins } from './cluster-logins.ts';
 import type { ClusterLook, ClusterLooks } from './cluster-looks.ts';
 import { ClusterSecurity } from './cluster-security.ts';
 import { followClusters } from './clusters-follow.ts';
 import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
-import { testEndpoints } from './endpoint-test.ts';
+import { clusterIdToSave, testEndpoints } from './endpoint-test.ts';
 import { newCluster, type WantedCluster } from './new-cluster.ts';
 import { type RemoteProfile, RemoteProfiles } from './profiles.ts';
 import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
@@ -77,6 +79,7 @@ export class ClustersService {
   readonly #security: ClusterSecurity;
   readonly #options: ClustersOptions;
   readonly #profiles: RemoteProfiles;
+  readonly #clusterIds: ClusterIds;
   readonly #runningFile: JsonFile<z.infer<typeof runningSchema>>;
   readonly #clusters = new Map<string, Cluster>();
   readonly #wanted = new Set<string>();
@@ -90,7 +93,13 @@ export class ClustersService {
   /** The id of a deleted cluster is free with its folder: nobody may take it before all else of that one is gone. */
   readonly #ids = new Turns();
 
-  private constructor(options: ClustersOptions, profiles: RemoteProfiles, ssh: Ssh) {
+  private constructor(
+    options: ClustersOptions,
+    profiles: RemoteProfiles,
+    clusterIds: ClusterIds,
+    ssh: Ssh,
+  ) {
+    this.#clusterIds = clusterIds;
     this.#options = options;
     this.ssh = ssh;
     this.logins = new ClusterLogins(profiles, (id) => this.get(id));
@@ -111,7 +120,8 @@ export class ClustersService {
     const { registry, logger } = options;
     const ssh = new Ssh();
     const profiles = await RemoteProfiles.open(registry.dataDir, logger, { ...options, ssh });
-    const service = new ClustersService(options, profiles, ssh);
+    const clusterIds = await ClusterIds.open(registry.dataDir, logger);
+    const service = new ClustersService(options, profiles, clusterIds, ssh);
     const { clusters, broken } = await options.registry.list();
     for (const { id, error } of broken) {
       options.logger.error('a local cluster cannot be opened', { id, error });
@@ -274,10 +284,21 @@ export class ClustersService {
     });
   }
 
+  /** Throws InvalidArgument if the addresses belong to different clusters. */
   async addRemote(input: CallParsed<'clusters.addRemote'>): Promise<ClusterSummary> {
-    const cluster = this.#openRemote(await this.#profiles.add(input));
+    const etcdId = await clusterIdToSave(input, this.#profiles.settingsOf(input, undefined));
+    const profile = await this.#profiles.add(input);
+    this.#clusterIds.set(profile.id, etcdId);
+    const cluster = this.#openRemote(profile);
     this.#changes.emit();
     return cluster.monitor.summary();
+  }
+
+  dismissReplacement(id: string): ClusterSummary {
+    const { monitor } = this.get(id);
+    this.#clusterIds.set(id, this.#clusterIds.get(id));
+    monitor.poke();
+    return monitor.summary();
   }
 
   /** Throws NotFound; a local cluster has none. */
@@ -289,8 +310,14 @@ export class ClustersService {
   async editProfile(input: CallParsed<'profiles.edit'>): Promise<ClusterSummary> {
     const { clusterId, ...profile } = input;
     const cluster = this.get(clusterId);
-    const { endpoints } = await this.#profiles.edit(clusterId, profile);
-    cluster.reach(endpoints, this.#profiles.settings(clusterId));
+    const before = this.#profiles.get(clusterId);
+    const etcdId = await clusterIdToSave(input, this.#profiles.settingsOf(input, clusterId));
+    const { endpoints, via } = await this.#profiles.edit(clusterId, profile);
+    // With the same route and one of the same addresses, the user still means the same cluster.
+    const isSameTarget =
+      isDeepStrictEqual(via, before.via) && endpoints.some((url) => before.endpoints.includes(url));
+    if (!isSameTarget || input.etcdClusterId !== undefined) this.#clusterIds.set(clusterId, etcdId);
+    cluster.reach(endpoints, this.#profiles.settings(clusterId), this.#clusterIds.get(clusterId));
     this.#changes.emit();
     return cluster.monitor.summary();
   }
@@ -368,6 +395,7 @@ export class ClustersService {
       await this.#profiles.secrets.forget(id);
     } else {
       await this.#profiles.remove(id);
+      this.#clusterIds.set(id, undefined);
     }
     this.#clusters.delete(id);
     this.#changes.emit();
@@ -483,6 +511,7 @@ export class ClustersService {
     const results = await Promise.allSettled(stops);
     for (const cluster of clusters) cluster.dispose();
     this.#clusters.clear();
+    await this.#clusterIds.written;
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     for (const { supervisor } of clusters) {
       if (supervisor?.definition.throwAway !== true) continue;
@@ -551,11 +580,16 @@ export class ClustersService {
     const traits = () => {
       // A view may still ask when the profile was removed.
       name = this.#profiles.list().find((p) => p.id === id)?.name ?? name;
-      return { name, engine: null, throwAway: false, ...this.#reachOf(id), ...this.#marksOf(id) };
+      const more = { ...this.#reachOf(id), ...this.#marksOf(id), ...this.#clusterIds.traits(id) };
+      return { name, engine: null, throwAway: false, ...more };
     };
     const access = new Access(this.#profiles.settings(id));
     const { times } = this.#options;
-    const remote = { id, endpoints, access };
+    const saved = {
+      clusterId: this.#clusterIds.get(id),
+      onChange: (etcdId: bigint, previous?: bigint) => this.#clusterIds.set(id, etcdId, previous),
+    };
+    const remote = { id, endpoints, access, saved };
     const cluster = Cluster.remote(remote, traits, this.#operationsDir(id), times);
     this.#clusters.set(cluster.id, cluster);
     return cluster;

@@ -1,9 +1,12 @@
 import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { EndpointTest } from '../../contract/clusters/profiles.ts';
+import type { EndpointTest, ProfileInput } from '../../contract/clusters/profiles.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
+import type { Survey } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { type Endpoint, parseEndpoint } from '../../remote/endpoint.ts';
 import { holdsFor } from '../../remote/etcd-facts.ts';
+import { surveyAddresses } from '../../remote/survey.ts';
+import { failure } from '../shared/errors.ts';
 import { checkPath, Finding, speaksTls } from './endpoint-path.ts';
 
 const TIMEOUT_MS = 3_000;
@@ -15,10 +18,43 @@ export async function testEndpoints(
 ): Promise<EndpointTest[]> {
   const access = new Access(settings);
   try {
-    return await Promise.all(endpoints.map((endpoint) => testEndpoint(endpoint, access)));
+    const tests = await Promise.all(endpoints.map((endpoint) => testEndpoint(endpoint, access)));
+    const reached = tests.filter(isEtcd).map(({ endpoint }) => endpoint);
+    const { conflict } = await surveyIfSeveral(reached, access);
+    if (conflict === null) return tests;
+    const mixed = { ok: false, problem: 'mixedClusters', error: conflict.message } as const;
+    return tests.map((test) => (isEtcd(test) ? { ...test, ...mixed } : test));
   } finally {
     access.dispose();
   }
+}
+
+/**
+ * Returns the cluster ID to store with a connection, or undefined if it has to be learned at first use. Throws
+ * InvalidArgument if the addresses belong to different clusters.
+ */
+export async function clusterIdToSave(
+  { endpoints, etcdClusterId }: ProfileInput,
+  settings: AccessSettings,
+): Promise<bigint | undefined> {
+  if (etcdClusterId !== undefined) return BigInt(`0x${etcdClusterId}`);
+  const access = new Access(settings);
+  const { clusterIds, conflict } = await surveyIfSeveral(endpoints, access).finally(() =>
+    access.dispose(),
+  );
+  if (conflict !== null) throw failure('InvalidArgument', conflict.message, conflict.hint);
+  return [...clusterIds.values()].find((id) => id !== 0n);
+}
+
+async function surveyIfSeveral(endpoints: readonly string[], access: Access): Promise<Survey> {
+  const urls = [...new Set(endpoints.map((endpoint) => parseEndpoint(endpoint).url))];
+  return urls.length < 2
+    ? { clusterIds: new Map(), conflict: null }
+    : surveyAddresses(urls, access);
+}
+
+function isEtcd({ ok, problem }: EndpointTest): boolean {
+  return ok || problem === 'authFailed' || problem === 'authRequired';
 }
 
 async function testEndpoint(text: string, access: Access): Promise<EndpointTest> {

@@ -7,6 +7,7 @@
 import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
+import { clusterReplaced } from '../../remote/errors.ts';
 
 /** So many keys are counted in no time. */
 const FEW_KEYS = 10_000;
@@ -52,6 +53,8 @@ export class RangeCursor {
   /** Bytes of the folder that is read; behind it the next one is looked for byte by byte. */
   #folder = 0;
   #isFirst: boolean;
+  /** The cluster that served the first page; 0 before that. */
+  #clusterId = 0n;
   /** Where the first request ends, if it is known to hold few keys. */
   #firstUntil: Buffer | undefined;
 
@@ -78,6 +81,9 @@ export class RangeCursor {
       const bound = this.#bound();
       const request = { key: this.#key, rangeEnd: bound, limit, revision: this.revision };
       const page = await this.#readRange(request);
+      const clusterId = page.header?.clusterId || this.#clusterId;
+      this.#clusterId ||= clusterId;
+      if (clusterId !== this.#clusterId) throw clusterReplaced();
       if (this.revision === 0) this.revision = page.header?.revision ?? 0;
       const last = page.kvs.at(-1)?.key;
       const isWhole = bound === this.#end;

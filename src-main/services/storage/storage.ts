@@ -58,11 +58,11 @@ export class StorageInspector implements Disposable {
   readonly #supervisor: ClusterSupervisor | null;
   readonly #rolling: RollingRestart | null;
   readonly #poller: Poller;
-  readonly #probe: CompactionProbe;
+  #probe: CompactionProbe;
   #monitorInterest: Disposable | null = null;
   /** They grow while any view of the app looks at the cluster. */
-  readonly samples = new ClusterSamples();
-  readonly #timeline = new RevisionTimeline();
+  samples = new ClusterSamples();
+  #timeline = new RevisionTimeline();
   readonly #observing: Disposable;
   /** null where no metrics are served to us. */
   #metrics: { quotaBytes: number | null; compactRevision: number | null } | null = null;
@@ -110,6 +110,16 @@ export class StorageInspector implements Disposable {
   /** Oldest first. It grows while any view of the app looks at the cluster. */
   timeline(): RevisionAt[] {
     return this.#timeline.entries();
+  }
+
+  /** Discards the sizes and revisions recorded so far, because they belong to another cluster. */
+  forgetHistory(): void {
+    this.samples = new ClusterSamples();
+    this.#timeline = new RevisionTimeline();
+    this.#probe = new CompactionProbe(this.#etcd);
+    this.#metrics = null;
+    this.#metricsAtMs = Number.NEGATIVE_INFINITY;
+    this.#lastRead = null;
   }
 
   follow(sink: StreamSink<StorageView>): StreamSource {

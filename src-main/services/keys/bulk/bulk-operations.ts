@@ -242,11 +242,12 @@ export class BulkOperations implements Disposable {
     // So that it can be cancelled before its first transaction.
     tell({ ...journal.now, ended: null, error: null });
     const patience = { ...this.#limits, signal };
-    const etcd = patientReader(this.#etcd, patience);
+    const pinned = this.#etcd.pinnedTo(journal.begun.etcdId);
+    const etcd = patientReader(pinned, patience);
     const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, patience });
     const { now: standing, doubtful } = journal;
     const options = { ...patience, journal, standing, doubtful, onProgress: tell };
-    const { thrown, ...end } = await runBulk(this.#etcd, steps, options);
+    const { thrown, ...end } = await runBulk(pinned, steps, options);
     // It is cut off with the app: nobody cancelled it.
     if (this.#isDisposed && end.ended === 'cancelled') end.ended = null;
     try {

@@ -115,6 +115,10 @@ export async function listenForClients(
     }
     throw error;
   }
+  // Scripts and test harnesses wait for this line of etcd's log.
+  void Promise.resolve(member?.whenReady() ?? true).then((isReady) => {
+    if (isReady) logger.info('ready to serve client requests');
+  });
   return {
     async stop(graceMs) {
       stopping.abort();

@@ -38,7 +38,7 @@ const EVERYTHING: Permission = {
   rangeEnd: Buffer.of(0),
 };
 
-/** Users and roles. Who may call what is decided in secured.ts, and again where a change is applied. */
+/** Users and roles. secured.ts takes the read barrier and checks the caller; a change is checked again when it is applied. */
 export function authService(
   backend: Backend,
   guard: Guard,
@@ -52,10 +52,7 @@ export function authService(
   ): MethodImplementation =>
     unary(
       descriptor,
-      guard.unary(async (request, context) => {
-        await backend.linearizableRead();
-        return answer(request, context);
-      }),
+      guard.unary(async (request, context) => answer(request, context)),
     );
   /** A request that goes into the log as it is. */
   const change = <K extends ChangeKind>(

@@ -97,6 +97,16 @@ export interface StateReads {
   compacted(revision: number): Promise<void>;
 }
 
+/** Whether this run of a member has caught up with the cluster once. */
+export interface CatchUpState {
+  readonly isDone: boolean;
+  /**
+   * Resolves once the member has caught up, or has found no leader and has a copy of the cluster's state to serve stale
+   * reads from. Throws NodeError.
+   */
+  waitOrAcceptStale(): Promise<void>;
+}
+
 /** What the gRPC services need of the node. server/ implements it. */
 export interface Backend {
   readonly clusterId: bigint;
@@ -104,6 +114,8 @@ export interface Backend {
   readonly state: KnownState;
   /** Its state is in a database, where others write, too: a watch "from now" begins with a read of the revision. */
   readonly keepsNothing?: boolean;
+  /** Undefined for a node that reads the current state before it listens for clients. */
+  readonly catchUp?: CatchUpState;
   readonly reads: StateReads;
   readonly limits: NodeLimits;
   /** How large the state may get; 0: nobody has set a limit. */

@@ -30,9 +30,13 @@ describe('changes of the membership', () => {
     const removed = await caller.unary(ClusterService.memberRemove, { ID: 33n });
     expect(removed.members.map(({ ID }) => ID)).toEqual([22n]);
     expect(backend.asked).toEqual([
+      'linearizableRead',
       'memberAdd http://a:1 true',
+      'linearizableRead',
       'memberPromote 33',
+      'linearizableRead',
       'memberUpdate 33 http://b:1',
+      'linearizableRead',
       'memberRemove 33',
     ]);
   });

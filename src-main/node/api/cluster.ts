@@ -2,7 +2,6 @@ import {
   ClusterService,
   type MemberAddRequest,
   type MemberAddResponse,
-  type MemberListRequest,
   type MemberListResponse,
   type MemberPromoteRequest,
   type MemberPromoteResponse,
@@ -23,7 +22,7 @@ export function clusterService(backend: Backend, guard: Guard): ServiceImplement
     methods: [
       unary(
         ClusterService.memberList,
-        guard.unary((request, context) => cluster.list(request, context)),
+        guard.unary(async () => cluster.list()),
       ),
       unary(
         ClusterService.memberAdd,
@@ -52,11 +51,8 @@ class ClusterApi {
     this.#backend = backend;
   }
 
-  async list(
-    { linearizable }: MemberListRequest,
-    { signal }: CallContext,
-  ): Promise<MemberListResponse> {
-    if (linearizable) await this.#backend.linearizableRead(signal);
+  /** secured.ts has taken the read barrier if the request is linearizable. */
+  list(): MemberListResponse {
     return { header: this.#header(), members: this.#backend.members() };
   }
 

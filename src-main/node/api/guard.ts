@@ -41,7 +41,7 @@ export class Guard {
     return (request, context) => {
       try {
         this.#checkServing(forLearners(request));
-        this.#checkLeader(context);
+        checkLeader(this.#backend, context);
         return handler(request, context).catch(rethrow);
       } catch (error) {
         return Promise.reject(toRpcError(error));
@@ -70,7 +70,7 @@ export class Guard {
   ): Promise<void> {
     try {
       this.#checkServing(forLearners);
-      this.#checkLeader(context);
+      checkLeader(this.#backend, context);
       if (!requiresLeader(context)) return await run();
       await this.#whileLed(run);
     } catch (error) {
@@ -82,10 +82,6 @@ export class Guard {
   #checkServing(forLearners: boolean): void {
     if (!this.#backend.isCapable) throw apiError('NotCapable');
     if (!forLearners && this.#backend.isLearner) throw apiError('NotSupportedForLearner');
-  }
-
-  #checkLeader(context: CallContext): void {
-    if (requiresLeader(context) && this.#backend.status().leader === 0n) throw apiError('NoLeader');
   }
 
   /** Rejects when the leader stays away; the transport then aborts the handler's signal. */
@@ -104,6 +100,11 @@ export class Guard {
         .finally(() => cancel());
     });
   }
+}
+
+/** Throws NoLeader if the client requires a leader and this member knows none. */
+export function checkLeader(backend: Backend, context: CallContext): void {
+  if (requiresLeader(context) && backend.status().leader === 0n) throw apiError('NoLeader');
 }
 
 function rethrow(error: unknown): never {

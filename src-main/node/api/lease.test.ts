@@ -46,14 +46,20 @@ describe('leases', () => {
     const ask = (ID: bigint, keys: boolean) =>
       caller.unary(LeaseService.leaseTimeToLive, { ID, keys });
     expect(await ask(5n, false)).toMatchObject({ TTL: 40, grantedTTL: 60, keys: [] });
-    expect(backend.asked).toEqual(['leaseTimeToLive']);
+    expect(backend.asked).toEqual(['linearizableRead', 'leaseTimeToLive']);
     const { keys } = await ask(5n, true);
     expect(keys.map(String)).toEqual(['attached']);
-    expect(backend.asked).toEqual(['leaseTimeToLive', 'leaseTimeToLive', 'linearizableRead']);
+    expect(backend.asked).toEqual([
+      'linearizableRead',
+      'leaseTimeToLive',
+      'linearizableRead',
+      'leaseTimeToLive',
+      'linearizableRead',
+    ]);
     expect(await ask(6n, true)).toMatchObject({ ID: 6n, TTL: -1, grantedTTL: 0, keys: [] });
   });
 
-  it('are listed from local state', async () => {
+  it('are listed after a read barrier', async () => {
     const { backend, caller } = setUp();
     backend.leases = [
       { id: 1n, ttl: 10, remainingTtl: 0 },
@@ -61,7 +67,7 @@ describe('leases', () => {
     ];
     const { leases } = await caller.unary(LeaseService.leaseLeases, {});
     expect(leases).toEqual([{ ID: 1n }, { ID: 2n }]);
-    expect(backend.asked).toEqual([]);
+    expect(backend.asked).toEqual(['linearizableRead']);
   });
 });
 
@@ -88,10 +94,15 @@ describe('keepalive', () => {
     stream.halfClose();
     while (stream.received.length < 1) await new Promise(setImmediate);
     for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
-    expect(backend.asked).toEqual(['leaseRenew 5']);
+    expect(backend.asked).toEqual(['linearizableRead', 'leaseRenew 5']);
     stream.drain();
     await stream.ended;
-    expect(backend.asked).toEqual(['leaseRenew 5', 'leaseRenew 6']);
+    expect(backend.asked).toEqual([
+      'linearizableRead',
+      'leaseRenew 5',
+      'linearizableRead',
+      'leaseRenew 6',
+    ]);
   });
 
   it('ends when the client is gone, even in the middle of a full sink', async () => {

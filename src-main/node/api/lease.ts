@@ -111,10 +111,11 @@ class LeaseApi {
     responses.onDrain(() => drained());
     signal.addEventListener('abort', () => drained(), { once: true });
     for await (const { ID } of requests) {
+      // The leader renews without checking permissions, and they may have changed since the previous request.
+      await this.#backend.linearizableRead();
       // Made before the renewal, so that its revision is not later. Else a client could take a revocation that follows
       // for one that came before.
       const header = this.#backend.header();
-      // Each time: the right may have been taken away.
       await this.#checkRenewal(ID, context);
       // Without the signal: a stream lives long, and each renewal would leave a listener on it.
       const TTL = await this.#backend.leaseRenew(ID);
@@ -147,7 +148,6 @@ class LeaseApi {
     };
   }
 
-  /** From local state, as in etcd 3.5: it works without a quorum, too. */
   async leases(context: CallContext): Promise<LeaseLeasesResponse> {
     const { state, reads } = this.#backend;
     const asker = this.#askers.of(context);
@@ -162,6 +162,8 @@ class LeaseApi {
   /** Whoever renews a lease keeps its keys, and so must be allowed to write them, as for its end. */
   async #checkRenewal(id: bigint, context: CallContext): Promise<void> {
     if (!this.#askers.isOn) return;
+    // Access control may have been enabled after the stream was opened.
+    await this.#askers.meet(context);
     const asker = this.#askers.of(context);
     const { access } = this.#backend.state;
     access.requireUser(asker);

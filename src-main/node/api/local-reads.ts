@@ -124,7 +124,7 @@ function costOfTxn({ responses }: TxnResponse): number {
  * Serves the transaction from local state if every read in it is serializable. A transaction with compares only does
  * not say, so it is linearizable.
  */
-function isSerializable({ success, failure }: TxnRequest): boolean {
+export function isSerializable({ success, failure }: TxnRequest): boolean {
   const ops = [...success, ...failure];
   return (
     ops.length > 0 &&

@@ -67,7 +67,12 @@ describe('maintenance', () => {
     expect((await ask({})).alarms).toEqual(backend.alarms);
     expect((await ask({ alarm: 2 })).alarms).toEqual([{ memberID: 23n, alarm: 2 }]);
     await ask({ action: 2, alarm: 1, memberID: 22n });
-    expect(backend.asked).toEqual(['linearizableRead', 'linearizableRead', 'propose alarm']);
+    expect(backend.asked).toEqual([
+      'linearizableRead',
+      'linearizableRead',
+      'linearizableRead',
+      'propose alarm',
+    ]);
   });
 
   it('hands leadership to a voter, if it has it', async () => {
@@ -77,7 +82,7 @@ describe('maintenance', () => {
     );
     const move = (targetID: bigint) => caller.unary(MaintenanceService.moveLeader, { targetID });
     await move(33n);
-    expect(backend.asked).toEqual(['moveLeader 33']);
+    expect(backend.asked).toEqual(['linearizableRead', 'moveLeader 33']);
     for (const target of [44n, 55n]) {
       await expect(move(target)).rejects.toMatchObject({
         status: RpcStatus.FAILED_PRECONDITION,

@@ -57,7 +57,7 @@ export function maintenanceService(
       ),
       unary(
         MaintenanceService.downgrade,
-        guard.unary((request, context) => maintenance.downgrade(request, context)),
+        guard.unary((request) => maintenance.downgrade(request)),
       ),
       unary(
         MaintenanceService.hash,
@@ -70,7 +70,8 @@ export function maintenanceService(
       serverStream(
         MaintenanceService.snapshot,
         guard.serverStream(
-          (request, responses, context) => streamSnapshot(backend, request, responses, context),
+          (_, responses, context) =>
+            streamSnapshot(backend, askers.of(context), responses, context),
           true,
         ),
       ),
@@ -110,7 +111,6 @@ class MaintenanceApi {
   async alarm(request: AlarmRequest, context: CallContext): Promise<AlarmResponse> {
     const { signal } = context;
     if (request.action === AlarmRequest_AlarmAction.GET) {
-      await this.#backend.linearizableRead(signal);
       const wanted = request.alarm;
       const alarms = this.#backend.state
         .alarms()
@@ -135,15 +135,11 @@ class MaintenanceApi {
    * No older version could go on with the data of a member, so every target is refused, as etcd refuses all but one. To
    * cancel what was never begun is no error since 3.6.
    */
-  async downgrade(
-    { action, version }: DowngradeRequest,
-    { signal }: CallContext,
-  ): Promise<DowngradeResponse> {
+  async downgrade({ action, version }: DowngradeRequest): Promise<DowngradeResponse> {
     const isCancel = action === DowngradeRequest_DowngradeAction.CANCEL;
     if (!isCancel && !/^\d+\.\d+(\.\d+)?$/.test(version)) {
       throw apiError('WrongDowngradeVersionFormat');
     }
-    await this.#backend.linearizableRead(signal);
     if (!isCancel) throw apiError('InvalidDowngradeTargetVersion');
     return { header: this.#backend.header(), version: ETCD_API_VERSION };
   }

@@ -46,6 +46,7 @@ it('a watch ends before the next event', async () => {
   const stream = caller.bidi(WatchService.watch, { token });
   await settled();
   stream.send(create('a/', 'a0'));
+  await settled();
   backend.machine.put('a/1');
   // Other users and roles do not matter.
   backend.machine.do('userAdd', { ...NO_PASSWORD, name: 'bob' });
@@ -65,6 +66,7 @@ it('a watch of nobody ends when access control is switched on', async () => {
   backend.machine.do('authDisable', {});
   const stream = caller.bidi(WatchService.watch);
   stream.send(create('a/1'));
+  await settled();
   backend.machine.do('authEnable', {});
   backend.machine.put('a/1');
   expect(stream.received.map(({ canceled }) => canceled)).toEqual([false, true]);
@@ -80,6 +82,7 @@ it('a watch for one key gets that key alone, and none gets what lies behind it',
   await settled();
   stream.send(create('a/1'));
   stream.send(create('a/1', '\0'));
+  await settled();
   machine.put('a/2');
   machine.put('a/1');
   expect(stream.received.map(({ canceled }) => canceled)).toEqual([false, true, false]);
@@ -97,8 +100,10 @@ it('a signed token from before a change of users makes no watch', async () => {
   const stream = caller.bidi(WatchService.watch, { token: 'signed' });
   await settled();
   stream.send(create('a/1'));
+  await settled();
   backend.machine.do('userChangePassword', { name: 'ann', password: '', hashedPassword: '' });
   stream.send(create('a/1'));
+  await settled();
   expect(stream.received.map(({ cancelReason }) => cancelReason)).toEqual([
     '',
     'rpc error: code = InvalidArgument desc = etcdserver: revision of auth store is old',

@@ -1,55 +1,17 @@
-import type { Access } from '../auth/access.ts';
 import type { CallContext, MethodImplementation, ServiceImplementation } from '../rpc/service.ts';
 import type { Askers } from './askers.ts';
+import type { Backend } from './backend.ts';
 import { toRpcError } from './errors.ts';
+import { checkLeader } from './guard.ts';
+import { type Callers, type Freshness, type MethodRule, ruleOf } from './method-rules.ts';
 
-/**
- * Who may call a method while access control is on. `anybody`: without a look at tokens. `keys`: the method looks itself
- * at what is asked for.
- */
-type Callers = 'anybody' | 'keys' | 'users';
-
-/** What is not named here is for root alone, so that nothing new is open by mistake. */
-const CALLERS: Readonly<Record<string, Callers>> = {
-  '/etcdserverpb.KV/Range': 'keys',
-  '/etcdserverpb.KV/RangeStream': 'keys',
-  '/etcdserverpb.KV/Put': 'keys',
-  '/etcdserverpb.KV/DeleteRange': 'keys',
-  '/etcdserverpb.KV/Txn': 'keys',
-  '/etcdserverpb.Watch/Watch': 'keys',
-  '/etcdserverpb.Lease/LeaseGrant': 'users',
-  '/etcdserverpb.Lease/LeaseRevoke': 'keys',
-  '/etcdserverpb.Lease/LeaseKeepAlive': 'keys',
-  '/etcdserverpb.Lease/LeaseTimeToLive': 'keys',
-  '/etcdserverpb.Lease/LeaseLeases': 'keys',
-  '/etcdserverpb.Cluster/MemberList': 'users',
-  // Whoever runs the nodes must see that they live, and /metrics tells as much.
-  '/etcdserverpb.Maintenance/Status': 'anybody',
-  // Changes of alarms are looked at when they are applied.
-  '/etcdserverpb.Maintenance/Alarm': 'users',
-  '/etcdserverpb.Auth/Authenticate': 'anybody',
-  // Users may see their own roles.
-  '/etcdserverpb.Auth/UserGet': 'keys',
-  '/etcdserverpb.Auth/RoleGet': 'keys',
-  '/v3lockpb.Lock/Lock': 'keys',
-  '/v3lockpb.Lock/Unlock': 'keys',
-  '/v3electionpb.Election/Campaign': 'keys',
-  '/v3electionpb.Election/Proclaim': 'keys',
-  '/v3electionpb.Election/Leader': 'keys',
-  '/v3electionpb.Election/Observe': 'keys',
-  '/v3electionpb.Election/Resign': 'keys',
-  '/grpc.health.v1.Health/Check': 'anybody',
-  '/grpc.health.v1.Health/Watch': 'anybody',
-  '/raftdeck.inspect.Inspect/Raft': 'users',
-};
-
-/** The services, each method for those alone who may call it. */
+/** Wraps the services so that each call first waits for recent enough state, and then has its caller checked. */
 export function secured(
   services: readonly ServiceImplementation[],
   askers: Askers,
-  access: Access,
+  backend: Backend,
 ): ServiceImplementation[] {
-  const gate = new Gate(askers, access);
+  const gate = new Gate(askers, backend);
   return services.map(({ name, methods }) => ({
     name,
     methods: methods.map((method) => gate.before(method)),
@@ -58,18 +20,23 @@ export function secured(
 
 class Gate {
   readonly #askers: Askers;
-  readonly #access: Access;
+  readonly #backend: Backend;
 
-  constructor(askers: Askers, access: Access) {
+  constructor(askers: Askers, backend: Backend) {
     this.#askers = askers;
-    this.#access = access;
+    this.#backend = backend;
   }
 
   before(method: MethodImplementation): MethodImplementation {
-    const callers = CALLERS[method.path];
-    if (callers === 'anybody') return method;
-    const pass = <T>(context: CallContext, invoke: () => Promise<T>): Promise<T> =>
-      this.#isFree(callers, context) ? invoke() : this.#admit(callers, context).then(invoke);
+    const rule = ruleOf(method.path);
+    const pass = <T>(
+      context: CallContext,
+      invoke: () => Promise<T>,
+      request?: Buffer,
+    ): Promise<T> =>
+      this.#isFresh(rule.needs) && this.#isFree(rule.callers, context)
+        ? invoke()
+        : this.#admit(rule, context, request).then(invoke);
     const { path } = method;
     switch (method.kind) {
       case 'unary': {
@@ -77,7 +44,7 @@ class Gate {
         return {
           kind: 'unary',
           path,
-          invoke: (request, context) => pass(context, () => invoke(request, context)),
+          invoke: (request, context) => pass(context, () => invoke(request, context), request),
         };
       }
       case 'serverStream': {
@@ -86,7 +53,7 @@ class Gate {
           kind: 'serverStream',
           path,
           invoke: (request, answers, context) =>
-            pass(context, () => invoke(request, answers, context)),
+            pass(context, () => invoke(request, answers, context), request),
         };
       }
       case 'bidi': {
@@ -101,20 +68,70 @@ class Gate {
     }
   }
 
-  /** Nothing to look at, or to wait for: so it is for nearly all calls. */
-  #isFree(callers: Callers | undefined, context: CallContext): boolean {
-    return !this.#askers.isOn || (callers === 'keys' && this.#askers.knows(context));
+  /** Returns true if the call need not wait for the cluster. */
+  #isFresh(needs: Freshness): boolean {
+    const { catchUp, state } = this.#backend;
+    switch (needs) {
+      case 'nothing':
+        return true;
+      case 'configuration':
+        return catchUp === undefined || state.appliedIndex > 0;
+      case 'catchUp':
+        return catchUp?.isDone !== false;
+      case 'barrierWithAuth':
+        return catchUp?.isDone !== false && !this.#askers.isOn;
+      case 'barrierOrNoUsers':
+        return this.#isOpenCopy && this.#backend.status().leader === 0n;
+      case 'barrier':
+        return false;
+    }
   }
 
-  async #admit(callers: Callers | undefined, context: CallContext): Promise<void> {
+  /** A node on a database has no copy: it would return current data on the strength of old permissions. */
+  get #isOpenCopy(): boolean {
+    const { catchUp, state } = this.#backend;
+    return catchUp?.isDone === true && !state.users.isUsed;
+  }
+
+  /** Returns true if there is no caller to check here, as for nearly all calls. */
+  #isFree(callers: Callers, context: CallContext): boolean {
+    if (callers === 'anybody' || !this.#askers.isOn) return true;
+    return callers === 'keys' && this.#askers.knows(context);
+  }
+
+  async #admit(rule: MethodRule, context: CallContext, request?: Buffer): Promise<void> {
+    const { callers } = rule;
+    const { access } = this.#backend.state;
     try {
+      if (!this.#isFresh(rule.needs)) await this.#refresh(rule, context, request);
+      if (this.#isFree(callers, context)) return;
       await this.#askers.meet(context);
       if (callers === 'keys') return;
       const asker = this.#askers.of(context);
-      if (callers === 'users') this.#access.requireUser(asker);
-      else this.#access.requireRoot(asker);
+      if (callers === 'users') access.requireUser(asker);
+      else access.requireRoot(asker);
     } catch (error) {
       throw toRpcError(error);
     }
+  }
+
+  async #refresh(rule: MethodRule, context: CallContext, request?: Buffer): Promise<void> {
+    const backend = this.#backend;
+    if (acceptsStale(rule, request)) return backend.catchUp?.waitOrAcceptStale();
+    checkLeader(backend, context);
+    try {
+      await backend.linearizableRead(context);
+    } catch (error) {
+      if (rule.needs !== 'barrierOrNoUsers' || !this.#isOpenCopy) throw error;
+    }
+  }
+}
+
+function acceptsStale(rule: MethodRule, request: Buffer | undefined): boolean {
+  try {
+    return request !== undefined && rule.acceptsStale?.(request) === true;
+  } catch {
+    // The method reports a malformed request itself.
+    return false;
   }
 }

@@ -36,5 +36,5 @@ export function createServices(
     healthService(),
     ...others,
   ];
-  return secured(services, askers, backend.state.access);
+  return secured(services, askers, backend);
 }

@@ -40,7 +40,7 @@ class TestCall {
       },
     };
     const context = { signal: this.abort.signal } as CallContext;
-    return streamSnapshot(this.backend, {}, sink, context);
+    return streamSnapshot(this.backend, undefined, sink, context);
   }
 
   drain(): void {
@@ -50,8 +50,7 @@ class TestCall {
 }
 
 const CHUNKS = [Buffer.alloc(4096, 'a'), Buffer.alloc(4096, 'b'), Buffer.alloc(100, 'c')];
-/** It has all that was acknowledged before. */
-const OPENED = ['linearizableRead', 'openSnapshot'];
+const OPENED = ['openSnapshot'];
 const settle = () => new Promise((resolve) => setTimeout(resolve, 5));
 
 describe('a snapshot', () => {
@@ -125,7 +124,9 @@ describe('hashes', () => {
     expect(await ask(0)).toMatchObject({ ...answer, compactRevision: -1 });
     backend.kvHash = { ...backend.kvHash, compactRevision: 4 };
     expect(await ask(7)).toMatchObject({ ...answer, compactRevision: 4 });
-    expect(backend.asked).toEqual(['hash', 'hashKv 0', 'hashKv 7']);
+    expect(backend.asked).toEqual(
+      ['hash', 'hashKv 0', 'hashKv 7'].flatMap((call) => ['linearizableRead', call]),
+    );
   });
 
   it.each([

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { SnapshotRequest, SnapshotResponse } from '../../proto/etcd/rpc.ts';
+import type { SnapshotResponse } from '../../proto/etcd/rpc.ts';
+import type { Asker } from '../../proto/raftdeck/internal.ts';
 import type { CallContext, ResponseSink } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 import { Room } from './room.ts';
@@ -10,14 +11,14 @@ import { Room } from './room.ts';
  */
 export async function streamSnapshot(
   backend: Backend,
-  _request: SnapshotRequest,
+  asker: Asker | undefined,
   responses: ResponseSink<SnapshotResponse>,
   { signal }: CallContext,
 ): Promise<void> {
-  // So that it has all that was acknowledged before. Without a quorum it is what this member has.
-  if (backend.status().leader !== 0n) await backend.linearizableRead(signal).catch(() => {});
   const snapshot = await backend.openSnapshot(signal);
   try {
+    // The snapshot may hold a newer state than the one that admitted the call.
+    backend.state.access.requireRoot(asker);
     const room = new Room(responses, signal);
     const digest = createHash('sha256');
     let remainingBytes = snapshot.bytes;

@@ -27,6 +27,7 @@ const MAX_WATCHERS_PER_STREAM = 100_000;
 
 /** How soon a progress request is looked at again while a watcher is still catching up. */
 const PROGRESS_RETRY_MS = 100;
+const BARRIER_RETRY_MS = 100;
 
 /**
  * etcd's messages (server/storage/mvcc/watcher.go): a refused watcher is created and cancelled in
@@ -156,7 +157,7 @@ export class WatchStream implements EntryOwner {
   #handle({ requestUnion }: WatchRequest): void {
     switch (requestUnion?.$case) {
       case 'createRequest':
-        if (this.#backend.keepsNothing === true) this.#createAfterRead(requestUnion.value);
+        if (this.#needsBarrier) this.#createAfterRead(requestUnion.value);
         else this.#create(requestUnion.value);
         break;
       case 'cancelRequest':
@@ -171,12 +172,22 @@ export class WatchStream implements EntryOwner {
     }
   }
 
+  /**
+   * A node on a database must learn the current revision, and any node with users must learn their current permissions.
+   * Events from entries that this node has yet to apply are checked when they are delivered.
+   */
+  get #needsBarrier(): boolean {
+    return this.#backend.keepsNothing === true || this.#users.isUsed;
+  }
+
   /** What the client sends next may be about this watcher, so it waits, too. */
   #createAfterRead(request: WatchCreateRequest): void {
     this.#opening = true;
     this.#requests.pause();
     const tryAgain = () => {
-      if (!this.#isClosed) this.#createAfterRead(request);
+      this.#deps.clock.setTimer(BARRIER_RETRY_MS, () => {
+        if (!this.#isClosed) this.#createAfterRead(request);
+      });
     };
     this.#backend.linearizableRead().then(() => {
       if (this.#isClosed) return;

@@ -8,6 +8,7 @@ import type { NodeConfig } from '../config.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { NodeIo } from '../io.ts';
 import type { Role } from '../raft/types.ts';
+import { CatchUp } from './catch-up.ts';
 import { ClientSnapshots, snapshotOf } from './client-snapshots.ts';
 import { DiskRoom } from './disk-room.ts';
 import { RaftGroup } from './group/group.ts';
@@ -117,6 +118,12 @@ function createLocalParts(deps: MemberDeps, core: Core) {
       ...{ dir, logger, write: snapshotOf(store, schedule) },
     }),
     quota: new QuotaGate({ ...common, quotaBackendBytes: config.quotaBackendBytes, store, disk }),
+    catchUp: new CatchUp({
+      ...common,
+      restore: deps.opened.restore,
+      leader: () => raft.leader,
+      linearizableRead: () => core.group.linearizableRead(),
+    }),
     publisher: new Publisher({
       ...common,
       name: config.name,

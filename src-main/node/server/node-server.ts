@@ -5,6 +5,7 @@ import type { Asker } from '../../proto/raftdeck/internal.ts';
 import type {
   Backend,
   Caller,
+  CatchUpState,
   InspectBackend,
   NodeLimits,
   NodeStatus,
@@ -29,12 +30,14 @@ export class NodeServer implements Backend, InspectBackend {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   readonly state: BatchingStateMachine;
+  readonly catchUp: CatchUpState;
   readonly reads: LocalReads;
   readonly limits: NodeLimits;
   readonly faults: Faults | undefined;
   readonly #deps: MemberDeps;
   readonly #parts: MemberParts;
   readonly #group: RaftGroup;
+  #started: Promise<unknown> | undefined;
   #leader = 0n;
   #leaderChanges = 0;
   #stopping = false;
@@ -56,6 +59,7 @@ export class NodeServer implements Backend, InspectBackend {
       this.#leadershipChanged(leader, role, term),
     );
     this.#group = this.#parts.group;
+    this.catchUp = this.#parts.catchUp;
   }
 
   /** Listens for peers and starts Raft. Rejects with PortInUse, or CorruptData if it is to check and finds some. */
@@ -63,9 +67,15 @@ export class NodeServer implements Backend, InspectBackend {
     await this.#parts.clientSnapshots.removeLeftovers();
     await this.#parts.peers.start();
     this.#group.start();
-    void this.#parts.publisher.run();
+    this.#started = Promise.all([this.#parts.publisher.run(), this.#parts.catchUp.run()]);
     if (this.#deps.config.initialCorruptCheck) await this.#parts.corruption.checkAtStart();
     this.#parts.corruption.start();
+  }
+
+  /** Resolves with true once this member has caught up and published its URLs, or with false if it stops first. Call after start(). */
+  async whenReady(): Promise<boolean> {
+    await this.#started;
+    return !this.#stopping;
   }
 
   /** For a cluster that starts for the first time: does not wait for an election timeout. Call after start(). */
@@ -226,6 +236,7 @@ export class NodeServer implements Backend, InspectBackend {
     this.#group.close();
     this.#parts.leases.stop();
     this.#parts.publisher.stop();
+    this.#parts.catchUp.stop();
     this.#parts.autoCompactor.stop();
     this.#parts.corruption.stop();
     this.#parts.firstElection.stop();

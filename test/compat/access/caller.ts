@@ -23,8 +23,14 @@ const TIMEOUT_MS = 20_000;
 /** Calls any method of one server, with or without a token, and says in a few words what comes of it. */
 export class AnyCaller {
   readonly #client: Client;
+  readonly #timeoutMs: number;
 
-  constructor(address: string, channel: ChannelCredentials = credentials.createInsecure()) {
+  constructor(
+    address: string,
+    channel: ChannelCredentials = credentials.createInsecure(),
+    timeoutMs = TIMEOUT_MS,
+  ) {
+    this.#timeoutMs = timeoutMs;
     this.#client = new Client(address, channel);
   }
 
@@ -55,7 +61,7 @@ export class AnyCaller {
     const metadata = new Metadata();
     if (token !== undefined) metadata.set('token', token);
     for (const [name, value] of Object.entries(headers)) metadata.set(name, value);
-    const options = { deadline: Date.now() + TIMEOUT_MS };
+    const options = { deadline: Date.now() + this.#timeoutMs };
     return new Promise((resolve, reject) => {
       if (!method.responseStream) {
         const done = (error: ServiceError | null, response?: Response) =>

@@ -33,7 +33,7 @@ export interface Row {
   request: (i: number) => unknown;
 }
 
-function row<Request>(
+export function row<Request>(
   name: string,
   method: Method<Request, unknown>,
   request: Request | ((i: number) => Request),

@@ -28,6 +28,11 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
         find: '      if (this.#keeper.leading) await this.#deps.confirmLeadership();\n',
         replace: '',
       },
+      {
+        file: 'src-main/node/api/lease.ts',
+        find: '      await this.#backend.linearizableRead();\n',
+        replace: '',
+      },
     ],
   },
   {

@@ -12,6 +12,12 @@ export type Wish = 'read' | 'write' | 'root';
 /** Who asks, and may have it; asked anew while an answer lasts. Throws V2Error. */
 export type AskerNow = () => Asker | undefined;
 
+/** A login holds only while its user has the password hash that it was checked against. */
+interface Login {
+  user: string;
+  hash: Buffer | undefined;
+}
+
 /**
  * While access control is on, a v2 request comes with the name and the password of a user of v3. It concerns all v2
  * keys: each change writes beside its own key, so a right to some of them is none.
@@ -26,25 +32,28 @@ export class V2Access {
   }
 
   async admit(request: IncomingMessage, wish: Wish): Promise<AskerNow> {
-    const user = this.#state.users.enabled ? await this.#logIn(request) : '';
-    const asker = () => this.#allowed(user, wish);
+    const login = this.#state.users.enabled ? await this.#logIn(request) : undefined;
+    const asker = () => this.#allowed(login, wish);
     asker();
     return asker;
   }
 
-  async #logIn({ headers }: IncomingMessage): Promise<string> {
+  async #logIn({ headers }: IncomingMessage): Promise<Login> {
     const encoded = /^Basic (.*)$/i.exec(headers.authorization ?? '')?.[1] ?? '';
     const [, name = '', password = ''] =
       /^([^:]*):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? [];
     const user = this.#state.users.user(name);
     const hash = user?.options?.noPassword === true ? undefined : user?.password;
     if (name === '' || !(await this.#passwords.matches(name, password, hash))) throw refusal();
-    return name;
+    return { user: name, hash };
   }
 
-  #allowed(user: string, wish: Wish): Asker | undefined {
+  #allowed(login: Login | undefined, wish: Wish): Asker | undefined {
     const { users, access } = this.#state;
     if (!users.enabled) return undefined;
+    if (login?.hash === undefined) throw refusal();
+    const { user, hash } = login;
+    if (users.user(user)?.password.equals(hash) !== true) throw refusal();
     const asker = { user, authRevision: users.revision, isMember: false };
     try {
       if (wish === 'root') access.requireRoot(asker);

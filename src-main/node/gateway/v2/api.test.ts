@@ -1,5 +1,6 @@
 /** What is not in etcd's comparison (test/compat/v2-keys.test.ts): users, and members that are removed. */
-import { createServer, type Server } from 'node:http';
+import { once } from 'node:events';
+import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
@@ -86,6 +87,27 @@ describe('with access control', () => {
     backend.machine.put('/v2/keys/b', '2');
     const lines = (await response.text()).trim().split('\n');
     expect(lines.map((line) => JSON.parse(line).node.key)).toEqual(['/a']);
+  });
+
+  it('ends a wait when the password of its user changes', async () => {
+    const response = await ask('keys/?wait=true&recursive=true', { user: 'ann:pw' });
+    backend.machine.do('userChangePassword', { name: 'ann', password: '', hashedPassword: '' });
+    backend.machine.put('/v2/keys/a', '1');
+    expect(await response.text()).toBe('');
+  });
+
+  it('checks a change of members once its body has arrived', async () => {
+    backend.machine.do('authDisable', {});
+    const { port } = server.address() as AddressInfo;
+    const headers = { 'content-type': 'application/json' };
+    const post = request(`http://127.0.0.1:${port}/v2/members`, { method: 'POST', headers });
+    post.flushHeaders();
+    await once(server, 'request');
+    await new Promise(setImmediate);
+    backend.machine.do('authEnable', {});
+    post.end('{"peerURLs": ["http://127.0.0.1:1"]}');
+    const [response] = await once(post, 'response');
+    expect(response.statusCode).toBe(401);
   });
 
   it('members are for root, and their addresses for users', async () => {

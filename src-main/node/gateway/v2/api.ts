@@ -44,7 +44,7 @@ export class V2Api {
     this.#backend = backend;
     this.#access = new V2Access(backend.state, passwords);
     this.#keys = new V2Keys({ backend, access: this.#access, store, history });
-    this.#members = new V2Members(backend);
+    this.#members = new V2Members(backend, this.#access);
     this.#stats = new V2Stats({ backend, figures, traffic, store, history });
   }
 
@@ -65,12 +65,12 @@ export class V2Api {
     const [path = '', query = ''] = request.url?.split(/\?(.*)/s) ?? [];
     if (BAD_ESCAPE.test(path)) return answer(response, 400, '400 Bad Request');
     const [, , area, name = ''] = path.split('/');
+    await this.#backend.catchUp?.waitOrAcceptStale();
     switch (area) {
       case 'keys':
         response.setHeader('x-etcd-cluster-id', idToHex(this.#backend.clusterId));
         return this.#keys.handle(path, query, request, response);
       case 'members':
-        await this.#access.admit(request, 'root');
         return this.#members.handle(name, request, response);
       case 'machines':
         await this.#access.admit(request, 'read');

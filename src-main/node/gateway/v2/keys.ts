@@ -42,14 +42,21 @@ export class V2Keys {
   ): Promise<void> {
     const { method = '' } = request;
     if (!allows(method, METHODS, response)) return;
-    const { access, store } = this.#deps;
+    const { backend, access, store } = this.#deps;
     const fields = new Fields(await this.#form(request), query);
     const { read, change, isBrief } = parseRequest(method, nodePath(pathname), fields, Date.now());
+    const isPlainRead = change === undefined && !read.wait;
+    if (!isPlainRead && backend.catchUp?.isDone === false) await backend.linearizableRead();
     const asker = await access.admit(request, change === undefined ? 'read' : 'write');
     // As in etcd, whoever asks for a quorum does not wait for a change.
     if (read.wait && !read.quorum) return this.#wait(read, asker, request, response);
-    const { event, index } =
-      change === undefined ? await store.read(read) : await store.change(change, asker());
+    const answer = change === undefined ? store.read(read) : store.change(change, asker());
+    // A quorum read, and an error that quotes a key, can come from a newer state than the one that admitted the caller.
+    const { event, index } = await answer.catch((error: unknown) => {
+      asker();
+      throw error;
+    });
+    if (change === undefined) asker();
     this.#tellIndices(response, index);
     const { action, node, prevNode } = event;
     const isNew = action === 'create' || (action === 'set' && prevNode === undefined);

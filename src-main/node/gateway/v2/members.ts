@@ -7,6 +7,7 @@ import { isNodeError } from '../../errors.ts';
 import { HalfRequests } from '../../rpc/h2/half-requests.ts';
 import { answer } from '../answer.ts';
 import { readBody } from '../body.ts';
+import type { V2Access } from './access.ts';
 import { allows, reply } from './reply.ts';
 import type { V2Backend } from './store.ts';
 
@@ -26,10 +27,12 @@ class Refusal extends Error {
 /** `/v2/members` and `/v2/machines`: who belongs to the cluster. */
 export class V2Members {
   readonly #backend: V2Backend;
+  readonly #access: V2Access;
   readonly #half = new HalfRequests(16 * MAX_BODY_BYTES);
 
-  constructor(backend: V2Backend) {
+  constructor(backend: V2Backend, access: V2Access) {
     this.#backend = backend;
+    this.#access = access;
   }
 
   machines(request: IncomingMessage, response: ServerResponse): void {
@@ -40,6 +43,7 @@ export class V2Members {
 
   /** `name` is what follows `/v2/members/`. */
   async handle(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    await this.#access.admit(request, 'root');
     const { method = '' } = request;
     const isOne = method === 'GET' || method === 'POST' || name !== '';
     if (!allows(isOne ? method : undefined, METHODS, response)) return;
@@ -65,15 +69,25 @@ export class V2Members {
   }
 
   async #add(request: IncomingMessage): Promise<unknown> {
-    return shown(await this.#backend.memberAdd(await this.#peerUrls(request), false));
+    const urls = await this.#peerUrls(request);
+    await this.#confirmRoot(request);
+    return shown(await this.#backend.memberAdd(urls, false));
   }
 
   async #change(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const id = /^[\da-f]{1,16}$/i.test(name) ? BigInt(`0x${name}`) : undefined;
     if (id === undefined) throw new Refusal(404, `No such member: ${name}`);
-    if (request.method === 'DELETE') await this.#backend.memberRemove(id);
-    else await this.#backend.memberUpdate(id, await this.#peerUrls(request));
+    const urls = request.method === 'DELETE' ? undefined : await this.#peerUrls(request);
+    await this.#confirmRoot(request);
+    if (urls === undefined) await this.#backend.memberRemove(id);
+    else await this.#backend.memberUpdate(id, urls);
     response.writeHead(204).end();
+  }
+
+  /** Checks the caller against current state. Call it after reading the body, which a client can delay at will. */
+  async #confirmRoot(request: IncomingMessage): Promise<void> {
+    await this.#backend.linearizableRead();
+    await this.#access.admit(request, 'root');
   }
 
   async #peerUrls(request: IncomingMessage): Promise<string[]> {

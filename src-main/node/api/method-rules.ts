@@ -1,0 +1,104 @@
+/** For each gRPC method: who may call it, and how recent this node's users and roles must be to decide that. */
+import { MemberListRequest, RangeRequest, TxnRequest } from '../../proto/etcd/rpc.ts';
+import { FaultSet } from '../../proto/raftdeck/inspect.ts';
+import { isSerializable } from './local-reads.ts';
+
+/** Who may call a method while access control is on. With `keys` the handler checks the keys or names in the request. */
+export type Callers = 'anybody' | 'keys' | 'users' | 'root';
+
+/**
+ * What a call waits for before its permissions are checked. A read barrier is `Backend.linearizableRead`.
+ *
+ * - `nothing`: the method is a probe.
+ * - `configuration`: a joining member must have received its first snapshot.
+ * - `catchUp`: this run of the member must have caught up once. That is enough where permissions are checked again when
+ *   the entry is applied, or after the handler's own read barrier.
+ * - `barrierWithAuth`: a read barrier while access control is on. Applying a lease request rejects an anonymous caller,
+ *   but not a token that has been invalidated.
+ * - `barrierOrNoUsers`: a read barrier. If that fails, a member that has never had users or roles serves its own copy,
+ *   which holds nothing that an anonymous serializable read would not return.
+ * - `barrier`: a read barrier.
+ */
+export type Freshness =
+  | 'nothing'
+  | 'configuration'
+  | 'catchUp'
+  | 'barrierWithAuth'
+  | 'barrierOrNoUsers'
+  | 'barrier';
+
+export interface MethodRule {
+  readonly callers: Callers;
+  readonly needs: Freshness;
+  /** Returns true for an encoded request that asks for this member's own copy, and so works without a quorum. */
+  readonly acceptsStale?: (request: Buffer) => boolean;
+}
+
+const PROBE: MethodRule = { callers: 'anybody', needs: 'nothing' };
+const KEYS: MethodRule = { callers: 'keys', needs: 'catchUp' };
+const RANGE: MethodRule = {
+  ...KEYS,
+  acceptsStale: (request) => RangeRequest.decode(request).serializable,
+};
+/** For methods that revoke a lease or may grant one. */
+const LEASED_KEYS: MethodRule = { callers: 'keys', needs: 'barrierWithAuth' };
+
+const RULES: Readonly<Record<string, MethodRule>> = {
+  '/etcdserverpb.KV/Range': RANGE,
+  '/etcdserverpb.KV/RangeStream': RANGE,
+  '/etcdserverpb.KV/Put': KEYS,
+  '/etcdserverpb.KV/DeleteRange': KEYS,
+  '/etcdserverpb.KV/Txn': {
+    ...KEYS,
+    acceptsStale: (request) => isSerializable(TxnRequest.decode(request)),
+  },
+  // These two streams take a read barrier for each request.
+  '/etcdserverpb.Watch/Watch': KEYS,
+  '/etcdserverpb.Lease/LeaseKeepAlive': KEYS,
+  '/etcdserverpb.Lease/LeaseGrant': { callers: 'users', needs: 'barrierWithAuth' },
+  '/etcdserverpb.Lease/LeaseRevoke': LEASED_KEYS,
+  '/etcdserverpb.Lease/LeaseTimeToLive': { callers: 'keys', needs: 'barrier' },
+  '/etcdserverpb.Lease/LeaseLeases': { callers: 'keys', needs: 'barrierOrNoUsers' },
+  '/etcdserverpb.Cluster/MemberList': {
+    callers: 'users',
+    needs: 'barrier',
+    acceptsStale: (request) => !MemberListRequest.decode(request).linearizable,
+  },
+  // Whoever runs the nodes must see that they live, and /metrics tells as much.
+  '/etcdserverpb.Maintenance/Status': { callers: 'anybody', needs: 'configuration' },
+  // Changes of alarms are looked at when they are applied.
+  '/etcdserverpb.Maintenance/Alarm': { callers: 'users', needs: 'barrier' },
+  // A snapshot of a surviving member is the way to recover from a lost quorum.
+  '/etcdserverpb.Maintenance/Snapshot': { callers: 'root', needs: 'barrierOrNoUsers' },
+  '/etcdserverpb.Auth/Authenticate': { callers: 'anybody', needs: 'catchUp' },
+  // Users may see their own roles.
+  '/etcdserverpb.Auth/UserGet': { callers: 'keys', needs: 'barrier' },
+  '/etcdserverpb.Auth/RoleGet': { callers: 'keys', needs: 'barrier' },
+  '/v3lockpb.Lock/Lock': LEASED_KEYS,
+  '/v3lockpb.Lock/Unlock': KEYS,
+  '/v3electionpb.Election/Campaign': LEASED_KEYS,
+  '/v3electionpb.Election/Proclaim': LEASED_KEYS,
+  '/v3electionpb.Election/Leader': KEYS,
+  '/v3electionpb.Election/Observe': KEYS,
+  '/v3electionpb.Election/Resign': LEASED_KEYS,
+  '/grpc.health.v1.Health/Check': PROBE,
+  '/grpc.health.v1.Health/Watch': PROBE,
+  // Inspection and fault injection exist for members that are cut off, so they cannot wait for a quorum.
+  '/raftdeck.inspect.Inspect/Raft': {
+    callers: 'users',
+    needs: 'catchUp',
+    acceptsStale: () => true,
+  },
+  '/raftdeck.inspect.FaultLab/Get': { callers: 'root', needs: 'catchUp', acceptsStale: () => true },
+  '/raftdeck.inspect.FaultLab/Set': { callers: 'root', needs: 'catchUp', acceptsStale: onlyHeals },
+};
+
+/** A method that is not listed gets the strictest rule, so that nothing new is open by mistake. */
+export function ruleOf(path: string): MethodRule {
+  return RULES[path] ?? { callers: 'root', needs: 'barrier' };
+}
+
+function onlyHeals(request: Buffer): boolean {
+  const { links, disk } = FaultSet.decode(request);
+  return links.length === 0 && disk === undefined;
+}

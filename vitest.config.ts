@@ -55,7 +55,7 @@ export default defineConfig({
           name: 'unit',
           exclude: [SERVER_TESTS],
           include: [
-            '{src-main,packaging}/**/*.test.ts',
+            '{src-main,resources}/**/*.test.ts',
             'src-renderer/**/*.test.ts',
             'test/support/**/*.test.ts',
             'test/sim/**/*.test.ts',

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Arch, build, Platform } from 'electron-builder';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { APP_ID } from '../../src-main/hosts/desktop/app-id.ts';
 import { inFull } from '../support/full.ts';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { fromLib } from './from-builder.ts';
@@ -157,6 +158,10 @@ afterAll(() => {
   removeDir(home);
 });
 
+it('gives the packages the ID that the app uses for notifications', () => {
+  expect(readFileSync(join(ROOT, 'electron-builder.yml'), 'utf8')).toContain(`appId: ${APP_ID}\n`);
+});
+
 describe('the package for linux x64', () => {
   beforeAll(() => pack('linux', ['x64']));
   checkPackage('linux', 'x64');
@@ -177,7 +182,7 @@ describe('the package for linux x64', () => {
     const valueAfter = (flag: string) => args[args.indexOf(flag) + 1];
     expect(valueAfter('--url')).toBe('https://github.example/raft/deck');
     expect(valueAfter('--maintainer')).toMatch(/^.+ <.+@.+>$/);
-    expect(args).toContain('packaging/raftdeck=/usr/bin/raftdeck');
+    expect(args).toContain('resources/packaging/raftdeck=/usr/bin/raftdeck');
   });
 
   it.skipIf(process.platform !== 'linux')('runs a cluster with its own command line', async () => {

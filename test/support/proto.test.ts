@@ -15,7 +15,8 @@ function files(dir: string): string[] {
 }
 
 test('src-main/proto is what resources/proto generates', () => {
-  const result = spawnSync(process.execPath, [toolPath('buf'), 'generate', '-o', out], {
+  const args = ['generate', '--template', 'resources/proto/buf.gen.yaml', '-o', out];
+  const result = spawnSync(process.execPath, [toolPath('buf'), ...args], {
     cwd: root,
     encoding: 'utf8',
   });

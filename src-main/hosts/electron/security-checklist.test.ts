@@ -29,7 +29,7 @@ const sources = new Map(
 );
 const all = [...sources.values()].join('\n');
 const source = (name: string) => sources.get(name) ?? '';
-const fuses = readFileSync(join(root, 'electron-builder.ts'), 'utf8');
+const fuses = readFileSync(join(root, 'electron-builder.yml'), 'utf8');
 
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');

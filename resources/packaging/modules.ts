@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-const ROOT = join(import.meta.dirname, '..');
+const ROOT = join(import.meta.dirname, '..', '..');
 /** As electron-builder calls the systems, and as npm does. */
 const NPM_OS: Readonly<Record<string, string>> = { linux: 'linux', mac: 'darwin', win: 'win32' };
 

@@ -67,6 +67,7 @@ export default defineConfig(({ mode }): UserConfig => {
       sourcemap: true,
       rolldownOptions: {
         input: program.input,
+        checks: { pluginTimings: false },
         output: {
           entryFileNames: '[name].js',
           chunkFileNames: '[name]-[hash].js',

@@ -14,5 +14,6 @@ export default defineConfig({
     license: { fileName: 'licenses.md' },
     // The page's policy lets fonts come from files only, and small ones would become data: addresses.
     assetsInlineLimit: 0,
+    rolldownOptions: { checks: { pluginTimings: false } },
   },
 });

@@ -1,7 +1,7 @@
 version: v2
 clean: true
 inputs:
-  - directory: .
+  - directory: resources/proto
     exclude_paths: [resources/proto/google]
 plugins:
   - local: [node, resources/proto/ts-plugin.mjs]

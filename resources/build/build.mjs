@@ -1,15 +1,15 @@
 // `npm run build`: main and renderer side by side, since each of them keeps one core busy. With --if-needed nothing is
 // built while no source is newer than the last whole build; with --if-packing only where npm makes a package of it, from
 // here or from a git address.
-import './bin/needs-node.js';
+import '../../bin/needs-node.js';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, '..', '..');
 const stamp = join(root, 'dist', 'built');
-/** With the files beside this one, all that a build reads. */
+/** A build reads these folders and the files at the top level. */
 const SOURCES = ['src-main', 'src-renderer', 'resources'];
 
 /** Folders are looked at too: they change when a file in them is removed. */

@@ -17,14 +17,21 @@ const LEADER_WAIT_MS = 60_000;
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
 export async function findLocal(client: ContractClient, wanted: string): Promise<ClusterSummary> {
-  const found = findCluster(await client.call('clusters.list', {}), wanted);
-  if (found.kind === 'local') return found;
-  throw new CodedError<ContractErrorCode>('Unsupported', `${found.name} is a remote cluster`, {
-    hint: `its nodes are not run by Raftdeck; ask it with etcdctl --endpoints ${found.endpoints.join(',')}`,
-  });
+  return requireLocal(findCluster(await client.call('clusters.list', {}), wanted));
 }
 
-/** By id, else by a name that only one has. Throws NotFound, InvalidArgument. */
+/** Throws Unsupported for a remote cluster. */
+export function requireLocal(found: ClusterSummary): ClusterSummary {
+  if (found.kind === 'local') return found;
+  const message = `${found.name} is a remote cluster${tlsNote(found)}`;
+  // Behind a tunnel or a proxy, the same addresses lead to a different server from this machine.
+  const direct = `, or etcdctl --endpoints ${found.endpoints.join(',')}`;
+  const command = `raftdeck keys list --cluster ${found.id}${found.via === undefined ? direct : ''}`;
+  const hint = `its nodes are not run by Raftdeck; use ${command}`;
+  throw new CodedError<ContractErrorCode>('Unsupported', message, { hint });
+}
+
+/** Finds a cluster by its id or its name. Throws NotFound, or InvalidArgument if that is ambiguous. */
 export function findCluster(clusters: readonly ClusterSummary[], wanted: string): ClusterSummary {
   const named = clusters.filter((cluster) => cluster.name === wanted);
   const found = clusters.find((cluster) => cluster.id === wanted) ?? named[0];
@@ -33,6 +40,12 @@ export function findCluster(clusters: readonly ClusterSummary[], wanted: string)
     const others = remote.length === 0 ? '' : `; remote ones are ${remote.join(', ')}`;
     const hint = `raftdeck clusters shows the local ones${others}`;
     throw new CodedError<ContractErrorCode>('NotFound', `there is no cluster ${wanted}`, { hint });
+  }
+  if (found.name !== wanted && named.length > 0) {
+    const message = `${wanted} is the id of ${found.name} and the name of another cluster`;
+    const ids = named.map((cluster) => cluster.id).join(' or ');
+    const hint = `use ${asWord(found.name)} for the first, or ${ids} for the other`;
+    throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
   }
   if (found.id !== wanted && named.length > 1) {
     const ids = named.map((cluster) => cluster.id).join(', ');
@@ -47,6 +60,17 @@ export function findCluster(clusters: readonly ClusterSummary[], wanted: string)
 /** Once every node that runs has answered, or had some seconds for it. */
 export function overviewOf(client: ContractClient, clusterId: string): Promise<ClusterOverview> {
   return overviewWhere(client, clusterId, ANSWER_WAIT_MS, hasAnswered);
+}
+
+/** Returns what the app knows now, without waiting for the nodes. */
+export function currentOverview(client: ContractClient, id: string): Promise<ClusterOverview> {
+  return overviewWhere(client, id, 0, () => true);
+}
+
+/** Returns the addresses of a local cluster's running nodes. Another server may be listening on the others. */
+export function runningEndpoints({ cluster, nodes }: ClusterOverview): string[] {
+  const running = nodes.flatMap(({ process, clientUrl }) => (process?.pid ? clientUrl : []));
+  return cluster.endpoints.filter((url) => running.includes(url));
 }
 
 /** `name`: what a hint calls the cluster. */
@@ -111,7 +135,8 @@ function isUp({ nodes }: ClusterOverview): boolean {
   return nodes.every(({ process, term }) => !process?.pid || term !== null);
 }
 
-function hasAnswered({ nodes }: ClusterOverview): boolean {
+function hasAnswered({ cluster, nodes }: ClusterOverview): boolean {
+  if (cluster.kind === 'remote') return cluster.health !== 'starting';
   return nodes.every(
     ({ process, term, error }) => !process?.pid || term !== null || error !== null,
   );
@@ -120,7 +145,9 @@ function hasAnswered({ nodes }: ClusterOverview): boolean {
 export function listJson(overviews: readonly ClusterOverview[]) {
   return overviews.map(({ cluster, leader }) => {
     const { id, name, health, nodeCount, upCount, endpoints, readOnly } = cluster;
-    return { id, name, health, leader, nodeCount, upCount, endpoints, readOnly };
+    const { kind, via = null, skipsTlsVerification } = cluster;
+    const connection = { kind, via, skipsTlsVerification };
+    return { id, name, health, leader, nodeCount, upCount, endpoints, readOnly, ...connection };
   });
 }
 
@@ -132,7 +159,7 @@ export function listTable(overviews: readonly ClusterOverview[]): string {
       HEALTH_WORDS[cluster.health],
       upText(cluster),
       leader ?? '-',
-      cluster.endpoints.join(','),
+      cluster.endpoints.join(',') + (cluster.via ? ` via ${cluster.via}` : '') + tlsNote(cluster),
     ]),
   ]);
 }
@@ -150,7 +177,7 @@ function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: N
 
 export function statusTable(overview: ClusterOverview): string {
   const { cluster, nodes, leader, term } = overview;
-  const environment = environmentLines(cluster.endpoints, cluster.certificates);
+  const environment = environmentLines(runningEndpoints(overview), cluster.certificates);
   const lead = leader === null ? 'no leader' : `leader ${leader}, term ${term}`;
   const rule = cluster.store === 'database' ? 'on one database' : lead;
   const rows = nodes.map((node) => [
@@ -174,7 +201,11 @@ function upText({ upCount, nodeCount, unseenCount }: ClusterSummary, what = ''):
   return unseenCount === 0 ? `${some}up` : `${some}seen`;
 }
 
-function title({ id, name }: ClusterSummary): string {
+function tlsNote({ skipsTlsVerification }: ClusterSummary): string {
+  return skipsTlsVerification ? ' (TLS not verified)' : '';
+}
+
+export function title({ id, name }: ClusterSummary): string {
   return name === id ? id : `${id} (${shownName(name)})`;
 }
 

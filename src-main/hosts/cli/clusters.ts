@@ -16,6 +16,7 @@ import {
 } from './cluster-state.ts';
 import { type DataFolderOptions, withDataFolder } from './data-folder.ts';
 import { asWord } from './environment.ts';
+import type { CredentialFlags } from './keys/credentials.ts';
 import { withNewFile } from './new-file.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
 
@@ -23,11 +24,16 @@ export interface CommonOptions extends DataFolderOptions {
   json?: true;
 }
 
-export async function listClusters(options: CommonOptions, output: Output): Promise<number> {
+export interface ListOptions extends CommonOptions {
+  /** Include saved remote connections. */
+  all?: true;
+}
+
+export async function listClusters(options: ListOptions, output: Output): Promise<number> {
   const overviews = await withDataFolder(options, async (client) => {
     const clusters = await client.call('clusters.list', {});
-    const local = clusters.filter((cluster) => cluster.kind === 'local');
-    return Promise.all(local.map(({ id }) => overviewOf(client, id)));
+    const shown = clusters.filter(({ kind }) => options.all || kind === 'local');
+    return Promise.all(shown.map(({ id }) => overviewOf(client, id)));
   });
   if (options.json) output.out(jsonLine(listJson(overviews)));
   else if (overviews.length > 0) output.out(listTable(overviews));
@@ -86,7 +92,7 @@ export function stopCluster(
   output: Output,
 ): Promise<number> {
   return onCluster(cluster, options, output, async (client, clusterId) => {
-    const { throwAway } = await findLocal(client, clusterId);
+    const { throwAway } = await findLocal(client, cluster);
     if (throwAway) {
       const message = `${clusterId} is a cluster to throw away: to stop it is to delete its data`;
       const hint = `raftdeck clusters remove ${asWord(cluster)} --yes does both`;
@@ -176,7 +182,7 @@ export async function removeCluster(
   });
 }
 
-export interface SnapshotOptions extends CommonOptions {
+export interface SnapshotOptions extends CommonOptions, CredentialFlags {
   node?: string;
 }
 
@@ -188,8 +194,9 @@ export async function saveSnapshot(
 ): Promise<number> {
   const path = resolve(file);
   const { node } = options;
-  const saved = await withDataFolder(options, async (client) => {
-    const { id: clusterId } = await findLocal(client, wanted);
+  const { withCluster } = await import('./keys/cluster.ts');
+  const flags = { ...options, cluster: wanted, isLocalOnly: true };
+  const saved = await withCluster(flags, output, async ({ client, clusterId }) => {
     // Which member has what is known once they have answered.
     await overviewOf(client, clusterId);
     return writeSnapshot(client, { clusterId, ...(node === undefined ? {} : { node }) }, path);

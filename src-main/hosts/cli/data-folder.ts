@@ -20,6 +20,8 @@ export interface DataFolderOptions {
   keepsSecrets?: boolean;
   /** Others need not wait for its end: they work through this command, which ends after them. */
   isLong?: boolean;
+  /** Sets up an app that this process starts, before other commands can connect to it. */
+  prepare?: (client: ContractClient) => Promise<void>;
 }
 
 /**
@@ -53,6 +55,7 @@ async function open({
   dataDir = defaultDataDir(),
   keepsSecrets,
   isLong,
+  prepare,
 }: DataFolderOptions): Promise<Opened> {
   let deadlineMs = 0;
   let holder = '';
@@ -65,12 +68,17 @@ async function open({
       const logger = lineLogger('error', (line) => process.stderr.write(line));
       const own = keepsSecrets === undefined ? {} : { keepsSecrets };
       const app = await createApp({ dataDir, hostKind: 'cli', logger, ...own });
+      const client = clientOf(app);
+      await prepare?.(client).catch(async (error: unknown) => {
+        await app.close('leave');
+        throw error;
+      });
       const door = isLong === true ? await ControlServer.open(app, dataDir, logger) : null;
       const close = async () => {
         await door?.close({ waits: true });
         await app.close('leave');
       };
-      return { client: clientOf(app), isOwn: true, close };
+      return { client, isOwn: true, close };
     } catch (error) {
       if (!isInUse(error)) throw error;
       // Many commands at once take their turns, each of which is short.

@@ -1,13 +1,29 @@
 /** Values of flags that several commands take. */
 import { resolve } from 'node:path';
-import { InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 
 export const DATA_DIR_HELP =
   'data folder (default: $RAFTDECK_DATA_DIR, else where your system keeps data)';
 
-export function folder(value: string): string {
+/** Rejects the empty string that a shell substitutes for an unset variable. */
+export function nonEmpty(value: string): string {
   if (value === '') throw new InvalidArgumentError('It must not be empty.');
-  return resolve(value);
+  return value;
+}
+
+export function folder(value: string): string {
+  return resolve(nonEmpty(value));
+}
+
+/** Adds etcdctl's flags for the user and for TLS. */
+export function addCredentials(command: Command): Command {
+  return command
+    .option('--user <name[:password]>', 'log in as this user', nonEmpty)
+    .option('--password <password>', 'visible in process lists, unlike ETCDCTL_PASSWORD', nonEmpty)
+    .option('--cacert <file>', 'CA certificate to verify the server with', nonEmpty)
+    .option('--cert <file>', 'client certificate', nonEmpty)
+    .option('--key <file>', 'key of the client certificate', nonEmpty)
+    .option('--insecure-skip-tls-verify', "do not verify the server's certificate");
 }
 
 export function integer(min: number, max: number): (value: string) => number {

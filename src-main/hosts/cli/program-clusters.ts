@@ -5,12 +5,13 @@ import { DEFAULT_NODES } from '../../supervisor/limits.ts';
 import type {
   CommonOptions,
   CreateOptions,
+  ListOptions,
   NodeVerb,
   RemoveOptions,
   SnapshotOptions,
   StartOptions,
 } from './clusters.ts';
-import { DATA_DIR_HELP, folder, integer, TLS_HELP } from './options.ts';
+import { addCredentials, DATA_DIR_HELP, folder, integer, TLS_HELP } from './options.ts';
 import type { Output } from './output.ts';
 import type { SecureOptions } from './security.ts';
 
@@ -60,7 +61,8 @@ export function addClusters(
   const load = () => import('./clusters.ts');
   common(clusters.command('list', { isDefault: listsByDefault }))
     .description('the local clusters (default)')
-    .action(async (options: CommonOptions) => {
+    .option('--all', 'also list saved remote connections')
+    .action(async (options: ListOptions) => {
       report(await (await load()).listClusters(options, output));
     });
   common(clusters.command('status'))
@@ -129,7 +131,7 @@ function addMakers(clusters: Command, output: Output, report: Report): void {
       const restoreFrom = resolve(file);
       report(await (await load()).createCluster(name, { ...options, restoreFrom }, output));
     });
-  common(clusters.command('snapshot'))
+  addCredentials(common(clusters.command('snapshot')))
     .description('save what a cluster holds to a new file')
     .argument('<cluster>', CLUSTER_HELP)
     .argument('<file>', 'must not be there yet')

@@ -1,8 +1,10 @@
 /** `raftdeck clusters secure` and `unsecure`. */
 import type { ConnectedProgram } from '../../contract/clusters/local.ts';
+import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import { findLocal, waitForLeader } from './cluster-state.ts';
 import { type CommonOptions, printStatus } from './clusters.ts';
 import { withDataFolder } from './data-folder.ts';
+import { credentialsOf } from './keys/credentials.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
 
 export interface SecureOptions extends CommonOptions {
@@ -17,7 +19,9 @@ export async function setSecure(
   output: Output,
 ): Promise<number> {
   const overview = await withDataFolder(options, async (client) => {
-    const { id } = await findLocal(client, wanted);
+    const cluster = await findLocal(client, wanted);
+    const { id } = cluster;
+    rejectCredentials(cluster);
     if (options.yes !== true) {
       const programs = await client.call('clusters.programs', { clusterId: id });
       const effect = isSecure
@@ -31,6 +35,17 @@ export async function setSecure(
   });
   printStatus(overview, options, output);
   return EXIT_OK;
+}
+
+/** These commands act as the app, so they cannot honor another user or client certificate. */
+function rejectCredentials({ id, certificates }: ClusterSummary): void {
+  const { user, cert } = credentialsOf({}, process.env);
+  const isOtherCertificate = cert?.kind === 'file' && cert.path !== certificates?.client;
+  if (user === undefined && !isOtherCertificate) return;
+  throw new UsageError(
+    `this command acts as the owner of ${id} and cannot use the credentials in the environment`,
+    'unset ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_CERT and ETCDCTL_KEY',
+  );
 }
 
 function connectedText(programs: readonly ConnectedProgram[] | null): string {

@@ -1,6 +1,6 @@
 /** `raftdeck keys export` and `import`. */
-import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, extname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -35,7 +35,7 @@ export function exportKeys(
   output: Output,
 ): Promise<number> {
   const scope = scopeOf(words, flags) ?? { kind: 'prefix', prefix: new Uint8Array() };
-  return withCluster({ ...flags, isLong: true }, async (place) => {
+  return withCluster({ ...flags, isLong: true }, output, async (place) => {
     if (flags.output === undefined) {
       await exportTo((text) => output.write(text), place, scope, flags, output);
       return EXIT_OK;
@@ -92,58 +92,90 @@ export async function importKeys(
   flags: ImportFlags,
   output: Output,
 ): Promise<number> {
-  if (file !== undefined && file !== '-') return importFile(file, flags, output);
-  // All of it beforehand: a command that writes it may end only after those that work through it.
-  const folder = await mkdtemp(join(tmpdir(), 'raftdeck-import-'));
+  const isPiped = file === undefined || file === '-';
+  const handle = isPiped ? await spoolStandardInput() : await open(file).catch(unreadable);
   try {
-    const piped = join(folder, 'file');
-    await pipeline(process.stdin, createWriteStream(piped, { mode: 0o600 }));
-    return await importFile(piped, flags, output);
+    const keeps = flags.dryRun !== true;
+    return await withCluster({ ...flags, isLong: true, keeps }, output, async (place) => {
+      const { client, clusterId } = place;
+      const { id } = await client.call('keys.importOpen', { clusterId, format: flags.format });
+      try {
+        for await (const bytes of chunksOf(handle)) {
+          await client.call('keys.importChunk', { clusterId, id, bytes });
+        }
+        return await importStaged(place, id, flags, output);
+      } finally {
+        // The staged copy may contain secrets. A failure here must not hide the import's own result.
+        await client.call('keys.importClose', { clusterId, id }).catch(() => {});
+      }
+    });
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await handle.close();
   }
 }
 
-async function importFile(file: string, flags: ImportFlags, output: Output): Promise<number> {
-  const isDry = flags.dryRun === true;
-  const overwrite = flags.overwrite === true;
+/**
+ * Reads all input before the data folder is opened, because the command that writes it may be waiting for that folder.
+ * The file is unlinked immediately, so that no copy remains if this process is killed.
+ */
+async function spoolStandardInput(): Promise<FileHandle> {
+  const path = join(tmpdir(), `raftdeck-import-${randomUUID()}`);
+  const writer = await open(path, 'wx', 0o600);
+  const reader = await open(path);
+  await rm(path);
+  await pipeline(process.stdin, writer.createWriteStream());
+  return reader;
+}
+
+async function importStaged(
+  place: Place,
+  id: string,
+  flags: ImportFlags,
+  output: Output,
+): Promise<number> {
+  const { overwrite = false, skipFaults = false } = flags;
   const except = (flags.except ?? []).map((word) => readWord(word, flags));
   const prefix = readWord(flags.to ?? '', flags);
-  return withCluster({ ...flags, isLong: true, keeps: !isDry }, async (place) => {
-    const { client, clusterId } = place;
-    const { format, skipFaults = false } = flags;
-    const { id } = await client.call('keys.importOpen', { clusterId, format });
-    for await (const bytes of chunksOf(file)) {
-      await client.call('keys.importChunk', { clusterId, id, bytes });
-    }
-    const check = await checked(place, { id, overwrite, prefix }, output);
-    if (check.file !== null) output.err(`${takenFor(check.file)}\n`);
-    if (check.faultCount > 0) {
-      if (!skipFaults) throw faulty(check);
-      output.err(`Left out: ${faultsOf(check)}\n`);
-    }
-    if (isDry) {
-      output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, flags));
-      return EXIT_OK;
-    }
-    const { revision, adds, changes } = check;
-    const input = { clusterId, id, overwrite, except, revision, skipFaults };
-    // Those in `except` are written where others are left alone.
-    const chosen = overwrite ? 0 : except.length;
-    const kept = Math.max(0, check.kept - chosen);
-    if (kept > 0)
-      output.err(`There with another value: ${countKeys(kept)}. --overwrite replaces it.\n`);
-    const told: Told = { total: adds + changes + chosen, places: 1, done: 'written', kept };
-    return runOperation(place, 'keys.importRun', input, told, flags, output);
-  });
+  const check = await checked(place, { id, overwrite, prefix }, output);
+  // An ambiguous file may have keys in another format.
+  if (check.total === 0 && !check.file?.choices.length) throw noKeys(check);
+  if (check.file !== null) output.err(`${takenFor(check.file)}\n`);
+  if (check.faultCount > 0) {
+    if (!skipFaults) throw faulty(check);
+    output.err(`Left out: ${faultsOf(check)}\n`);
+  }
+  if (flags.dryRun === true) {
+    output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, flags));
+    return EXIT_OK;
+  }
+  const { revision, adds, changes } = check;
+  const input = { clusterId: place.clusterId, id, overwrite, except, revision, skipFaults };
+  // Without --overwrite, the keys in `except` are the ones that are overwritten.
+  const chosen = overwrite ? 0 : except.length;
+  const kept = Math.max(0, check.kept - chosen);
+  if (kept > 0) {
+    output.err(`There with another value: ${countKeys(kept)}. --overwrite replaces it.\n`);
+  }
+  const told: Told = { total: adds + changes + chosen, places: 1, done: 'written', kept };
+  return runOperation(place, 'keys.importRun', input, told, flags, output);
 }
 
-async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
+async function* chunksOf(file: FileHandle): AsyncGenerator<Uint8Array> {
   try {
-    yield* createReadStream(path, { highWaterMark: MAX_IMPORT_CHUNK_BYTES });
+    yield* file.createReadStream({ highWaterMark: MAX_IMPORT_CHUNK_BYTES });
   } catch (error) {
-    throw new CodedError('FileUnreadable', errorMessage(error));
+    unreadable(error);
   }
+}
+
+function unreadable(error: unknown): never {
+  throw new CodedError('FileUnreadable', errorMessage(error));
+}
+
+function noKeys(check: ImportCheck): CodedError {
+  const message = check.faultCount > 0 ? faultsOf(check) : 'the input contains no keys';
+  const hint = 'nothing was written; check the file, or the command that produced it';
+  return new CodedError('InvalidArgument', message, { hint });
 }
 
 const FORMATS: Readonly<Record<ImportFormat, string>> = {

@@ -25,7 +25,7 @@ type Event = { revision: number; was: KeyDetail | null };
 /** Newest first, deletions among them. */
 export function keyHistory(word: string, flags: HistoryFlags, output: Output): Promise<number> {
   const key = readWord(word, flags);
-  return withCluster(flags, async (place) => {
+  return withCluster(flags, output, async (place) => {
     const limit = flags.limit ?? DEFAULT_VERSIONS;
     const { events, isCompacted, isComplete } = await eventsOf(place, key, limit);
     if (events.length === 0) throw neverSeen(key, isComplete, flags);
@@ -103,7 +103,7 @@ export interface RestoreFlags extends ClusterFlags, Spelling {
 /** A key as it was at a revision; without one, what it held before it was deleted. */
 export function restoreKey(word: string, flags: RestoreFlags, output: Output): Promise<number> {
   const key = readWord(word, flags);
-  return withCluster(flags, async (place) => {
+  return withCluster(flags, output, async (place) => {
     const { client, clusterId } = place;
     const now = await client.call('keys.get', { clusterId, key });
     const rev = flags.rev ?? (await revisionBeforeDeletion(place, key, now, flags));

@@ -8,6 +8,7 @@ import { displayBytes } from '../../../contract/escapes.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { hasOpenssl, openssl } from '../../../remote/testing/certificates.ts';
 import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
 import { DeletionWatch } from '../../../services/keys/deletion-watch.ts';
 import { type Said, said } from '../testing/in-process.ts';
@@ -187,6 +188,22 @@ describe.runIf(hasEtcd)('many keys at once', () => {
     expect(broken.stderr).toContain('line 1: "value" is missing');
   });
 
+  it('imports nothing from a file without keys or without values', async () => {
+    await imported(file({ '/v/a': '1', '/v/b': '2' }));
+    const dump = (...args: string[]) =>
+      etcdctl('--endpoints', etcd?.address ?? '', 'get', '--prefix', ...args);
+    const empty = ['', '\n', dump('/none/', '-w', 'json')];
+    const keysOnly = [dump('/v/', '--keys-only'), dump('/v/', '--keys-only', '-w', 'json')];
+    const lists = [await result('list', '/v/'), await result('list', '/v/', '--json')];
+    for (const text of [...empty, ...keysOnly, ...lists]) {
+      const outcome = await imported(text, '--overwrite', '--skip-faults');
+      expect(outcome, text).toMatchObject({ code: 1, stdout: '' });
+    }
+    expect(await below('/v/')).toEqual({ '/v/a': '1', '/v/b': '2' });
+    const files = await readdir(join(dir, 'data'), { recursive: true });
+    expect(files.filter((name) => name.includes('staged/'))).toEqual([]);
+  });
+
   it('names the keys that an undoing leaves alone', async () => {
     await imported(file({ '/o/a': '1', '/o/b': '2' }));
     const { stdout } = await keys('copy', '--prefix', '/o/', '--to', '/u/', '--json');
@@ -264,6 +281,18 @@ describe('what is wrong is said', () => {
     [['put', 'a', 'b', '--lease', 'x'], 2, 'It must be an id in hex', 'see raftdeck keys'],
     [['delete'], 2, 'no key is named', 'name keys, folders with --prefix'],
     [['delete', '--prefix', '', '--yes'], 2, 'stands for all keys', 'say --all'],
+    [['delete', ''], 2, 'a key is empty', 'check for an unset variable'],
+    [['delete', '--start', '', '--end', 'b'], 2, '--start or --end is empty', 'omit --end'],
+    [['lease', 'none', '--start', 'a', '--end', ''], 2, '--start or --end is empty', 'omit --end'],
+    [['move', '--from', '', '--to', '/b/', '--yes'], 2, 'no key is named', 'name keys'],
+    [['move', '/a', '--from', '', '--to', '/b/'], 2, '--from is empty', 'check for an unset'],
+    [['move', '--prefix', '/a/', '--to', ''], 2, '--to is empty', 'check for an unset'],
+    [['put', '', 'v'], 2, 'It must not be empty', ''],
+    [['restore', ''], 2, 'It must not be empty', ''],
+    [['import', ''], 2, 'It must not be empty', ''],
+    [['import', 'file', '--to', ''], 2, 'It must not be empty', ''],
+    [['import', 'file', '--overwrite', '--except', ''], 2, 'It must not be empty', ''],
+    [['export', '-o', ''], 2, 'It must not be empty', ''],
     [['copy', '/a', '/b', '--to', '/c'], 2, 'more than one folder or key', 'say with --from'],
     [['list', '--endpoints', 'a b'], 1, '"a b" is not an endpoint', ''],
     [['list', '--endpoints', 'a:1', '--user', 'me'], 2, 'no password for me', 'set ETCDCTL_'],

@@ -42,6 +42,11 @@ export function renameKeys(
     const hint = 'say with --from what their names begin with, which --to replaces';
     throw new UsageError('more than one folder or key is named', hint);
   }
+  if (named === null && from.length === 0) throw nothingNamed();
+  if ((flags.to === '' || flags.from === '') && flags.yes !== true) {
+    const hint = 'check for an unset variable, or add --yes if that is intended';
+    throw new UsageError(`${flags.to === '' ? '--to' : '--from'} is empty`, hint);
+  }
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
   const action = { kind, from, to: readWord(flags.to, flags), replace: flags.overwrite === true };
   return changeKeys(scope, action, flags, output);
@@ -74,7 +79,7 @@ export function deleteKeys(
     return changeKeys(scope, { kind: 'delete' }, flags, output);
   }
   // The history has what it was, so that nothing need be kept for its way back.
-  return withCluster(flags, async ({ client, clusterId }) => {
+  return withCluster(flags, output, async ({ client, clusterId }) => {
     const { deleted, revision } = await client.call('keys.delete', { clusterId, keys: [key] });
     if (deleted === 0) throw noSuchKey([key], flags);
     output.out(flags.json === true ? jsonLine({ changed: 1, revision }) : '1 key deleted\n');
@@ -100,7 +105,7 @@ async function changeKeys(
   output: Output,
 ): Promise<number> {
   const isDry = flags.dryRun === true;
-  return withCluster({ ...flags, isLong: true, keeps: !isDry }, async (place) => {
+  return withCluster({ ...flags, isLong: true, keeps: !isDry }, output, async (place) => {
     const check = await checked(place, scope, action, output);
     const { changes, revision } = check;
     const missing = missingOf(scope, check);

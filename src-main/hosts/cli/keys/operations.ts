@@ -26,7 +26,7 @@ export function listOperations(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, async (place) => {
+  return withCluster({ ...flags, keeps: true }, output, async (place) => {
     if (id !== undefined) return listLeftAlone(place, id, flags, output);
     const all = await operationsOf(place);
     if (flags.json === true) output.out(all.map((one) => operationLine(one)).join(''));
@@ -64,7 +64,7 @@ export function cancelOperation(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, async (place) => {
+  return withCluster({ ...flags, keeps: true }, output, async (place) => {
     const { client, clusterId, again } = place;
     const running = (await operationsOf(place)).find(({ isRunning }) => isRunning);
     if (running === undefined || running.id !== (wanted ?? running.id)) {
@@ -90,7 +90,7 @@ export function cancelOperation(
 }
 
 export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true, keeps: true }, async (place) => {
+  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (place) => {
     const { progress, writesPerKey: places } = await operation(place, id);
     const told: Told = { total: progress.changed, places, done: 'put back', kept: 0 };
     const input = { clusterId: place.clusterId, id };
@@ -99,7 +99,7 @@ export function undoOperation(id: string, flags: OperationFlags, output: Output)
 }
 
 export function goOn(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true, keeps: true }, async (place) => {
+  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (place) => {
     const { writesPerKey: places } = await operation(place, id);
     const told: Told = { places, done: 'changed', kept: 0 };
     const input = { clusterId: place.clusterId, id };
@@ -108,7 +108,7 @@ export function goOn(id: string, flags: OperationFlags, output: Output): Promise
 }
 
 export function putAway(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, async (place) => {
+  return withCluster({ ...flags, keeps: true }, output, async (place) => {
     await operation(place, id);
     await place.client.call('keys.putAway', { clusterId: place.clusterId, id });
     output.out(flags.json === true ? jsonLine({ putAway: id }) : `${id} is put away\n`);
@@ -152,7 +152,8 @@ function rowOf(flags: Spelling): (operation: KeyOperation) => string[] {
   };
 }
 
-function stateOf({ isRunning, canGoOn, progress }: KeyOperation): string {
+function stateOf({ kind, error, isRunning, canGoOn, progress }: KeyOperation): string {
+  if (kind === 'unreadable') return error ?? kind;
   if (isRunning) return 'running';
   const state = canGoOn ? 'ended early' : 'done';
   return progress.canUndo ? `${state}, can be undone` : state;

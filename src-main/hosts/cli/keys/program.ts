@@ -1,7 +1,7 @@
 /** The words after `raftdeck keys`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../../contract/keys/file-formats.ts';
-import { DATA_DIR_HELP, folder, integer } from '../options.ts';
+import { addCredentials, DATA_DIR_HELP, folder, integer, nonEmpty } from '../options.ts';
 import type { Output } from '../output.ts';
 import type { ExportFlags, ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
@@ -28,14 +28,6 @@ Examples:
 
 Exit codes: 0 every key is as asked, 1 failure or keys left alone, 2 wrong usage.`;
 
-const ADDRESS_FLAGS = {
-  '--endpoints <list>': 'addresses of any etcd, with commas between',
-  '--user <name[:password]>': 'who signs in there; process lists do not show ETCDCTL_PASSWORD',
-  '--cacert <file>': 'whom to trust there',
-  '--cert <file>': 'client certificate',
-  '--key <file>': 'key of the client certificate',
-  '--insecure-skip-tls-verify': 'trust whoever answers there',
-};
 const KEY_HELP = 'its whole name';
 const OPERATION_HELP = 'as raftdeck keys operations shows it, e.g. b12';
 const PREFIX_HELP = 'only keys that begin with this';
@@ -69,7 +61,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     });
   common(keys.command('get'))
     .description('the value of a key')
-    .argument('<key>', KEY_HELP)
+    .argument('<key>', KEY_HELP, nonEmpty)
     .option('--rev <revision>', 'as of this revision', revision)
     .option('--raw', 'its bytes alone, without a line break behind them')
     .action(async (key: string, flags: GetFlags) => {
@@ -88,7 +80,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     });
   common(keys.command('history'))
     .description('what a key was, newest first')
-    .argument('<key>', KEY_HELP)
+    .argument('<key>', KEY_HELP, nonEmpty)
     .option('--limit <n>', 'no more than so many versions (default: 20)', count)
     .action(async (key: string, flags: HistoryFlags) => {
       const { keyHistory } = await import('./history.ts');
@@ -99,7 +91,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
 function addWriters(keys: Command, output: Output, report: Report): void {
   common(keys.command('put'))
     .description('write a key')
-    .argument('<key>', KEY_HELP)
+    .argument('<key>', KEY_HELP, nonEmpty)
     .argument('[value]', 'what it gets (default: what is read from standard input)')
     .option('--lease <id>', 'put it on this lease, or on none (default: it keeps its lease)', lease)
     .option(
@@ -113,7 +105,7 @@ function addWriters(keys: Command, output: Output, report: Report): void {
     });
   common(keys.command('restore'))
     .description('bring back a deleted key, or an older value')
-    .argument('<key>', KEY_HELP)
+    .argument('<key>', KEY_HELP, nonEmpty)
     .option('--rev <revision>', 'as it was then (default: before it was deleted)', revision)
     .option('--dry-run', 'only say what would be done')
     .action(async (key: string, flags: RestoreFlags) => {
@@ -130,6 +122,7 @@ function addMany(keys: Command, output: Output, report: Report): void {
       .requiredOption('--to <prefix>', 'what their names are to begin with')
       .option('--from <prefix>', 'what --to replaces (default: the folder or key that is named)')
       .option('--overwrite', 'replace keys that are there')
+      .option('--yes', 'accept an empty --to, which removes the prefix, or an empty --from')
       .action(async (words: string[], flags: RenameFlags) => {
         report(await (await load()).renameKeys(kind, words, flags, output));
       });
@@ -153,7 +146,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
   const imported = new Option('--format <format>', 'what the file is (default: its content tells)');
   scoped(common(keys.command('export')))
     .description('write keys with their values to a file (default: all keys)')
-    .option('-o, --output <file>', 'a new file (default: standard output)')
+    .option('-o, --output <file>', 'a new file (default: standard output)', nonEmpty)
     .addOption(exported.choices(EXPORT_FORMATS))
     .option('--rev <revision>', 'as of this revision', revision)
     .action(async (words: string[], flags: ExportFlags) => {
@@ -161,12 +154,16 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     });
   common(keys.command('import'))
     .description('write the keys of a file')
-    .argument('[file]', 'an export, or one of another program (default: standard input)')
+    .argument(
+      '[file]',
+      'a file of keys in any supported format (default: standard input)',
+      nonEmpty,
+    )
     .addOption(imported.choices(IMPORT_FORMATS))
-    .option('--to <prefix>', 'put this before the name of each key')
+    .option('--to <prefix>', 'put this before the name of each key', nonEmpty)
     .option('--skip-faults', 'write the rest of a file with faults')
     .option('--overwrite', 'replace values that are there')
-    .option('--except <key>', 'for this key the other way round; may be repeated', several)
+    .option('--except <key>', 'for this key the other way round; may be repeated', severalKeys)
     .option('--dry-run', 'only say what would be done')
     .action(async (file: string | undefined, flags: ImportFlags) => {
       report(await (await load()).importKeys(file, flags, output));
@@ -209,11 +206,11 @@ function addOperations(keys: Command, output: Output, report: Report): void {
 
 /** How a cluster is named and reached, and how bytes are written. */
 function common(command: Command): Command {
-  command.option('--cluster <cluster>', 'id or name of a cluster of the app');
-  for (const [flags, description] of Object.entries(ADDRESS_FLAGS)) {
-    command.addOption(new Option(flags, description).conflicts('cluster'));
-  }
-  return command
+  const endpoints = new Option('--endpoints <list>', 'addresses of any etcd, with commas between');
+  command
+    .option('--cluster <cluster>', 'id or name of a cluster of the app', nonEmpty)
+    .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
+  return addCredentials(command)
     .option('--confirm <name>', 'name of the cluster, where it is guarded')
     .option('--escapes', 'keys and values are written with \\n, \\t, \\\\ and \\xNN')
     .option('--json', 'print JSON, as in exported files')
@@ -235,6 +232,10 @@ function many(command: Command): Command {
 
 function several(value: string, before: string[] = []): string[] {
   return [...before, value];
+}
+
+function severalKeys(value: string, before?: string[]): string[] {
+  return several(nonEmpty(value), before);
 }
 
 /** The command is made anew for each run, so that what is collected here is of one run. */

@@ -28,7 +28,7 @@ export function listKeys(
   output: Output,
 ): Promise<number> {
   const range = oneRange(prefix, flags);
-  return withCluster({ ...flags, isLong: true }, async (place) => {
+  return withCluster({ ...flags, isLong: true }, output, async (place) => {
     if (flags.deleted === true) return listDeleted(place, range.prefix, flags, output);
     let left = flags.limit ?? Number.POSITIVE_INFINITY;
     let revision = flags.rev ?? 0;
@@ -86,7 +86,7 @@ export interface GetFlags extends ReadFlags {
 
 export function getKey(word: string, flags: GetFlags, output: Output): Promise<number> {
   const key = readWord(word, flags);
-  return withCluster(flags, async ({ client, clusterId }) => {
+  return withCluster(flags, output, async ({ client, clusterId }) => {
     const detail = await client.call('keys.get', { clusterId, key, revision: flags.rev ?? 0 });
     if (detail === null) throw noSuchKey([key], flags);
     const { value } = detail;
@@ -127,7 +127,7 @@ export function searchKeys(
     ...{ foldCase: flags.ignoreCase === true, inValues: flags.values === true },
     ...(flags.rev ? { revision: flags.rev } : {}),
   };
-  return withCluster({ ...flags, isLong: true }, async ({ client, clusterId }) => {
+  return withCluster({ ...flags, isLong: true }, output, async ({ client, clusterId }) => {
     let found = 0;
     await client.follow('keys.search', { clusterId, ...input }, async ({ hits, isCapped }) => {
       found += hits.length;

@@ -45,6 +45,9 @@ export async function reasonOf(
 
 /** Where the command line has another way out than the app. */
 function hintFor({ code, message }: CodedError, { tls, user }: AccessInput): string | null {
+  if (code === 'Unauthenticated') {
+    return 'pass a valid user in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD';
+  }
   if (code === 'FailedPrecondition' && /passphrase/.test(message)) {
     return 'set RAFTDECK_KEY_PASSPHRASE';
   }

@@ -1,0 +1,139 @@
+/**
+ * Connects a command to a cluster without the app's connection: to an unsaved cluster, or to a saved one with other
+ * credentials. The command runs a private app that has this one cluster and stores no secrets.
+ */
+import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { CodedError } from '../../../base/errors.ts';
+import type { AccessInput } from '../../../contract/clusters/profiles.ts';
+import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
+import type { ContractErrorCode } from '../../../contract/errors.ts';
+import { parseEndpoint } from '../../../remote/endpoint.ts';
+import { defaultDataDir, prepareDataDir } from '../../../supervisor/data-dir.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
+import { EXIT_FAILURE } from '../output.ts';
+import { Shutdown } from '../shutdown.ts';
+import { reasonOf } from './reasons.ts';
+import { testLogin } from './saved-access.ts';
+
+const MAX_NAME_CHARS = 64;
+
+export interface OwnConnection {
+  access: AccessInput;
+  /** The saved cluster whose read-only and guard marks apply. */
+  protectedAs: ClusterSummary | undefined;
+  /** The folder for operations and their undo data, relative to the data folder. */
+  folder: string;
+}
+
+export interface OwnConnectionOptions extends DataFolderOptions {
+  /** Keep operations for later commands. Otherwise the private app uses a temporary folder. */
+  keeps?: boolean;
+}
+
+/** Returns the folder of an unsaved cluster. Existing folders depend on this hash, so it must not change. */
+export function addressFolder(endpoints: readonly string[]): string {
+  const sockets = endpoints.map((url) =>
+    parseEndpoint(url).address.replace(/^(localhost|\[::1\]):/i, '127.0.0.1:'),
+  );
+  const hash = createHash('sha256').update(sockets.sort().join()).digest('hex');
+  return join('addresses', hash.slice(0, 16));
+}
+
+/** Returns a folder inside the cluster's own operations, so that removing the cluster deletes it. */
+export function savedFolder(clusterId: string): string {
+  return join('operations', clusterId, 'command-line');
+}
+
+export async function withOwnConnection<T>(
+  connection: OwnConnection,
+  options: OwnConnectionOptions,
+  work: (client: ContractClient, clusterId: string) => Promise<T>,
+): Promise<T> {
+  const prepare = (client: ContractClient) => configure(client, connection);
+  const inFolder = (dataDir: string) =>
+    withDataFolder({ ...options, dataDir, keepsSecrets: false, prepare }, async (client, isOwn) => {
+      const [cluster] = (await client.call('clusters.list', {})) as [ClusterSummary];
+      if (!isOwn) await requireSameAccess(client, cluster, connection);
+      try {
+        return await work(client, cluster.id);
+      } catch (error) {
+        throw await reasonOf(error, connection.access, client);
+      }
+    });
+  if (options.keeps !== true) return inThrowAwayFolder(inFolder);
+  const { dataDir = defaultDataDir() } = options;
+  // The marker file lets the app accept this data folder later.
+  await prepareDataDir(dataDir, 'app');
+  return inFolder(join(dataDir, connection.folder));
+}
+
+/** Replaces the settings and marks that the previous command left in the private app. */
+async function configure(client: ContractClient, { access, protectedAs }: OwnConnection) {
+  const name = protectedAs?.name ?? access.endpoints.join(',').slice(0, MAX_NAME_CHARS);
+  const [known] = await client.call('clusters.list', {});
+  const { id: clusterId, ...marks } =
+    known === undefined
+      ? await client.call('clusters.addRemote', { ...access, name })
+      : await client.call('profiles.edit', { ...access, name, clusterId: known.id });
+  // A read-only cluster refuses to have its guard removed, so that mark is cleared first.
+  if (marks.readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly: false });
+  client.confirm = name;
+  if (marks.guarded) await client.call('clusters.unguard', { clusterId });
+  const { guarded, readOnly } = protectedAs ?? {};
+  if (guarded) await client.call('clusters.guard', { clusterId });
+  if (readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly });
+}
+
+/** Another command owns the private app. Its connection may only be shared with the same credentials and marks. */
+async function requireSameAccess(
+  client: ContractClient,
+  running: ClusterSummary,
+  { access, protectedAs }: OwnConnection,
+): Promise<void> {
+  const identityOf = (
+    { endpoints, tls }: Pick<ClusterSummary | AccessInput, 'endpoints' | 'tls'>,
+    user: string | undefined,
+    marks: ClusterSummary | undefined,
+  ) => [
+    new Set(endpoints.map((url) => parseEndpoint(url).secure)),
+    [user, tls?.ca, tls?.cert, tls?.key].map((part) => part ?? null),
+    [tls?.skipVerify, marks?.readOnly, marks?.guarded].map(Boolean),
+  ];
+  const wanted = identityOf(access, access.user?.name, protectedAs);
+  if (!isDeepStrictEqual(wanted, identityOf(running, running.user, running))) {
+    throw new CodedError<ContractErrorCode>(
+      'FailedPrecondition',
+      `another command is working on ${running.name} with other credentials or settings`,
+      { hint: 'wait until it finishes, or pass the same credentials' },
+    );
+  }
+  if (access.user === undefined) return;
+  const login = await testLogin(client, running.id, access);
+  if (login instanceof Error) throw login;
+}
+
+/** A command that keeps nothing does not have to wait for the lock of a shared folder. */
+async function inThrowAwayFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
+  const dataDir = await mkdtemp(join(tmpdir(), 'raftdeck-keys-'));
+  const shutdown = new Shutdown();
+  void shutdown.asked.then(() => {
+    try {
+      rmSync(dataDir, { recursive: true, force: true });
+    } finally {
+      // Windows cannot delete files that this process has open.
+      process.exit(EXIT_FAILURE);
+    }
+  });
+  try {
+    return await work(dataDir);
+  } finally {
+    shutdown.dispose();
+    await rm(dataDir, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,98 @@
+/** Decides which saved cluster a command refers to if it has no --cluster. */
+import { silentLogger } from '../../../base/logger.ts';
+import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
+import { hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
+import { readProfiles } from '../../../services/clusters/profiles.ts';
+import { clientUrl } from '../../../supervisor/layout.ts';
+import { probePort } from '../../../supervisor/ports.ts';
+import { readClusters } from '../../../supervisor/registry.ts';
+import type { ContractClient } from '../../control/client.ts';
+import { currentOverview, runningEndpoints, title } from '../cluster-state.ts';
+import { UsageError } from '../output.ts';
+import type { Addresses } from './address.ts';
+
+/** Throws UsageError unless exactly one cluster is saved. */
+export function onlyCluster(
+  clusters: readonly ClusterSummary[],
+  env: NodeJS.ProcessEnv,
+): ClusterSummary {
+  const [first, second] = clusters;
+  if (first === undefined) {
+    const hint = 'name an etcd with --endpoints, or make one: raftdeck clusters create dev';
+    throw new UsageError('the app knows no cluster', hint);
+  }
+  if (second !== undefined) {
+    const message = `there are ${clusters.length} clusters: ${clusters.map(title).join(', ')}`;
+    throw new UsageError(message, 'name one with --cluster');
+  }
+  // etcdctl falls back to this machine if the variable is empty, and never to a remote cluster.
+  if (first.kind === 'remote' && env.ETCDCTL_ENDPOINTS === '') {
+    const hint = `set it to an address, or use --cluster ${first.id} for ${first.name}`;
+    throw new UsageError('ETCDCTL_ENDPOINTS is empty', hint);
+  }
+  return first;
+}
+
+/** Checks the files of the data folder only, so that commands on other clusters do not have to lock it. */
+export async function isAnySaved({ endpoints }: Addresses, dataDir: string): Promise<boolean> {
+  const { clusters } = await readClusters(dataDir);
+  const profiles = await readProfiles(dataDir, silentLogger);
+  const saved = [
+    ...clusters.flatMap(({ nodes }) => nodes.map(clientUrl)),
+    ...profiles.flatMap((profile) => (profile.via === undefined ? profile.endpoints : [])),
+  ];
+  return saved.some((url) => endpoints.some((given) => isSameSocket(url, given)));
+}
+
+export interface AddressMatch {
+  cluster: ClusterSummary;
+  /** False if the cluster has only some of the addresses, or has them with another scheme. */
+  isExact: boolean;
+}
+
+/** Returns the saved cluster at these addresses, or null. Throws UsageError if there are several. */
+export async function clusterAt(
+  { endpoints, schemeless }: Addresses,
+  client: ContractClient,
+): Promise<AddressMatch | null> {
+  const isGiven = (url: string) => endpoints.some((given) => isSameSocket(url, given));
+  const matches: AddressMatch[] = [];
+  for (const cluster of await client.call('clusters.list', {})) {
+    if (!cluster.endpoints.some(isGiven)) continue;
+    const own = await directEndpoints(cluster, client);
+    if (!own.some(isGiven)) continue;
+    const isOwn = (given: string) =>
+      own.some(
+        (url) =>
+          isSameSocket(url, given) &&
+          (schemeless.includes(given) || parseEndpoint(url).secure === parseEndpoint(given).secure),
+      );
+    matches.push({ cluster, isExact: endpoints.every(isOwn) });
+  }
+  if (matches.length <= 1) return matches[0] ?? null;
+  const names = matches.map(({ cluster }) => title(cluster)).join(', ');
+  throw new UsageError(
+    `the addresses match ${matches.length} saved clusters: ${names}`,
+    'name one with --cluster',
+  );
+}
+
+/** Returns the addresses of a cluster that cannot lead to a different server from this machine. */
+async function directEndpoints(cluster: ClusterSummary, client: ContractClient): Promise<string[]> {
+  if (cluster.kind === 'remote') return cluster.via === undefined ? cluster.endpoints : [];
+  const running = runningEndpoints(await currentOverview(client, cluster.id));
+  const own: string[] = [];
+  for (const url of cluster.endpoints) {
+    const { port } = hostAndPort(url);
+    // Another process may have taken the port of a stopped node.
+    if (running.includes(url) || (await probePort(port)) === null) own.push(url);
+  }
+  return own;
+}
+
+/** `localhost` matches both loopback addresses, but those can belong to two different servers. */
+function isSameSocket(one: string, other: string): boolean {
+  const socketOf = (url: string, loopback: string) =>
+    parseEndpoint(url).address.replace(/^localhost:/, `${loopback}:`);
+  return ['127.0.0.1', '[::1]'].some((ip) => socketOf(one, ip) === socketOf(other, ip));
+}

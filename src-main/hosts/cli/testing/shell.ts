@@ -1,0 +1,30 @@
+/** Runs `raftdeck` and etcdctl with the same flags and variables, so that tests can compare them. */
+import { execFile } from 'node:child_process';
+import { vi } from 'vitest';
+import { ETCD } from '../../../remote/testing/etcd.ts';
+import { type Said, said } from './in-process.ts';
+
+export type Variables = Record<string, string>;
+
+/** Runs a command in this process. Calls must not overlap, because they share the environment. */
+export async function raftdeck(
+  dataDir: string,
+  args: string[],
+  env: Variables = {},
+): Promise<Said> {
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  try {
+    return await said([...args, '--data-dir', dataDir]);
+  } finally {
+    for (const name of Object.keys(env)) vi.stubEnv(name, undefined);
+  }
+}
+
+/** Returns whether etcdctl exits with 0. */
+export function etcdctlSucceeds(args: string[], env: Variables = {}): Promise<boolean> {
+  const timeouts = ['--dial-timeout=20s', '--command-timeout=20s'];
+  const options = { env: { ETCDCTL_API: '3', ...env } };
+  return new Promise((resolve) => {
+    execFile(`${ETCD}ctl`, [...timeouts, ...args], options, (error) => resolve(error === null));
+  });
+}

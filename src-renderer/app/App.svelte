@@ -2,7 +2,9 @@
 import { onMount, untrack } from 'svelte';
 import type { AppCommand } from '../../src-main/contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../src-main/contract/app/shared.ts';
+import { errorText } from '../api/client.ts';
 import { follow } from '../api/follow.ts';
+import EmptyState from '../components/EmptyState.svelte';
 import ToastHost from '../components/ToastHost.svelte';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { registerAll, setAppContext } from '../lib/context.ts';
@@ -24,7 +26,6 @@ import GuardDialog from './clusters/GuardDialog.svelte';
 import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
 import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
-import ConnectPage from './connect/ConnectPage.svelte';
 import SshQuestionDialog from './connect/SshQuestionDialog.svelte';
 import PaneHead from './PaneHead.svelte';
 import CommandPalette from './palette/CommandPalette.svelte';
@@ -250,7 +251,12 @@ onMount(() => {
       {#if route.kind === 'add'}
         <AddCluster {app} />
       {:else if route.kind === 'connect'}
-        {#key route.clusterId}<ConnectPage {app} clusterId={route.clusterId} />{/key}
+        <!-- Loaded on demand, because it includes a YAML parser. -->
+        {#await import('./connect/ConnectPage.svelte') then { default: ConnectPage }}
+          {#key route.clusterId}<ConnectPage {app} clusterId={route.clusterId} />{/key}
+        {:catch error}
+          <EmptyState title={app.i18n.t('app.viewFailed')} text={errorText(error)} />
+        {/await}
       {:else if view !== null && (cluster !== null || route.kind === 'notes')}
         {#key `${cluster?.id ?? ''}/${view}/${cluster?.databaseUrl ?? ''}`}
           <ViewHost

@@ -29,6 +29,15 @@ test(
       await healthy(page);
 
       await page.getByTestId('add-cluster').click();
+      const tls = { skipVerify: true };
+      const clusters = [{ name: 'open', endpoints: [`https://${etcd.endpoint}`], tls }];
+      const buffer = Buffer.from(JSON.stringify({ ...file, clusters }));
+      const unverified = { name: 'open.json', mimeType: 'application/json', buffer };
+      await page.getByTestId('profiles-file').setInputFiles(unverified);
+      await expect(page.getByTestId('profiles-said')).toContainText(
+        'TLS is not verified for: open.',
+      );
+
       const wrong = { name: 'x.json', mimeType: 'application/json', buffer: Buffer.from('{}') };
       await page.getByTestId('profiles-file').setInputFiles(wrong);
       await expect(page.getByTestId('add-screen')).toContainText('no file of connections');

@@ -20,6 +20,49 @@ test.describe('a remote cluster behind TLS and a password', () => {
     await etcd?.dispose();
   });
 
+  test('skips TLS verification only if the pasted text says so, and then shows it', async ({
+    page,
+  }) => {
+    const pod = (skip: string, password: string) =>
+      [
+        `- { name: ETCDCTL_ENDPOINTS, value: 'https://${etcd.address}' }`,
+        `- { name: ETCDCTL_CERT, value: '${etcd.client.cert}' }`,
+        `- { name: ETCDCTL_KEY, value: '${etcd.client.key}' }`,
+        '- { name: ETCDCTL_USER, value: somebody }',
+        `- { name: ETCDCTL_PASSWORD, ${password} }`,
+        `- { name: ETCDCTL_INSECURE_SKIP_TLS_VERIFY, value: "${skip}" }`,
+      ].join('\n');
+    const result = page.getByTestId('try-result');
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('remote-address').fill(pod('false', 'valueFrom: { secretKeyRef: {} }'));
+    await page.getByTestId('remote-connect').click();
+    await expect(page.getByTestId('connect-paste-warning')).toContainText('“Password”');
+    await screenshots(page, 'connect-unreadable');
+    await page.getByTestId('connect-password').fill('word');
+    await page.getByTestId('connect-save').click();
+    await expect(result).toHaveAttribute('data-problem', 'untrusted');
+    await expect(page.getByTestId('unverified-tls')).toHaveCount(0);
+
+    await page.getByTestId('connect-paste').fill(pod('true', 'value: word'));
+    await page.getByTestId('connect-name').fill('open');
+    await page.getByTestId('connect-try').click();
+    await expect(result.getByRole('heading')).toHaveText('The cluster answers TLS not verified');
+    await screenshots(page, 'connect-unverified');
+    await page.getByTestId('connect-save').click();
+
+    const label = 'open (TLS not verified)';
+    await expect(page).toHaveTitle(`Overview – ${label} – Raftdeck`);
+    await expect(page.getByRole('banner').getByTestId('unverified-tls')).toBeVisible();
+    await expect(page.getByTestId('overview-unverified')).toBeVisible();
+    await expect(page.getByTestId('rail-open')).toHaveAccessibleName(/TLS not verified/);
+    await healthy(page);
+    await screenshots(page, 'overview-unverified');
+    await page.getByTestId('open-palette').click();
+    await page.keyboard.type('remove');
+    await page.getByRole('option').filter({ hasText: label }).first().click();
+    await expect(page.getByTestId('remove-cluster').getByRole('heading')).toContainText(label);
+  });
+
   test(
     'is told what is missing, step by step; keeps secrets apart; is edited',
     inFull,

@@ -3,6 +3,7 @@ import { onMount, untrack } from 'svelte';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
+import Notice from '../../components/Notice.svelte';
 import TextArea from '../../components/TextArea.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useT, useWords } from '../../lib/context.ts';
@@ -42,9 +43,32 @@ const foundText = $derived.by((): string => {
     ...(found.user === undefined ? [] : [w('foundUser')]),
     ...(found.ca === undefined && found.cert === undefined ? [] : [w('foundFiles')]),
   ];
-  if (parts.length > 0) return w('found', { what: parts.join(', ') });
-  const { wrongPort } = found;
-  return wrongPort === undefined ? w('pasteNothing') : w('errPort', { address: wrongPort });
+  return parts.length > 0 ? w('found', { what: parts.join(', ') }) : w('pasteNothing');
+});
+
+const warnings = $derived.by((): string[] => {
+  // A wrong port has a message of its own.
+  const fields = (found?.unreadable ?? []).filter(
+    (field) => field !== 'skipVerify' && (field !== 'addresses' || found?.wrongPort === undefined),
+  );
+  const labels = new Set(
+    fields.map((field) => w(field === 'domain' || field === 'domainName' ? 'addresses' : field)),
+  );
+  return [
+    ...(labels.size === 0
+      ? []
+      : [
+          w('pasteUnreadable', {
+            fields: new Intl.ListFormat(app.i18n.language).format(
+              [...labels].map((label) => `“${label}”`),
+            ),
+          }),
+        ]),
+    ...(found?.wrongPort === undefined ? [] : [w('errPort', { address: found.wrongPort })]),
+    ...(found?.unreadable?.includes('skipVerify') ? [w('pasteUnclearSkip')] : []),
+    ...(found?.isAmbiguous ? [w('pasteAmbiguous')] : []),
+    ...(found?.isDamaged ? [w('pasteDamaged')] : []),
+  ];
 });
 
 // In a narrow window it stands below the fields.
@@ -67,7 +91,8 @@ onMount(() => {
   pasted = app.takeAddress();
   if (pasted === '') return;
   found = form.paste(pasted);
-  void save();
+  // A text that was not read completely needs the user's review.
+  if (warnings.length === 0) void save();
 });
 
 async function load(id: string): Promise<void> {
@@ -121,6 +146,11 @@ async function save(isWanted = false): Promise<void> {
           onenter={() => void save()}
           testid="connect-paste"
         />
+        {#if warnings.length > 0}
+          <Notice tone="warn" testid="connect-paste-warning">
+            {#each warnings as warning (warning)}<p>{warning}</p>{/each}
+          </Notice>
+        {/if}
       {/if}
       <ConnectFields {form} {sshHosts} />
     </div>
@@ -169,6 +199,11 @@ async function save(isWanted = false): Promise<void> {
   }
   .fields > :global(*) {
     max-width: 640px;
+  }
+  .fields > :global(.notice) {
+    padding: var(--s-2) var(--s-3);
+    border-bottom: 0;
+    border-radius: var(--r-1);
   }
   @container pane (max-width: 720px) {
     .panes {

@@ -122,7 +122,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
         value=""
         label={w('pasteNode')}
         secret
-        oninput={(text) => form.paste(text)}
+        oninput={(text) => form.pasteCertificates(text)}
         testid="connect-node-paste"
       />
     </div>

@@ -23,8 +23,10 @@ import {
   MIN_KEEP_ALIVE_SECONDS,
 } from '../../lib/limits.ts';
 import { freeName, type NameProblem, nameProblem } from '../clusters/add-cluster.svelte.ts';
+import { splitAddresses } from './addresses.ts';
 import { KubeChoice } from './kube-choice.svelte.ts';
-import { type Pasted, readPasted, splitAddresses } from './paste.ts';
+import type { Field } from './paste/settings.ts';
+import { type Pasted, readPasted } from './paste.ts';
 
 export type Transport = 'plain' | 'tls';
 export type Reach = 'direct' | Via['kind'];
@@ -46,6 +48,7 @@ const SERVER_NAME = /^[A-Za-z0-9._:-]{1,253}$/;
 const SSH_HOST = /^[^-\s]\S{0,255}$/;
 const DEFAULT_PORT = '2379';
 const MAX_NAME_CHARS = 64;
+const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
 /** A certificate or a key: the path of a file, or the text itself. */
 export class PemField {
@@ -90,6 +93,17 @@ export class PemField {
 function suggested(text: string, file: SecretFile | null): string {
   if (text !== '' && readSecretFile(text) === null) return text;
   return file === null ? '' : writeSecretFile(file);
+}
+
+function mentions(found: Pasted, fields: readonly Field[]): boolean {
+  const has = (field: Field) =>
+    field === 'addresses' ? found.addresses.length > 0 : found[field] !== undefined;
+  return fields.some((field) => has(field) || found.unreadable?.includes(field));
+}
+
+function needsTls(found: Pasted): boolean {
+  const isHttps = found.addresses.some((address) => /^https:/i.test(address));
+  return isHttps || found.skipVerify === true || mentions(found, PEM_PARTS);
 }
 
 const isThisMachine = (address: string): boolean =>
@@ -138,7 +152,7 @@ export class ConnectForm {
   /** As the cluster has it; empty: it is a new one, or is still read. */
   #loaded = $state('');
   #credentials: Promise<void> | null = null;
-  #pastedDomain: Pick<Pasted, 'domain' | 'domainName'> = {};
+  #pasted: Pasted = { addresses: [] };
 
   readonly suggestedName = $derived(this.#nameOfHost());
   /** A password would cross a network as it is. */
@@ -224,28 +238,54 @@ export class ConnectForm {
   async #findCredentials(etcd: KubeEtcd): Promise<void> {
     const found = await this.kube.choose(etcd);
     if (found === null) return;
-    for (const part of ['ca', 'cert', 'key'] as const) this[part].suggest(found[part]);
+    for (const part of PEM_PARTS) this[part].suggest(found[part]);
     if (this.user !== '' && readSecretFile(this.password) === null) return;
     this.user = found.login?.user ?? '';
     this.password = suggested(this.password, found.login?.password ?? null);
   }
 
-  /** Fills in what the text says, and leaves the rest. */
+  /**
+   * Replaces everything that the previous paste filled in with the settings in this text. Fields that neither text
+   * mentions keep what was typed. A user comes with its password, and a certificate with its key.
+   */
   paste(text: string): Pasted {
     const found = readPasted(text);
-    if (found.addresses.length > 0) this.addresses = found.addresses.join(', ');
-    else if (found.domain !== undefined) this.addresses = found.domain;
-    this.#pastedDomain = found;
-    for (const part of ['ca', 'cert', 'key'] as const) {
-      if (found[part] !== undefined) this[part].text = found[part];
+    const both = [this.#pasted, found];
+    const covers = (...fields: readonly Field[]) => both.some((one) => mentions(one, fields));
+    this.#pasted = found;
+    if (covers('addresses', 'domain'))
+      this.addresses = found.addresses.join(', ') || (found.domain ?? '');
+    if (covers('user', 'password')) {
+      this.user = found.user ?? '';
+      this.password = found.password ?? '';
     }
-    this.user = found.user ?? this.user;
-    this.password = found.password ?? this.password;
-    this.timeout = found.timeout ?? this.timeout;
-    this.skipVerify = found.skipVerify ?? this.skipVerify;
-    if (found.ca !== undefined || found.cert !== undefined) this.transport = 'tls';
+    if (covers('ca')) this.ca.text = found.ca ?? '';
+    if (covers('cert', 'key', 'passphrase')) {
+      this.cert.text = found.cert ?? '';
+      this.key.text = found.key ?? '';
+      this.passphrase = found.passphrase ?? '';
+    }
+    if (covers('timeout')) this.timeout = found.timeout ?? '';
+    if (covers('sshHost')) {
+      this.reach = mentions(found, ['sshHost']) ? 'ssh' : 'direct';
+      this.sshHost = found.sshHost ?? '';
+    }
+    this.skipVerify = found.skipVerify ?? false;
+    if (both.some(needsTls))
+      this.transport = needsTls(found) || this.#hasCertificates() ? 'tls' : 'plain';
     this.addressesTyped();
     return found;
+  }
+
+  /** Takes only the certificates and the key from a text. */
+  pasteCertificates(text: string): void {
+    const found = readPasted(text);
+    for (const part of PEM_PARTS) this[part].text = found[part] ?? this[part].text;
+    if (this.#hasCertificates()) this.transport = 'tls';
+  }
+
+  #hasCertificates(): boolean {
+    return PEM_PARTS.some((part) => this[part].isGiven);
   }
 
   /** A scheme that is written down says which transport is meant. */
@@ -268,7 +308,7 @@ export class ConnectForm {
     this.failure = null;
     try {
       if (this.#credentials !== null) await this.#credentials;
-      const { domain, domainName } = this.#pastedDomain;
+      const { domain, domainName } = this.#pasted;
       const isMeant = domain !== undefined && this.addresses === domain;
       if (isMeant) await this.#discover(domain, domainName);
       await this.#test();
@@ -356,7 +396,9 @@ export class ConnectForm {
     const wants = (problem: EndpointTest['problem']) =>
       this.tests.length > 0 && this.tests.every((test) => test.problem === problem);
     if (wants('tlsExpected')) return 'tls';
-    return wants('plainExpected') ? 'plain' : null;
+    // Falling back would drop the certificates, or send the password unencrypted.
+    const hasCredentials = this.#hasCertificates() || this.user.trim() !== '';
+    return wants('plainExpected') && !hasCredentials ? 'plain' : null;
   }
 
   #all(): string {

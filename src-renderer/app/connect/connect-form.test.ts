@@ -176,3 +176,45 @@ describe('a connection', () => {
     expect(connect.keepsPassword).toBe(false);
   });
 });
+
+describe('a paste', () => {
+  const first =
+    'ssh jump etcdctl --endpoints=a:1 --user=ann:pw --cacert=/ca --cert=/c --key=/k --insecure-skip-tls-verify --command-timeout=9s';
+  const sent = (...texts: string[]) => {
+    const { fake, form: connect } = form();
+    for (const text of texts) connect.paste(text);
+    void connect.try();
+    return fake.lastCall('clusters.testEndpoints').input;
+  };
+
+  it.each([
+    'b:2',
+    'https://b:2',
+    'etcdctl --endpoints=b:2 --user=bob',
+    'etcdctl --endpoints=b:2 --user=ann:$PASSWORD',
+    'etcdctl --endpoints=b:2 --cert=/both.pem',
+  ])('keeps nothing of an earlier one: %s', (second) => {
+    expect(sent(first, second)).toEqual(sent(second));
+  });
+
+  it('keeps typed fields that it does not mention, but not the password of another user', () => {
+    const { form: connect } = form();
+    Object.assign(connect, { user: 'ann', password: 'pw' });
+    connect.paste('a:1');
+    expect([connect.user, connect.password]).toEqual(['ann', 'pw']);
+    connect.paste('etcdctl --endpoints=a:1 --user=bob');
+    expect([connect.user, connect.password]).toEqual(['bob', '']);
+  });
+
+  it.each(['--user=ann:pw', '--cacert=/ca', '--cert=/c'])(
+    'with %s does not fall back from TLS to plain text',
+    async (flag) => {
+      const { fake, form: connect } = form();
+      connect.paste(`etcdctl --endpoints=https://a:1 ${flag}`);
+      void connect.try();
+      fake.lastCall('clusters.testEndpoints').resolve([result('plainExpected')]);
+      await settled();
+      expect([connect.transport, fake.calls.length]).toEqual(['tls', 1]);
+    },
+  );
+});

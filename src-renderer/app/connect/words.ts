@@ -9,6 +9,13 @@ const en = {
   paste: 'Paste what you have',
   pasteHint: 'An address, an etcdctl command, ETCDCTL_ variables, or the flags of a pod.',
   pasteNothing: 'There is no address in it.',
+  pasteUnreadable:
+    'Could not read {fields} from the text: the value is missing, ambiguous, or comes from a variable, a command or a Secret. Enter it below.',
+  pasteUnclearSkip:
+    'The setting that skips TLS verification is not clearly true or false, so certificates are verified.',
+  pasteAmbiguous:
+    'The text describes several connections. Check that the one below is the right one.',
+  pasteDamaged: 'The YAML or JSON is incomplete or has a syntax error. Check the fields below.',
   found: 'Found: {what}.',
   foundAddresses: { one: '{n} address', other: '{n} addresses' },
   foundDomain: 'a domain that names its members',
@@ -165,6 +172,11 @@ const zh: Translation<typeof en> = {
   paste: '粘贴已有的信息',
   pasteHint: '地址、etcdctl 命令、ETCDCTL_ 变量，或 Pod 的启动参数。',
   pasteNothing: '其中没有地址。',
+  pasteUnreadable:
+    '无法从文本中读取{fields}：值缺失、有歧义，或来自变量、命令或 Secret。请在下方填写。',
+  pasteUnclearSkip: '跳过 TLS 验证的设置不是明确的 true 或 false，因此仍会验证证书。',
+  pasteAmbiguous: '文本中有多个连接。请确认下方的连接是你需要的。',
+  pasteDamaged: 'YAML 或 JSON 不完整或有语法错误。请检查下方各项。',
   found: '已识别：{what}。',
   foundAddresses: { one: '{n} 个地址', other: '{n} 个地址' },
   foundDomain: '一个列出其成员的域名',

@@ -54,6 +54,10 @@ export async function checkLiveness(parts: Parts): Promise<void> {
     recorder.violation('liveness', 'members', `not converged: ${describe(cluster)}`);
     return;
   }
+  const isReady = () => cluster.running().every(({ node }) => node?.catchUp.isDone);
+  if (!(await comesTrue(cluster, ANSWER_MS, isReady))) {
+    recorder.violation('liveness', 'members', `not all serve clients: ${describe(cluster)}`);
+  }
   await watchesSettle(cluster, workload);
   await finish(cluster);
 }

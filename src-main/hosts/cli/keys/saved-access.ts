@@ -131,7 +131,7 @@ async function mergedAccess(
   const { id: clusterId, kind, endpoints, tls, certificates } = cluster;
   const profile: Partial<ProfileView> =
     kind === 'remote' ? await client.call('profiles.get', { clusterId }) : {};
-  // The app's certificate for a local cluster identifies root. A user gets the one that identifies nobody.
+  // The app's certificate for a local cluster identifies root. A named user gets the anonymous one.
   const anonymous = certificates &&
     given.user && { kind: 'file' as const, path: certificates.program };
   const saved = {

@@ -47,6 +47,8 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
       expect(found).toEqual({ pid: watcher.pid, name: 'etcdctl', connections: 1 });
     }
     const clusterDir = join(dir, 'clusters', clusterId);
+    // The generated password must work even though etcd ignores a new password for such a user.
+    await client.call('users.add', { clusterId, name: 'root', password: null, roles: [] });
 
     const { certificates, endpoints } = await client.call('clusters.secure', { clusterId });
     const { ca, client: own, program, password } = certificateFiles(clusterDir);
@@ -91,6 +93,9 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     const asZoe = ['--cacert', ca, '--cert', path, '--key', path];
     expect(etcdctl('--endpoints', endpoints.join(), ...asZoe, 'user', 'list')).toContain('mia');
 
+    await client.call('users.setPassword', { clusterId, name: 'root', password: 'chosen' });
+    await expect(stat(password)).rejects.toMatchObject({ code: 'ENOENT' });
+
     watcher.kill();
     // Somebody without rights can open it all the same: it is the cluster of whoever uses the app.
     await client.call('users.logIn', mia);
@@ -103,6 +108,14 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     expect(JSON.parse(await readFile(join(clusterDir, 'cluster.json'), 'utf8'))).not.toHaveProperty(
       'securing',
     );
+  });
+
+  it('has access control switched off by unsecure even if it has no TLS', async () => {
+    await client.call('clusters.createLocal', { name: clusterId, nodes: 1 });
+    await client.overviewWhere(clusterId, ({ cluster }) => cluster.health === 'healthy', 'healthy');
+    await client.call('users.enable', { clusterId, password: 'secret' });
+    await client.call('clusters.unsecure', { clusterId });
+    expect(await client.call('users.table', { clusterId })).toMatchObject({ enabled: false });
   });
 
   it('lets its owner in as root where it was restored with users', () => restoreWithUsers());

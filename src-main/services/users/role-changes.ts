@@ -33,7 +33,7 @@ export function setRole(etcd: EtcdConnection, input: RoleInput): Promise<void> {
     const role = await findRole(etcd, name);
     if (role !== null && seen === null) {
       const hint = 'Choose another name, or edit the existing one.';
-      throw failure('AlreadyExists', `role ${name} already exists`, hint);
+      throw failure('AlreadyExists', `the role ${name} already exists`, hint);
     }
     if (role === null && seen) {
       const hint = 'Create the role again if you still need it.';
@@ -41,7 +41,7 @@ export function setRole(etcd: EtcdConnection, input: RoleInput): Promise<void> {
     }
     const operations = operationsFor(input, role?.permissions ?? []);
     const steps = operations.map((operation) => permissionStep(etcd, name, operation));
-    // A range that is revoked and granted again must end as the grant says.
+    // If a range is revoked and granted again, only the grant is verified.
     const last = new Map(operations.map(({ permission }, i) => [rangeId(permission), steps[i]]));
     const creation: RoleStep = {
       send: () => etcd.write(AuthService.roleAdd, { name }),

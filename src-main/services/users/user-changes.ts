@@ -116,7 +116,9 @@ async function recreation(
   const { name } = login;
   const roles = [...new Set([...extraRoles, ...((await findUser(etcd, name))?.roles ?? [])])];
   // This request fails before anything is deleted if the user is missing or the server rejects the password.
-  const trial: UserStep = { send: () => changePassword(etcd, login), isApplied: () => true };
+  // Its effect cannot be read back, but it is safe to send twice.
+  const send = () => changePassword(etcd, login);
+  const trial: UserStep = { send: () => send().catch(send), isApplied: () => false };
   const rebuild = creation(etcd, { ...login, roles });
   return {
     ...userChange(etcd, name, rebuild),
@@ -147,7 +149,11 @@ async function requireRoles(etcd: EtcdConnection, roles: readonly string[]): Pro
   const known = roles.length === 0 ? [] : [ROOT, ...(await roleNames(etcd))];
   const missing = roles.find((role) => !known.includes(role));
   if (missing === undefined) return;
-  throw failure('FailedPrecondition', `role ${missing} does not exist`, 'Create the role first.');
+  throw failure(
+    'FailedPrecondition',
+    `the role ${missing} does not exist`,
+    'Create the role first.',
+  );
 }
 
 function creation(etcd: EtcdConnection, { name, password, roles }: NewUser): UserStep[] {

@@ -102,3 +102,59 @@ test(
     await expect(page.getByTestId('member-add')).toBeDisabled();
   },
 );
+
+test(
+  'a stale form keeps the changes of another client or reports a conflict',
+  ownApp,
+  async ({ page }) => {
+    const nodes = await endpoints(page);
+    const ctl = (command: string) => etcdctl(nodes, ...command.split(' ')).stdout;
+    const range = '/gateways/europe-west/production/routes/a-rather-long-name-of-a-route';
+    ctl('role add gateway');
+    ctl(`role grant-permission gateway readwrite ${range}`);
+    ctl('user add ops --no-password');
+    ctl('user grant-role ops root');
+    await goTo(page, 'users');
+    const dialog = page.getByTestId('users-dialog');
+    const save = page.getByTestId('users-do');
+
+    await page.getByTestId('holder-edit').click();
+    ctl('user revoke-role ops root');
+    // The table refreshes behind the dialog, which keeps what the user saw.
+    await expect(page.getByTestId('user-row')).toContainText('no roles', { timeout: 30_000 });
+    await expect(page.getByTestId('role-root')).toBeChecked();
+    await page.getByTestId('role-gateway').check();
+    await save.click();
+    await expect(dialog).toBeHidden();
+    expect(ctl('user get ops')).toMatch(/Roles: gateway\n/);
+
+    await page.getByTestId('role-row').click();
+    await page.getByTestId('holder-edit').click();
+    ctl(`role grant-permission gateway write ${range}`);
+    const right = dialog.getByLabel('Right');
+    await right.selectOption('read');
+    await expect(page.getByTestId('role-loses')).toContainText('Change, not read');
+    await save.click();
+    await expect(dialog.getByRole('alert')).toContainText(
+      `Another client changed the permission on ${range}`,
+    );
+    await expectAccessible(page, 'users-dialog');
+    await screenshots(page, 'users-conflict');
+    await page.getByTestId('users-reload').click();
+    await expect(right).toHaveValue('write');
+    await right.selectOption('read');
+    await save.click();
+    await expect(dialog).toBeHidden();
+    expect(ctl('role get gateway')).toBe(`Role gateway\nKV Read:\n\t${range}\nKV Write:\n`);
+
+    await page.getByTestId('role-new').click();
+    ctl('role add audit');
+    await page.getByTestId('role-name').fill('audit');
+    await page.getByTestId('role-key').fill('/audit/');
+    await save.click();
+    await expect(dialog.getByRole('alert')).toContainText('role audit already exists', {
+      ignoreCase: true,
+    });
+    expect(ctl('role get audit')).not.toContain('/audit/');
+  },
+);

@@ -24,7 +24,7 @@ const others = $derived(table.users.filter(({ name }) => name !== ROOT).length);
 
 async function run(): Promise<void> {
   if (table.enabled) await model.change('users.disable', {});
-  else await model.change('users.enable', { password });
+  else await model.change('users.enable', { password, expectOff: true });
   ondone();
 }
 </script>

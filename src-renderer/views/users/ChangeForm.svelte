@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import { errorText } from '../../api/client.ts';
+import { asCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
@@ -19,6 +19,8 @@ interface Props {
   /** There is nothing to do. */
   unchanged?: boolean;
   run: () => Promise<void>;
+  /** Restarts the form from the current state. It is offered after a conflict. */
+  onreload?: (() => void) | undefined;
   onclose: () => void;
   children?: Snippet | undefined;
 }
@@ -33,6 +35,7 @@ const {
   isRight,
   unchanged = false,
   run,
+  onreload,
   onclose,
   children,
 }: Props = $props();
@@ -40,6 +43,7 @@ const t = useT();
 const w = useWords(usersWords);
 let running = $state(false);
 let failure = $state('');
+let isConflict = $state(false);
 
 async function submit(event?: Event): Promise<void> {
   event?.preventDefault();
@@ -51,6 +55,7 @@ async function submit(event?: Event): Promise<void> {
     onclose();
   } catch (error) {
     failure = errorText(error);
+    isConflict = asCallError(error).code === 'Conflict';
   } finally {
     running = false;
   }
@@ -60,7 +65,12 @@ async function submit(event?: Event): Promise<void> {
 <Dialog open {title} {intro} {width} locked={running} testid="users-dialog" {onclose}>
   <form class="fields" onsubmit={submit}>
     {@render children?.()}
-    {#if failure !== ''}<p class="t-danger" role="alert">{failure}</p>{/if}
+    {#if failure !== ''}
+      <p class="t-danger" role="alert">{failure}</p>
+      {#if isConflict && onreload}
+        <div><Button size="sm" testid="users-reload" onclick={onreload}>{w('reload')}</Button></div>
+      {/if}
+    {/if}
     <!-- Enter in a field does what the button does. -->
     <input type="submit" hidden />
   </form>
@@ -81,5 +91,8 @@ async function submit(event?: Event): Promise<void> {
   .fields {
     display: grid;
     gap: var(--s-3);
+  }
+  [role='alert'] {
+    overflow-wrap: anywhere;
   }
 </style>

@@ -17,7 +17,8 @@ const w = useWords(usersWords);
 
 <ul data-testid="permissions">
   {#each granted as { permission, role }, index (index)}
-    {@const reach = reachOf(permission)}
+    <!-- etcd lists the root role as an open-ended range that starts at the empty key. -->
+    {@const reach = permission.key.length === 0 && reachOf(permission) === 'from' ? 'all' : reachOf(permission)}
     <li>
       <span class={['mark', permission.right]} aria-hidden="true"></span>
       <span class="nowrap">{w(`right_${permission.right}`)}</span>

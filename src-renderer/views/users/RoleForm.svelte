@@ -1,6 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { RIGHTS, type Right } from '../../../src-main/contract/users/rights.ts';
+import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import Select from '../../components/Select.svelte';
@@ -15,15 +16,18 @@ import { usersWords } from './words.ts';
 
 interface Props {
   model: UsersModel;
+  /** The table that the form starts from. Only the user's changes to it are saved. */
+  table: UserTable;
   /** null: a new one. */
   role: string | null;
   ondone: (name: string) => void;
+  onreload?: (() => void) | undefined;
   onclose: () => void;
 }
 
-const { model, role, ondone, onclose }: Props = $props();
+const { model, table, role, ondone, onreload, onclose }: Props = $props();
 const w = useWords(usersWords);
-const roles = untrack(() => model.table?.roles ?? []);
+const roles = untrack(() => table.roles);
 const before = untrack(() => roles.find(({ name }) => name === role)?.permissions ?? []);
 
 interface Row {
@@ -63,9 +67,12 @@ const permissions = $derived(
   ),
 );
 const lost = $derived(
-  before
-    .filter((old) => !allow(permissions, old))
-    .map((permission) => ({ permission, role: role ?? '' })),
+  before.flatMap((old) => {
+    const rights = RIGHTS.filter((right) => right !== 'both' && allow([old], { ...old, right }));
+    const [right, other] = rights.filter((right) => !allow(permissions, { ...old, right }));
+    if (right === undefined) return [];
+    return [{ permission: other === undefined ? { ...old, right } : old, role: role ?? '' }];
+  }),
 );
 
 function isRight(): boolean {
@@ -75,7 +82,11 @@ function isRight(): boolean {
 
 async function run(): Promise<void> {
   const final = role ?? name.trim();
-  await model.change('users.setRole', { name: final, permissions });
+  await model.change('users.setRole', {
+    name: final,
+    permissions,
+    seen: role === null ? null : before,
+  });
   ondone(final);
 }
 </script>
@@ -87,6 +98,7 @@ async function run(): Promise<void> {
   {isRight}
   unchanged={isSame}
   {run}
+  {onreload}
   {onclose}
 >
   {#if role === null}

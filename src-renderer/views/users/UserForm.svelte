@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import Checkbox from '../../components/Checkbox.svelte';
 import TextField from '../../components/TextField.svelte';
 import { useWords } from '../../lib/context.ts';
@@ -12,22 +13,20 @@ import { usersWords } from './words.ts';
 
 interface Props {
   model: UsersModel;
+  /** The table that the form starts from. Only the user's changes to it are saved. */
+  table: UserTable;
   /** Whose roles are changed; null: a new user. */
   user: string | null;
   ondone: (name: string) => void;
   onclose: () => void;
 }
 
-const { model, user, ondone, onclose }: Props = $props();
+const { model, table, user, ondone, onclose }: Props = $props();
 const w = useWords(usersWords);
-const table = untrack(() => model.table);
-const before = untrack(() => table?.users.find(({ name }) => name === user)?.roles ?? []);
+const before = untrack(() => table.users.find(({ name }) => name === user)?.roles ?? []);
 
 /** Root's can be granted without being there. */
-const choices = [
-  ROOT,
-  ...(table?.roles ?? []).map((role) => role.name).filter((role) => role !== ROOT),
-];
+const choices = untrack(() => [...new Set([ROOT, ...table.roles.map((role) => role.name)])]);
 
 let name = $state('');
 let password = $state('');
@@ -37,15 +36,18 @@ const isSame = $derived(
   user !== null && roles.length === before.length && roles.every((role) => before.includes(role)),
 );
 let touched = $state(false);
-const isTaken = $derived(table?.users.some((other) => other.name === name.trim()) ?? false);
+const isTaken = $derived(table.users.some((other) => other.name === name.trim()));
 const nameError = $derived(name.trim() === '' ? w('errName') : isTaken ? w('errNameTaken') : null);
 const passwordError = $derived(hasPassword && !isPassword(password) ? w('errPassword') : null);
-const granted = untrack(() => (table === null || user === null ? [] : grantedTo(user, table)));
+const granted = untrack(() => (user === null ? [] : grantedTo(user, table)));
 const kept = $derived(
   granted.filter(({ role }) => roles.includes(role)).map(({ permission }) => permission),
 );
 const lost = $derived(
   roles.includes(ROOT) ? [] : granted.filter(({ permission }) => !allow(kept, permission)),
+);
+const losesOwnRoot = $derived(
+  user !== null && user === table.me && before.includes(ROOT) && !roles.includes(ROOT),
 );
 
 function isRight(): boolean {
@@ -55,7 +57,7 @@ function isRight(): boolean {
 
 async function run(): Promise<void> {
   const given = { roles: [...roles] };
-  if (user !== null) await model.change('users.setRoles', { name: user, ...given });
+  if (user !== null) await model.change('users.setRoles', { name: user, seen: before, ...given });
   else {
     const added = { name: name.trim(), password: hasPassword ? password : null, ...given };
     await model.change('users.add', added);
@@ -100,6 +102,7 @@ async function run(): Promise<void> {
     {/each}
   </fieldset>
   {#if choices.length === 1}<p class="sm dim">{w('onlyRoot')}</p>{/if}
+  {#if losesOwnRoot}<p class="t-warn" data-testid="own-user">{w('ownUser', { name: user ?? '' })}</p>{/if}
   {#if lost.length > 0}
     <div data-testid="user-loses">
       <p class="t-warn">{w('losesUser', { name: user ?? '' })}</p>

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
+import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
@@ -31,6 +32,8 @@ type Open = 'switch' | 'newUser' | 'newRole' | 'edit' | 'password' | 'remove' | 
 let open = $state<Open>(null);
 /** Whom the open dialog is about, also if the list changes meanwhile. */
 let subject = $state.raw<Chosen | null>(null);
+/** The table as it was when the dialog opened. A refresh must not change what a dialog does. */
+let seen = $state.raw<UserTable | null>(null);
 let password = $state('');
 let wanted = $state.raw<Chosen | null>(null);
 
@@ -52,19 +55,28 @@ const chosen = $derived(all.find((one) => isSame(one, wanted)) ?? all[0] ?? null
 
 $effect(() => {
   const now = cluster;
-  // What is being typed in a dialog would go with the table.
-  if (open === null) untrack(() => model.follow(now) && void map.read());
+  untrack(() => model.follow(now) && void map.read());
 });
 
 $effect(() => {
   const revision = overview?.revision ?? 0;
   if (table !== null) untrack(() => map.follow(revision));
 });
-onDestroy(() => map.dispose());
+onDestroy(() => {
+  map.dispose();
+  model.dispose();
+});
 
 function ask(dialog: Open): void {
   subject = chosen;
+  seen = table;
   open = dialog;
+}
+
+/** Restarts the open form from the current table, or closes it if its subject is gone. */
+function reload(): void {
+  if (all.some((one) => isSame(one, subject))) seen = table;
+  else close();
 }
 
 function close(): void {
@@ -98,9 +110,12 @@ async function remove({ kind, name }: Chosen): Promise<void> {
 
 function saved(kind: Chosen['kind'], name: string): void {
   wanted = { kind, name };
-  app.toasts.done(w(kind === 'user' ? 'doneUser' : 'doneRole', { name }));
+  const forUser = open === 'newUser' ? 'doneUser' : 'doneRoles';
+  app.toasts.done(w(kind === 'user' ? forUser : 'doneRole', { name }));
 }
 </script>
+
+<svelte:window onfocus={() => model.refresh()} />
 
 <div class="view" data-testid="view-users">
   <header class="view-head">
@@ -191,28 +206,33 @@ function saved(kind: Chosen['kind'], name: string): void {
   {/if}
 </div>
 
-{#if table !== null}
+{#if seen !== null}
   {#if open === 'switch'}
     <AccessSwitch
       {model}
-      {table}
-      ondone={() => app.toasts.done(w(model.table?.enabled ? 'doneOn' : 'doneOff'))}
+      table={seen}
+      ondone={() => app.toasts.done(w(seen?.enabled ? 'doneOff' : 'doneOn'))}
       onclose={close}
     />
   {:else if open === 'newUser' || (open === 'edit' && subject?.kind === 'user')}
     <UserForm
       {model}
+      table={seen}
       user={open === 'edit' ? (subject?.name ?? null) : null}
       ondone={(name) => saved('user', name)}
       onclose={close}
     />
   {:else if open === 'newRole' || (open === 'edit' && subject?.kind === 'role')}
-    <RoleForm
-      {model}
-      role={open === 'edit' ? (subject?.name ?? null) : null}
-      ondone={(name) => saved('role', name)}
-      onclose={close}
-    />
+    {#key seen}
+      <RoleForm
+        {model}
+        table={seen}
+        role={open === 'edit' ? (subject?.name ?? null) : null}
+        ondone={(name) => saved('role', name)}
+        onreload={reload}
+        onclose={close}
+      />
+    {/key}
   {:else if open === 'logIn'}
     <Dialog open title={w('logIn')} intro={w('logInText')} testid="users-dialog" onclose={close}>
       <LoginForm
@@ -226,7 +246,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     {@const { name } = subject}
     <ChangeForm
       title={w('passwordTitle', { name })}
-      intro={w('passwordEffect', { name })}
+      intro={w(seen.enabled ? 'passwordEffect' : 'passwordRecreates', { name })}
       action={w('save')}
       isRight={() => isPassword(password)}
       run={async () => {
@@ -247,13 +267,17 @@ function saved(kind: Chosen['kind'], name: string): void {
       intro={kind === 'user'
         ? w('removeUserText', { name })
         : w('removeRoleText', {
-            n: table.users.filter(({ roles }) => roles.includes(name)).length,
+            n: (table ?? seen).users.filter(({ roles }) => roles.includes(name)).length,
           })}
       action={w('removeDo')}
       danger
       run={() => remove(one)}
       onclose={close}
-    />
+    >
+      {#if kind === 'user' && name === seen.me && name !== 'root'}
+        <p class="t-warn" data-testid="own-user">{w('ownUser', { name })}</p>
+      {/if}
+    </ChangeForm>
   {/if}
 {/if}
 

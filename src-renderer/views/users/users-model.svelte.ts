@@ -2,6 +2,12 @@ import type { CallInput } from '../../../src-main/contract/calls.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import { asCallError, type ContractClient } from '../../api/client.ts';
+import { whenSeen } from '../../lib/seen.ts';
+
+/** etcd has no watch for users and roles, so the table is polled. */
+export const POLL_MS = 5_000;
+/** Each user and role costs etcd one Raft entry per read, so large tables are polled less often. */
+const POLL_MS_PER_ROW = 250;
 
 export type UserChange =
   | 'users.logIn'
@@ -42,6 +48,8 @@ export class UsersModel {
   /** Of the cluster, when it was read last. */
   #state = '';
   #newest = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isDisposed = false;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
@@ -62,6 +70,7 @@ export class UsersModel {
 
   async read(): Promise<void> {
     const reading = ++this.#newest;
+    clearTimeout(this.#timer);
     try {
       const table = await this.#client.call('users.table', { clusterId: this.#clusterId });
       this.#show(reading, table, null);
@@ -70,11 +79,25 @@ export class UsersModel {
     }
   }
 
+  /** Reads again, unless the cluster is stopped or has refused the login. */
+  refresh(): void {
+    if (!this.isStopped && !this.wantsLogin && !this.#isDisposed) void this.read();
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+    clearTimeout(this.#timer);
+  }
+
   /** An answer may come after that to a later question. */
   #show(reading: number, table: UserTable | null, problem: unknown): void {
     if (reading !== this.#newest) return;
     this.table = table;
     this.problem = problem;
+    const rows = table === null ? 0 : table.users.length + table.roles.length;
+    const poll = () => whenSeen().then(() => reading === this.#newest && this.refresh());
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
   }
 
   /** The error is the caller's to show. Some of a change may be done before it fails. */

@@ -1,7 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ContractCallError } from '../../api/client.ts';
 import { FakeClient, summary } from '../../testing/fake-client.ts';
-import { isAnother, UsersModel } from './users-model.svelte.ts';
+import { isAnother, POLL_MS, UsersModel } from './users-model.svelte.ts';
 
 test.each([
   ['Unauthenticated', true],
@@ -34,6 +34,23 @@ test('the users are read again when the cluster is secured, and not asked for wh
   expect(model.follow(summary({ health: 'stopped' }))).toBe(false);
   expect(model).toMatchObject({ isStopped: true, table: null, problem: null });
   expect(fake.calls).toHaveLength(2);
+});
+
+test('the table is polled, also after an error, until the view closes', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const fake = new FakeClient();
+  fake.answer('users.table', () => {
+    if (fake.calls.length === 2) throw new ContractCallError('Unavailable', 'no connection');
+    return { enabled: fake.calls.length > 2, me: null, isPartial: false, users: [], roles: [] };
+  });
+  const model = new UsersModel(fake.client, 'c1');
+  await model.read();
+  await vi.advanceTimersByTimeAsync(2 * POLL_MS);
+  expect(model.table?.enabled).toBe(true);
+  model.dispose();
+  await vi.advanceTimersByTimeAsync(2 * POLL_MS);
+  expect(fake.calls).toHaveLength(3);
 });
 
 test('the app can go on as root where its certificate says so, and it is not', () => {

@@ -85,6 +85,11 @@ const en = {
   rolesTitle: 'Roles of {name}',
   passwordTitle: 'New password for {name}',
   passwordEffect: 'Whoever is logged in as {name} has to log in again.',
+  passwordRecreates:
+    'Access control is off, so etcd cannot test a password. Raftdeck creates {name} again with this password and the same roles.',
+  ownUser:
+    'Raftdeck is logged in as {name}. To manage users afterwards, you need the login of another user who has the root role.',
+  reload: 'Discard my changes and reload',
   roleTitle: 'New role',
   roleEditTitle: 'Role {name}',
   permissions: 'It allows',
@@ -119,6 +124,7 @@ const en = {
   save: 'Save',
   saving: 'Saving',
   doneUser: 'User {name} was created.',
+  doneRoles: 'The roles of {name} were saved.',
   doneRole: 'Role {name} was saved.',
   doneRemoved: '{name} was deleted.',
   donePassword: 'The password of {name} was changed.',
@@ -209,6 +215,10 @@ const zh: Translation<typeof en> = {
   rolesTitle: '{name} 的角色',
   passwordTitle: '{name} 的新密码',
   passwordEffect: '以 {name} 登录的程序需要重新登录。',
+  passwordRecreates:
+    '访问控制未启用，etcd 无法验证密码。Raftdeck 会用此密码和相同的角色重新创建 {name}。',
+  ownUser: 'Raftdeck 当前以 {name} 登录。此后要管理用户，需要以另一个拥有 root 角色的用户登录。',
+  reload: '放弃我的更改并重新加载',
   roleTitle: '新建角色',
   roleEditTitle: '角色 {name}',
   permissions: '允许',
@@ -242,6 +252,7 @@ const zh: Translation<typeof en> = {
   save: '保存',
   saving: '正在保存',
   doneUser: '用户 {name} 已创建。',
+  doneRoles: '{name} 的角色已保存。',
   doneRole: '角色 {name} 已保存。',
   doneRemoved: '{name} 已删除。',
   donePassword: '{name} 的密码已更改。',

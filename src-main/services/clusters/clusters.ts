@@ -515,7 +515,7 @@ export class ClustersService {
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     for (const { supervisor } of clusters) {
       if (supervisor?.definition.throwAway !== true) continue;
-      await this.#options.registry.delete(supervisor.definition.id, { deleteData: true });
+      await this.#deleteThrowAway(supervisor.definition.id);
     }
   }
 
@@ -523,7 +523,13 @@ export class ClustersService {
   async #throwAway(definition: ClusterDefinition): Promise<void> {
     const supervisor = await this.#supervise(definition, 'stop');
     supervisor.dispose();
-    await this.#options.registry.delete(definition.id, { deleteData: true });
+    await this.#deleteThrowAway(definition.id);
+  }
+
+  /** Its undo journals hold its values, so they are deleted with it. */
+  async #deleteThrowAway(id: string): Promise<void> {
+    await rm(this.#operationsDir(id), { recursive: true, force: true });
+    await this.#options.registry.delete(id, { deleteData: true });
   }
 
   async #openLocal(definition: ClusterDefinition): Promise<Cluster> {

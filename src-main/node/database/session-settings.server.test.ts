@@ -100,11 +100,14 @@ describe.skipIf(!hasPostgres)('hostile PostgreSQL settings', () => {
     onTestFinished(() => void postgres.sql(`ALTER ${target} RESET ALL`, 'postgres'));
   }
 
-  test.each(SETTINGS)('%s = %s has no effect', inFull, async (...setting) => {
-    alter(`DATABASE ${database}`, [[setting[0], setting[1]]]);
-    await expectSession(url, [setting]);
-    await expectService(url, secret);
-  });
+  for (const setting of SETTINGS) {
+    const [name, value] = setting;
+    test(`${name} = ${value} has no effect`, inFull, async () => {
+      alter(`DATABASE ${database}`, [[name, value]]);
+      await expectSession(url, [setting]);
+      await expectService(url, secret);
+    });
+  }
 
   const SOURCES: Record<string, () => string | undefined> = {
     database: () => void alter(`DATABASE ${database}`, HOSTILE),

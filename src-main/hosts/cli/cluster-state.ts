@@ -156,7 +156,7 @@ export function listTable(overviews: readonly ClusterOverview[]): string {
     ['CLUSTER', 'HEALTH', 'NODES', 'LEADER', 'CLIENTS'],
     ...overviews.map(({ cluster, leader }) => [
       title(cluster),
-      HEALTH_WORDS[cluster.health],
+      healthText(cluster),
       upText(cluster),
       leader ?? '-',
       cluster.endpoints.join(',') + (cluster.via ? ` via ${cluster.via}` : '') + tlsNote(cluster),
@@ -178,7 +178,9 @@ function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: N
 export function statusTable(overview: ClusterOverview): string {
   const { cluster, nodes, leader, term } = overview;
   const environment = environmentLines(runningEndpoints(overview), cluster.certificates);
-  const lead = leader === null ? 'no leader' : `leader ${leader}, term ${term}`;
+  const isUnknown = cluster.isLeaderUnknown || ['healthy', 'unreachable'].includes(cluster.health);
+  const absence = isUnknown ? 'leader unknown' : 'no leader';
+  const lead = leader === null ? absence : `leader ${leader}, term ${term}`;
   const rule = cluster.store === 'database' ? 'on one database' : lead;
   const rows = nodes.map((node) => [
     node.name,
@@ -189,10 +191,14 @@ export function statusTable(overview: ClusterOverview): string {
     node.process?.pid ? '' : (node.process?.lastExit ?? '').split('\n', 1).join(''),
   ]);
   return [
-    `${title(cluster)}: ${HEALTH_WORDS[cluster.health]}, ${upText(cluster, 'nodes ')}, ${rule}\n\n`,
+    `${title(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}\n\n`,
     table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
     cluster.upCount === 0 ? '' : `\n${environment.join('\n')}\n`,
   ].join('');
+}
+
+function healthText({ health, isLeaderUnknown }: ClusterSummary): string {
+  return health === 'noQuorum' && isLeaderUnknown ? 'not responding' : HEALTH_WORDS[health];
 }
 
 /** What cannot be reached from here is not down. */

@@ -192,6 +192,7 @@ export class StorageInspector implements Disposable {
     if (member === undefined) throw failure('NotFound', `there is no member ${node}`);
     const committed = Math.max(...nodes.map(({ commitIndex }) => commitIndex ?? 0));
     const work = this.work.begin('defragment', member);
+    const silence = this.#monitor.defragmenting(node);
     try {
       const detail = { ...(await defragment(this.#etcd, member, committed, this.#clock)) };
       const text = `${node} was defragmented`;
@@ -199,6 +200,7 @@ export class StorageInspector implements Disposable {
       return detail;
     } finally {
       work.dispose();
+      silence.dispose();
       this.#monitor.poke();
     }
   }

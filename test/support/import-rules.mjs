@@ -153,6 +153,12 @@ export const RULES = [
     packages: ['svelte'],
   },
   {
+    // The YAML parser is large: it is loaded with the connection form.
+    from: 'src-renderer/app/connect/paste/',
+    may: ['src-renderer/app/connect/', 'src-main/contract/'],
+    packages: ['yaml'],
+  },
+  {
     from: 'src-renderer/app/',
     may: ['src-renderer/', 'src-main/contract/'],
     packages: ['svelte', '@fontsource-variable/*'],

@@ -8,6 +8,7 @@ import { readSecretFile } from '../../contract/clusters/secret-file.ts';
 import type { AccessSettings } from '../../remote/access.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
+import { expandHome } from '../../remote/tls-material.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 import { accessSettings, PEM_PARTS, withoutPassword } from './profile-access.ts';
@@ -189,7 +190,11 @@ export class RemoteProfiles {
   /** Without secrets, for the page. */
   view(id: string): ProfileView {
     const { name, endpoints, tls, user, via, keepAliveSeconds, timeoutSeconds } = this.get(id);
-    const { ca = null, cert = null, key = null, serverName = null, skipVerify } = tls ?? {};
+    const { serverName = null, skipVerify } = tls ?? {};
+    // Copied commands quote these paths, and a shell does not expand a quoted `~`.
+    const [ca = null, cert = null, key = null] = [tls?.ca, tls?.cert, tls?.key].map((part) =>
+      part?.kind === 'file' ? { ...part, path: expandHome(part.path) } : part,
+    );
     const { passphrase, password } = this.#keptOf(id);
     const hasPassphrase = passphrase !== undefined;
     return {

@@ -99,6 +99,11 @@ function switchTo(clusterId: string): void {
     flex: 1;
     min-width: 0;
     gap: 2px;
+    /* The padding keeps the focus ring inside the scrolling area. */
+    padding: 4px;
+    margin: -4px;
+    overflow-x: auto;
+    scrollbar-width: none;
   }
   button {
     display: inline-flex;

@@ -23,12 +23,12 @@ const g = useWords(guardWords);
 {#if cluster.readOnly}
   <span class="badge" title={t('cluster.readOnlyWhy')} data-testid="read-only">
     <Icon name="lock" size={12} />
-    {t('cluster.readOnly')}
+    <span class="word">{t('cluster.readOnly')}</span>
   </span>
 {:else if cluster.guarded}
   <span class="badge" title={g('guardedWhy')} data-testid="guarded">
     <Icon name="shield" size={12} />
-    {g('guarded')}
+    <span class="word">{g('guarded')}</span>
   </span>
 {/if}
 
@@ -48,6 +48,22 @@ const g = useWords(guardWords);
   .unverified {
     display: flex;
     margin-right: var(--s-1);
+  }
+  .unverified > :global(.badge) {
+    height: 22px;
+    font-size: var(--text-sm);
+    font-weight: var(--weight-regular);
+  }
+  /* Two badges with text would leave no space for the name. */
+  @media (max-width: 1200px) {
+    .unverified ~ .badge {
+      height: 22px;
+    }
+    .unverified ~ .badge .word {
+      position: absolute;
+      width: 1px;
+      clip-path: inset(50%);
+    }
   }
   .badge.plain {
     background: var(--bg-3);

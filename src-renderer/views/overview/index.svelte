@@ -6,7 +6,6 @@ import CodeLine from '../../components/CodeLine.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
-import UnverifiedTls from '../../components/UnverifiedTls.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useApp, useWords } from '../../lib/context.ts';
 import { formatClock, formatDateTime, joinSentences } from '../../lib/format.ts';
@@ -183,8 +182,8 @@ function onkeydown(event: KeyboardEvent): void {
   </header>
 
   {#if cluster.skipsTlsVerification}
-    <Notice isSpoken={false} testid="overview-unverified">
-      <UnverifiedTls />
+    <Notice tone="warn" isSpoken={false} testid="overview-unverified">
+      <b class="strong">{app.i18n.t('cluster.unverified')}</b> ·
       {app.i18n.t('cluster.unverifiedWhy')}
     </Notice>
   {/if}

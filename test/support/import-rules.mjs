@@ -88,7 +88,7 @@ export const RULES = [
       'src-main/base/',
       'src-main/proto/',
     ],
-    packages: ['node:*', 'zod', 'yaml', 'fflate'],
+    packages: ['node:*', 'zod', 'yaml', 'fflate', '@msgpack/msgpack'],
   },
   {
     from: 'src-main/hosts/electron/',

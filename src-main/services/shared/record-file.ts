@@ -5,6 +5,7 @@ import {
   failsChecksum,
   HEADER_BYTES,
   recordSize,
+  verifyRecord,
 } from './record-format.ts';
 
 const SCAN_BYTES = 64 * 1024;
@@ -61,12 +62,21 @@ export class RecordFile<T> {
 
   /** Returns the record with this index, counted from 0. Throws if it cannot be decoded. */
   async at(index: number): Promise<T> {
-    const [start, end] = this.#starts.slice(index, index + 2) as [number, number];
-    return decodeRecord(await readAt(this.#file, start, end - start)) as T;
+    return decodeRecord(await this.#bytesAt(index)) as T;
+  }
+
+  /** Throws if any record cannot be decoded. */
+  async verify(): Promise<void> {
+    for (let index = 0; index < this.length; index++) verifyRecord(await this.#bytesAt(index));
   }
 
   close(): Promise<void> {
     return this.#file.close();
+  }
+
+  #bytesAt(index: number): Promise<Buffer> {
+    const [start, end] = this.#starts.slice(index, index + 2) as [number, number];
+    return readAt(this.#file, start, end - start);
   }
 }
 

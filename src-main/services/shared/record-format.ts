@@ -58,6 +58,11 @@ export function failsChecksum(record: Buffer): boolean {
   return record.readUInt32LE(VALUE_CRC_AT) !== crc32(record.subarray(HEADER_BYTES));
 }
 
+/** Throws like decodeRecord, but is faster for records that have a checksum. */
+export function verifyRecord(record: Buffer): void {
+  if (record[VERSION_AT] !== VERSION || failsChecksum(record)) decodeRecord(record);
+}
+
 /** Returns the value, with bytes as views of `record`. Throws if it is damaged or has an unknown format. */
 export function decodeRecord(record: Buffer): unknown {
   const version = record[VERSION_AT];

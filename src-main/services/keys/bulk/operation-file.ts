@@ -105,7 +105,7 @@ export class OperationFile implements BulkJournal {
       if (begun?.kind !== 'begun' || begun.version !== VERSION) {
         throw new Error('the first entry is missing or has an unknown version');
       }
-      for (let entry = 1; verifies && entry < records.length; entry++) await records.at(entry);
+      if (verifies) await records.verify();
       const found = { begun, ...(await lastOf(records)) };
       if (!listedFields.safeParse(found).success) throw new Error('an entry is invalid');
       return new OperationFile(records, found);

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { AuthService } from '../../src-main/proto/etcd/auth.ts';
 import { ROOT } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { type Answers, keysOfUp } from './answers.ts';
 import { unpack, withPlace } from './data-folder.ts';
 import { type Answer, AppProgram, command, startUp } from './program.ts';
@@ -114,12 +115,16 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
     expect(request.headers['proxy-authorization']).toBe(`Basic ${btoa('jo:sesame')}`);
   });
 
-  it.skipIf(isFirst)('commands for keys print all the fields that they printed', async () => {
-    const now = await keyCommandShapes(ROOT, home, 'journal');
-    for (const [name, shape] of Object.entries(now)) {
-      expect(missing(then.keyCommands?.[name] ?? {}, shape), name).toEqual([]);
-    }
-  });
+  it.skipIf(isFirst)(
+    'commands for keys print all the fields that they printed',
+    inFull,
+    async () => {
+      const now = await keyCommandShapes(ROOT, home, 'journal');
+      for (const [name, shape] of Object.entries(now)) {
+        expect(missing(then.keyCommands?.[name] ?? {}, shape), name).toEqual([]);
+      }
+    },
+  );
 
   it('its snapshot can be restored', async () => {
     const restoreFrom = join(home, 'files', 'orders.db');

@@ -91,8 +91,10 @@ export function cancelOperation(
 
 export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
   return withCluster({ ...flags, isLong: true, keeps: true }, output, async (place) => {
-    const { progress, writesPerKey: places } = await operation(place, id);
-    const told: Told = { total: progress.changed, places, done: 'put back', kept: 0 };
+    const { kind, progress, writesPerKey: places } = await operation(place, id);
+    // The app refuses an unreadable operation, which must not look like one that changed nothing.
+    const total = kind === 'unreadable' ? {} : { total: progress.changed };
+    const told: Told = { ...total, places, done: 'put back', kept: 0 };
     const input = { clusterId: place.clusterId, id };
     return runOperation(place, 'keys.bulkUndo', input, told, flags, output);
   });

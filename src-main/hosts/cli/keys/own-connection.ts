@@ -4,8 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
@@ -13,6 +12,7 @@ import type { AccessInput } from '../../../contract/clusters/profiles.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
+import { makeScratchFolder } from '../../../services/shared/scratch-folder.ts';
 import { defaultDataDir, prepareDataDir } from '../../../supervisor/data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { type DataFolderOptions, withDataFolder } from '../data-folder.ts';
@@ -120,7 +120,7 @@ async function requireSameAccess(
 
 /** A command that keeps nothing does not have to wait for the lock of a shared folder. */
 async function inThrowAwayFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
-  const dataDir = await mkdtemp(join(tmpdir(), 'raftdeck-keys-'));
+  const dataDir = await makeScratchFolder();
   const shutdown = new Shutdown();
   void shutdown.asked.then(() => {
     try {

@@ -23,7 +23,7 @@ export interface SecretsOptions {
 
 /**
  * Passwords and pasted keys of all clusters. On the disk they are locked or not at all; what an earlier version wrote
- * unencrypted or with a fixed key is used as it is until there is a vault or somebody chooses.
+ * unencrypted or with a fixed key is used as it is until there is a vault or the user chooses.
  */
 export class ProfileSecrets {
   readonly #files: SecretsFiles;

@@ -171,3 +171,13 @@ it('copies the names of all keys that were left alone, as they were', () => {
   left.close();
   expect(fake.lastStream('keys.leftAlone').closed).toBe(true);
 });
+
+it('shows an unreadable operation as such, and not as interrupted', () => {
+  const unreadable = operation('b7', 'failed', {
+    kind: 'unreadable',
+    action: null,
+    canGoOn: false,
+  });
+  const { model } = setup(unreadable);
+  expect([model.stateOf(unreadable), model.pressing]).toEqual(['unreadable', null]);
+});

@@ -23,6 +23,7 @@ import ClusterRail from './clusters/ClusterRail.svelte';
 import ConnectionDialog from './clusters/ConnectionDialog.svelte';
 import DatabaseDialog from './clusters/DatabaseDialog.svelte';
 import GuardDialog from './clusters/GuardDialog.svelte';
+import IdentityNotice from './clusters/IdentityNotice.svelte';
 import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
 import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
@@ -247,6 +248,7 @@ onMount(() => {
         onchoose={(clusterId, next) => app.router.toView(clusterId, next)}
       />
     {/if}
+    {#if cluster !== null && route.kind === 'cluster'}<IdentityNotice {app} {cluster} />{/if}
     <div class="view-place">
       {#if route.kind === 'add'}
         <AddCluster {app} />

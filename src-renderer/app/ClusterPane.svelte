@@ -3,6 +3,7 @@ import { untrack } from 'svelte';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { setAppContext } from '../lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
+import IdentityNotice from './clusters/IdentityNotice.svelte';
 import PaneHead from './PaneHead.svelte';
 import type { Pane } from './panes.svelte.ts';
 import { viewOf } from './sections.ts';
@@ -30,6 +31,7 @@ $effect(() => {
       onchoose={(clusterId, view) => pane.goTo(clusterId, view)}
       onclose={() => app.panes.close(pane)}
     />
+    <IdentityNotice {app} {cluster} />
     <div class="view-place">
       {#key `${cluster.id}/${view}/${cluster.databaseUrl ?? ''}`}
         <ViewHost

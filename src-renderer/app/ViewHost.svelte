@@ -62,6 +62,15 @@ onMount(() => {
   return () => cancelIdleCallback(id);
 });
 
+/** Counts the times that the connection has switched to another etcd cluster. A view then starts again. */
+let switches = $state(0);
+let shownClusterId: string | undefined;
+$effect(() => {
+  const id = cluster?.etcdClusterId ?? shownClusterId;
+  if (shownClusterId !== undefined && id !== shownClusterId) switches += 1;
+  shownClusterId = id;
+});
+
 let attempt = $state(0);
 const load = $derived.by(() => {
   void attempt;
@@ -79,7 +88,7 @@ const load = $derived.by(() => {
     </div>
   {:then { default: View }}
     <svelte:boundary onerror={report}>
-      <View {cluster} {overview} client={app.client} {params} />
+      {#key switches}<View {cluster} {overview} client={app.client} {params} />{/key}
       {#snippet failed(error, reset)}
         <EmptyState title={t('app.viewBroke')} text={w('brokeText')} testid="view-broke">
           <pre class="broke">{errorText(error)}</pre>

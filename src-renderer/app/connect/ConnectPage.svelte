@@ -159,7 +159,7 @@ async function save(isWanted = false): Promise<void> {
   <div class="foot-bar">
     <span class="faint ell">{keepsSecrets && app.secrets !== null ? w(`kept_${app.secrets.keeping}`) : ''}</span>
     <span class="grow"></span>
-    {#if form.tests.length > 0 && !form.works && !form.trying}
+    {#if form.tests.length > 0 && !form.works && !form.trying && !form.tests.some(({ problem }) => problem === 'mixedClusters')}
       <Button variant="quiet" onclick={() => void save(true)} testid="connect-anyway">
         {w('saveAnyway')}
       </Button>
@@ -201,6 +201,7 @@ async function save(isWanted = false): Promise<void> {
     max-width: 640px;
   }
   .fields > :global(.notice) {
+    min-height: auto;
     padding: var(--s-2) var(--s-3);
     border-bottom: 0;
     border-radius: var(--r-1);

@@ -26,6 +26,7 @@ const steps = $derived(test === undefined ? [] : STEPS.filter((step) => isShown(
 const host = $derived(test?.endpoint.replace(/^https?:\/\//, '').replace(/:\d+$/, '') ?? '');
 
 function isShown(step: Step, shown: EndpointTest): boolean {
+  if (step === 'cluster') return form.tests.length > 1 && (shown.ok || failedStep(shown) === step);
   if (step === 'own' || step === 'way')
     return failedStep(shown) === step || (step === 'way' && form.reach !== 'direct');
   return step !== 'login' || form.user.trim() !== '' || failedStep(shown) === 'login';

@@ -4,7 +4,7 @@ import type {
 } from '../../../src-main/contract/clusters/profiles.ts';
 
 /** The way to the first key, in order. */
-export const STEPS = ['own', 'way', 'reach', 'speak', 'login'] as const;
+export const STEPS = ['own', 'way', 'reach', 'speak', 'login', 'cluster'] as const;
 export type Step = (typeof STEPS)[number];
 
 const STEP_OF: Readonly<Record<EndpointProblem, Step>> = {
@@ -30,6 +30,7 @@ const STEP_OF: Readonly<Record<EndpointProblem, Step>> = {
   authFailed: 'login',
   authOff: 'login',
   certificateUser: 'login',
+  mixedClusters: 'cluster',
 };
 
 export type StepState = 'done' | 'failed' | 'untried';

@@ -105,6 +105,7 @@ const en = {
   step_speak_plain: 'It is an etcd',
   step_speak_tls: 'It is an etcd, with a certificate that is trusted',
   step_speak_unverified: 'It is an etcd; its certificate was not checked',
+  step_cluster: 'The addresses belong to one cluster',
   step_login: 'Log in as {user}',
   whatToDo: 'What to do:',
   kubeadm:
@@ -156,6 +157,9 @@ const en = {
   problem_certificateUser: 'The client certificate’s name is the user',
   todo_certificateUser:
     'etcd takes its common name as the user, and denied it a read: grant that name a role, or give a user.',
+  problem_mixedClusters: 'These addresses belong to different clusters',
+  todo_mixedClusters:
+    'Keep the addresses of one cluster, and use a separate connection for the other.',
   problem_notEtcd: 'Not an etcd v3 endpoint',
   todo_notEtcd: 'Something else listens there. etcd’s client port is usually 2379.',
   problem_version: 'etcd is too old',
@@ -264,6 +268,7 @@ const zh: Translation<typeof en> = {
   step_speak_plain: '对方是 etcd',
   step_speak_tls: '对方是 etcd，证书受信任',
   step_speak_unverified: '对方是 etcd，未检查其证书',
+  step_cluster: '这些地址属于同一个集群',
   step_login: '以 {user} 登录',
   whatToDo: '解决办法：',
   kubeadm: '这是 kubeadm 创建的颁发机构。以下命令显示控制平面节点上的证书，请粘贴到“CA 证书”：',
@@ -314,6 +319,8 @@ const zh: Translation<typeof en> = {
   problem_certificateUser: '以客户端证书的名称作为用户',
   todo_certificateUser:
     'etcd 把证书的通用名称当作用户，并拒绝了它的读取：请为该名称授予角色，或填写用户名。',
+  problem_mixedClusters: '这些地址属于不同的集群',
+  todo_mixedClusters: '只保留一个集群的地址，并为另一个集群单独创建连接。',
   problem_notEtcd: '不是 etcd v3 端点',
   todo_notEtcd: '监听该端口的是其他程序。etcd 的客户端端口通常是 2379。',
   problem_version: 'etcd 版本过旧',

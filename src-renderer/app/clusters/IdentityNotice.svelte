@@ -1,0 +1,39 @@
+<!-- Shown above every view of a cluster that has been replaced, or that has an address of another cluster. -->
+<script lang="ts">
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { ContractCallError, errorText } from '../../api/errors.ts';
+import Button from '../../components/Button.svelte';
+import Notice from '../../components/Notice.svelte';
+import { useWords } from '../../lib/context.ts';
+import type { AppState } from '../app-state.svelte.ts';
+import { identityWords } from './identity-words.ts';
+
+const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const w = useWords(identityWords);
+
+function dismiss(): void {
+  app.client
+    .call('clusters.dismissReplacement', { clusterId: cluster.id })
+    .catch((error: unknown) => app.toasts.failed(errorText(error)));
+}
+</script>
+
+{#if cluster.replacement !== undefined}
+  <Notice tone="warn" testid="cluster-replaced">
+    <b class="med">{w('replaced')}</b>
+    {w('replacedText', { ...cluster.replacement })}
+    {#snippet action()}
+      <Button size="sm" onclick={dismiss}>{w('dismiss')}</Button>
+    {/snippet}
+  </Notice>
+{/if}
+{#if cluster.wrongCluster !== undefined}
+  <Notice tone="warn" testid="wrong-cluster">
+    {errorText(ContractCallError.from(cluster.wrongCluster))}
+    {#snippet action()}
+      {#if cluster.kind === 'remote'}
+        <Button size="sm" onclick={() => app.router.go({ kind: 'connect', clusterId: cluster.id })}>{w('edit')}</Button>
+      {/if}
+    {/snippet}
+  </Notice>
+{/if}

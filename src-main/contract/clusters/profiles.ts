@@ -80,6 +80,11 @@ export const MAX_TIMEOUT_SECONDS = 120;
 
 const access = {
   endpoints,
+  /** The cluster that the addresses are known to belong to, in hex. Absent: it is learned from them. */
+  etcdClusterId: z
+    .string()
+    .regex(/^[0-9a-f]{1,16}$/)
+    .optional(),
   tls: tls.optional(),
   user: user.optional(),
   /** Absent: directly, or by the proxy that this machine's environment names. */
@@ -95,15 +100,9 @@ const access = {
   timeoutSeconds: z.number().int().min(1).max(MAX_TIMEOUT_SECONDS).optional(),
 };
 
-/** The cluster that the addresses are known to belong to, in hex. Absent: it is learned from them. */
-const etcdClusterId = z
-  .string()
-  .regex(/^[0-9a-f]{1,16}$/)
-  .optional();
-
 export const PROFILE_CALLS = {
   'clusters.addRemote': {
-    input: z.object({ name: clusterName, etcdClusterId, ...access }).strict(),
+    input: z.object({ name: clusterName, ...access }).strict(),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
@@ -126,7 +125,7 @@ export const PROFILE_CALLS = {
   },
   /** Replaces all of it; what is kept and not named is deleted. */
   'profiles.edit': {
-    input: inCluster({ name: clusterName, etcdClusterId, ...access }),
+    input: inCluster({ name: clusterName, ...access }),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
@@ -145,7 +144,7 @@ export const PROFILE_CALLS = {
 } as const satisfies Calls;
 
 export type ProfileInput = z.infer<(typeof PROFILE_CALLS)['clusters.addRemote']['input']>;
-export type AccessInput = Omit<ProfileInput, 'name' | 'etcdClusterId'>;
+export type AccessInput = Omit<ProfileInput, 'name'>;
 export type PemInput = z.infer<typeof pemInput>;
 export type Via = z.infer<typeof via>;
 

@@ -338,7 +338,8 @@ export class ClustersService {
 
   async testEndpoints(input: CallParsed<'clusters.testEndpoints'>): Promise<EndpointTest[]> {
     const { clusterId, ...access } = input;
-    return testEndpoints(input.endpoints, this.#profiles.settingsOf(access, clusterId));
+    const settings = this.#profiles.settingsOf(access, clusterId);
+    return testEndpoints(input.endpoints, settings, input.etcdClusterId);
   }
 
   async rename(id: string, name: string): Promise<ClusterSummary> {

@@ -1,9 +1,10 @@
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { EndpointTest, ProfileInput } from '../../contract/clusters/profiles.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
-import type { Survey } from '../../remote/cluster-identity.ts';
+import { ClusterIdentity, type Survey } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { type Endpoint, parseEndpoint } from '../../remote/endpoint.ts';
+import { WrongClusterError } from '../../remote/errors.ts';
 import { holdsFor } from '../../remote/etcd-facts.ts';
 import { surveyAddresses } from '../../remote/survey.ts';
 import { failure } from '../shared/errors.ts';
@@ -15,8 +16,17 @@ const TIMEOUT_MS = 3_000;
 export async function testEndpoints(
   endpoints: readonly string[],
   settings: AccessSettings = {},
+  etcdClusterId?: string,
 ): Promise<EndpointTest[]> {
   const access = new Access(settings);
+  if (etcdClusterId !== undefined) {
+    // Credentials then go only to the members of that cluster.
+    access.identity = new ClusterIdentity({
+      clusterId: BigInt(`0x${etcdClusterId}`),
+      addresses: () => endpoints.map((endpoint) => parseEndpoint(endpoint).url),
+      survey: (urls) => surveyAddresses(urls, access),
+    });
+  }
   try {
     const tests = await Promise.all(endpoints.map((endpoint) => testEndpoint(endpoint, access)));
     const reached = tests.filter(isEtcd).map(({ endpoint }) => endpoint);
@@ -125,6 +135,7 @@ async function checkUser(etcd: EtcdConnection, url: string): Promise<boolean> {
 async function judgeCall(endpoint: Endpoint, error: unknown, access: Access): Promise<Finding> {
   const code = error instanceof CodedError ? String(error.code) : '';
   const said = errorMessage(error);
+  if (error instanceof WrongClusterError) return new Finding('mixedClusters', said);
   if (code === 'Unauthenticated') {
     return new Finding(access.tokens === null ? 'authRequired' : 'authFailed', said);
   }

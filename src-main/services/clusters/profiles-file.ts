@@ -14,11 +14,13 @@ import type { RemoteProfile } from './profiles.ts';
 const MAX_NAME_CHARS = 64;
 const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
-const profile = PROFILE_CALLS['clusters.addRemote'].input.omit({ user: true }).extend({
-  user: z.string().min(1).max(256).optional(),
-  /** What was pasted stays where it was; the file says only that there was something. */
-  pasted: z.array(z.enum(PEM_PARTS)).optional(),
-});
+const profile = PROFILE_CALLS['clusters.addRemote'].input
+  .omit({ user: true, etcdClusterId: true })
+  .extend({
+    user: z.string().min(1).max(256).optional(),
+    /** What was pasted stays where it was; the file says only that there was something. */
+    pasted: z.array(z.enum(PEM_PARTS)).optional(),
+  });
 const fileSchema = z.object({
   raftdeckProfiles: z.literal(1),
   clusters: z.array(profile).max(200),

@@ -49,16 +49,16 @@ describe.runIf(hasEtcd)('when the cluster is re-created', () => {
     const input = { id, overwrite: true, except: [] };
     const { revision } = await lastItem<ImportCheck>((sink) => bulk.checkImport(input, sink));
     let recreated: Promise<void> | undefined;
-    const outcome = await lastItem<BulkProgress>((sink) => {
+    const run = lastItem<BulkProgress>((sink) => {
       const push = (item: BulkProgress) => {
         // The first item comes before the first transaction.
         recreated ??= recreate();
         sink.push(item);
       };
       return bulk.runImport({ ...input, revision }, { ...sink, push });
-    }).then(({ error }) => error?.message, String);
+    });
+    await expect(run).rejects.toThrow(REPLACED);
     await recreated;
-    expect(outcome).toMatch(REPLACED);
     expect((await etcd.range(ALL)).count).toBe(0);
   });
 });

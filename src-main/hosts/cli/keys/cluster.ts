@@ -97,7 +97,7 @@ async function onSaved<T>(
   isOwn: boolean,
   command: Command<T>,
 ): Promise<Rest<T>> {
-  const { flags, given, output, work } = command;
+  const { flags, given, output } = command;
   const { id, name, kind } = cluster;
   const word = asWord(flags.cluster ?? id) + dataDirArgument(flags);
   const endpoints =
@@ -113,12 +113,10 @@ async function onSaved<T>(
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
   const access = await separateAccess({ ...request, cluster: { ...cluster, endpoints } });
   if (access !== null) {
-    const connection = { access, protectedAs: cluster, folder: savedFolder(id) };
+    const connection = { access, protectedAs: cluster, folder: savedFolder(id), isSaved: true };
     return () => onOwnConnection(connection, { again }, command);
   }
-  // A notice that cannot be fetched must not change the outcome of the command.
-  const notify = () => reportIdentity(client, id, output).catch(() => {});
-  const result = await work({ client, clusterId: id, again }).finally(notify);
+  const result = await workAndReport({ client, clusterId: id, again }, command);
   return () => result;
 }
 
@@ -139,11 +137,17 @@ function atAddresses<T>(
 function onOwnConnection<T>(
   connection: OwnConnection,
   naming: Pick<Place, 'again' | 'byAddress'>,
-  { flags, work }: Command<T>,
+  command: Command<T>,
 ): Promise<T> {
-  return withOwnConnection(connection, flags, (client, clusterId) =>
-    work({ client, clusterId, ...naming }),
+  return withOwnConnection(connection, command.flags, (client, clusterId) =>
+    workAndReport({ client, clusterId, ...naming }, command),
   );
+}
+
+function workAndReport<T>(place: Place, { work, output }: Command<T>): Promise<T> {
+  // A notice that cannot be fetched must not change the outcome of the command.
+  const report = () => reportIdentity(place.client, place.clusterId, output).catch(() => {});
+  return work(place).finally(report);
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {

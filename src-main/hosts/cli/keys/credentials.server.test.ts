@@ -237,10 +237,10 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect((await run(deletion)).stderr).toContain('saved is guarded');
     const { code, stderr } = await run([...deletion, '--confirm', 'saved']);
     expect(code).toBe(0);
-    expect(stderr).toMatch(/keys undo b1 --cluster saved .* --user somebody takes/);
+    expect(stderr).toMatch(/keys undo b100001 --cluster saved .* --user somebody takes/);
     app.client.confirm = 'saved';
     await app.client.call('clusters.unguard', { clusterId });
-    expect(await run(['keys', 'undo', 'b1', ...limited])).toMatchObject({ code: 0 });
+    expect(await run(['keys', 'undo', 'b100001', ...limited])).toMatchObject({ code: 0 });
   });
 
   it('are not replaced by those of another running command', async () => {

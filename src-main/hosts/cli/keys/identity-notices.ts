@@ -12,7 +12,7 @@ export async function reportIdentity(
   if (cluster?.replacement === undefined) return;
   const { previousId, clusterId: newId } = cluster.replacement;
   output.err(
-    `The cluster ID of ${cluster.name} changed from ${previousId} to ${newId}, so it was restored or re-created.\n`,
+    `The cluster ID of ${cluster.name} changed from ${previousId} to ${newId}, so it was restored or re-created, or its addresses lead elsewhere.\n`,
   );
   await client.call('clusters.dismissReplacement', { clusterId });
 }

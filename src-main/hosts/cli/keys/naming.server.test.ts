@@ -170,6 +170,17 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
     expect(etcdctl('--endpoints', second.address, 'get', '/u/a')).toBe('');
   });
 
+  it('keeps to the saved cluster ID when a command brings other credentials', async () => {
+    const [own, other] = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    onTestFinished(async () => void (await Promise.all([own.dispose(), other.dispose()])));
+    await other.kill();
+    await save('shop', [own.address, other.address]);
+    await Promise.all([own.kill(), other.start()]);
+    const { code, stderr } = await raftdeck(dir, ['keys', 'put', '/k', 'v', '--user', 'ann:pw']);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('belongs to another cluster')]);
+    expect(etcdctl('--endpoints', other.clientUrl, 'get', '/k')).toBe('');
+  });
+
   it('reports once that a saved cluster was re-created', async () => {
     const etcd = await TestEtcd.start();
     onTestFinished(() => etcd.dispose());

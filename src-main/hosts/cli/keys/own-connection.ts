@@ -12,6 +12,7 @@ import type { AccessInput } from '../../../contract/clusters/profiles.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { parseEndpoint } from '../../../remote/endpoint.ts';
+import { OperationFolder } from '../../../services/keys/bulk/operation-folder.ts';
 import { makeScratchFolder } from '../../../services/shared/scratch-folder.ts';
 import { defaultDataDir, prepareDataDir } from '../../../supervisor/data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
@@ -22,6 +23,8 @@ import { reasonOf } from './reasons.ts';
 import { testLogin } from './saved-access.ts';
 
 const MAX_NAME_CHARS = 64;
+/** Operation ids start above this, so that `undo` without the same credentials cannot hit one of the app's operations. */
+const SEPARATE_IDS = 100_000;
 
 export interface OwnConnection {
   access: AccessInput;
@@ -29,6 +32,8 @@ export interface OwnConnection {
   protectedAs: ClusterSummary | undefined;
   /** The folder for operations and their undo data, relative to the data folder. */
   folder: string;
+  /** Whether it leads to a saved cluster, for which the app has a list of operations too. */
+  isSaved?: boolean;
 }
 
 export interface OwnConnectionOptions extends DataFolderOptions {
@@ -55,17 +60,21 @@ export async function withOwnConnection<T>(
   options: OwnConnectionOptions,
   work: (client: ContractClient, clusterId: string) => Promise<T>,
 ): Promise<T> {
-  const prepare = (client: ContractClient) => configure(client, connection);
-  const inFolder = (dataDir: string) =>
-    withDataFolder({ ...options, dataDir, keepsSecrets: false, prepare }, async (client, isOwn) => {
-      const [cluster] = (await client.call('clusters.list', {})) as [ClusterSummary];
-      if (!isOwn) await requireSameAccess(client, cluster, connection);
-      try {
-        return await work(client, cluster.id);
-      } catch (error) {
-        throw await reasonOf(error, connection.access, client);
-      }
-    });
+  const inFolder = (dataDir: string) => {
+    const prepare = (client: ContractClient) => configure(client, connection, dataDir);
+    return withDataFolder(
+      { ...options, dataDir, keepsSecrets: false, prepare },
+      async (client, isOwn) => {
+        const [cluster] = (await client.call('clusters.list', {})) as [ClusterSummary];
+        if (!isOwn) await requireSameAccess(client, cluster, connection);
+        try {
+          return await work(client, cluster.id);
+        } catch (error) {
+          throw await reasonOf(error, connection.access, client);
+        }
+      },
+    );
+  };
   if (options.keeps !== true) return inThrowAwayFolder(inFolder);
   const { dataDir = defaultDataDir() } = options;
   // The marker file lets the app accept this data folder later.
@@ -74,13 +83,20 @@ export async function withOwnConnection<T>(
 }
 
 /** Replaces the settings and marks that the previous command left in the private app. */
-async function configure(client: ContractClient, { access, protectedAs }: OwnConnection) {
+async function configure(
+  client: ContractClient,
+  connection: OwnConnection,
+  dataDir: string,
+): Promise<void> {
+  const { access, protectedAs, isSaved } = connection;
   const name = protectedAs?.name ?? access.endpoints.join(',').slice(0, MAX_NAME_CHARS);
   const [known] = await client.call('clusters.list', {});
   const { id: clusterId, ...marks } =
     known === undefined
       ? await client.call('clusters.addRemote', { ...access, name })
       : await client.call('profiles.edit', { ...access, name, clusterId: known.id });
+  if (isSaved)
+    await new OperationFolder(join(dataDir, 'operations', clusterId)).numberFrom(SEPARATE_IDS);
   // A read-only cluster refuses to have its guard removed, so that mark is cleared first.
   if (marks.readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly: false });
   client.confirm = name;

@@ -141,6 +141,7 @@ async function mergedAccess(
   const { cert, key } = given.cert === undefined ? saved : given;
   return {
     endpoints,
+    etcdClusterId: cluster.etcdClusterId,
     user: given.user,
     tls: {
       ca: given.ca ?? tls?.ca ?? undefined,

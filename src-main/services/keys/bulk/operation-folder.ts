@@ -128,6 +128,12 @@ export class OperationFolder {
     for (const { id } of old) await this.remove(id);
   }
 
+  /** Makes new operations get ids above this number. */
+  async numberFrom(number: number): Promise<void> {
+    await mkdir(this.#path, { recursive: true, mode: 0o700 });
+    await this.#reserve(`b${number}`);
+  }
+
   /** A command that was printed for this id must never undo a later operation. */
   async #reserve(id: string): Promise<void> {
     const names = await readdir(this.#path);

@@ -8,8 +8,9 @@ const MAIN = join(import.meta.dirname, '../../src-main');
 const FOLDERS = ['remote', 'services', 'supervisor', 'node/database'];
 /** What is said in a terminal, in a log or to programs alone. */
 const NOT_SHOWN =
-  /testing|\.test\.ts|services\/(session|notes|app)\/|prometheus-text|data-dir|instance-lock|standalone|node\/database\/(?!connections|schema)/;
-const THROWN = /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError)$/;
+  /testing|\.test\.ts|services\/(session|notes|app)\/|prometheus-text|data-dir|instance-lock|standalone|node\/database\/(?!errors|schema|setting-rows)/;
+const THROWN =
+  /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError|WrongClusterError)$/;
 const NAMED = /^(hint|message|why|reason)$/;
 /** Seen by those who change the code, or put together from others. */
 const INTERNAL =

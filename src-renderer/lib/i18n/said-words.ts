@@ -3,6 +3,83 @@
  * {x} stands for what differs. Words of etcd and of the system stay as they are, so that they can be searched for.
  */
 export const SAID: Readonly<Record<string, string>> = {
+  'the change stopped at step {n} of {total} ({what}): {other}':
+    '更改在第 {n} 步（共 {total} 步）中止（{what}）：{other}',
+  'the cluster acknowledged the change, but reading it back failed: {what}':
+    '集群已确认更改，但回读失败：{what}',
+  'the change did not take effect: {what}': '更改未生效：{what}',
+  'the current state could not be read': '无法读取当前状态',
+  'Check the current state, then repeat the change.': '请检查当前状态，然后重新更改。',
+  'Check the current state before you rely on the change.': '请先检查当前状态，再依赖此更改。',
+  'Check whether another client changed it, then repeat the change.':
+    '请检查是否有其他客户端修改了它，然后重新更改。',
+  'user {name} already exists': '用户 {name} 已存在',
+  'user {name} does not exist': '用户 {name} 不存在',
+  'user {name} exists and has no roles': '用户 {name} 存在，但没有角色',
+  'user {name} has the roles {roles}': '用户 {name} 拥有角色 {roles}',
+  'user {name} cannot log in with the new password': '用户 {name} 无法用新密码登录',
+  'the role {name} already exists': '角色 {name} 已存在',
+  'the role {name} does not exist': '角色 {name} 不存在',
+  'role {name} does not exist': '角色 {name} 不存在',
+  'role {name} exists and has no permissions': '角色 {name} 存在，但没有权限',
+  'role {name} has the permissions {list}': '角色 {name} 拥有权限 {list}',
+  'Choose another name, or edit the existing one.': '请换一个名称，或编辑已有的项目。',
+  'Create the user first.': '请先创建该用户。',
+  'Create the role first.': '请先创建该角色。',
+  'If root was created without a password, switch access control off and on again to set one.':
+    '如果 root 创建时没有密码，请停用再启用访问控制以设置密码。',
+  'If the user was created without a password, delete the user and create it again with one.':
+    '如果该用户创建时没有密码，请删除后带密码重新创建。',
+  'Create the user again if it is missing, then repeat the change.':
+    '如果该用户不存在，请重新创建，然后重新更改。',
+  'Make sure that the user exists and has these roles, then repeat the change: {roles}.':
+    '请确认该用户存在并拥有以下角色，然后重新更改：{roles}。',
+  'another client changed the permission on {range}, so nothing was saved':
+    '其他客户端修改了 {range} 的权限，因此未保存任何内容',
+  'Reload the role and repeat your change.': '请重新加载该角色，然后重新更改。',
+  'another client deleted role {name}, so nothing was saved':
+    '其他客户端删除了角色 {name}，因此未保存任何内容',
+  'Create the role again if you still need it.': '如果仍需要该角色，请重新创建。',
+  'the range {range} is empty': '范围 {range} 为空',
+  'Give an end that sorts after the first key.': '请填写排在第一个键之后的终点。',
+  'the root role always allows everything': 'root 角色始终允许所有操作',
+  'Use a role with another name to limit access.': '如需限制访问，请使用其他名称的角色。',
+  'access control is on': '访问控制已启用',
+  'access control is off': '访问控制未启用',
+  'access control is on, but root cannot log in with this password':
+    '访问控制已启用，但 root 无法用此密码登录',
+  'another client has switched access control on, so nothing was changed':
+    '其他客户端已启用访问控制，因此未做任何更改',
+  'Log in with the password that was set there.': '请使用该客户端设置的密码登录。',
+  'the search_path of the database user does not include the schema {name}':
+    '数据库用户的 search_path 不包含模式 {name}',
+  'Add the schema to search_path, and grant the user access to it.':
+    '请将该模式加入 search_path，并授予该用户访问权限。',
+  'the access settings in the database cannot be decoded: {why}':
+    '无法解码数据库中的访问控制设置：{why}',
+  'Restore the database from a backup.': '请从备份恢复数据库。',
+  'connect to the primary': '请连接到主库',
+  'connect to the primary, or turn default_transaction_read_only off':
+    '请连接到主库，或关闭 default_transaction_read_only',
+  'finish restoring the database': '请先完成数据库的恢复',
+  'cannot read the journal {path}: {why}': '无法读取日志 {path}：{why}',
+  'If a newer version of Raftdeck wrote it, use that version. Otherwise remove the operation from the list.':
+    '如果它由更新版本的 Raftdeck 写入，请使用该版本；否则请将此操作从列表中移除。',
+  'the history of this cluster does not contain this operation, so the cluster was restored or re-created':
+    '此集群的历史中没有该操作，说明集群已被恢复或重新创建',
+  '{address} belongs to another cluster (ID {id}), so Raftdeck does not use it':
+    '{address} 属于另一个集群（ID {id}），因此 Raftdeck 不会使用它',
+  'Stop the server that listens on this port, then start the node.':
+    '请停止监听此端口的服务器，然后启动该节点。',
+  'Remove this address from the connection. If the cluster was restored or re-created, start all its members or remove the addresses that no longer respond.':
+    '请从连接中移除此地址。如果集群已恢复或重新创建，请启动其所有成员，或移除不再响应的地址。',
+  '{first} and {second} belong to different clusters': '{first} 和 {second} 属于不同的集群',
+  'Keep the addresses of one cluster, and use a separate connection for the other.':
+    '只保留一个集群的地址，并为另一个集群单独创建连接。',
+  'the cluster was restored or re-created during this operation':
+    '集群在此操作期间被恢复或重新创建',
+  'Check the data in the new cluster, then start the operation again.':
+    '请检查新集群中的数据，然后重新开始此操作。',
   // How a node ended. What holds another sentence comes first; a test compares all of them with src-main.
   'exited with code {n}: {what}': '已退出，代码 {n}：{what}',
   'exited with code {n}': '已退出，代码 {n}',

@@ -1,8 +1,8 @@
-// What the reports of Vitest and Playwright say, in the same words: counts, failures, and what full.ts marks.
+// Reads counts and failures from the JSON reports of Vitest and Playwright.
 import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-/** The first lines of a message: enough to tell what happened, the whole is further up. */
+/** Returns the first lines of a message. The complete text is in the step's log. */
 export function shortened(message) {
   const lines = stripVTControlCharacters(message).split('\n').slice(0, 15);
   return lines.map((line) => `    ${line.slice(0, 300)}`).join('\n');
@@ -20,7 +20,6 @@ export function countsOfVitest(root, { testResults }) {
     failed: count('failed'),
     skipped: count('skipped', 'pending', 'todo') - marked.length,
     failures: files.flatMap(failuresOfFile),
-    leftOut: marked.map(({ file }) => file),
   };
 }
 
@@ -43,10 +42,7 @@ export function countsOfPlaywright({ stats, suites }) {
 }
 
 /** Every spec of a suite and of those within. */
-export const specsOf = (suite) => [
-  ...(suite.specs ?? []),
-  ...(suite.suites ?? []).flatMap(specsOf),
-];
+const specsOf = (suite) => [...(suite.specs ?? []), ...(suite.suites ?? []).flatMap(specsOf)];
 
 function failuresOfSpec({ ok, file, title, tests }) {
   if (ok) return [];

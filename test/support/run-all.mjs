@@ -1,7 +1,8 @@
 // Every check and every test, one heavy suite at a time; lint, types and the builds of etcd in the time that these
 // spend on waiting. Ends with one line of counts.
-//   npm test             all but what full.ts marks, which is named at the end
-//   npm run test:all     what `npm test` left out; `-- --add` counts what the last `npm test` found, too
+// Prints one line per step and the failures. Each step's full output is in test-output/reports.
+//   npm test             everything except the tests that full.ts marks
+//   npm run test:all     the tests that `npm test` leaves out
 //   npm run test:matrix  the app over every version of etcd, in every way of reaching it
 import '../../bin/needs-node.js';
 import { once } from 'node:events';
@@ -11,28 +12,33 @@ import { join } from 'node:path';
 import { root, spawnFile, spawnScript, spawnTool } from './commands.mjs';
 import { ensureEtcdVersions, etcdVersions } from './etcd-versions.mjs';
 import { prepare } from './prepare.mjs';
-import { countsOfPlaywright, countsOfVitest, shortened, specsOf } from './reports.mjs';
+import { countsOfPlaywright, countsOfVitest, shortened } from './reports.mjs';
 import { surroundings } from './surroundings.mjs';
 
+/** How much of a runner's output is shown when it crashes. */
+const CRASH_LINES = 30;
 const reports = join(root, 'test-output', 'reports');
-const lastTest = join(reports, 'npm-test.json');
 const unhandled = join(reports, 'unhandled-errors.json');
 process.env.UNHANDLED_ERRORS = unhandled;
 const around = surroundings();
 /** `failures` are told again at the end: a long output is often kept only by its tail. */
-const found = { passed: 0, failed: 0, skipped: 0, steps: [], failures: [] };
-/** The file of each test that was left out. */
-const leftOut = [];
+const found = { passed: 0, failed: 0, skipped: 0, failures: [] };
 
-/** @param start starts it with these options of `spawn` */
-async function run(title, start, output = 'inherit') {
-  if (output === 'inherit') console.log(`\n=== ${title}`);
+const logOf = (title) => join(reports, `${title.replaceAll(' ', '-')}.log`);
+const outputOf = (title) => readFileSync(logOf(title), 'utf8').trim();
+
+/** @param start starts the step with these options of `spawn` */
+async function run(title, start) {
   const started = Date.now();
-  const child = start({ stdio: ['ignore', output, output] });
-  // What cannot be started has no status either.
+  const log = openSync(logOf(title), 'w');
+  const child = start({ stdio: ['ignore', log, log] });
+  // A process that cannot be started has no status.
   const [status] = await once(child, 'exit').catch(() => [null]);
   const seconds = Math.round((Date.now() - started) / 1000);
-  found.steps.push({ title, ok: status === 0, seconds });
+  console.log(`${status === 0 ? 'ok  ' : 'FAIL'} ${title} (${seconds} s)`);
+  for (const line of new Set(outputOf(title).match(/^.*(SKIPPED|LEFT OUT).*$/gm))) {
+    console.log(`     ${line}`);
+  }
   return status === 0;
 }
 
@@ -46,8 +52,9 @@ const inSpareTime = (start) => (options) => {
 };
 
 /** A step that is no test suite counts as one check. */
-async function check(title, start, output) {
-  const ok = await run(title, start, output);
+async function check(title, start) {
+  const ok = await run(title, start);
+  if (!ok) found.failures.push(`${title}\n${shortened(outputOf(title))}`);
   found[ok ? 'passed' : 'failed']++;
   return ok;
 }
@@ -55,20 +62,8 @@ async function check(title, start, output) {
 /** A runner that fails without a failed test has crashed, or run nothing. */
 function crashed(title, reason) {
   found.failed++;
-  found.failures.push(`${title}: ${reason}`);
-}
-
-/** Runs beside other steps; what it says is shown when it is through, by `shown`. */
-function checkBeside(title, start, before = Promise.resolve()) {
-  const file = join(reports, `${title.replaceAll(' ', '-')}.log`);
-  const done = before.then(() => check(title, start, openSync(file, 'w')));
-  const shown = async () => {
-    const ok = await done;
-    const said = readFileSync(file, 'utf8').trim();
-    console.log(`\n=== ${title}\n${said}`);
-    if (!ok) found.failures.push(`${title}\n${shortened(said)}`);
-  };
-  return { done, shown };
+  const tail = outputOf(title).split('\n').slice(-CRASH_LINES).join('\n');
+  found.failures.push(`${title}: ${reason}\n${tail}`);
 }
 
 /** @param {'full' | '!full' | undefined} tags which tests: see full.ts */
@@ -82,7 +77,6 @@ async function suite(title, report, args, tags, countsOf) {
     const counts = countsOf(JSON.parse(readFileSync(report, 'utf8')));
     for (const key of ['passed', 'failed', 'skipped']) found[key] += counts[key];
     found.failures.push(...counts.failures.map((failure) => `${title}: ${failure}`));
-    if (tags === '!full') leftOut.push(...(counts.leftOut ?? []));
     const errors = JSON.parse(readFileSync(unhandled, 'utf8'));
     for (const error of errors) crashed(title, shortened(error));
     if (!ok && counts.failed + errors.length === 0) crashed(title, 'failed without a failed test');
@@ -131,17 +125,6 @@ async function playwright(title, tags, filter) {
   await suite(title, report, args, tags, countsOfPlaywright);
 }
 
-/** Playwright's report says nothing of the tests that it was not asked for. */
-async function listLeftOut() {
-  const report = join(reports, 'e2e-left-out.json');
-  const env = { ...process.env, PLAYWRIGHT_JSON_OUTPUT_NAME: report };
-  const args = [...PLAYWRIGHT, '--list', ...ONLY_FULL, '--reporter=json'];
-  const child = spawnTool(args, { stdio: 'ignore', env });
-  await once(child, 'exit');
-  const { suites } = JSON.parse(readFileSync(report, 'utf8'));
-  leftOut.push(...suites.flatMap(specsOf).map(({ file }) => `test/e2e/${file}`));
-}
-
 /** What must be there first; a test run without it tells little, but tells it. */
 async function prepared(work) {
   try {
@@ -154,21 +137,17 @@ async function prepared(work) {
 }
 
 async function test() {
-  const build = checkBeside('build', script('build'));
-  const lint = checkBeside('lint', inSpareTime(script('lint')));
-  const types = checkBeside('types', inSpareTime(script('typecheck')), lint.done);
+  const build = check('build', script('build'));
+  const lintAndTypes = check('lint', inSpareTime(script('lint'))).then(() =>
+    check('types', inSpareTime(script('typecheck'))),
+  );
   await prepared(() => prepare({ chromium: true, etcd: true, shells: true }));
   await vitest(['unit'], '!full');
-  await build.shown();
-  if (await build.done) {
+  if (await build) {
     await vitest(ON_SERVERS, '!full');
-    await Promise.all([
-      playwright('end-to-end tests', '!full', ['--grep-invert', '@full']),
-      listLeftOut(),
-    ]);
+    await playwright('end-to-end tests', '!full', ['--grep-invert', '@full']);
   }
-  await lint.shown();
-  await types.shown();
+  await lintAndTypes;
 }
 
 const buildIfNeeded = () => check('build', script('build -- --if-needed'));
@@ -178,11 +157,11 @@ const buildEtcds = inSpareTime((options) => spawnFile('test/support/etcd-version
 async function testRest() {
   if (!(await buildIfNeeded())) return;
   const before = etcdVersions().map(({ version }) => version);
-  const etcds = checkBeside('etcd in other versions', buildEtcds);
+  const etcds = check('etcd in other versions', buildEtcds);
   await prepared(() => prepare({ chromium: true, etcd: true, shells: true, kubernetes: true }));
   await vitest(['unit'], 'full');
   await playwright('end-to-end tests', 'full', [...ONLY_FULL, '--grep-invert', LOADS]);
-  await etcds.shown();
+  await etcds;
   const added = etcdVersions().filter(({ version }) => !before.includes(version));
   process.env.NEW_ETCDS = added.map(({ version }) => version).join();
   await vitest(ON_SERVERS, 'full');
@@ -195,27 +174,13 @@ async function testMatrix() {
   if (await buildIfNeeded()) await vitest(['matrix']);
 }
 
-function tellLeftOut() {
-  console.log(`Left to \`npm run test:all\`: ${leftOut.length} tests`);
-  for (const file of new Set(leftOut)) {
-    console.log(`     ${file} (${leftOut.filter((one) => one === file).length})`);
-  }
-}
-
 mkdirSync(reports, { recursive: true });
 const options = process.argv.slice(2);
-if (options.includes('--add')) Object.assign(found, JSON.parse(readFileSync(lastTest, 'utf8')));
 if (options.includes('--rest')) await testRest();
 else if (options.includes('--only-matrix')) await testMatrix();
-else {
-  await test();
-  writeFileSync(lastTest, JSON.stringify(found));
-}
+else await test();
 
 console.log('');
 for (const failure of found.failures) console.log(`FAILED ${failure}\n`);
-if (leftOut.length > 0) tellLeftOut();
-for (const { title, ok, seconds } of found.steps)
-  console.log(`${ok ? 'ok  ' : 'FAIL'} ${title} (${seconds} s)`);
 console.log(`${found.passed} passed, ${found.failed} failed, ${found.skipped} skipped`);
 process.exit(found.failed === 0 ? 0 : 1);

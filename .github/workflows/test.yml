@@ -1,0 +1,71 @@
+# The gate and the real Electron window on every push; the long suites every night.
+name: Test
+on:
+  push:
+    branches: ['**']
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  suites:
+    runs-on: ubuntu-24.04
+    # The tests install etcd, PostgreSQL, sshd and Chromium from Debian, which needs root.
+    container:
+      image: node:22-bookworm
+      options: --init
+    timeout-minutes: 90
+    env:
+      IS_NIGHTLY: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    steps:
+      - uses: actions/checkout@v4
+      - name: Let Git read a checkout that another user owns
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
+      # Go builds the other versions of etcd.
+      - uses: actions/setup-go@v5
+        if: env.IS_NIGHTLY == 'true'
+        with:
+          go-version: stable
+          cache: false
+      - run: npm run test:all
+        if: env.IS_NIGHTLY == 'true'
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-output
+          path: test-output
+
+  window:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { runner: ubuntu-24.04, display: xvfb-run }
+          - { runner: macos-15 }
+          - { runner: windows-2025 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm ci
+      # Without the binary the test would use the stand-in, so a failed download must fail the job.
+      - run: npx install-electron
+      - run: npm run build
+      - name: Create a cluster, edit a key and connect over TLS in Electron
+        run: ${{ matrix.display }} npx playwright test -c test/e2e/electron.config.ts --project=electron smoke.spec
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: window-${{ matrix.runner }}
+          path: test-output

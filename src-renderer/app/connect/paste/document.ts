@@ -9,7 +9,7 @@ import {
   type Source,
   sectionSettings,
 } from './settings.ts';
-import { commandsOf } from './words.ts';
+import { commandsOf } from './tokenizer.ts';
 import type { Tree } from './yaml-fragment.ts';
 
 type Mapping = Record<string, Tree>;

@@ -2,7 +2,7 @@
 import { type Dialect, POSIX, UNKNOWN } from './dialects.ts';
 import { anyFlags, curlSettings, etcdctlSettings, parseOptions } from './options.ts';
 import { environmentSource, isEmpty, programSource, type Source } from './settings.ts';
-import { commandsOf } from './words.ts';
+import { commandsOf } from './tokenizer.ts';
 
 export type Variables = Map<string, string>;
 

@@ -43,10 +43,6 @@ export function renameKeys(
     throw new UsageError('more than one folder or key is named', hint);
   }
   if (named === null && from.length === 0) throw nothingNamed();
-  if ((flags.to === '' || flags.from === '') && flags.yes !== true) {
-    const hint = 'check for an unset variable, or add --yes if that is intended';
-    throw new UsageError(`${flags.to === '' ? '--to' : '--from'} is empty`, hint);
-  }
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
   const action = { kind, from, to: readWord(flags.to, flags), replace: flags.overwrite === true };
   return changeKeys(scope, action, flags, output);

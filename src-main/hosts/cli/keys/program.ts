@@ -122,7 +122,6 @@ function addMany(keys: Command, output: Output, report: Report): void {
       .requiredOption('--to <prefix>', 'what their names are to begin with')
       .option('--from <prefix>', 'what --to replaces (default: the folder or key that is named)')
       .option('--overwrite', 'replace keys that are there')
-      .option('--yes', 'accept an empty --to, which removes the prefix, or an empty --from')
       .action(async (words: string[], flags: RenameFlags) => {
         report(await (await load()).renameKeys(kind, words, flags, output));
       });
@@ -160,7 +159,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
       nonEmpty,
     )
     .addOption(imported.choices(IMPORT_FORMATS))
-    .option('--to <prefix>', 'put this before the name of each key', nonEmpty)
+    .option('--to <prefix>', 'put this before the name of each key')
     .option('--skip-faults', 'write the rest of a file with faults')
     .option('--overwrite', 'replace values that are there')
     .option('--except <key>', 'for this key the other way round; may be repeated', severalKeys)

@@ -39,9 +39,8 @@ export function scopeOf(words: readonly string[], flags: ScopeFlags): BulkScope 
     throw new UsageError('an empty name stands for all keys', 'say --all if that is what you want');
   }
   if (words.includes('')) throw new UsageError('a key is empty', 'check for an unset variable');
-  if (flags.start?.some(({ start, end }) => start === '' || end === '')) {
-    const hint = "omit --end for no upper bound; --escapes --start '\\0' begins at the first key";
-    throw new UsageError('--start or --end is empty', hint);
+  if (flags.start?.some(({ end }) => end === '')) {
+    throw new UsageError('--end is empty', 'omit --end for no upper bound');
   }
   if (keys.length > MAX_BULK_KEYS || ranges.length > MAX_BULK_RANGES) {
     const message = `more than ${MAX_BULK_KEYS} keys or ${MAX_BULK_RANGES} folders and ranges`;

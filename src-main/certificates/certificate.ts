@@ -1,9 +1,17 @@
-import { createHash, generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
+import {
+  createHash,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+  sign,
+} from 'node:crypto';
 import { isIP } from 'node:net';
 import { der, oid, sequence, Tag, time } from './der.ts';
 
 const DAY_MS = 86_400_000;
 const ECDSA_WITH_SHA256 = sequence(oid('1.2.840.10045.4.3.2'));
+export const AUTHORITY_KEY_ID = '2.5.29.35';
 
 /** Who signs certificates. */
 export interface Issuer {
@@ -47,7 +55,7 @@ export function makeCertificate(wish: CertificateWish): MadeCertificate {
     sequence(time(from), time(new Date(from.getTime() + wish.days * DAY_MS))),
     name,
     spki,
-    der(0xa3, sequence(...extensions(wish, spki))),
+    der(0xa3, sequence(...extensions(wish, privateKey, issuer.key))),
   );
   return {
     name,
@@ -78,7 +86,11 @@ function nameOf(commonName: string | undefined): Buffer {
     : sequence(organization, part('2.5.4.3', commonName));
 }
 
-function extensions({ hosts = [], isAuthority = false }: CertificateWish, spki: Buffer): Buffer[] {
+function extensions(
+  { hosts = [], isAuthority = false }: CertificateWish,
+  key: KeyObject,
+  issuerKey: KeyObject,
+): Buffer[] {
   const extension = (id: string, value: Buffer, critical = false) =>
     sequence(
       oid(id),
@@ -91,7 +103,9 @@ function extensions({ hosts = [], isAuthority = false }: CertificateWish, spki: 
   const list = [
     extension('2.5.29.19', isAuthority ? sequence(yes) : sequence(), true),
     extension('2.5.29.15', der(Tag.BIT_STRING, usage), true),
-    extension('2.5.29.14', der(Tag.OCTET_STRING, createHash('sha1').update(spki).digest())),
+    extension('2.5.29.14', der(Tag.OCTET_STRING, keyIdOf(key))),
+    // Strict verifiers, such as Python 3.13, reject a certificate without it.
+    extension(AUTHORITY_KEY_ID, sequence(der(0x80, keyIdOf(issuerKey)))),
   ];
   if (!isAuthority) {
     // serverAuth, clientAuth
@@ -100,6 +114,12 @@ function extensions({ hosts = [], isAuthority = false }: CertificateWish, spki: 
   }
   if (hosts.length > 0) list.push(extension('2.5.29.17', sequence(...hosts.map(generalName))));
   return list;
+}
+
+/** Existing authorities have this subject key identifier, so the formula must not change. */
+function keyIdOf(privateKey: KeyObject): Buffer {
+  const spki = createPublicKey(privateKey).export({ type: 'spki', format: 'der' });
+  return createHash('sha1').update(spki).digest();
 }
 
 function generalName(host: string): Buffer {

@@ -1,7 +1,12 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type CertificateWish, makeCertificate } from '../certificates/certificate.ts';
+import {
+  AUTHORITY_KEY_ID,
+  type CertificateWish,
+  makeCertificate,
+} from '../certificates/certificate.ts';
+import { oid } from '../certificates/der.ts';
 import { issuerFrom } from '../certificates/issuer.ts';
 import { systemErrorCode, writeFileAtomic } from './atomic-file.ts';
 import type { ClusterDefinition } from './definition.ts';
@@ -121,7 +126,9 @@ function isGood(pem: string | null, authority: X509Certificate): boolean {
   if (pem === null) return false;
   const certificate = new X509Certificate(pem);
   const leftMs = Date.parse(certificate.validTo) - Date.now();
-  return leftMs > RENEWED_BEFORE_MS && certificate.checkIssued(authority);
+  // Earlier releases left this extension out.
+  const namesAuthorityKey = certificate.raw.includes(oid(AUTHORITY_KEY_ID));
+  return leftMs > RENEWED_BEFORE_MS && namesAuthorityKey && certificate.checkIssued(authority);
 }
 
 async function readText(file: string): Promise<string | null> {

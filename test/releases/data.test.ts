@@ -1,4 +1,5 @@
 /** Opens what every release has written with today's build, and misses nothing. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,6 +9,7 @@ import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
 import { AuthService } from '../../src-main/proto/etcd/auth.ts';
+import { hasOpenssl } from '../../src-main/remote/testing/certificates.ts';
 import { ROOT } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { type Answers, keysOfUp } from './answers.ts';
@@ -25,6 +27,7 @@ import {
   PROXY_PORT,
   SECURED,
   SECURED_QUESTIONS,
+  tlsFolder,
 } from './secured.ts';
 import { commandShapes, missing, shapeOf } from './shapes.ts';
 
@@ -73,6 +76,13 @@ describe.each(RELEASES.map(({ name }) => name))('what release %s wrote', (releas
 
     it.each(Object.entries(SECURED_QUESTIONS))('has its %s', async (name, ask) => {
       expect(await ask(app)).toMatchObject(then.secured?.[name]);
+    });
+
+    it.runIf(hasOpenssl)('renews its certificates so that strict verifiers accept them', () => {
+      const files = ['node.pem', 'client.pem', 'program.pem'];
+      const args = ['verify', '-x509_strict', '-CAfile', 'ca.pem', ...files];
+      const output = execFileSync('openssl', args, { cwd: tlsFolder(home), encoding: 'utf8' });
+      expect(output).toBe(files.map((file) => `${file}: OK\n`).join(''));
     });
 
     it.each([

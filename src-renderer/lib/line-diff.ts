@@ -1,4 +1,5 @@
-/** What differs between two texts, line by line (Myers, "An O(ND) Difference Algorithm", 1986). */
+/** Compares two texts line by line, and lays out the differences as rows. */
+import { diffArrays } from 'diff';
 
 /** Lines [aFrom, aTo) of the one stand where lines [bFrom, bTo) of the other do. */
 export interface Hunk {
@@ -39,77 +40,21 @@ export function compareLines(a: readonly string[], b: readonly string[]): LineDi
   if (head === aTo && head === bTo) return { hunks: [], gaveUp: false };
   const whole: Hunk = { aFrom: head, aTo, bFrom: head, bTo };
   if (head === aTo || head === bTo) return { hunks: [whole], gaveUp: false };
-  const [left, right] = interned(a.slice(head, aTo), b.slice(head, bTo));
-  const trace = search(left, right);
-  return trace === null
-    ? { hunks: [whole], gaveUp: true }
-    : { hunks: hunksOf(trace, left, right, head), gaveUp: false };
-}
-
-/** Equal lines get equal numbers, which compare faster than text. */
-function interned(a: readonly string[], b: readonly string[]): [Int32Array, Int32Array] {
-  const numbers = new Map<string, number>();
-  const numberOf = (line: string) => {
-    const known = numbers.get(line);
-    if (known !== undefined) return known;
-    numbers.set(line, numbers.size);
-    return numbers.size - 1;
-  };
-  return [Int32Array.from(a, numberOf), Int32Array.from(b, numberOf)];
-}
-
-/** The furthest reaching paths for 0, 1, 2, … edits; null if more than MAX_EDITS are needed. */
-function search(a: Int32Array, b: Int32Array): Int32Array[] | null {
-  const max = Math.min(a.length + b.length, MAX_EDITS);
-  const middle = max + 1;
-  const furthest = new Int32Array(2 * max + 3);
-  const trace: Int32Array[] = [];
-  for (let edits = 0; edits <= max; edits++) {
-    // Diagonals -edits-1 to edits+1, as they were before this round.
-    trace.push(furthest.slice(middle - edits - 1, middle + edits + 2));
-    for (let k = -edits; k <= edits; k += 2) {
-      const down = furthest[middle + k + 1] ?? 0;
-      const right = (furthest[middle + k - 1] ?? 0) + 1;
-      let x = k === -edits || (k !== edits && right <= down) ? down : right;
-      while (x < a.length && x - k < b.length && a[x] === b[x - k]) x++;
-      furthest[middle + k] = x;
-      if (x >= a.length && x - k >= b.length) return trace;
-    }
-  }
-  return null;
-}
-
-/** Walks the paths backwards and gathers the edits that follow upon each other. */
-function hunksOf(trace: Int32Array[], a: Int32Array, b: Int32Array, offset: number): Hunk[] {
+  const options = { maxEditLength: MAX_EDITS };
+  const changes = diffArrays(a.slice(head, aTo), b.slice(head, bTo), options);
+  if (changes === undefined) return { hunks: [whole], gaveUp: true };
   const hunks: Hunk[] = [];
-  let x = a.length;
-  let y = b.length;
-  for (let edits = trace.length - 1; edits > 0; edits--) {
-    const before = trace[edits] as Int32Array;
-    const at = (diagonal: number) => before[diagonal + edits + 1] ?? 0;
-    const k = x - y;
-    const isDown = k === -edits || (k !== edits && at(k - 1) + 1 <= at(k + 1));
-    const previousK = isDown ? k + 1 : k - 1;
-    const fromX = at(previousK);
-    const fromY = fromX - previousK;
-    const toX = isDown ? fromX : fromX + 1;
-    const toY = isDown ? fromY + 1 : fromY;
-    const next = hunks.at(-1);
-    if (next !== undefined && next.aFrom === toX + offset && next.bFrom === toY + offset) {
-      next.aFrom = fromX + offset;
-      next.bFrom = fromY + offset;
-    } else {
-      hunks.push({
-        aFrom: fromX + offset,
-        aTo: toX + offset,
-        bFrom: fromY + offset,
-        bTo: toY + offset,
-      });
-    }
-    x = fromX;
-    y = fromY;
+  let [aAt, bAt] = [head, head];
+  for (const { added, removed, count } of changes) {
+    const [aFrom, bFrom] = [aAt, bAt];
+    if (!added) aAt += count;
+    if (!removed) bAt += count;
+    if (!added && !removed) continue;
+    const last = hunks.at(-1);
+    if (last?.aTo === aFrom && last.bTo === bFrom) Object.assign(last, { aTo: aAt, bTo: bAt });
+    else hunks.push({ aFrom, aTo: aAt, bFrom, bTo: bAt });
   }
-  return hunks.reverse();
+  return { hunks, gaveUp: false };
 }
 
 export interface DiffRow {

@@ -174,7 +174,7 @@ export const RULES = [
       'src-renderer/styles/',
       'src-main/contract/',
     ],
-    packages: ['svelte', '@msgpack/msgpack', '@fontsource-variable/*'],
+    packages: ['svelte', 'diff', '@msgpack/msgpack', '@fontsource-variable/*'],
   },
 ];
 

@@ -7,6 +7,7 @@ import { splitAddresses } from './addresses.ts';
 import { dialectOf, POSIX, UNKNOWN } from './paste/dialects.ts';
 import { documentSources } from './paste/document.ts';
 import { envFileAsScript } from './paste/env-file.ts';
+import { ETCD_URL } from './paste/options.ts';
 import { choose, type Pasted, resolve } from './paste/resolve.ts';
 import { ScriptReader } from './paste/script.ts';
 import type { Source } from './paste/settings.ts';
@@ -108,9 +109,9 @@ function readScript(text: string): Reading {
   };
 }
 
-/** Among other words, only one with a scheme or a port is meant as an address. */
+/** Among other words, only one with a scheme or a port is meant as an address. A link to a page is not. */
 function isSurelyAddress(word: string): boolean {
-  if (/^https?:\/\//i.test(word)) return true;
+  if (/^https?:\/\//i.test(word)) return !/\/\/[^/]+\/\w/.test(word) || ETCD_URL.test(word);
   return (
     /[\w\]]:\d{2,}\/?$/.test(word) &&
     !word.includes(UNKNOWN) &&

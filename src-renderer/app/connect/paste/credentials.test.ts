@@ -35,6 +35,21 @@ describe('a user and a password', () =>
       `${CTL} --user ann:pw; echo --user bob:x`,
       `${CTL} --user ann:pw>out 2>&1 # --user bob:x`,
       `root@host:~# ${CTL} --user ann:pw`,
+      ...[
+        '  501  ',
+        ' 7  2026-01-02 10:11:12 ',
+        'sh-4.4# ',
+        '/ # ',
+        '➜  ops git:(main) ✗ ',
+        '❯ ',
+      ].map(
+        (prompt) =>
+          `${prompt}export ${ENV}\n${prompt}export ETCDCTL_USER=ann:pw\n${prompt}etcdctl get a`,
+      ),
+      `${CTL} –user ann:pw`,
+      `PS C:\\> ${CTL} \`\n>> --user ann:pw`,
+      `$env:${SKIP} = "true"\nRemove-Item Env:${SKIP}\n${CTL} --user ann:pw`,
+      `kind: CalicoAPIConfig\nspec:\n  datastoreType: etcdv3\n  etcdEndpoints: ${A}\n  etcdUsername: ann\n  etcdPassword: pw`,
       `$ export ${ENV}\n$ etcdctl --user ann:pw get a`,
       `Here's the command:\n\`\`\`sh\n${CTL} --user 'ann:pw'\n\`\`\``,
       `--endpoints ${A} --user ann:pw`,
@@ -239,6 +254,16 @@ describe('certificates', () =>
       `k3s server --datastore-endpoint=${A},https://b:2379 --datastore-cafile=/ca`,
       { addresses: [A, 'https://b:2379'], ca: '/ca' },
     ],
+    [
+      `curl -sfL https://get.k3s.io | sh -s - server --datastore-endpoint=${A} --datastore-cafile=/ca`,
+      { ca: '/ca' },
+    ],
+    [
+      `curl -k https://get.k3s.io | INSTALL_K3S_EXEC="--datastore-endpoint ${A} --datastore-cafile /ca" sh -`,
+      { ca: '/ca' },
+    ],
+    [`curl -sfL https://get.k3s.io | K3S_DATASTORE_ENDPOINT=${A} sh -`, {}],
+    ['curl -sfL https://get.k3s.io | sh -', { addresses: [] }],
     [`curl -E /c.p12:word ${A}`, { cert: '/c.p12', passphrase: 'word' }],
     [`${CTL} --cacert ~/ca.pem`, { ca: '~/ca.pem' }],
     [`${CTL} --cacert C:\\pki\\ca.pem`, { ca: 'C:\\pki\\ca.pem' }],
@@ -253,6 +278,9 @@ describe('addresses', () =>
     [`- ${A}\n- b:1`, { addresses: [A, 'b:1'] }],
     [`["${A}", "b:1"]`, { addresses: [A, 'b:1'] }],
     [`Endpoint: ${A}`, {}],
+    [`Connect to ${A}, and see https://etcd.io/docs/ for details`, {}],
+    ['git clone https://ann:pw@example.com/config.git', { addresses: [] }],
+    ['curl https://etcd.example.com', { addresses: ['https://etcd.example.com'] }],
     [`etcdctl --endpoints b:1 --user bob:x get a\n${CTL} get a`, { isAmbiguous: true }],
     [
       `services:\n  a:\n    command: etcd --advertise-client-urls ${A}\n  b:\n    command: etcd --advertise-client-urls b:1`,

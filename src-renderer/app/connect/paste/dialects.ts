@@ -73,11 +73,19 @@ const POSIX_EXPANSIONS: readonly Rule[] = [
 export const POSIX: Dialect = {
   command: [
     // Prompts, and words of a sentence such as "Here's the command", whose apostrophe opens no quote.
-    [/(?:\[?[\w.-]+@[\w.-]+[: ][^\s$#]*)[$#] |[$%>] /y, 'skip'],
+    [/(?:\[?[\w.-]+@[\w.-]+[: ][^\s$#]*|(?:ba)?sh-[\d.]+|[/~][\w./-]* )[$#] |[$%>❯] /y, 'skip'],
+    [/➜ +\S+ (?:git:\(\S+\) (?:✗ )?)?/y, 'skip'],
     [/[A-Za-z ,]+'(?:s|t|re|ll|ve|d|m)(?= )/y, 'skip'],
+    // The number and time that `history` prints.
+    [/\d+\*? +(?:[\d/-]+ [\d:]+ )?/y, 'skip'],
   ],
-  // Copying often leaves spaces after a continuation, or joins its lines.
-  word: [COMMENT, [/\\[ \t]+(?:\n|(?=--))/y, 'skip']],
+  word: [
+    COMMENT,
+    // Copying often leaves spaces after a continuation, or joins its lines.
+    [/\\[ \t]+(?:\n|(?=--))/y, 'skip'],
+    // A word processor replaces two hyphens with a dash.
+    [/[–—](?=(?:endpoints|user|password|(?:ca)?cert|key)[= ])/y, () => '--'],
+  ],
   unquoted: [
     [/\\\n(?:> )?/y, 'skip'],
     [/\\(.)/y, group],
@@ -108,6 +116,10 @@ const POWERSHELL_EXPANSIONS: readonly Rule[] = [
 export const POWERSHELL: Dialect = {
   command: [
     [/PS [^>\n]*> ?|<#.*?#>/sy, 'skip'],
+    [
+      /(?:Remove-Item|ri|rm|del) +(?:-Path +)?["']?Env:[\\/]?(\w+)[^;\n]*/iy,
+      (match) => `${match[1]}=`,
+    ],
     // Only one string, number or variable is a value. Anything else is a command or an expression.
     [
       /\$(?:env:)?(\w+) *= *(?=(?:'(?:''|[^'])*'|"(?:`.|""|[^"`])*"|\d+|\$[\w:]+)(?: *(?:[;\n}]|$)| +#))/iy,
@@ -117,7 +129,7 @@ export const POWERSHELL: Dialect = {
   ],
   word: [COMMENT, [/@?\([^()]*\)/y, unknown]],
   unquoted: [
-    [/` *\n/y, 'gap'],
+    [/` *\n(?:>> )?/y, 'gap'],
     [/'((?:''|[^'])*)'/y, ([, text = '']) => text.replaceAll("''", "'")],
     ...[OPEN_QUOTE, QUOTE, SPACE, PLACEHOLDER, REDIRECTION, ...POWERSHELL_EXPANSIONS],
     [/[\n;&|{}]/y, 'end'],

@@ -71,10 +71,11 @@ export function etcdctlSettings(args: readonly string[]): Settings {
 
 const CURL_VALUES =
   /^(?:[AbcCdDeEFHKmoPQrtTuUwxXyYz]|url|user|(?:ca)?cert|key|pass|data(?:-.*)?|json|header|request|output|resolve|connect-to|(?:pre|no)?proxy|proxy-(?:user|(?:ca)?cert|key|pass|header)|socks.*|referer|write-out)$/;
-const ETCD_URL =
-  /^(?:https?:\/\/)?[^/]+(?::2379(?:\/.*)?|\/?|\/(?:v[23](?:alpha|beta)?\/.*|(?:version|health|metrics)(?:\?.*)?))$/;
+/** A URL with etcd's port or one of its paths, or without a path but with a port or "etcd" in its host name. */
+export const ETCD_URL =
+  /^(?:https?:\/\/)?[^/]+(?::2379(?:\/.*)?|(?::\d+|\0|(?<=etcd[^/]*))\/?|\/(?:v[23](?:alpha|beta)?\/.*|(?:version|health|metrics)(?:\?.*)?))$/;
 
-/** Returns nothing for a request that is not addressed to etcd, such as the download of a release. */
+/** Returns nothing for a request that is not addressed to etcd, such as the download of a release or an installer. */
 export function curlSettings(args: readonly string[]): Settings {
   const { flags, operands } = parseOptions(args, CURL_VALUES);
   const last = (names: RegExp) => flags.findLast(([name]) => names.test(name));

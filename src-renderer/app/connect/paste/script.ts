@@ -124,7 +124,13 @@ export class ScriptReader {
 
   #shell(args: readonly string[], variables: Variables): void {
     const at = args.findIndex((arg) => /^-[a-z]*c[a-z]*$/.test(arg));
-    this.read(at < 0 ? '' : (args[at + 1] ?? ''), POSIX, variables);
+    if (at >= 0) {
+      this.read(args[at + 1] ?? '', POSIX, variables);
+      return;
+    }
+    // An installer that is piped into a shell gets its flags as arguments, or in k3s's case from a variable.
+    const installed = variables.get('INSTALL_K3S_EXEC')?.split(/\s+/) ?? [];
+    this.#other(['installer', ...installed, ...args], variables, true);
   }
 
   /** Everything before `--` is kubectl's, wherever it stands. */

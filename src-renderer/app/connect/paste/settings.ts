@@ -51,8 +51,9 @@ const SERVER: Names = [
   ['key', /^keyfile$/],
 ];
 
-/** `--etcd-servers`, `--datastore-cafile`, `ETCD_CA_CERT_FILE`, `PATRONI_ETCD3_USERNAME`. */
-const EMBEDDED = /^(?:[a-z\d]+_)*?(?:etcd3?|datastore)[-_.]/i;
+/** `--etcd-servers`, `--datastore-cafile`, `ETCD_CA_CERT_FILE`, `PATRONI_ETCD3_USERNAME`, Calico's `etcdEndpoints`. */
+const EMBEDDED =
+  /^(?:[a-z\d]+_)*?(?:etcd3?|datastore)[-_.]|^etcd(?=endpoints|username|password|(?:cacert|cert|key)file)/i;
 
 function pick(entries: Entries, names: Names): Settings {
   const settings: Settings = {};

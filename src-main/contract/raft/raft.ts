@@ -120,8 +120,10 @@ export interface RaftEventView {
   withinMs?: number;
   /** The change of leader was not observed. It took place at most this long before `atMs`. */
   electedWithinMs?: number;
-  /** For 'unreachable': the member may still run, but is slow or being defragmented by this app. */
-  cause?: 'timeout' | 'defragmentation';
+  /** For 'leaderKnown': the cluster was restored or re-created, so earlier terms are not comparable. */
+  isReplaced?: true;
+  /** For 'unreachable': this app is defragmenting the member. */
+  cause?: 'defragmentation';
 }
 
 export interface RaftView {

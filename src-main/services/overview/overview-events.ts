@@ -93,7 +93,6 @@ function reachChange(was: MemberFacts, is: MemberFacts): NewEvent | null {
   if (is.status === null && is.error !== null && was.error === null) {
     const text = `${is.name} does not answer: ${is.error}`;
     const detail: NewEvent['detail'] = { error: is.error };
-    if (is.isSlow) detail.timeout = 1;
     if (is.isDefragmenting) detail.defragmenting = 1;
     return { node: is.name, kind: 'unreachable', text, detail };
   }

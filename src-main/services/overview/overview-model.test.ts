@@ -256,7 +256,7 @@ describe('changesOf', () => {
     const busy = seen({ slow: true });
     const members = busy.members.map((one) => ({ ...one, isDefragmenting: true }));
     expect(changesOf(seen(up), { ...busy, members }, null)).toMatchObject([
-      { kind: 'unreachable', detail: { timeout: 1, defragmenting: 1 } },
+      { kind: 'unreachable', detail: { defragmenting: 1 } },
     ]);
   });
 

@@ -65,6 +65,12 @@ it('keeps the duration of each election, even if a term repeats after a restore'
   expect(withDurations(reported, events)).toEqual(seen);
 });
 
+it('marks the first leader after a restore', () => {
+  const restored = { ...event(7, 'leader', 'n3'), detail: { term: 2, unseen: 1, replaced: 1 } };
+  const marked = eventsSeen([restored, ...EVENTS], () => null).filter((one) => one.isReplaced);
+  expect(marked).toMatchObject([{ kind: 'leaderKnown', node: 'n3', term: 2 }]);
+});
+
 it('gives each of them an id of its own', () => {
   const ids = eventsSeen(EVENTS, () => null).map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);

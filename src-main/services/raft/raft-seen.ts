@@ -61,7 +61,9 @@ export function eventsSeen(
       leader = node;
       if (isTold(node)) continue;
       // It led when the app began to look: when it was elected is not known.
-      if (detail.unseen === 1) add(node, { kind: 'leaderKnown', role: 'leader', member: node });
+      const known = { kind: 'leaderKnown', role: 'leader', member: node } as const;
+      if (detail.replaced === 1) add(node, { ...known, isReplaced: true });
+      else if (detail.unseen === 1) add(node, known);
       else add(node, { kind: 'role', role: 'leader', ...durations });
     }
   }
@@ -91,8 +93,7 @@ export function withDurations(
 }
 
 function causeOf({ detail }: ClusterEvent): Pick<RaftEventView, 'cause'> {
-  if (detail.defragmenting === 1) return { cause: 'defragmentation' };
-  return detail.timeout === 1 ? { cause: 'timeout' } : {};
+  return detail.defragmenting === 1 ? { cause: 'defragmentation' } : {};
 }
 
 type Durations = Pick<RaftEventView, 'noLeaderMs' | 'withinMs' | 'electedWithinMs'>;

@@ -175,7 +175,7 @@ describe('the sentence of a remote cluster', () => {
     const silent = (isDefragmenting: boolean) =>
       overview([far('m1', { reach: 'silent', isDefragmenting })], { leader: null });
     expect(say(cluster, silent(false))).toBe(
-      'Not responding. No member has reported a change of leader.',
+      'Not responding. No member reports that the leader is missing.',
     );
     expect(say(remote('unreachable'), silent(true))).toContain('Raftdeck is defragmenting m1');
   });

@@ -23,7 +23,10 @@ function toneOf({ kind, role }: RaftEventView): EventLine['tone'] {
 const lines = $derived(
   events
     // A leader's own event says already that it won.
-    .filter(({ kind, member, node }) => kind !== 'leaderKnown' || member !== node)
+    .filter(
+      ({ kind, member, node, isReplaced }) =>
+        kind !== 'leaderKnown' || member !== node || isReplaced,
+    )
     .map(
       (event): EventLine => ({
         ...event,

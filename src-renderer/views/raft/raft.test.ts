@@ -244,7 +244,7 @@ describe('the timeline', () => {
       const silence = [
         event(60_000, 'n1', { kind: 'reachable' }),
         ...between,
-        event(40_000, 'n1', { kind: 'unreachable', cause: 'timeout' }),
+        event(40_000, 'n1', { kind: 'unreachable' }),
         event(20_000, 'n1', { kind: 'leaderKnown', member: 'n1' }),
       ];
       const [n1] = lanesOf(view({ events: silence, atMs: 100_000 }), 100_000);

@@ -126,6 +126,7 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
       return w(words[role], { term });
     }
     case 'leaderKnown':
+      if (event.isReplaced) return w('evLeaderReplaced', { term });
       return member === node ? w('evLeaderSelf', { term }) : w('evLeaderKnown', { member, term });
     case 'leaderLost':
       if (event.member === null) return w('evReportsNoLeader');

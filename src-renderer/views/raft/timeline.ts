@@ -66,8 +66,9 @@ function roleAfter(
     case 'stopped':
     case 'paused':
       return 'down';
+    // A cut tunnel refuses connections just as a stopped member does.
     case 'unreachable':
-      return event.cause === undefined ? 'down' : 'unknown';
+      return 'unknown';
     case 'resumed':
     case 'reachable':
       return held;
@@ -80,7 +81,7 @@ function roleAfter(
 function roleBefore(first: RaftEventView | undefined, quiet: NodeRole): NodeRole | null {
   if (first?.kind === 'started') return null;
   if (first?.kind === 'leaderLost' && first.member === first.node) return 'leader';
-  return first?.kind === 'reachable' ? 'down' : quiet;
+  return first?.kind === 'reachable' ? 'unknown' : quiet;
 }
 
 const ENDS: ReadonlySet<string> = new Set(['stopped', 'killed', 'crashed']);

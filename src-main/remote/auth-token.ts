@@ -1,5 +1,5 @@
 import { CodedError } from '../base/errors.ts';
-import type { RemoteError } from './errors.ts';
+import { RemoteError } from './errors.ts';
 
 /** After a refusal nobody asks again for so long, and longer each time: etcd hashes each password it is shown. */
 const REFUSAL_HOLDS_MS = 5_000;
@@ -47,8 +47,15 @@ export class TokenKeeper {
     if (refusal !== null && performance.now() - refusal.atMs < refusal.holdsMs) {
       throw refusal.error;
     }
+    const isShared = this.#signingIn !== null;
     this.#signingIn ??= this.#renew(signIn);
-    return this.#signingIn;
+    try {
+      return await this.#signingIn;
+    } catch (error) {
+      // Another caller's login went to a learner, which says nothing about this caller's member.
+      if (isShared && isLearnerRefusal(error)) return this.token(signIn, purpose);
+      throw error;
+    }
   }
 
   /** The password is not, or no longer, the user's. */
@@ -86,6 +93,10 @@ export class TokenKeeper {
       this.#signingIn = null;
     }
   }
+}
+
+function isLearnerRefusal(error: unknown): boolean {
+  return error instanceof RemoteError && error.code === 'FailedPrecondition' && error.elsewhere;
 }
 
 /** Whether a call failed only because its token is of yesterday; etcd then did nothing. */

@@ -52,7 +52,7 @@ export class TokenKeeper {
     try {
       return await this.#signingIn;
     } catch (error) {
-      // Another caller's login went to a learner, which says nothing about this caller's member.
+      // Another caller's login went to a learner, but this caller's member may accept one.
       if (isShared && isLearnerRefusal(error)) return this.token(signIn, purpose);
       throw error;
     }
@@ -95,7 +95,7 @@ export class TokenKeeper {
   }
 }
 
-function isLearnerRefusal(error: unknown): boolean {
+export function isLearnerRefusal(error: unknown): boolean {
   return error instanceof RemoteError && error.code === 'FailedPrecondition' && error.elsewhere;
 }
 

@@ -1,6 +1,7 @@
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { EndpointTest, ProfileInput } from '../../contract/clusters/profiles.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
+import { isLearnerRefusal } from '../../remote/auth-token.ts';
 import { ClusterIdentity, type Survey } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { type Endpoint, parseEndpoint } from '../../remote/endpoint.ts';
@@ -136,6 +137,7 @@ async function judgeCall(endpoint: Endpoint, error: unknown, access: Access): Pr
   const code = error instanceof CodedError ? String(error.code) : '';
   const said = errorMessage(error);
   if (error instanceof WrongClusterError) return new Finding('mixedClusters', said);
+  if (isLearnerRefusal(error)) return new Finding('other', said);
   if (code === 'Unauthenticated') {
     return new Finding(access.tokens === null ? 'authRequired' : 'authFailed', said);
   }

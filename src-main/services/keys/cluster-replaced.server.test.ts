@@ -5,8 +5,10 @@ import type { BulkProgress } from '../../contract/keys/bulk.ts';
 import type { ImportCheck } from '../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
-import { newBulk } from '../testing/bulk.ts';
+import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
+import { MAX_BULK_OPS } from './bulk/bulk-change.ts';
+import { runBulk } from './bulk/bulk-runner.ts';
 import { NO_END, RangeCursor } from './range-cursor.ts';
 
 const ALL = { key: Buffer.from([0]), rangeEnd: NO_END };
@@ -18,10 +20,10 @@ describe.runIf(hasEtcd)('when the cluster is re-created', () => {
   const fill = async () => {
     for (const key of ['a', 'b']) await etcd.put({ key: Buffer.from(key) });
   };
-  async function recreate() {
+  async function recreate(token = 'second') {
     await server.kill();
     await rm(server.dataDir, { recursive: true });
-    await server.start('--initial-cluster-token', 'second');
+    await server.start('--initial-cluster-token', token);
   }
   beforeEach(async () => {
     server = await TestEtcd.start();
@@ -40,6 +42,21 @@ describe.runIf(hasEtcd)('when the cluster is re-created', () => {
     await recreate();
     await fill();
     await expect(cursor.read(1)).rejects.toThrow(REPLACED);
+  });
+
+  it('an operation does not report success if the cluster keeps its ID and loses the first writes', async () => {
+    await fill();
+    let isRecreated = false;
+    const recreateOnce = async () => {
+      if (!isRecreated) await recreate('etcd-cluster');
+      isRecreated = true;
+    };
+    const journal = { tried: async () => {}, answered: recreateOnce };
+    const keys = Array.from({ length: 4 * MAX_BULK_OPS }, (_, i) => `k${i}`);
+    const end = await runBulk(etcd, creations(keys), { journal });
+    expect(end).toMatchObject({ ended: 'failed', transactions: 1, uncertain: MAX_BULK_OPS });
+    expect(end.error).toMatch(REPLACED);
+    expect((await etcd.range(ALL)).count).toBe(MAX_BULK_OPS);
   });
 
   it('a running import writes nothing to the new cluster', async () => {

@@ -8,7 +8,7 @@ import type { BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { LeftKey } from '../../../contract/keys/operations.ts';
 import type { TxnResponse } from '../../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
-import { isOverLimit, RemoteError } from '../../../remote/errors.ts';
+import { clusterReplaced, isOverLimit, RemoteError } from '../../../remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import {
   type BulkChange,
@@ -206,12 +206,12 @@ class BulkRun {
     let isUnsure = wasUnsure;
     const send = async () => {
       try {
-        if (isUnsure) return await sendAgain(this.#etcd, changes);
+        if (isUnsure) return await sendAgain({ txn: this.#txn }, changes);
         const txn = toTxn(changes);
-        const response = await this.#etcd.txn(txn, {});
+        const response = await this.#txn(txn);
         if (response.succeeded) return response;
         // Mostly all keys are as expected: to ask for them each time would cost a sixth more.
-        return await this.#etcd.txn({ ...txn, failure: toReads(changes) }, {});
+        return await this.#txn({ ...txn, failure: toReads(changes) });
       } catch (error) {
         if (error instanceof RemoteError && error.outcome !== 'unknown') {
           if (error.code === 'NotFound') return 'leaseEnded';
@@ -228,6 +228,15 @@ class BulkRun {
       throw error;
     }
   }
+
+  /** A cluster that is restored with the same flags keeps its ID, so only its lower revision reveals the restore. */
+  readonly #txn: BulkEtcd['txn'] = async (request, options = {}) => {
+    const response = await this.#etcd.txn(request, options);
+    if (!response.header || response.header.revision >= this.#now.revision) return response;
+    // This is not a RemoteError, so that the transaction counts as uncertain and is not sent again.
+    const { code, message, hint } = clusterReplaced();
+    throw failure(code, message, hint);
+  };
 
   async #settle(attempt: Attempt, revision: number | null): Promise<void> {
     this.#now = standingAfter(this.#now, attempt, revision);

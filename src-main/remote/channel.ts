@@ -22,6 +22,7 @@ import {
   RangeRequest,
   type ResponseHeader,
   StatusRequest,
+  TxnRequest,
 } from '../proto/etcd/rpc.ts';
 import { Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { isStaleToken, mayBeStaleToken, type TokenKeeper } from './auth-token.ts';
@@ -180,6 +181,7 @@ export class EndpointChannel implements Disposable {
     return identify({
       client: transport.client,
       status: () => this.#sendOn(transport, MaintenanceService.status, request, limits, null),
+      emptyTxn: () => this.#sendOn(transport, KVService.txn, TxnRequest.create(), limits, null),
       deadline: performance.now() + timeoutMs,
       endpoint: this.endpoint.address,
     });

@@ -209,6 +209,23 @@ describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path)
       expect(methods.filter((name) => name !== 'Watch')).toEqual(['Status']);
     },
   );
+
+  it.runIf(path)('is recognized behind a gRPC proxy before any login', async () => {
+    const options = { command: [path ?? ''] as const, args: ['--bcrypt-cost=4'] };
+    const [own, other] = await Promise.all([start(options), start(options)]);
+    const proxy = await TestFront.grpcProxy([other.clientUrl], options.command);
+    onTestFinished(() => proxy.dispose());
+    ctl(other, 'user', 'add', 'root:secret');
+    ctl(other, 'auth', 'enable');
+    const { conflict } = await surveyAddresses([own.clientUrl, proxy.url], new Access(SLOW));
+    expect(conflict?.message).toMatch(/belong to different clusters/);
+    const user = { name: 'root', password: 'secret' };
+    const { connection } = open([own.clientUrl, proxy.url], idOf(own), { user });
+    const methods = await methodsReceivedDuring(other, () =>
+      expect(connection.putAt(proxy.url, { key })).rejects.toThrow(FOREIGN),
+    );
+    expect(methods).not.toContain('Authenticate');
+  });
 });
 
 describe.runIf(hasEtcd)('a cluster that is re-created', () => {

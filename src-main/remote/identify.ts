@@ -9,10 +9,14 @@ import {
 import { leaderMetadata, notSent } from './call-parts.ts';
 import { type RemoteError, toRemoteError } from './errors.ts';
 
+type WithHeader = { header?: ResponseHeader | undefined };
+
 export interface IdentifyOptions {
   client: Client;
   /** Sends an anonymous Status request on `client`. */
-  status: () => Promise<{ header?: ResponseHeader | undefined }>;
+  status: () => Promise<WithHeader>;
+  /** Sends an anonymous transaction without operations on `client`. */
+  emptyTxn: () => Promise<WithHeader>;
   /** By performance.now(). */
   deadline: number;
   /** host:port, for errors. */
@@ -21,26 +25,24 @@ export interface IdentifyOptions {
 
 /**
  * Returns a response header of the server. Its cluster ID is 0 if the server does not reveal it before a login, which
- * applies to learners and gRPC proxies of recent etcd versions with auth enabled. A learner accepts no writes, and the
- * response to the login identifies a proxy. Throws a RemoteError with the outcome "unsent".
+ * applies to learners of recent etcd versions with auth enabled. A learner accepts no writes and no logins. Throws a
+ * RemoteError with the outcome "unsent".
  */
 export async function identify(options: IdentifyOptions): Promise<ResponseHeader> {
-  const { client, status, deadline, endpoint } = options;
-  const failureOf = (error: unknown) => toRemoteError(error, { endpoint, method: 'Status' });
-  try {
-    const { header } = await status().catch((error: unknown) => {
-      if (!needsLogin(failureOf(error))) throw error;
-      return rejectedWatch(client, deadline);
-    });
-    return header ?? ResponseHeader.create();
-  } catch (thrown) {
-    const error = failureOf(thrown);
-    const isLearner = error.code === 'FailedPrecondition';
-    if (isLearner || needsLogin(error) || error.code === 'Unsupported') {
-      return ResponseHeader.create();
+  const { client, status, emptyTxn, deadline, endpoint } = options;
+  // A gRPC proxy hides the header of a rejected watch, but passes on an empty transaction, which needs no permission.
+  for (const request of [status, () => rejectedWatch(client, deadline), emptyTxn]) {
+    try {
+      const { header } = await request();
+      if (header?.clusterId || request === status) return header ?? ResponseHeader.create();
+    } catch (thrown) {
+      const error = toRemoteError(thrown, { endpoint, method: 'Status' });
+      const isLearner = error.code === 'FailedPrecondition';
+      if (isLearner || error.code === 'Unsupported') break;
+      if (!needsLogin(error)) throw notSent(error);
     }
-    throw notSent(error);
   }
+  return ResponseHeader.create();
 }
 
 function needsLogin({ code }: RemoteError): boolean {
@@ -51,7 +53,7 @@ function needsLogin({ code }: RemoteError): boolean {
  * With auth enabled, recent etcd versions reject anonymous calls with a bare status. A watch is the exception: it is
  * rejected inside its stream, with a full header, even without a quorum.
  */
-function rejectedWatch(client: Client, deadline: number): Promise<Pick<WatchResponse, 'header'>> {
+function rejectedWatch(client: Client, deadline: number): Promise<WithHeader> {
   const { path, requestSerialize, responseDeserialize } = WatchService.watch;
   return new Promise((resolve, reject) => {
     const stream = client.makeBidiStreamRequest(

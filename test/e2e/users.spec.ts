@@ -136,7 +136,7 @@ test(
     await expect(page.getByTestId('role-loses')).toContainText('Change, not read');
     await save.click();
     await expect(dialog.getByRole('alert')).toContainText(
-      `Another client changed the permission on ${range}`,
+      `The permission on ${range} has changed since the role was loaded`,
     );
     await expectAccessible(page, 'users-dialog');
     await screenshots(page, 'users-conflict');

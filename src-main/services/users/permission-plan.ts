@@ -10,7 +10,7 @@ export interface Operation {
 
 /**
  * Applies the difference between `seen` and `wanted` to `current`, and leaves each range with one entry.
- * Throws Conflict if a range that the caller changed has also been changed by another client.
+ * Throws Conflict if a range that the caller changed has also been changed by another client or an interrupted save.
  */
 export function planPermissions(
   seen: readonly Permission[],
@@ -25,7 +25,7 @@ export function planPermissions(
     if (actual?.right !== old?.right && actual?.right !== next?.right) {
       throw failure(
         'Conflict',
-        `another client changed the permission on ${rangeText(range)}, so nothing was saved`,
+        `the permission on ${rangeText(range)} has changed since the role was loaded, so nothing was saved`,
         'Reload the role and repeat your change.',
       );
     }

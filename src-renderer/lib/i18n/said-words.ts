@@ -34,8 +34,8 @@ export const SAID: Readonly<Record<string, string>> = {
     '如果该用户不存在，请重新创建，然后重新更改。',
   'Make sure that the user exists and has these roles, then repeat the change: {roles}.':
     '请确认该用户存在并拥有以下角色，然后重新更改：{roles}。',
-  'another client changed the permission on {range}, so nothing was saved':
-    '其他客户端修改了 {range} 的权限，因此未保存任何内容',
+  'the permission on {range} has changed since the role was loaded, so nothing was saved':
+    '{range} 的权限在加载角色后已发生变化，因此未保存任何内容',
   'Reload the role and repeat your change.': '请重新加载该角色，然后重新更改。',
   'another client deleted role {name}, so nothing was saved':
     '其他客户端删除了角色 {name}，因此未保存任何内容',

@@ -206,6 +206,9 @@ async function save(isWanted = false): Promise<void> {
     border-bottom: 0;
     border-radius: var(--r-1);
   }
+  .fields p + p {
+    margin-top: var(--s-2);
+  }
   @container pane (max-width: 720px) {
     .panes {
       display: block;

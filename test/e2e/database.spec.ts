@@ -91,6 +91,6 @@ test.describe('nodes on a database', () => {
     await screenshots(page, 'database-away');
     await postgres.start();
     await healthy(page);
-    await expect(page.getByTestId('events')).toContainText('The database answers again');
+    await expect(page.getByTestId('events')).toContainText('Service resumed after');
   });
 });

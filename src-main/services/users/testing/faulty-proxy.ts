@@ -81,15 +81,17 @@ export class FaultyProxy {
 
     const request = this.#upstream.request(headers).on('error', () => stream.destroy());
     stream.on('close', () => request.close(constants.NGHTTP2_CANCEL)).pipe(request);
-    const chunks: Buffer[] = [];
-    let head: IncomingHttpHeaders = {};
-    let trailers: IncomingHttpHeaders | undefined;
-    request.on('response', (received) => (head = received));
+    if (fault === 'lost response') {
+      request.resume().on('end', () => reply(UNAVAILABLE));
+      return;
+    }
+    // Responses are piped, because the client also opens streams that never end.
+    let trailers: IncomingHttpHeaders = {};
     request.on('trailers', (received) => (trailers = received));
-    request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    request.on('end', () => {
-      if (fault === 'lost response') reply(UNAVAILABLE);
-      else reply(head, trailers && Buffer.concat(chunks), trailers);
+    request.on('response', (head) => {
+      if (stream.destroyed || 'grpc-status' in head) return reply(head);
+      stream.respond(head, { waitForTrailers: true });
+      request.pipe(stream.once('wantTrailers', () => stream.sendTrailers(trailers)));
     });
   }
 }

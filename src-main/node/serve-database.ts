@@ -19,6 +19,7 @@ const RESET_MESSAGES: Record<ResetCause, string> = {
   lost: 'the database has lost committed changes, perhaps in a failover',
   unverified:
     'cannot verify that the database has all committed changes, because they were compacted',
+  replaced: 'the tables were replaced, perhaps by a restore; waiting until they are complete',
   undecodable: 'stopped serving because the access settings cannot be decoded',
 };
 

@@ -61,8 +61,9 @@ export class Admission {
   async verify(session: Session): Promise<void> {
     const known = this.handover;
     if (known === undefined) return;
-    const { instance, mismatch } = await compareHistory(session, known);
+    const { instance, table, mismatch } = await compareHistory(session, known);
     if (mismatch !== undefined) throw this.#seen.reset(mismatch.reason, mismatch.cause);
     this.#instance = instance;
+    this.#seen.acceptTable(table);
   }
 }

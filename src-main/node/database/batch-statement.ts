@@ -18,7 +18,7 @@ import { decodeLease } from '../storage/schema/small-tables.ts';
 import type { Applied } from './applying.ts';
 import { arrayOf, type Element } from './binary.ts';
 import { prepared, type SqlValue, type Statement } from './connections.ts';
-import type { Head } from './head.ts';
+import { HEAD_TABLE, type Head } from './head.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 import { encodeEvents, isMove, type LogEvent, withoutInnerVersions } from './log-events.ts';
 import { SETTINGS } from './settings.ts';
@@ -247,7 +247,9 @@ export function statementOf(
     `compacted = ${statement.value(compacted)}`,
   ];
   // A restored database can reach the same turn again, but the revision is advanced then.
-  const seen = `turn = ${statement.value(head.turn)} AND revision = ${statement.value(head.revision)}`;
+  const seen =
+    `turn = ${statement.value(head.turn)} AND revision = ${statement.value(head.revision)} ` +
+    `AND ${HEAD_TABLE} = ${statement.value(head.table)}`;
   addKeys(statement, changesOf(rows.events));
   addLeases(statement, rows);
   if (addSettings(statement, rows)) set.push('settings = turn + 1');

@@ -35,6 +35,7 @@ describe.skipIf(!hasPostgres)('a write whose answer is lost is done once', () =>
     cable.cut(true);
 
     postgres.sql(`UPDATE head SET turn = turn + ${turns}`);
+    await put(b, 'other');
     const { revision } = await put(b, 'other');
     await b.propose<'compaction'>({ $case: 'compaction', value: { revision, physical: true } });
     await b.reads.compacted(revision);

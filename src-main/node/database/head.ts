@@ -15,6 +15,8 @@ export interface Head {
    * revisions twice, but a batch id is random and so belongs to one history.
    */
   lastBatch: string;
+  /** The OID of the table `head`. It changes when a dump is restored, also under open connections. */
+  table: number;
 }
 
 export const HEAD_MISSING = 'the database has lost the head of the cluster';
@@ -22,11 +24,12 @@ export const HEAD_MISSING = 'the database has lost the head of the cluster';
 /** An expression for `lastBatch`, over a row of `log`. */
 export const BATCH_NAME = "concat_ws(' ', log.last, log.turn, log.batch)::bytea";
 export const LAST_BATCH: string = `(SELECT ${BATCH_NAME} FROM log ORDER BY last DESC, turn DESC LIMIT 1)`;
+export const HEAD_TABLE = 'head.tableoid::int4';
 /** The columns that `decodeHead` reads. */
-export const HEAD_COLUMNS: string = `turn, revision, compacted, settings, ${LAST_BATCH}`;
+export const HEAD_COLUMNS: string = `turn, revision, compacted, settings, ${LAST_BATCH}, ${HEAD_TABLE}`;
 
 export function isSameHead(a: Head, b: Head): boolean {
-  return a.turn === b.turn && a.lastBatch === b.lastBatch;
+  return a.turn === b.turn && a.lastBatch === b.lastBatch && a.table === b.table;
 }
 
 export function batchName(last: number, turn: number, id: string): string {
@@ -39,7 +42,8 @@ export function decodeBatchName(row: RowReader): string {
 
 export function decodeHead(row: RowReader): Head {
   const [turn, revision, compacted] = [row.number(), row.number(), row.number()];
-  return { turn, revision, compacted, settings: row.number(), lastBatch: decodeBatchName(row) };
+  const [settings, lastBatch, table] = [row.number(), decodeBatchName(row), row.int4()];
+  return { turn, revision, compacted, settings, lastBatch, table };
 }
 
 /** Most reads need only this statement. */

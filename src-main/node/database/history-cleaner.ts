@@ -47,7 +47,8 @@ export class HistoryCleaner {
     await connections.run({
       name: 'shorten',
       text: `DELETE FROM log USING head WHERE log.last < $1 AND log.turn < head.turn - ${KEPT_TURNS}`,
-      values: [revision],
+      // A watch can still resume after the preceding revision, so a node that has seen it must be able to verify its row.
+      values: [revision - 1],
     });
   }
 }

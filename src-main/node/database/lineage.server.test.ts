@@ -92,6 +92,15 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
     expect(onReset).not.toHaveBeenCalled();
   });
 
+  test('verifies its last commit if only the next revision was compacted', async () => {
+    const { late } = await disconnectAfter((node) => putKey(node, 'owner'));
+    const revision = await compactAll(await writeAgain(1));
+    // This is what the node knows after a restart of the server.
+    const previous = late.handover && { ...late.handover, instance: 'former' };
+    const next = await nodeForTest('late', url, undefined, { previous });
+    expect(next.state.revision).toBe(revision);
+  });
+
   test('resets without advancing the revision if a restored database has compacted its last commit', async () => {
     const { late, onReset, reconnect } = await disconnectAfter((node) => putKey(node, 'owner'));
     postgres.sql(
@@ -147,7 +156,7 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
     expect(postgres.sql('SELECT turn, revision FROM head')).toEqual(before);
   });
 
-  /** Removes all but the newest row of the log, and returns the revision. */
+  /** Removes all but the newest rows of the log, and returns the revision. */
   async function compactAll(node: DatabaseNode): Promise<number> {
     postgres.sql(`UPDATE head SET turn = turn + ${KEPT_TURNS}`);
     const { revision } = node.state;
@@ -155,4 +164,34 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
     await node.reads.compacted(revision);
     return revision;
   }
+});
+
+describe.skipIf(!hasPostgres)('a dump that is restored under open connections', () => {
+  const requests: Record<string, (node: DatabaseNode) => Promise<unknown>> = {
+    'a read': (node) => getValue(node, 'owner'),
+    'a write': (node) => putKey(node, 'owner', 'during'),
+  };
+
+  test.each(Object.entries(requests))('does not serve %s until it is complete', async (_, send) => {
+    const postgres = await sharedPostgres();
+    const url = postgres.database();
+    const onReset = vi.fn();
+    const node = await nodeForTest('running', url, onReset);
+    // After several puts the node writes without reading first.
+    for (let i = 0; i < 3; i++) await putKey(node, 'owner', 'kept');
+    // A parallel restore can finish all other tables before `live`.
+    postgres.sql(
+      'ALTER TABLE head RENAME TO old_head; CREATE TABLE head (LIKE old_head INCLUDING ALL); ' +
+        'INSERT INTO head TABLE old_head; DROP TABLE old_head; ' +
+        'ALTER TABLE live RENAME TO old_live; CREATE TABLE live (LIKE old_live)',
+    );
+    await expect(send(node)).rejects.toMatchObject({ code: 'Timeout' });
+    expect(onReset.mock.calls).toEqual([[expect.any(String), 'replaced']]);
+    const reopen = () => nodeForTest('running', url, undefined, { previous: node.handover });
+    await expect(reopen()).rejects.toThrow('incomplete');
+
+    postgres.sql('INSERT INTO live TABLE old_live; ALTER TABLE live ADD PRIMARY KEY (key)');
+    const next = await reopen();
+    expect([await getValue(next, 'owner'), next.state.revision]).toEqual(['kept', 4]);
+  });
 });

@@ -17,6 +17,8 @@ export interface Lineage extends ClusterIdentity {
 
 export interface Comparison {
   instance: string;
+  /** As in `Head`. */
+  table: number;
   /** Undefined if the database has everything that the node has seen. */
   mismatch: { reason: string; cause: 'lost' | 'unverified' } | undefined;
 }
@@ -52,7 +54,7 @@ export async function compareHistory(session: Session, known: Lineage): Promise<
       head.turn - KEPT_TURNS > Number(turn);
 
     const reason = isBumped ? BUMPED : divergence(known.head, head, known.head.turn);
-    comparison = { instance, mismatch: undefined };
+    comparison = { instance, table: head.table, mismatch: undefined };
     if (reason !== undefined) comparison.mismatch = { reason, cause: 'lost' };
     else if (stored !== batch && !(mayBeCompacted && instance === known.instance)) {
       comparison.mismatch = {

@@ -9,7 +9,14 @@ import { arrayOf, type RowReader } from './binary.ts';
 import { countIn, END } from './blocks.ts';
 import { prepared, type Session, type SqlValue } from './connections.ts';
 import type { Gets } from './gets.ts';
-import { decodeBatchName, HEAD_MISSING, type Head, LAST_BATCH, readHead } from './head.ts';
+import {
+  decodeBatchName,
+  HEAD_MISSING,
+  HEAD_TABLE,
+  type Head,
+  LAST_BATCH,
+  readHead,
+} from './head.ts';
 import {
   type KeysAt,
   type KnownKeys,
@@ -190,12 +197,12 @@ class LoadStatement {
 
   head(take: (head: Head) => void): void {
     this.#parts.push({
-      select: `NULL::bytea, ${LAST_BATCH}, turn, revision, 0, compacted, settings FROM head`,
+      select: `NULL::bytea, ${LAST_BATCH}, turn, revision, ${HEAD_TABLE}, compacted, settings FROM head`,
       take: (row) => {
         row.bytes();
         const [lastBatch, turn, revision] = [decodeBatchName(row), row.number(), row.number()];
-        row.int4();
-        take({ turn, revision, compacted: row.number(), settings: row.number(), lastBatch });
+        const [table, compacted, settings] = [row.int4(), row.number(), row.number()];
+        take({ turn, revision, compacted, settings, lastBatch, table });
       },
     });
   }

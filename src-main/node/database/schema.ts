@@ -112,12 +112,16 @@ export async function useSchema(session: Session, schema: string): Promise<void>
   await session.run({ text: `SET search_path = ${pg.escapeIdentifier(schema)}` });
 }
 
-/** A dump restores `head` before `setting`, and primary keys after all rows. Until then authentication would seem to be off. */
+/** A restore adds a table's primary key after its rows. Until then keys would be missing, and authentication would seem to be off. */
 export async function requireCompleteTables(session: Session): Promise<void> {
-  const keys = await session.run({
-    text: "SELECT 1 FROM pg_index WHERE indrelid = to_regclass('setting') AND indisprimary",
+  const complete = await session.run({
+    text:
+      "SELECT 1 WHERE to_regclass('setting') IS NOT NULL AND NOT EXISTS (" +
+      'SELECT FROM unnest($1::text[]) AS name JOIN pg_class AS c ON c.oid = to_regclass(name) ' +
+      "WHERE relkind = 'r' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary))",
+    values: [TABLE_NAMES],
   });
-  if (keys.length === 0)
+  if (complete.length === 0)
     throw new RefusedConnection(
       'the tables are missing or incomplete',
       'finish restoring the database',

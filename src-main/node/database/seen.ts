@@ -9,9 +9,9 @@ export const REVISION_BUMP = 1_000_000_000;
 
 /**
  * Why a node must discard its state: the database has lost commits, it may have lost commits but no longer has the log rows
- * that would show it, or its access settings cannot be decoded.
+ * that would show it, its tables were replaced and may still be incomplete, or its access settings cannot be decoded.
  */
-export type ResetCause = 'lost' | 'unverified' | 'undecodable';
+export type ResetCause = 'lost' | 'unverified' | 'replaced' | 'undecodable';
 export type OnReset = (reason: string, cause: ResetCause) => void;
 
 export const BUMPED = 'another node has noticed it and advanced the revision';
@@ -21,7 +21,7 @@ export const BUMPED = 'another node has noticed it and advanced the revision';
  * gets it, so that nothing from a different history is used.
  */
 export class Seen {
-  #head: Head = { turn: -1, revision: 1, compacted: -1, settings: -1, lastBatch: '' };
+  #head: Head = { turn: -1, revision: 1, compacted: -1, settings: -1, lastBatch: '', table: 0 };
   #isReset = false;
   readonly #onReset: OnReset;
 
@@ -52,12 +52,20 @@ export class Seen {
   saw(head: Head, from = -1): void {
     const reason = this.#isReset ? '' : divergence(this.#head, head, from);
     if (reason !== undefined) throw this.reset(reason, 'lost');
+    if (this.turn >= 0 && head.table !== this.#head.table) {
+      throw this.reset('the table head was dropped and created again', 'replaced');
+    }
     if (head.turn >= this.#head.turn) this.#head = head;
   }
 
   /** Like `saw`, for a row of the log, which has only these fields. */
   follow(turn: number, revision: number, lastBatch: string): void {
     this.saw({ ...this.#head, turn, revision, lastBatch });
+  }
+
+  /** Accepts restored tables that are known to be complete and to continue the history. */
+  acceptTable(table: number): void {
+    this.#head = { ...this.#head, table };
   }
 
   wrote(head: Head): void {

@@ -70,6 +70,9 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   '/etcdserverpb.Maintenance/Alarm': { callers: 'users', needs: 'barrier' },
   // A snapshot of a surviving member is the way to recover from a lost quorum.
   '/etcdserverpb.Maintenance/Snapshot': { callers: 'root', needs: 'barrierOrNoUsers' },
+  // A hash reveals less than a snapshot, and shows which survivor to take it from.
+  '/etcdserverpb.Maintenance/Hash': { callers: 'root', needs: 'barrierOrNoUsers' },
+  '/etcdserverpb.Maintenance/HashKV': { callers: 'root', needs: 'barrierOrNoUsers' },
   '/etcdserverpb.Auth/Authenticate': { callers: 'anybody', needs: 'catchUp' },
   // Users may see their own roles.
   '/etcdserverpb.Auth/UserGet': { callers: 'keys', needs: 'barrier' },

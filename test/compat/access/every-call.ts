@@ -29,11 +29,11 @@ const METHODS: Readonly<Record<Kind, string>> = {
   login: 'Auth/Authenticate',
   stale: 'Inspect/Raft FaultLab/Get FaultLab/Set',
   running: '',
-  open: 'Maintenance/Snapshot Lease/LeaseLeases Watch/Watch',
+  open: 'Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV Lease/LeaseLeases Watch/Watch',
   current: `KV/Range KV/RangeStream KV/Put KV/DeleteRange KV/Txn KV/Compact
     Lease/LeaseGrant Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseTimeToLive
     Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote Cluster/MemberList
-    Maintenance/Alarm Maintenance/Defragment Maintenance/Hash Maintenance/HashKV Maintenance/MoveLeader
+    Maintenance/Alarm Maintenance/Defragment Maintenance/MoveLeader
     Maintenance/Downgrade Auth/AuthEnable Auth/AuthDisable Auth/AuthStatus
     Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole
     Auth/RoleAdd Auth/RoleGet Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission

@@ -64,9 +64,9 @@ const RULES: Readonly<Record<string, MethodRule>> = {
     needs: 'barrier',
     acceptsStale: (request) => !MemberListRequest.decode(request).linearizable,
   },
-  // Whoever runs the nodes must see that they live, and /metrics tells as much.
+  // Operators must be able to check that a node is alive, and /metrics reveals the same information.
   '/etcdserverpb.Maintenance/Status': { callers: 'anybody', needs: 'configuration' },
-  // Changes of alarms are looked at when they are applied.
+  // Changes of alarms are checked again when they are applied.
   '/etcdserverpb.Maintenance/Alarm': { callers: 'users', needs: 'barrier' },
   // A snapshot of a surviving member is the way to recover from a lost quorum.
   '/etcdserverpb.Maintenance/Snapshot': { callers: 'root', needs: 'barrierOrNoUsers' },

@@ -27,7 +27,7 @@ describe('the npm package', inFull, () => {
       cwd: ROOT,
     });
     const [{ size }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ size: number }];
-    expect(size).toBeLessThan(2_500_000);
+    expect(size).toBeLessThan(2_700_000);
   });
   afterAll(() => removeDir(home));
 

@@ -292,7 +292,10 @@ test.describe('a remote etcd of three members', inFull, () => {
     const events = page.getByTestId('raft-events');
     await expect(events).toContainText(`${leader} does not answer any more`);
     await expect(events).toContainText(`${next} won the election of term`);
-    await expect(page.getByTestId(`lane-${leader}`).locator('.down')).toHaveCount(1);
+    // From here a killed member looks the same as one behind a cut connection.
+    const lane = page.getByTestId(`lane-${leader}`);
+    await expect(lane.locator('.unknown')).not.toHaveCount(0);
+    await expect(lane.locator('.down')).toHaveCount(0);
     await screenshots(page, 'raft-remote-lost');
   });
 });

@@ -1,0 +1,58 @@
+// What each type of connection supports. Handlers and views call `can`; only this file looks at the kind and engine.
+import type { ClusterKind, ClusterTraits } from './summary.ts';
+
+export type Capability =
+  /** Keys can be changed. The user's read-only setting is checked separately. */
+  | 'write'
+  /** Keys can be read at an earlier revision. */
+  | 'history'
+  | 'transactions'
+  | 'watch'
+  | 'leases'
+  | 'users'
+  /** Compaction, defragmentation, alarms and snapshots. */
+  | 'maintenance'
+  /** Members can be added, removed and promoted. */
+  | 'members'
+  /** The members elect a leader and need a quorum. */
+  | 'raft'
+  /** Raftdeck runs the nodes: it can start and stop them, change their flags and read their logs. */
+  | 'processes'
+  /** The nodes run Raftdeck's own Raft, which can be inspected and given injected faults. */
+  | 'faults'
+  /** The keys are stored in a SQL database. */
+  | 'database';
+
+/** The part of a cluster summary that determines its capabilities. */
+export interface ConnectionType {
+  kind: ClusterKind;
+  engine: ClusterTraits['engine'];
+}
+
+const ETCD_API: readonly Capability[] = [
+  'write',
+  'history',
+  'transactions',
+  'watch',
+  'leases',
+  'users',
+  'maintenance',
+];
+
+const CAPABILITIES: Record<
+  NonNullable<ConnectionType['engine']> | 'remote',
+  readonly Capability[]
+> = {
+  remote: [...ETCD_API, 'members', 'raft'],
+  bundled: [...ETCD_API, 'members', 'raft', 'processes', 'faults'],
+  binary: [...ETCD_API, 'members', 'raft', 'processes'],
+  database: [...ETCD_API, 'processes', 'database'],
+};
+
+export function capabilitiesOf({ kind, engine }: ConnectionType): readonly Capability[] {
+  return CAPABILITIES[kind === 'remote' ? 'remote' : (engine ?? 'bundled')];
+}
+
+export function can(connection: ConnectionType, capability: Capability): boolean {
+  return capabilitiesOf(connection).includes(capability);
+}

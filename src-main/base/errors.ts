@@ -1,27 +1,39 @@
+import type { Text } from './message.ts';
+
 /**
- * An error that a caller can act on: a stable code, one clear line, and where there is one a way out.
- * The folder that throws it owns the code; whoever crosses a boundary (gRPC, contract, exit code) maps it there.
+ * An error that a caller can act on: a stable code, a one-line message and, where known, the next step.
+ * The module that throws it defines the code, which is mapped at each boundary (gRPC, contract, exit code).
  */
 export class CodedError<Code extends string = string> extends Error {
   override readonly name = 'CodedError';
   readonly code: Code;
   readonly hint: string | undefined;
+  /** The message and the hint as they were given, with their ids if they come from a catalogue. */
+  readonly text: Text;
+  readonly hintText: Text | undefined;
 
-  constructor(code: Code, message: string, options: { hint?: string; cause?: unknown } = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+  constructor(code: Code, text: Text, options: { hint?: Text | undefined; cause?: unknown } = {}) {
+    super(String(text), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.hint = options.hint;
+    this.hint = options.hint?.toString();
+    this.text = text;
+    this.hintText = options.hint;
   }
 }
 
-/** One clear line for whatever was thrown. */
+/** Returns the English message of any thrown value. */
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** Like `errorMessage`, but keeps the message id. Use it when the error becomes a parameter of another message. */
+export function errorText(error: unknown): Text {
+  return error instanceof CodedError ? error.text : errorMessage(error);
+}
+
 /**
- * An answer to what somebody else did wrong, and no defect: where it was made says nothing. The stack is left out, since
- * it costs several times what the whole rest of a refused call does, and whoever is refused may come again and again.
+ * An error caused by a client, for which a stack trace is useless. Capturing one costs several times as much as the
+ * rest of a rejected request, and a client may repeat that request indefinitely.
  */
 export class StacklessError extends Error {
   constructor(message: string, options?: ErrorOptions) {

@@ -1,4 +1,6 @@
-/** The error codes that cross from main to renderer. Messages are for people, codes are for code. */
+import type { MessageRef } from '../base/message.ts';
+
+/** The error codes that the main process sends to clients. Programs should test the code, never the message. */
 export const CONTRACT_ERROR_CODES = [
   'InvalidArgument',
   'NotFound',
@@ -28,4 +30,7 @@ export interface ContractError {
   code: ContractErrorCode;
   message: string;
   hint?: string;
+  /** Ids and parameters for translation. They are absent for text from elsewhere, such as etcd's own errors. */
+  messageRef?: MessageRef;
+  hintRef?: MessageRef;
 }

@@ -4,6 +4,7 @@
  */
 import { status as GrpcStatus, type ServiceError } from '@grpc/grpc-js';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import type { Text } from '../base/message.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
 
 /** Whether the server can have acted on the request that failed. */
@@ -45,8 +46,8 @@ export class RemoteError extends CodedError<ContractErrorCode> {
       endpoint: string;
       aftermath?: Aftermath | undefined;
     },
-    message: string,
-    options: { hint?: string; cause?: unknown } = {},
+    message: Text,
+    options: { hint?: Text | undefined; cause?: unknown } = {},
   ) {
     super(rule.code, message, options);
     this.outcome = rule.outcome;
@@ -58,7 +59,7 @@ export class RemoteError extends CodedError<ContractErrorCode> {
 
 /** The address belongs to another cluster than the connection, so the call was not sent. */
 export class WrongClusterError extends RemoteError {
-  constructor(endpoint: string, message: string, hint: string) {
+  constructor(endpoint: string, message: Text, hint: Text) {
     super({ code: 'Unavailable', outcome: 'unsent', elsewhere: true, endpoint }, message, { hint });
   }
 }

@@ -3,7 +3,7 @@ import type { Disposable } from '../base/disposable.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { type Random, seededRandom } from '../base/prng.ts';
-import { Turns } from '../base/turns.ts';
+import { Sequencer } from '../base/sequencer.ts';
 import { withPassword } from '../contract/clusters/database-url.ts';
 import { isSecure, prepareCertificates } from './certificates.ts';
 import {
@@ -77,7 +77,7 @@ export class ClusterSupervisor {
   readonly #random: Random;
   readonly #members = new Map<string, Member>();
   readonly #changes = new Emitter<ClusterProcesses>();
-  readonly #portTurns = new Turns();
+  readonly #portTurns = new Sequencer();
   #cancelRenewal = (): void => {};
 
   private constructor(options: ClusterSupervisorOptions) {

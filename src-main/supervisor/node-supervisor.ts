@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { type Clock, settlesWithin } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
-import { Turns } from '../base/turns.ts';
+import { Sequencer } from '../base/sequencer.ts';
 import { AdoptedChild } from './adopted-child.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
@@ -107,7 +107,7 @@ export class NodeSupervisor {
   #logSeq = 0;
   #disposed = false;
   /** start, stop and restart run one after the other. */
-  readonly #turns = new Turns();
+  readonly #turns = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
 
   constructor(options: NodeSupervisorOptions) {

@@ -2,7 +2,7 @@ import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { onceFree } from '../base/held-file.ts';
-import { Turns } from '../base/turns.ts';
+import { Sequencer } from '../base/sequencer.ts';
 import { systemErrorCode } from './atomic-file.ts';
 import { prepareDataDir } from './data-dir.ts';
 import {
@@ -51,7 +51,7 @@ export class ClusterRegistry {
   readonly dataDir: string;
   readonly #lock: InstanceLock;
   /** One after the other: each takes a folder and ports that it found free. */
-  readonly #creations = new Turns();
+  readonly #creations = new Sequencer();
 
   private constructor(dataDir: string, lock: InstanceLock) {
     this.dataDir = dataDir;

@@ -8,8 +8,8 @@ export {
   asSentence,
   ContractCallError,
   errorText,
-  inWords,
   isPortTaken,
+  localize,
 } from './errors.ts';
 
 /** Calls under way and waiting for the first connection, as many as main takes from one client. */

@@ -1,57 +1,59 @@
+import type { MessageRef } from '../../src-main/base/message.ts';
 import type { ContractError, ContractErrorCode } from '../../src-main/contract/errors.ts';
 import { joinSentences } from '../lib/format.ts';
-import { inChinese } from '../lib/i18n/said.ts';
+import { refInChinese, startsWithOwnWord, textInChinese } from '../lib/i18n/main-messages.ts';
 
-/** A call or stream that failed: what happened, and what to do where that is known. */
+type Refs = Pick<ContractError, 'messageRef' | 'hintRef'>;
+
+/** A failed call or stream, with the next step where it is known. */
 export class ContractCallError extends Error {
   readonly code: ContractErrorCode;
   readonly hint: string | null;
+  readonly refs: Refs;
 
-  constructor(code: ContractErrorCode, message: string, hint?: string | null) {
+  constructor(code: ContractErrorCode, message: string, hint?: string | null, refs: Refs = {}) {
     super(message);
     this.name = 'ContractCallError';
     this.code = code;
     this.hint = hint ?? null;
+    this.refs = refs;
   }
 
-  static from(error: ContractError): ContractCallError {
-    return new ContractCallError(error.code, error.message, error.hint);
+  static from({ code, message, hint, ...refs }: ContractError): ContractCallError {
+    return new ContractCallError(code, message, hint, refs);
   }
 }
 
-/** Whatever was thrown, as an error with a code. */
+/** Converts any thrown value to an error with a code. */
 export function asCallError(error: unknown): ContractCallError {
   if (error instanceof ContractCallError) return error;
   return new ContractCallError('Internal', error instanceof Error ? error.message : String(error));
 }
 
-/** Another program has the port that a node needs. */
+/** Returns whether another process uses a port that a node needs. */
 export function isPortTaken(error: unknown): boolean {
   return asCallError(error).code === 'PortInUse';
 }
 
-/** The one line that a view shows: what happened, then what to do. */
+/** Returns the line that a view shows for an error: what failed, then the next step. */
 export function errorText(error: unknown): string {
-  const { message, hint } = asCallError(error);
-  if (hint === null) return asSentence(message);
-  // A terminal shows hints after a colon. Names of programs stay as they are.
-  const advice = inWords(hint).replace(/^(?!raftdeck|etcd)[a-z]/, (letter) => letter.toUpperCase());
-  return joinSentences(asSentence(message), advice);
+  const { message, hint, refs } = asCallError(error);
+  const sentence = asSentence(message, refs.messageRef);
+  return hint === null ? sentence : joinSentences(sentence, asSentence(hint, refs.hintRef));
 }
 
-/** What the app's own messages begin with. Others begin with a name, or with words of etcd or the system, which stay. */
-const OPENING =
-  /^(?:an?|another|cannot|it|lease|no|not|nothing|one|passwords|permission|(?:client |peer )?port|the|there|this|too|user)(?=[ ,])/;
-
-/** Messages come without a capital and a full stop, since a terminal puts them after others. */
-export function asSentence(message: string): string {
-  const said = inWords(message);
-  const words = said.replace(OPENING, (opening) => opening[0]?.toUpperCase() + opening.slice(1));
-  if (/[.!?。！？]$/.test(words)) return words;
-  return said === message ? `${words}.` : `${words}。`;
+/** Messages come without a capital letter and a period, because a terminal prints them after a prefix. */
+export function asSentence(message: string, ref?: MessageRef): string {
+  const localized = localize(message, ref);
+  if (localized !== message) return /[。！？]$/.test(localized) ? localized : `${localized}。`;
+  const sentence = startsWithOwnWord(message, ref)
+    ? message.charAt(0).toUpperCase() + message.slice(1)
+    : message;
+  return /[.!?]$/.test(sentence) ? sentence : `${sentence}.`;
 }
 
-/** In the page's language, as far as it has words for it. */
-export function inWords(said: string): string {
-  return globalThis.document?.documentElement.lang.startsWith('zh') ? inChinese(said) : said;
+/** Translates a message of the main process into the UI language, if it is in the catalogue. */
+export function localize(message: string, ref?: MessageRef): string {
+  if (!globalThis.document?.documentElement.lang.startsWith('zh')) return message;
+  return (ref && refInChinese(ref)) ?? textInChinese(message);
 }

@@ -5,10 +5,10 @@ import IconButton from '../components/IconButton.svelte';
 import Select from '../components/Select.svelte';
 import UnverifiedTls from '../components/UnverifiedTls.svelte';
 import { clusterLabel } from '../lib/cluster-label.ts';
-import { useT, useWords } from '../lib/context.ts';
+import { useMessages, useT } from '../lib/context.ts';
 import { clusterTone, upText } from '../lib/health.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
-import { paneWords } from './pane-words.ts';
+import { paneMessages } from './pane-messages.ts';
 import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
 
 interface Props {
@@ -23,7 +23,7 @@ interface Props {
 
 const { clusters, cluster, view, onchoose, onclose }: Props = $props();
 const t = useT();
-const w = useWords(paneWords);
+const w = useMessages(paneMessages);
 
 const tone = $derived(clusterTone(cluster));
 const options = $derived(

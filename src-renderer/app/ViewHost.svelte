@@ -7,11 +7,11 @@ import Button from '../components/Button.svelte';
 import CopyButton from '../components/CopyButton.svelte';
 import EmptyState from '../components/EmptyState.svelte';
 import Skeleton from '../components/Skeleton.svelte';
-import { setVia, useT, useWords } from '../lib/context.ts';
+import { setVia, useMessages, useT } from '../lib/context.ts';
 import type { ViewParams, ViewProps } from '../lib/view.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
-import { aboutAppWords } from './settings/words.ts';
+import { aboutAppMessages } from './settings/messages.ts';
 
 interface Props {
   app: AppState;
@@ -24,7 +24,7 @@ interface Props {
 
 const { app, cluster, view, overview, params }: Props = $props();
 const t = useT();
-const w = useWords(aboutAppWords);
+const w = useMessages(aboutAppMessages);
 setVia(() => cluster?.via);
 
 const MAX_MESSAGE_CHARS = 2_000;

@@ -18,7 +18,7 @@ import { SettingsStore } from '../stores/settings.svelte.ts';
 import { Guard } from './clusters/guard.svelte.ts';
 import { Panes } from './panes.svelte.ts';
 import { viewOf } from './sections.ts';
-import { aboutAppWords } from './settings/words.ts';
+import { aboutAppMessages } from './settings/messages.ts';
 import { TroubleNotifier } from './trouble-notifier.ts';
 
 const ROW_PX = { compact: 26, comfortable: 32 } as const;
@@ -122,7 +122,7 @@ export class AppState implements AppContext {
     this.overview = new OverviewStore(client);
     this.connection = new ConnectionStore(client, () => Date.now());
     this.panes = new Panes(this, host.sessionStorage);
-    const w = this.i18n.words(aboutAppWords);
+    const w = this.i18n.messages(aboutAppMessages);
     this.trouble = new TroubleNotifier(
       {
         title: ({ kind, cluster, node }) => {

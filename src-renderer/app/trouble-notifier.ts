@@ -35,18 +35,18 @@ function isStuck({ health }: ClusterSummary): boolean {
   return health === 'noQuorum' || health === 'noDatabase';
 }
 
-export interface TroubleWords {
+export interface TroubleMessages {
   title(trouble: Trouble): string;
   body(trouble: Trouble): string;
 }
 
 /** Tells trouble by the system's notifications: the page may be behind others, or in the tray. */
 export class TroubleNotifier {
-  readonly #words: TroubleWords;
+  readonly #words: TroubleMessages;
   readonly #onclick: (trouble: Trouble) => void;
   #last: readonly ClusterSummary[] = [];
 
-  constructor(words: TroubleWords, onclick: (trouble: Trouble) => void) {
+  constructor(words: TroubleMessages, onclick: (trouble: Trouble) => void) {
     this.#words = words;
     this.#onclick = onclick;
   }

@@ -2,9 +2,9 @@ import { createContext, getContext, setContext } from 'svelte';
 import type { AppInfo } from '../../src-main/contract/app/app.ts';
 import type { Reach } from '../../src-main/contract/clusters/summary.ts';
 import type { Shell } from './code/command.ts';
+import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
-import type { AppKey, I18n, WordsLookup } from './i18n/i18n.svelte.ts';
-import type { ParamsOf, Words } from './i18n/messages.ts';
+import type { AppKey, I18n, MessageLookup } from './i18n/i18n.svelte.ts';
 import type { Shortcut, Shortcuts } from './keyboard.ts';
 import type { Toasts } from './toasts.svelte.ts';
 
@@ -97,11 +97,11 @@ export function useT(): <K extends AppKey>(key: K, ...params: ParamsOf<(typeof e
   return (key, ...params) => i18n.t(key, ...params);
 }
 
-/** A view's words: `const w = useWords(keysWords)`, then `w('title')`. */
-export function useWords<C extends Readonly<Record<string, unknown>>>(
-  words: Words<C>,
-): WordsLookup<C> {
-  return getAppContext().i18n.words(words);
+/** A view's words: `const w = useMessages(keysMessages)`, then `w('title')`. */
+export function useMessages<C extends Readonly<Record<string, unknown>>>(
+  words: Messages<C>,
+): MessageLookup<C> {
+  return getAppContext().i18n.messages(words);
 }
 
 /**

@@ -38,7 +38,7 @@ test(
     await expect(title(page)).toHaveText('Can a change be missed?');
     await page.getByTestId('notes-fit').click();
 
-    // Words, a topic, a system; what is left is said.
+    // Messages, a topic, a system; what is left is said.
     await page.keyboard.press('/');
     await page.keyboard.type('jute');
     await expect(page.getByTestId('notes-say')).toContainText(`of ${total}`);

@@ -7,6 +7,7 @@ import { dirname, join, posix, relative, resolve, sep } from 'node:path';
  * Node built-ins; '*' is all. Test files may also import what is listed in TEST_PACKAGES and their own helpers.
  */
 export const RULES = [
+  { from: 'src-main/messages/', may: ['src-main/messages/', 'src-main/base/'], packages: [] },
   { from: 'src-main/base/', may: ['src-main/base/'], packages: [] },
   {
     from: 'src-main/proto/',
@@ -26,7 +27,11 @@ export const RULES = [
     may: ['src-main/start/', 'src-main/node/main.ts'],
     packages: ['node:*'],
   },
-  { from: 'src-main/contract/', may: ['src-main/contract/'], packages: ['zod'] },
+  {
+    from: 'src-main/contract/',
+    may: ['src-main/contract/', 'src-main/messages/', 'src-main/base/message.ts'],
+    packages: ['zod'],
+  },
   {
     from: 'src-main/node/raft/',
     may: ['src-main/node/raft/', 'src-main/base/', 'src-main/proto/raftdeck/raft.ts'],
@@ -65,17 +70,37 @@ export const RULES = [
   },
   {
     from: 'src-main/remote/kubernetes/',
-    may: ['src-main/remote/', 'src-main/base/', 'src-main/contract/'],
+    may: [
+      'src-main/remote/',
+      'src-main/base/',
+      'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
+    ],
     packages: ['node:*', 'ws', 'yaml', 'zod'],
   },
   {
     from: 'src-main/remote/',
-    may: ['src-main/remote/', 'src-main/base/', 'src-main/proto/', 'src-main/contract/'],
+    may: [
+      'src-main/remote/',
+      'src-main/base/',
+      'src-main/proto/',
+      'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
+    ],
     packages: ['node:*', '@grpc/grpc-js', 'socks'],
   },
   {
     from: 'src-main/supervisor/',
-    may: ['src-main/supervisor/', 'src-main/base/', 'src-main/certificates/', 'src-main/contract/'],
+    may: [
+      'src-main/supervisor/',
+      'src-main/base/',
+      'src-main/certificates/',
+      'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
+    ],
     packages: ['node:*', 'zod'],
   },
   {
@@ -85,6 +110,8 @@ export const RULES = [
       'src-main/supervisor/',
       'src-main/remote/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
       'src-main/base/',
       'src-main/proto/',
     ],
@@ -97,6 +124,8 @@ export const RULES = [
       'src-main/services/',
       'src-main/supervisor/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
       'src-main/base/',
     ],
     packages: ['node:*', 'electron'],
@@ -109,6 +138,8 @@ export const RULES = [
       'src-main/supervisor/',
       'src-main/remote/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
       'src-main/base/',
       'src-main/proto/',
       'src-main/node/main.ts',
@@ -122,6 +153,8 @@ export const RULES = [
       'src-main/services/',
       'src-main/supervisor/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
       'src-main/base/',
     ],
     packages: ['node:*', 'ws', '@msgpack/msgpack', 'zod'],
@@ -136,6 +169,8 @@ export const RULES = [
       'src-renderer/stores/',
       'src-renderer/components/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
     ],
     packages: ['svelte', '@codemirror/*', '@lezer/*', 'yaml', 'xml-formatter', '@msgpack/msgpack'],
   },
@@ -149,18 +184,25 @@ export const RULES = [
       'src-renderer/stores/',
       'src-renderer/components/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
     ],
     packages: ['svelte'],
   },
   {
     // The YAML parser is large: it is loaded with the connection form.
     from: 'src-renderer/app/connect/paste/',
-    may: ['src-renderer/app/connect/', 'src-main/contract/'],
+    may: [
+      'src-renderer/app/connect/',
+      'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
+    ],
     packages: ['yaml'],
   },
   {
     from: 'src-renderer/app/',
-    may: ['src-renderer/', 'src-main/contract/'],
+    may: ['src-renderer/', 'src-main/contract/', 'src-main/messages/', 'src-main/base/message.ts'],
     packages: ['svelte', '@fontsource-variable/*'],
   },
   {
@@ -173,6 +215,8 @@ export const RULES = [
       'src-renderer/app/',
       'src-renderer/styles/',
       'src-main/contract/',
+      'src-main/messages/',
+      'src-main/base/message.ts',
     ],
     packages: ['svelte', 'diff', '@msgpack/msgpack', '@fontsource-variable/*'],
   },

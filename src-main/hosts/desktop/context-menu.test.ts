@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ContextMenuOptions, type ContextTarget, contextMenu } from './context-menu.ts';
-import { nativeWords } from './words.ts';
+import { nativeMessages } from './messages.ts';
 import { type KeyInput, nextZoom, zoomStepOf } from './zoom.ts';
 
 const all = {
@@ -16,7 +16,7 @@ function menuOf(target: Partial<ContextTarget>, options: Partial<ContextMenuOpti
   const done: string[] = [];
   const note = (word: string) => (text?: string) => void done.push(`${word} ${text ?? ''}`.trim());
   const items = contextMenu({
-    ...{ words: nativeWords('en', ''), isMac: false, target: { ...nothing, ...target } },
+    ...{ words: nativeMessages('en', ''), isMac: false, target: { ...nothing, ...target } },
     ...{ openLink: note('open'), copyText: note('copy'), replace: note('replace') },
     ...{ learn: note('learn'), lookUp: note('look up') },
     ...options,
@@ -41,7 +41,7 @@ describe('a right click', () => {
   it('edits a field, with what is possible in it now', () => {
     const editFlags = { ...all, canCut: false, canCopy: false };
     const items = contextMenu({
-      ...{ words: nativeWords('zh', ''), isMac: false },
+      ...{ words: nativeMessages('zh', ''), isMac: false },
       target: { ...nothing, isEditable: true, editFlags },
       ...{ openLink() {}, copyText() {}, replace() {}, learn() {}, lookUp() {} },
     });

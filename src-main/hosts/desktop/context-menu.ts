@@ -1,7 +1,7 @@
 /** What a right click in the page offers, where the page has no menu of its own. */
 import { externalUrl } from '../security/window-policy.ts';
 import { type MenuItem, type Role, SEPARATOR } from './menus.ts';
-import type { NativeWords } from './words.ts';
+import type { NativeMessages } from './messages.ts';
 
 /** The part of Electron's ContextMenuParams that matters. */
 export interface ContextTarget {
@@ -17,7 +17,7 @@ export interface ContextTarget {
 }
 
 export interface ContextMenuOptions {
-  words: NativeWords;
+  words: NativeMessages;
   isMac: boolean;
   target: ContextTarget;
   openLink(url: string): void;

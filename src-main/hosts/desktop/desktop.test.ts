@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { AppCommand } from '../../contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
 import { appMenu, type MenuItem, toAccelerator, trayMenu } from './menus.ts';
+import { nativeMessages } from './messages.ts';
 import { PageRecovery } from './page-recovery.ts';
 import { placeWindow } from './window-state.ts';
-import { nativeWords } from './words.ts';
 
 const screen = { x: 0, y: 25, width: 1920, height: 1055 };
 const second = { x: 1920, y: 0, width: 1280, height: 720 };
@@ -39,8 +39,8 @@ function flat(items: readonly MenuItem[]): MenuItem[] {
 }
 
 describe('the native menu', () => {
-  const en = nativeWords('system', 'de-DE');
-  const zh = nativeWords('zh', 'en-US');
+  const en = nativeMessages('system', 'de-DE');
+  const zh = nativeMessages('zh', 'en-US');
 
   it.each([true, false])('offers what the page offers, by the same keys (mac: %s)', (isMac) => {
     const sent: AppCommand[] = [];
@@ -67,8 +67,8 @@ describe('the native menu', () => {
     const labels = flat(appMenu({ ...options, words: zh })).map((item) => item.label ?? '');
     expect(labels).toContain('命令面板…');
     for (const label of labels) expect(label).toMatch(/^$|[\u4e00-\u9fff]/);
-    expect(nativeWords('system', 'zh-CN')).toBe(zh);
-    expect(nativeWords('en', 'zh-CN')).toBe(en);
+    expect(nativeMessages('system', 'zh-CN')).toBe(zh);
+    expect(nativeMessages('en', 'zh-CN')).toBe(en);
     expect(Object.keys(zh).sort()).toEqual(Object.keys(en).sort());
   });
 

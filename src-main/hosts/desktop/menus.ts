@@ -2,7 +2,7 @@
 import type { AppCommand } from '../../contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import { healthWord, type NativeWords } from './words.ts';
+import { healthWord, type NativeMessages } from './messages.ts';
 
 export type Role =
   | 'close'
@@ -42,7 +42,7 @@ export interface MenuItem {
 }
 
 export interface MenuOptions {
-  words: NativeWords;
+  words: NativeMessages;
   isMac: boolean;
   isPackaged: boolean;
   command(command: AppCommand): void;
@@ -116,7 +116,7 @@ export function appMenu(options: MenuOptions): MenuItem[] {
 }
 
 export interface TrayOptions {
-  words: NativeWords;
+  words: NativeMessages;
   clusters: readonly Pick<
     ClusterSummary,
     'id' | 'name' | 'kind' | 'health' | 'isLeaderUnknown' | 'readOnly'

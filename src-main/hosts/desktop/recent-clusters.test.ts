@@ -5,10 +5,10 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { APP_URL } from '../security/window-policy.ts';
 import { alarmDot, alarmedClusters } from './badge.ts';
+import { nativeMessages } from './messages.ts';
 import { clusterIn, dockMenu, jumpList, RecentClusters } from './recent-clusters.ts';
-import { nativeWords } from './words.ts';
 
-const words = nativeWords('en', '');
+const words = nativeMessages('en', '');
 const clusters = ['a', 'b', 'c'].map((id) => ({
   id,
   name: `cluster ${id}`,

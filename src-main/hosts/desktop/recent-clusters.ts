@@ -6,7 +6,7 @@ import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import { JsonFile } from '../../services/shared/json-file.ts';
 import { Signal } from '../../services/shared/signal.ts';
 import type { MenuItem } from './menus.ts';
-import type { NativeWords } from './words.ts';
+import type { NativeMessages } from './messages.ts';
 
 const FILE = 'recent-clusters.json';
 const MAX_RECENTS = 5;
@@ -17,7 +17,7 @@ const schema = z.object({ clusterIds: z.array(z.string()) });
 
 type Named = Pick<ClusterSummary, 'id' | 'name' | 'skipsTlsVerification'>;
 
-function labelOf({ name, skipsTlsVerification }: Named, words: NativeWords): string {
+function labelOf({ name, skipsTlsVerification }: Named, words: NativeMessages): string {
   return skipsTlsVerification ? words.unverifiedName.replace('{name}', () => name) : name;
 }
 
@@ -57,7 +57,7 @@ export class RecentClusters {
 }
 
 export interface DockOptions {
-  words: NativeWords;
+  words: NativeMessages;
   recents: readonly Named[];
   showCluster(id: string): void;
   addCluster(): void;
@@ -73,7 +73,7 @@ export function dockMenu({ words, recents, showCluster, addCluster }: DockOption
 }
 
 export interface JumpOptions {
-  words: NativeWords;
+  words: NativeMessages;
   recents: readonly Named[];
   /** The app's own executable, and what it needs to open the app. */
   program: string;

@@ -2,13 +2,13 @@ import { app, BrowserWindow, Menu, nativeImage } from 'electron';
 import type { AppCommand } from '../../contract/app/app.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import { alarmDot, alarmedClusters } from '../desktop/badge.ts';
+import type { NativeMessages } from '../desktop/messages.ts';
 import { dockMenu, jumpList } from '../desktop/recent-clusters.ts';
-import type { NativeWords } from '../desktop/words.ts';
 
 const DOT_PIXELS = 16;
 
 export interface IconState {
-  words: NativeWords;
+  words: NativeMessages;
   clusters: readonly ClusterSummary[];
   /** The newest first. */
   recents: readonly ClusterSummary[];
@@ -31,7 +31,7 @@ export function updateAppIcon(state: IconState, command: (command: AppCommand) =
   app.dock?.setMenu(Menu.buildFromTemplate(template));
 }
 
-function markTaskbar(isAlarmed: boolean, words: NativeWords): void {
+function markTaskbar(isAlarmed: boolean, words: NativeMessages): void {
   const size = { width: DOT_PIXELS, height: DOT_PIXELS };
   const dot = isAlarmed ? nativeImage.createFromBitmap(alarmDot(DOT_PIXELS), size) : null;
   for (const window of BrowserWindow.getAllWindows()) {

@@ -1,8 +1,8 @@
 import { app, dialog, type Session } from 'electron';
-import type { NativeWords } from '../desktop/words.ts';
+import type { NativeMessages } from '../desktop/messages.ts';
 
 /** The page's exports: the system asks where to, and what went wrong is told, as a browser would. */
-export function followDownloads(session: Session, words: () => NativeWords): void {
+export function followDownloads(session: Session, words: () => NativeMessages): void {
   session.on('will-download', (_event, item) => {
     // The title would be the address, and Linux would replace a file without a question.
     item.setSaveDialogOptions({

@@ -3,9 +3,9 @@ import { app } from 'electron';
 import type { Logger } from '../../base/logger.ts';
 import type { App } from '../../services/app/app.ts';
 import { JsonFile } from '../../services/shared/json-file.ts';
+import { type NativeMessages, nativeMessages } from '../desktop/messages.ts';
 import type { RecentClusters } from '../desktop/recent-clusters.ts';
 import { type WindowState, windowStateSchema } from '../desktop/window-state.ts';
-import { type NativeWords, nativeWords } from '../desktop/words.ts';
 import type { Bridge } from './bridge.ts';
 import { recoverPage } from './page-process.ts';
 import { addPageTools } from './page-tools.ts';
@@ -90,6 +90,6 @@ export class MainWindow {
     return open;
   }
 
-  readonly words = (): NativeWords =>
-    nativeWords(this.#raftdeck.settings.get().language, app.getLocale());
+  readonly words = (): NativeMessages =>
+    nativeMessages(this.#raftdeck.settings.get().language, app.getLocale());
 }

@@ -17,9 +17,9 @@ import { packageRoot } from '../../services/app/package-root.ts';
 import { defaultDataDir, prepareDataDir } from '../../supervisor/data-dir.ts';
 import { ControlServer } from '../control/server.ts';
 import { APP_ID } from '../desktop/app-id.ts';
+import { nativeMessages } from '../desktop/messages.ts';
 import { clusterIn, RecentClusters } from '../desktop/recent-clusters.ts';
 import { fullPath, lacksShellPath } from '../desktop/shell-path.ts';
-import { nativeWords } from '../desktop/words.ts';
 import { streamLogger } from '../security/logger.ts';
 import { StaticFiles } from '../security/static-files.ts';
 import { CHANNELS, type IpcSender } from '../security/window-policy.ts';
@@ -38,7 +38,7 @@ const dataDir = defaultDataDir();
 
 function fail(error: unknown): never {
   const hint = error instanceof CodedError && error.hint !== undefined ? `\n\n${error.hint}` : '';
-  const { cannotStart } = nativeWords('system', app.getPreferredSystemLanguages()[0] ?? '');
+  const { cannotStart } = nativeMessages('system', app.getPreferredSystemLanguages()[0] ?? '');
   dialog.showErrorBox(cannotStart, `${errorMessage(error)}${hint}`);
   app.exit(1);
   throw error;

@@ -1,12 +1,12 @@
 import { app, Menu } from 'electron';
 import type { AppCommand } from '../../contract/app/app.ts';
 import { appMenu } from '../desktop/menus.ts';
-import type { NativeWords } from '../desktop/words.ts';
+import type { NativeMessages } from '../desktop/messages.ts';
 import { openExternal } from './window.ts';
 
 const ETCD_DOCS = 'https://etcd.io/docs/';
 
-export function installMenu(words: NativeWords, command: (command: AppCommand) => void): void {
+export function installMenu(words: NativeMessages, command: (command: AppCommand) => void): void {
   const template = appMenu({
     ...{ words, command },
     isMac: process.platform === 'darwin',

@@ -1,11 +1,11 @@
 import { app, type BrowserWindow, dialog } from 'electron';
+import type { NativeMessages } from '../desktop/messages.ts';
 import { PageRecovery } from '../desktop/page-recovery.ts';
-import type { NativeWords } from '../desktop/words.ts';
 
 /** Loads a page whose process ended again: it finds its place by its address. */
 export function recoverPage(
   window: BrowserWindow,
-  words: () => NativeWords,
+  words: () => NativeMessages,
   onGone: (reason: string) => void,
 ): void {
   const recovery = new PageRecovery();

@@ -1,13 +1,13 @@
 import { type BrowserWindow, clipboard, Menu } from 'electron';
 import { contextMenu } from '../desktop/context-menu.ts';
-import type { NativeWords } from '../desktop/words.ts';
+import type { NativeMessages } from '../desktop/messages.ts';
 import { nextZoom, type ZoomStep, zoomStepOf } from '../desktop/zoom.ts';
 import { openExternal } from './window.ts';
 
 const isMac = process.platform === 'darwin';
 
 /** What a browser has around a page, and a window lacks: the menu of a right click, and the zoom. */
-export function addPageTools(window: BrowserWindow, words: () => NativeWords): void {
+export function addPageTools(window: BrowserWindow, words: () => NativeMessages): void {
   const { webContents } = window;
   webContents.on('context-menu', (_event, target) => {
     const items = contextMenu({

@@ -1,5 +1,5 @@
 import { readFile, rm } from 'node:fs/promises';
-import { Turns } from '../../base/turns.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import { certificateFiles, isSecure, userCertificate } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
@@ -15,7 +15,7 @@ export class ClusterLogins {
   readonly #profiles: RemoteProfiles;
   readonly #get: (clusterId: string) => Cluster;
   /** Keeps root's password from changing between the steps that switch access control on. */
-  readonly #queues = new WeakMap<Cluster, Turns>();
+  readonly #queues = new WeakMap<Cluster, Sequencer>();
 
   constructor(profiles: RemoteProfiles, get: (clusterId: string) => Cluster) {
     this.#profiles = profiles;
@@ -90,7 +90,7 @@ export class ClusterLogins {
 
   #exclusively(id: string, action: (cluster: Cluster) => Promise<void>): Promise<void> {
     const cluster = this.#get(id);
-    const queue = this.#queues.get(cluster) ?? new Turns();
+    const queue = this.#queues.get(cluster) ?? new Sequencer();
     this.#queues.set(cluster, queue);
     return queue.take(() => action(cluster));
   }

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Disposable } from '../../base/disposable.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Turns } from '../../base/turns.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import type { Settings } from '../../contract/app/app.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type {
@@ -91,7 +91,7 @@ export class ClustersService {
   /** Clusters that are being made or started; the app does not close before. */
   readonly #begun = new Set<Promise<unknown>>();
   /** The id of a deleted cluster is free with its folder: nobody may take it before all else of that one is gone. */
-  readonly #ids = new Turns();
+  readonly #ids = new Sequencer();
 
   private constructor(
     options: ClustersOptions,

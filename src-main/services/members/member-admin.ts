@@ -1,7 +1,7 @@
 import { idToHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
-import { Turns } from '../../base/turns.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { MemberRow, MemberTable, PromotionRisk } from '../../contract/members/members.ts';
 import { type MemberAction, quorumEffect } from '../../contract/members/quorum.ts';
@@ -47,7 +47,7 @@ export class MemberAdmin implements Disposable {
   /** Who belonged to the cluster when the last change began. */
   #found: readonly Member[] = [];
   /** One change at a time, as etcd itself demands. */
-  readonly #turns = new Turns();
+  readonly #turns = new Sequencer();
 
   constructor(options: MemberAdminOptions) {
     this.#options = options;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Message, type Text } from '../../base/message.ts';
 import {
   CONTRACT_ERROR_CODES,
   type ContractError,
@@ -38,10 +39,10 @@ const CONTRACT_CODES: ReadonlySet<string> = new Set(CONTRACT_ERROR_CODES);
 /** An error of ours, thrown by the services. */
 export function failure(
   code: ContractErrorCode,
-  message: string,
-  hint?: string,
+  message: Text,
+  hint?: Text,
 ): CodedError<ContractErrorCode> {
-  return new CodedError(code, message, hint === undefined ? {} : { hint });
+  return new CodedError(code, message, { hint });
 }
 
 /**
@@ -53,8 +54,14 @@ export function toContractError(error: unknown, logger: Logger): ContractError {
   if (error instanceof CodedError) {
     const code = contractCode(error.code);
     if (code !== null) {
-      const { message, hint } = error;
-      return hint === undefined ? { code, message } : { code, message, hint };
+      const { message, hint, text, hintText } = error;
+      return {
+        code,
+        message,
+        ...(hint !== undefined && { hint }),
+        ...(text instanceof Message && { messageRef: text.ref }),
+        ...(hintText instanceof Message && { hintRef: hintText.ref }),
+      };
     }
   }
   if (error instanceof Error && error.name === 'AbortError') {

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
 import { onceFree } from '../../base/held-file.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Turns } from '../../base/turns.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import { systemErrorCode, writeFileAtomic } from '../../supervisor/atomic-file.ts';
 import { failure } from './errors.ts';
 
@@ -16,7 +16,7 @@ export class JsonFile<T> {
   readonly #schema: z.ZodType<T>;
   readonly #logger: Logger;
   /** Writes run one after the other: the last one wins. */
-  readonly #turns = new Turns();
+  readonly #turns = new Sequencer();
 
   constructor(path: string, schema: z.ZodType<T>, logger: Logger) {
     this.path = path;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
-import { Turns } from '../../base/turns.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
 import type { AutoCompaction, RevisionAt } from '../../contract/storage/storage.ts';
@@ -77,7 +77,7 @@ export class StorageInspector implements Disposable {
   #lastRead: { atMs: number; applied: string | null } | null = null;
   readonly work = new MemberWork(() => this.#readSoon());
   /** A member that is defragmented or restarted is away: one at a time. */
-  readonly #turns = new Turns();
+  readonly #turns = new Sequencer();
 
   constructor(options: {
     etcd: EtcdConnection;

@@ -3,7 +3,7 @@
  * transactions for these calls, and it acknowledges some requests that have no effect.
  */
 import { errorMessage } from '../../base/errors.ts';
-import { Turns } from '../../base/turns.ts';
+import { Sequencer } from '../../base/sequencer.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import { failure } from '../shared/errors.ts';
@@ -26,14 +26,14 @@ export interface Change<State> {
   hint?: string;
 }
 
-const queues = new WeakMap<EtcdConnection, Turns>();
+const queues = new WeakMap<EtcdConnection, Sequencer>();
 
 /** Runs `plan` and the change that it returns. Changes on one connection run one at a time. */
 export function applyChange<State>(
   etcd: EtcdConnection,
   plan: () => Change<State> | Promise<Change<State>>,
 ): Promise<void> {
-  const queue = queues.get(etcd) ?? new Turns();
+  const queue = queues.get(etcd) ?? new Sequencer();
   queues.set(etcd, queue);
   return queue.take(async () => {
     const change = await plan();

@@ -8,19 +8,19 @@ import Segments from '../../components/Segments.svelte';
 import TextArea from '../../components/TextArea.svelte';
 import TextField from '../../components/TextField.svelte';
 import { inShell } from '../../lib/code/command.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { quorumOf } from '../../lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ConnectionsFile from '../connect/ConnectionsFile.svelte';
-import { connectWords } from '../connect/words.ts';
+import { connectMessages } from '../connect/messages.ts';
 import { freeName, LocalForm, nameProblem } from './add-cluster.svelte.ts';
 import LocalOptionFields from './LocalOptionFields.svelte';
-import { localClusterWords } from './local-words.ts';
+import { localClusterMessages } from './local-messages.ts';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
-const w = useWords(connectWords);
-const wl = useWords(localClusterWords);
+const w = useMessages(connectMessages);
+const wl = useMessages(localClusterMessages);
 
 const local = untrack(() => new LocalForm(app.client, freeName('dev', app.clusters.list)));
 let address = $state('');

@@ -2,16 +2,16 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Checkbox from '../../components/Checkbox.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '../../lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { freeName, nameProblem } from './add-cluster.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
-import { clusterLookWords } from './look-words.ts';
+import { clusterLookMessages } from './look-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useWords(clusterLookWords);
+const w = useMessages(clusterLookMessages);
 
 let name = $state('');
 let withData = $state(true);

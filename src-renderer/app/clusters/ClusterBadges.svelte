@@ -2,14 +2,14 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Icon from '../../components/Icon.svelte';
 import UnverifiedTls from '../../components/UnverifiedTls.svelte';
-import { useT, useWords } from '../../lib/context.ts';
-import { guardWords } from './guard-words.ts';
-import { localClusterWords } from './local-words.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { guardMessages } from './guard-messages.ts';
+import { localClusterMessages } from './local-messages.ts';
 
 const { cluster }: { cluster: ClusterSummary } = $props();
 const t = useT();
-const l = useWords(localClusterWords);
-const g = useWords(guardWords);
+const l = useMessages(localClusterMessages);
+const g = useMessages(guardMessages);
 </script>
 
 {#if cluster.skipsTlsVerification}

@@ -5,17 +5,17 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import TextField from '../../components/TextField.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { MAX_GROUP_CHARS } from '../../lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { nameProblem } from './add-cluster.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
-import { clusterLookWords } from './look-words.ts';
+import { clusterLookMessages } from './look-messages.ts';
 import { movedOrder } from './rail-groups.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useWords(clusterLookWords);
+const w = useMessages(clusterLookMessages);
 const id = $props.id();
 
 const COLORS = ['none', 'blue', 'teal', 'amber', 'red', 'grey'] as const;

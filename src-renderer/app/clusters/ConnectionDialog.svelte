@@ -15,14 +15,14 @@ import {
   type ConnectionForm,
   connectionText,
 } from '../../lib/connection-code.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { ROOT } from '../../lib/rights.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { clusterLookWords } from './look-words.ts';
+import { clusterLookMessages } from './look-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useWords(clusterLookWords);
+const w = useMessages(clusterLookMessages);
 
 let form = $state<ConnectionForm>('etcdctl');
 /** Of a local cluster with access control, where programs can be anybody. */

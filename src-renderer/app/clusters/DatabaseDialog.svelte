@@ -2,13 +2,13 @@
 import { parseDatabaseUrl } from '../../../src-main/contract/clusters/database-url.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
-import { localClusterWords } from './local-words.ts';
+import { localClusterMessages } from './local-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
-const w = useWords(localClusterWords);
+const w = useMessages(localClusterMessages);
 
 let url = $state('');
 

@@ -3,14 +3,14 @@ import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import TextField from '../../components/TextField.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { actionText } from './guard.svelte.ts';
-import { guardWords } from './guard-words.ts';
+import { guardMessages } from './guard-messages.ts';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
-const w = useWords(guardWords);
+const w = useMessages(guardMessages);
 
 let typed = $state('');
 let tried = $state(false);

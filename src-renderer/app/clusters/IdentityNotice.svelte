@@ -4,12 +4,12 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import { ContractCallError, errorText } from '../../api/errors.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { identityWords } from './identity-words.ts';
+import { identityMessages } from './identity-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
-const w = useWords(identityWords);
+const w = useMessages(identityMessages);
 
 function dismiss(): void {
   app.client

@@ -5,12 +5,12 @@ import FormRow from '../../components/FormRow.svelte';
 import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
+import { localClusterMessages } from './local-messages.ts';
 import type { LocalOptions } from './local-options.svelte.ts';
-import { localClusterWords } from './local-words.ts';
 
 const { options }: { options: LocalOptions } = $props();
-const w = useWords(localClusterWords);
+const w = useMessages(localClusterMessages);
 
 const { found } = $derived(options);
 const engines = $derived([

@@ -5,14 +5,14 @@ import Button from '../../components/Button.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { localClusterWords } from './local-words.ts';
+import { localClusterMessages } from './local-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useWords(localClusterWords);
+const w = useMessages(localClusterMessages);
 
 let deleteData = $state(false);
 let busy = $state(false);

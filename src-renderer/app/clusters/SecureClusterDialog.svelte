@@ -1,14 +1,14 @@
 <script lang="ts">
 import type { ConnectedProgram } from '../../../src-main/contract/clusters/local.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { mayChange, ROOT } from '../../lib/rights.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
-import { securityWords } from './security-words.ts';
+import { securityMessages } from './security-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
-const w = useWords(securityWords);
+const w = useMessages(securityMessages);
 
 /** What the dialog was opened for: the cluster changes before it closes. */
 let isSecure = $state(false);

@@ -2,13 +2,13 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { aboutAppWords } from '../settings/words.ts';
+import { aboutAppMessages } from '../settings/messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
-const w = useWords(aboutAppWords);
+const w = useMessages(aboutAppMessages);
 
 function close(): void {
   if (app.dialog === 'stop') app.dialog = null;

@@ -5,12 +5,12 @@ import type { MenuItem } from '../../components/Menu.svelte';
 import { copyText } from '../../lib/clipboard.ts';
 import { clusterLabel } from '../../lib/cluster-label.ts';
 import type { AppState, OpenDialog } from '../app-state.svelte.ts';
-import { connectWords } from '../connect/words.ts';
-import { paneWords } from '../pane-words.ts';
-import { guardWords } from './guard-words.ts';
-import { localClusterWords } from './local-words.ts';
-import { clusterLookWords } from './look-words.ts';
-import { securityWords } from './security-words.ts';
+import { connectMessages } from '../connect/messages.ts';
+import { paneMessages } from '../pane-messages.ts';
+import { guardMessages } from './guard-messages.ts';
+import { localClusterMessages } from './local-messages.ts';
+import { clusterLookMessages } from './look-messages.ts';
+import { securityMessages } from './security-messages.ts';
 
 /** The name of the cluster leads to the others, which the palette lists, and to what can be done with it. */
 export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
@@ -32,7 +32,7 @@ export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
 /** What can be done with the cluster on show; the palette offers the same. */
 export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const { i18n } = app;
-  const w = i18n.words(clusterLookWords);
+  const w = i18n.messages(clusterLookMessages);
   const dialog = (name: OpenDialog) => () => {
     app.dialog = name;
   };
@@ -50,7 +50,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       ? [
           {
             id: 'secure',
-            label: i18n.words(securityWords)(cluster.certificates ? 'unsecure' : 'secure'),
+            label: i18n.messages(securityMessages)(cluster.certificates ? 'unsecure' : 'secure'),
             icon: 'key' as const,
             run: dialog('secure'),
           },
@@ -60,7 +60,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       ? [
           {
             id: 'profile',
-            label: i18n.words(connectWords)('edit'),
+            label: i18n.messages(connectMessages)('edit'),
             icon: 'edit' as const,
             run: () => app.router.go({ kind: 'connect', clusterId: cluster.id }),
           },
@@ -71,7 +71,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       : [
           {
             id: 'beside',
-            label: i18n.words(paneWords)('open'),
+            label: i18n.messages(paneMessages)('open'),
             icon: 'columns' as const,
             run: () => app.panes.open(besideOf(app, cluster)),
           },
@@ -81,7 +81,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       ? [
           {
             id: 'database',
-            label: i18n.words(localClusterWords)('changeDatabase'),
+            label: i18n.messages(localClusterMessages)('changeDatabase'),
             icon: 'edit' as const,
             run: dialog('database'),
           },
@@ -112,14 +112,16 @@ function powerItem(app: AppState, { id, health, throwAway }: ClusterSummary): Me
     const run = () => void app.power(id, true);
     return { id: 'start', label: app.i18n.t('cluster.start'), icon: 'play', run };
   }
-  const label = throwAway ? app.i18n.words(localClusterWords)('stop') : app.i18n.t('cluster.stop');
+  const label = throwAway
+    ? app.i18n.messages(localClusterMessages)('stop')
+    : app.i18n.t('cluster.stop');
   return { id: 'stop', label, icon: 'stop', run: () => app.askStop() };
 }
 
 function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const clusterId = cluster.id;
   const name = clusterLabel(cluster, app.i18n);
-  const w = app.i18n.words(guardWords);
+  const w = app.i18n.messages(guardMessages);
   const guard: MenuItem = cluster.guarded
     ? {
         id: 'unguard',

@@ -1,6 +1,6 @@
 import type { Unconfirmed } from '../../api/confirming-transport.ts';
-import type { WordsLookup } from '../../lib/i18n/i18n.svelte.ts';
-import { guardWords } from './guard-words.ts';
+import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import { guardMessages } from './guard-messages.ts';
 
 export interface Asked {
   clusterId: string;
@@ -33,17 +33,17 @@ export class Guard {
   }
 }
 
-type GuardWords = typeof guardWords.en;
-type ActionKey = Extract<keyof GuardWords, `do_${string}`>;
+type GuardMessages = typeof guardMessages.en;
+type ActionKey = Extract<keyof GuardMessages, `do_${string}`>;
 
 export function actionKey(name: string): string {
   return `do_${name.replace('.', '_')}`;
 }
 
 /** What is about to happen, in one sentence. */
-export function actionText(w: WordsLookup<GuardWords>, { name, input }: Unconfirmed): string {
+export function actionText(w: MessageLookup<GuardMessages>, { name, input }: Unconfirmed): string {
   const key = actionKey(name);
-  if (!Object.hasOwn(guardWords.en, key)) return name;
+  if (!Object.hasOwn(guardMessages.en, key)) return name;
   const { node = '', revision = '', ...rest } = input as Record<string, unknown>;
   const list = [rest.keys, rest.ids, rest.nodes].find(Array.isArray) ?? [];
   const say = w as (key: ActionKey, params: Record<string, string | number>) => string;

@@ -3,7 +3,7 @@ import { CALLS } from '../../../src-main/contract/calls.ts';
 import { STREAMS } from '../../../src-main/contract/streams.ts';
 import { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import { actionKey, actionText, Guard } from './guard.svelte.ts';
-import { guardWords } from './guard-words.ts';
+import { guardMessages } from './guard-messages.ts';
 
 const kill = { name: 'nodes.kill', input: { clusterId: 'prod', node: 'n2' } };
 
@@ -12,12 +12,12 @@ describe('the guard', () => {
     const destroys = Object.entries({ ...CALLS, ...STREAMS })
       .filter(([, { effect }]) => effect === 'destroy')
       .map(([name]) => actionKey(name));
-    const said = Object.keys(guardWords.en).filter((key) => key.startsWith('do_'));
+    const said = Object.keys(guardMessages.en).filter((key) => key.startsWith('do_'));
     expect(said.sort()).toEqual(destroys.sort());
   });
 
   it('says what is about to happen', () => {
-    const w = new I18n().words(guardWords);
+    const w = new I18n().messages(guardMessages);
     expect(actionText(w, kill)).toBe('n2 is killed.');
     const keys = [Uint8Array.of(1), Uint8Array.of(2)];
     expect(actionText(w, { name: 'keys.delete', input: { keys } })).toBe('2 keys are deleted.');

@@ -1,13 +1,13 @@
 <script lang="ts">
 import Checkbox from '../../components/Checkbox.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
+import { connectMessages } from './messages.ts';
 import PemInput from './PemInput.svelte';
-import { connectWords } from './words.ts';
 
 const { form }: { form: ConnectForm } = $props();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 </script>
 
 <PemInput field={form.ca} label={w('ca')} hint={w('caHint')} testid="connect-ca" />

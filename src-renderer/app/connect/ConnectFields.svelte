@@ -3,15 +3,15 @@ import { readSecretFile } from '../../../src-main/contract/clusters/secret-file.
 import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import ConnectCertificates from './ConnectCertificates.svelte';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import KubernetesFields from './KubernetesFields.svelte';
-import { connectWords } from './words.ts';
+import { connectMessages } from './messages.ts';
 
 const { form, sshHosts }: { form: ConnectForm; sshHosts: readonly string[] } = $props();
 const t = useT();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 
 const addressError = $derived.by(() => {
   const problem = form.addressProblem;

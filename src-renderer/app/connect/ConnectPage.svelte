@@ -6,14 +6,14 @@ import IconButton from '../../components/IconButton.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextArea from '../../components/TextArea.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { reveal } from '../../lib/reveal.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ConnectFields from './ConnectFields.svelte';
 import { ConnectForm } from './connect-form.svelte.ts';
+import { connectMessages } from './messages.ts';
 import type { Pasted } from './paste.ts';
 import TryResult from './TryResult.svelte';
-import { connectWords } from './words.ts';
 
 interface Props {
   app: AppState;
@@ -23,7 +23,7 @@ interface Props {
 
 const { app, clusterId }: Props = $props();
 const t = useT();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 const form = untrack(() => new ConnectForm(app.client, () => app.clusters.list, clusterId));
 
 let pasted = $state('');

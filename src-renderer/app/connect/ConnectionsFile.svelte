@@ -1,13 +1,13 @@
 <script lang="ts">
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { fileName, saveBlob } from '../../lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { connectWords } from './words.ts';
+import { connectMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 
 let input: HTMLInputElement | undefined = $state();
 let failure = $state<string | null>(null);

@@ -9,12 +9,12 @@ import Select from '../../components/Select.svelte';
 import TextArea from '../../components/TextArea.svelte';
 import TextField from '../../components/TextField.svelte';
 import { inShell } from '../../lib/code/command.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
-import { kubeWords } from './kube-words.ts';
+import { kubeMessages } from './kube-messages.ts';
 
 const { form }: { form: ConnectForm } = $props();
-const w = useWords(kubeWords);
+const w = useMessages(kubeMessages);
 const name = $props.id();
 const kube = $derived(form.kube);
 const refusal = $derived(kube.credentials?.refused ?? kube.found?.refused ?? null);

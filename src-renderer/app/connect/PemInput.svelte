@@ -1,9 +1,9 @@
 <script lang="ts">
 import Button from '../../components/Button.svelte';
 import TextArea from '../../components/TextArea.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { PemField } from './connect-form.svelte.ts';
-import { connectWords } from './words.ts';
+import { connectMessages } from './messages.ts';
 
 interface Props {
   field: PemField;
@@ -13,7 +13,7 @@ interface Props {
 }
 
 const { field, label, hint, testid }: Props = $props();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 const isKept = $derived(field.isKept && field.text === '');
 
 let chooser: HTMLInputElement | undefined = $state();

@@ -4,14 +4,14 @@ import { follow } from '../../api/follow.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { connectWords } from './words.ts';
+import { connectMessages } from './messages.ts';
 
 /** What ssh would ask in a terminal. */
 const { app }: { app: AppState } = $props();
 const t = useT();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 
 let questions = $state.raw<readonly SshQuestion[]>([]);
 let typed = $state('');

@@ -1,18 +1,18 @@
 <script lang="ts">
 import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.ts';
-import { asSentence, inWords } from '../../api/errors.ts';
+import { asSentence, localize } from '../../api/errors.ts';
 import CommandLine from '../../components/CommandLine.svelte';
 import Icon from '../../components/Icon.svelte';
 import UnverifiedTls from '../../components/UnverifiedTls.svelte';
 import { inShell } from '../../lib/code/command.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatLatency } from '../../lib/format.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
+import { connectMessages } from './messages.ts';
 import { failedStep, farthest, STEPS, type Step, stateOf } from './try-steps.ts';
-import { connectWords } from './words.ts';
 
 const { form }: { form: ConnectForm } = $props();
-const w = useWords(connectWords);
+const w = useMessages(connectMessages);
 
 const ICONS = { done: 'check', failed: 'close', untried: null } as const;
 const KUBEADM_CA = '/etc/kubernetes/pki/etcd/ca.crt';
@@ -92,7 +92,7 @@ function headline({ ok, problem }: EndpointTest): string {
       </ul>
       {#if test.problem !== null}
         {#if test.error !== null}<p class="said">{asSentence(test.error)}</p>{/if}
-        <p><b>{w('whatToDo')}</b> {test.hint === null ? w(`todo_${test.problem}`) : inWords(test.hint)}</p>
+        <p><b>{w('whatToDo')}</b> {test.hint === null ? w(`todo_${test.problem}`) : localize(test.hint)}</p>
         {#if test.problem === 'untrusted' && test.error?.includes('“etcd-ca”')}
           <p>{w('kubeadm')}</p>
           <CommandLine command={inShell({ words: ['ssh', host, 'sudo', 'cat', KUBEADM_CA] })} />

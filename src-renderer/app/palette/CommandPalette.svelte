@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import ExactText from '../../components/ExactText.svelte';
 import Icon from '../../components/Icon.svelte';
 import { useT } from '../../lib/context.ts';
@@ -192,7 +192,7 @@ const groupNames = {
           <p class="nothing" role="status">{t('palette.none', { query })}</p>
         {/each}
         {#if keys.error !== null && query.startsWith('/')}
-          <p class="nothing t-danger" role="alert">{t('palette.keysFailed', { error: inWords(keys.error) })}</p>
+          <p class="nothing t-danger" role="alert">{t('palette.keysFailed', { error: localize(keys.error) })}</p>
         {/if}
       </div>
       <footer>

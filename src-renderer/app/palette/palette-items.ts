@@ -5,9 +5,9 @@ import { alarmText, kindText } from '../../lib/health.ts';
 import type { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
-import { paneWords } from '../pane-words.ts';
+import { paneMessages } from '../pane-messages.ts';
 import { SECTION_ICONS, sectionsOf } from '../sections.ts';
-import { aboutAppWords } from '../settings/words.ts';
+import { aboutAppMessages } from '../settings/messages.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
 
 /** Everything that can be done from the palette now. */
@@ -144,7 +144,9 @@ function clusterItems(app: AppState): PaletteItem[] {
       (cluster): PaletteItem => ({
         id: `beside-${cluster.id}`,
         group: 'clusters',
-        label: app.i18n.words(paneWords)('openNamed', { name: clusterLabel(cluster, app.i18n) }),
+        label: app.i18n.messages(paneMessages)('openNamed', {
+          name: clusterLabel(cluster, app.i18n),
+        }),
         icon: 'columns',
         detail: '',
         run: () => app.panes.open(cluster.id),
@@ -171,7 +173,7 @@ function clusterItems(app: AppState): PaletteItem[] {
 
 function appItems(app: AppState): PaletteItem[] {
   const { t } = { t: app.i18n.t.bind(app.i18n) };
-  const w = app.i18n.words(aboutAppWords);
+  const w = app.i18n.messages(aboutAppMessages);
   const { theme, language, density } = app.settings.current;
   const item = (id: string, label: string, icon: IconName, isOn: boolean, run: () => void) => ({
     id,

@@ -2,11 +2,11 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Dialog from '../../components/Dialog.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import LoginForm from '../../views/users/LoginForm.svelte';
 import { UsersModel } from '../../views/users/users-model.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { secretsWords } from './words.ts';
+import { secretsMessages } from './messages.ts';
 
 interface Props {
   app: AppState;
@@ -17,7 +17,7 @@ interface Props {
 
 /** A cluster that refuses the app's own user: the password was not kept, or is another one now. */
 const { app, cluster, isAsked }: Props = $props();
-const w = useWords(secretsWords);
+const w = useMessages(secretsMessages);
 
 const model = $derived(new UsersModel(app.client, cluster.id));
 const user = $derived(cluster.refusedUser);

@@ -5,13 +5,13 @@ import { followNewest } from '../../api/follow.ts';
 import Button from '../../components/Button.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
+import { secretsMessages } from './messages.ts';
 import SecretsUnlock from './SecretsUnlock.svelte';
-import { secretsWords } from './words.ts';
 
 const { app, secrets }: { app: AppState; secrets: SecretsState } = $props();
-const w = useWords(secretsWords);
+const w = useMessages(secretsMessages);
 
 /** A passphrase has yet to be typed in. */
 let isTyping = $state(false);

@@ -3,14 +3,14 @@ import type { SecretsState } from '../../../src-main/contract/clusters/secrets.t
 import { followNewest } from '../../api/follow.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
+import { secretsMessages } from './messages.ts';
 import SecretsChoice from './SecretsChoice.svelte';
-import { secretsWords } from './words.ts';
 
 /** Asks once in each page for what passwords and keys wait for: their passphrase, or a decision. */
 const { app }: { app: AppState } = $props();
-const w = useWords(secretsWords);
+const w = useMessages(secretsMessages);
 
 const secrets = $derived(app.secrets);
 const isLocked = $derived(secrets?.isLocked === true && secrets.keeping === 'passphrase');

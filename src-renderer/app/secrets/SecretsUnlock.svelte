@@ -2,12 +2,12 @@
 import { asCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { secretsWords } from './words.ts';
+import { secretsMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
-const w = useWords(secretsWords);
+const w = useMessages(secretsMessages);
 
 let passphrase = $state('');
 let failure = $state('');

@@ -6,13 +6,13 @@ import CopyButton from '../../components/CopyButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { aboutAppWords } from './words.ts';
+import { aboutAppMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
-const w = useWords(aboutAppWords);
+const w = useMessages(aboutAppMessages);
 
 let about = $state.raw<About | null>(null);
 let failure = $state<string | null>(null);

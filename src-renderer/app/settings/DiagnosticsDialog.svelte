@@ -4,15 +4,15 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, joinSentences } from '../../lib/format.ts';
 import { saveBlob } from '../../lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { aboutAppWords } from './words.ts';
+import { aboutAppMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
-const w = useWords(aboutAppWords);
+const w = useMessages(aboutAppMessages);
 
 let found = $state.raw<Diagnostics | null>(null);
 let failure = $state<string | null>(null);

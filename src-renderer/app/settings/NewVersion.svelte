@@ -1,11 +1,11 @@
 <script lang="ts">
 import type { NewVersion } from '../../../src-main/contract/app/app.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { aboutAppWords } from './words.ts';
+import { aboutAppMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
-const w = useWords(aboutAppWords);
+const w = useMessages(aboutAppMessages);
 
 let found = $state.raw<NewVersion | null>(null);
 const isWanted = $derived(app.settings.current.tellNewVersion && app.info?.releases != null);

@@ -8,17 +8,17 @@ import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import { SHELL_NAMES, SHELLS } from '../../lib/code/command.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { notificationPermission, requestNotifications } from '../../lib/notifications.ts';
 import type { AppState } from '../app-state.svelte.ts';
+import { secretsMessages } from '../secrets/messages.ts';
 import SecretsChoice from '../secrets/SecretsChoice.svelte';
-import { secretsWords } from '../secrets/words.ts';
-import { aboutAppWords } from './words.ts';
+import { aboutAppMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
-const w = useWords(aboutAppWords);
-const sw = useWords(secretsWords);
+const w = useMessages(aboutAppMessages);
+const sw = useMessages(secretsMessages);
 
 const settings = $derived(app.settings.current);
 const info = $derived(app.info);

@@ -1,6 +1,6 @@
 import type { Language } from '../format.ts';
+import { fill, type Messages, type Params, type ParamsOf } from './catalogue.ts';
 import { en } from './en.ts';
-import { fill, type Params, type ParamsOf, type Words } from './messages.ts';
 import { zh } from './zh.ts';
 
 type AppCatalogue = typeof en;
@@ -21,15 +21,15 @@ export class I18n {
   }
 
   /** A lookup in a view's own catalogue. */
-  words<C extends Readonly<Record<string, unknown>>>(words: Words<C>): WordsLookup<C> {
+  messages<C extends Readonly<Record<string, unknown>>>(words: Messages<C>): MessageLookup<C> {
     return (key, ...params) => {
-      const catalogue = this.language === 'zh' ? words.zh : (words.en as Words<C>['zh']);
+      const catalogue = this.language === 'zh' ? words.zh : (words.en as Messages<C>['zh']);
       return fill(catalogue[key], params[0] as Params | undefined);
     };
   }
 }
 
-export type WordsLookup<C> = <K extends keyof C>(key: K, ...params: ParamsOf<C[K]>) => string;
+export type MessageLookup<C> = <K extends keyof C>(key: K, ...params: ParamsOf<C[K]>) => string;
 
 /** The language to use: what was chosen, else the system's if we have it, else English. */
 export function resolveLanguage(

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { fill, type Message } from './catalogue.ts';
 import { en } from './en.ts';
 import { I18n, resolveLanguage } from './i18n.svelte.ts';
-import { fill, type Message } from './messages.ts';
 import { zh } from './zh.ts';
 
 type AnyCatalogue = Readonly<Record<string, Message>>;
 const modules = import.meta.glob<Record<string, { en: AnyCatalogue; zh: AnyCatalogue }>>(
-  '../../{app,views}/**/*words.ts',
+  '../../{app,views}/**/*messages.ts',
   { eager: true },
 );
 const catalogues: [string, AnyCatalogue, AnyCatalogue][] = [['app', en, zh]];
@@ -68,7 +68,7 @@ describe('I18n', () => {
     expect(i18n.t('nav.keys')).toBe('Keys');
     i18n.language = 'zh';
     expect(i18n.t('nav.keys')).toBe('键');
-    const w = i18n.words({ en: { a: '{n} of {b}' }, zh: { a: '{b}: {n}' } } as const);
+    const w = i18n.messages({ en: { a: '{n} of {b}' }, zh: { a: '{b}: {n}' } } as const);
     expect(w('a', { n: 1_000, b: 'x' })).toBe('x: 1,000');
   });
 

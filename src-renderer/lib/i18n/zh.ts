@@ -1,5 +1,5 @@
+import type { Translation } from './catalogue.ts';
 import type { en } from './en.ts';
-import type { Translation } from './messages.ts';
 
 /** Names of etcd and Raft are left as they are; punctuation is full-width. */
 export const zh: Translation<typeof en> = {

@@ -3,16 +3,16 @@ import type {
   DatabaseNodeView,
   DatabaseView,
 } from '../../../src-main/contract/database/database.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
 import { formatRate } from '../../components/samples.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatInteger, formatLatency } from '../../lib/format.ts';
 import type { DatabaseModel } from './database-model.svelte.ts';
 import { ratesNow } from './figures.ts';
-import { databaseWords } from './words.ts';
+import { databaseMessages } from './messages.ts';
 
 interface Props {
   view: DatabaseView;
@@ -23,7 +23,7 @@ interface Props {
 }
 
 const { view, model, isLocal, isStopped }: Props = $props();
-const w = useWords(databaseWords);
+const w = useMessages(databaseMessages);
 
 const REACH = { silent: 'stateSilent', unseen: 'stateUnseen', refuses: 'stateRefuses' } as const;
 
@@ -99,7 +99,7 @@ const rows = $derived(
         <span role="cell" class="mono" title={node.clientUrl}>
           {node.clientUrl.replace(/^https?:\/\//, '')}
         </span>
-        <span role="cell" class:t-warn={isBad} title={node.error === null ? undefined : inWords(node.error)}>{stateOf(node)}</span>
+        <span role="cell" class:t-warn={isBad} title={node.error === null ? undefined : localize(node.error)}>{stateOf(node)}</span>
         <span role="cell" class="num">{commits}</span>
         <span role="cell" class="num">{changes}</span>
         <span role="cell" class="num">{time}</span>

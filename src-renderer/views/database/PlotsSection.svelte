@@ -2,10 +2,10 @@
 import type { DatabaseSample } from '../../../src-main/contract/database/database.ts';
 import SamplePlot from '../../components/SamplePlot.svelte';
 import { type Figure, formatRate } from '../../components/samples.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatLatency } from '../../lib/format.ts';
 import { rate, ratesNow } from './figures.ts';
-import { databaseWords } from './words.ts';
+import { databaseMessages } from './messages.ts';
 
 interface Props {
   samples: readonly DatabaseSample[];
@@ -14,7 +14,7 @@ interface Props {
 }
 
 const { samples, node }: Props = $props();
-const w = useWords(databaseWords);
+const w = useMessages(databaseMessages);
 
 interface Row {
   id: string;

@@ -2,14 +2,14 @@
 import type { DatabaseView } from '../../../src-main/contract/database/database.ts';
 import Button from '../../components/Button.svelte';
 import CodeLine from '../../components/CodeLine.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
+import { databaseMessages } from './messages.ts';
 import { isKnown, isVacuumBehind, vacuumCommand } from './tables.ts';
-import { databaseWords } from './words.ts';
 
 const { view }: { view: DatabaseView } = $props();
 const app = useApp();
-const w = useWords(databaseWords);
+const w = useMessages(databaseMessages);
 
 const bytes = $derived(view.tables.reduce((sum, table) => sum + table.bytes, 0));
 const behind = $derived(view.tables.filter(isVacuumBehind));

@@ -8,19 +8,19 @@ import Notice from '../../components/Notice.svelte';
 import Select from '../../components/Select.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
 import { formatRate } from '../../components/samples.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { holdFocus } from '../../lib/hold-focus.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import { DatabaseModel } from './database-model.svelte.ts';
 import { ratesNow } from './figures.ts';
+import { databaseMessages } from './messages.ts';
 import NodesSection from './NodesSection.svelte';
 import PlotsSection from './PlotsSection.svelte';
 import TablesSection from './TablesSection.svelte';
-import { databaseWords } from './words.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
 const t = useT();
-const w = useWords(databaseWords);
+const w = useMessages(databaseMessages);
 const model = untrack(() => new DatabaseModel(client, cluster.id));
 
 /** Whose work the plots show; empty: that of all. */

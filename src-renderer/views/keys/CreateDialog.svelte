@@ -11,11 +11,11 @@ import { hasTypedBytes } from '../../lib/bytes.ts';
 import { putIf } from '../../lib/code/actions.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../lib/code/typescript.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import LeaseField from './LeaseField.svelte';
+import { keysMessages } from './messages.ts';
 import ValueInput from './ValueInput.svelte';
-import { keysWords } from './words.ts';
 
 interface Props {
   form: CreateForm;
@@ -27,7 +27,7 @@ interface Props {
 }
 
 const { form, reach, oncreated, onopen, onclose }: Props = $props();
-const w = useWords(keysWords);
+const w = useMessages(keysMessages);
 
 /** A longer value makes a command that nobody would paste. */
 const MAX_COMMAND_BYTES = 2_000;

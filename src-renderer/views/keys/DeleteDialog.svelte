@@ -11,9 +11,9 @@ import { displayBytes } from '../../lib/bytes.ts';
 import { deleteIf } from '../../lib/code/actions.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../lib/code/typescript.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { DeletePlan } from './delete-plan.svelte.ts';
-import { keysWords } from './words.ts';
+import { keysMessages } from './messages.ts';
 
 interface Props {
   plan: DeletePlan;
@@ -26,7 +26,7 @@ interface Props {
 }
 
 const { plan, reach, ondone, onreload, onclose }: Props = $props();
-const w = useWords(keysWords);
+const w = useMessages(keysMessages);
 
 const row = $derived(plan.row);
 const action = $derived(deleteIf(row.key, row.modRevision));

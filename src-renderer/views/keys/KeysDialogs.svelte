@@ -1,19 +1,19 @@
 <script lang="ts">
 import { tick } from 'svelte';
 import { displayShort, equalBytes } from '../../lib/bytes.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import CreateDialog from './CreateDialog.svelte';
 import DeleteDialog from './DeleteDialog.svelte';
 import type { DeletePlan } from './delete-plan.svelte.ts';
 import type { KeysDialog, KeysModel } from './keys-model.svelte.ts';
+import { keysMessages } from './messages.ts';
+import { keysPastMessages } from './past/messages.ts';
 import RestoreDialog from './past/RestoreDialog.svelte';
 import type { RestorePlan } from './past/restore-plan.svelte.ts';
-import { keysPastWords } from './past/words.ts';
 import ExportDialog from './transfer/ExportDialog.svelte';
 import ImportDialog from './transfer/ImportDialog.svelte';
-import { keysWords } from './words.ts';
 
 interface Props {
   model: KeysModel;
@@ -26,8 +26,8 @@ interface Props {
 const { model, dialog, cluster, onfocus }: Props = $props();
 const { browser, finder } = $derived(model);
 const app = useApp();
-const w = useWords(keysWords);
-const pastWords = useWords(keysPastWords);
+const w = useMessages(keysMessages);
+const pastMessages = useMessages(keysPastMessages);
 const place = $derived({
   cluster,
   dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
@@ -73,7 +73,7 @@ async function deleted({ row }: DeletePlan, revision: number): Promise<void> {
 
 function restored({ old, revision }: RestorePlan): void {
   onclose();
-  app.toasts.done(pastWords('restored', { key: displayShort(old.key, 40), revision }));
+  app.toasts.done(pastMessages('restored', { key: displayShort(old.key, 40), revision }));
 }
 
 function refresh(): void {

@@ -1,15 +1,15 @@
 <script lang="ts">
 import Button from '../../components/Button.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { KeysActions } from './keys-actions.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
 import { isEveryKey, isOneKey, listedText } from './list/listed.ts';
-import { keysListWords } from './list/words.ts';
-import { keysOperationsWords } from './operations/words.ts';
-import { keysPastWords } from './past/words.ts';
-import { keysTrashWords } from './trash/words.ts';
-import { keysTxnWords } from './txn/words.ts';
-import { keysWords } from './words.ts';
+import { keysListMessages } from './list/messages.ts';
+import { keysMessages } from './messages.ts';
+import { keysOperationsMessages } from './operations/messages.ts';
+import { keysPastMessages } from './past/messages.ts';
+import { keysTrashMessages } from './trash/messages.ts';
+import { keysTxnMessages } from './txn/messages.ts';
 
 interface Props {
   model: KeysModel;
@@ -21,12 +21,12 @@ interface Props {
 }
 
 const { model, actions, newest, refusal }: Props = $props();
-const w = useWords(keysWords);
-const listWords = useWords(keysListWords);
-const operationsWords = useWords(keysOperationsWords);
-const pastWords = useWords(keysPastWords);
-const trashWords = useWords(keysTrashWords);
-const txnWords = useWords(keysTxnWords);
+const w = useMessages(keysMessages);
+const listMessages = useMessages(keysListMessages);
+const operationsMessages = useMessages(keysOperationsMessages);
+const pastMessages = useMessages(keysPastMessages);
+const trashMessages = useMessages(keysTrashMessages);
+const txnMessages = useMessages(keysTxnMessages);
 
 const PREFIX_CHARS = 40;
 const { browser, place } = $derived(model);
@@ -41,20 +41,20 @@ const listed = $derived.by(() => {
   if (pages.isCounting) return w('sayCounting', { revision });
   if (isEveryKey(pages.listed)) {
     if (browser.past !== null)
-      return n === 0 ? pastWords('say0', { revision }) : pastWords('say', { n, revision });
+      return n === 0 ? pastMessages('say0', { revision }) : pastMessages('say', { n, revision });
     return n === 0 ? w('sayNone', { revision }) : w('sayCount', { n, revision });
   }
-  if (isOneKey(pages.listed)) return listWords('sayOne', { revision });
+  if (isOneKey(pages.listed)) return listMessages('sayOne', { revision });
   const told = listedText(pages.listed, PREFIX_CHARS);
   const isRange = pages.listed.rangeEnd !== undefined;
   return isRange
-    ? listWords('sayRange', { n, revision, range: told })
+    ? listMessages('sayRange', { n, revision, range: told })
     : w('sayMatch', { n, revision, prefix: told });
 });
 const said = $derived.by(() => {
-  if (place === 'txn') return txnWords('say');
-  if (place === 'trash') return trashWords('say');
-  return place === 'operations' ? operationsWords('say') : listed;
+  if (place === 'txn') return txnMessages('say');
+  if (place === 'trash') return trashMessages('say');
+  return place === 'operations' ? operationsMessages('say') : listed;
 });
 </script>
 
@@ -78,36 +78,36 @@ const said = $derived.by(() => {
       kbd="P"
       pressed={model.past !== null}
       testid="keys-past"
-      title={pastWords('open')}
+      title={pastMessages('open')}
       onclick={actions.past}
-    >{pastWords('open')}</Button>
+    >{pastMessages('open')}</Button>
     <Button
       variant="quiet"
       icon="trash"
       kbd="B"
       pressed={place === 'trash'}
       testid="keys-trash"
-      title={trashWords('open')}
+      title={trashMessages('open')}
       onclick={actions.trash}
-    >{trashWords('open')}</Button>
+    >{trashMessages('open')}</Button>
     <Button
       variant="quiet"
       icon="list"
       kbd="O"
       pressed={place === 'operations'}
       testid="keys-operations"
-      title={operationsWords('open')}
+      title={operationsMessages('open')}
       onclick={actions.operations}
-    >{operationsWords('open')}</Button>
+    >{operationsMessages('open')}</Button>
     <Button
       variant="quiet"
       icon="terminal"
       kbd="X"
       pressed={place === 'txn'}
       testid="keys-txn"
-      title={txnWords('open')}
+      title={txnMessages('open')}
       onclick={actions.txn}
-    >{txnWords('open')}</Button>
+    >{txnMessages('open')}</Button>
     <!-- The search has a primary action of its own, as the other places have. -->
     <Button
       variant={place === 'list' && !model.finder.isOpen ? 'primary' : 'default'}

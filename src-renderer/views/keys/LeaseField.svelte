@@ -4,9 +4,9 @@ import type { LeaseChoice } from '../../../src-main/contract/leases/leases.ts';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayShort } from '../../lib/bytes.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatTtl } from '../../lib/format.ts';
-import { keysWords } from './words.ts';
+import { keysMessages } from './messages.ts';
 
 interface Props {
   /** Its id, in hex; empty: none. */
@@ -24,7 +24,7 @@ interface Props {
 
 let { value = $bindable(), label, none, error, read, testid, oninput, onkeydown }: Props = $props();
 const app = useApp();
-const w = useWords(keysWords);
+const w = useMessages(keysMessages);
 
 /** In the place of an id, which is hex. */
 const TYPED = 'typed';

@@ -9,12 +9,12 @@ import IconButton from '../../components/IconButton.svelte';
 import Notice from '../../components/Notice.svelte';
 import type { Anchor } from '../../components/Popover.svelte';
 import { readsInShell } from '../../lib/code/reads.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { afterLastRow } from '../../lib/last-row.svelte.ts';
 import { focusPart, isFocusLost } from '../../lib/lost-focus.ts';
 import BulkMenuButton from './bulk/BulkMenuButton.svelte';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
-import { keysBulkWords } from './bulk/words.ts';
+import { keysBulkMessages } from './bulk/messages.ts';
 import type { KeyBrowser } from './key-browser.svelte.ts';
 import FlatList from './list/FlatList.svelte';
 import type { KeyTree } from './list/key-tree.svelte.ts';
@@ -22,14 +22,14 @@ import ListEmpty from './list/ListEmpty.svelte';
 import ListHeads from './list/ListHeads.svelte';
 import ListToolbar from './list/ListToolbar.svelte';
 import type { ListKind, ListMode } from './list/list-mode.svelte.ts';
+import { keysListMessages } from './list/messages.ts';
 import RowMenu from './list/RowMenu.svelte';
 import type { RowCommands } from './list/row-commands.ts';
 import { type RowTarget, scopeOf, scopeOfListed } from './list/row-target.ts';
 import TreeList from './list/TreeList.svelte';
-import { keysListWords } from './list/words.ts';
+import { keysMessages } from './messages.ts';
 import type { KeyFinder } from './search/key-finder.svelte.ts';
 import SearchPane from './search/SearchPane.svelte';
-import { keysWords } from './words.ts';
 
 interface Props {
   browser: KeyBrowser;
@@ -66,9 +66,9 @@ const {
   onfindanywhere,
 }: Props = $props();
 const app = useApp();
-const w = useWords(keysWords);
-const bulkWords = useWords(keysBulkWords);
-const listWords = useWords(keysListWords);
+const w = useMessages(keysMessages);
+const bulkMessages = useMessages(keysBulkMessages);
+const listMessages = useMessages(keysListMessages);
 const pages = $derived(browser.pages);
 
 let root: HTMLElement | undefined = $state();
@@ -149,10 +149,10 @@ $effect(() => {
 const told = $derived.by(() => {
   const { folders, marked } = browser;
   if (folders.count === 0) return w('marked', { count: marked.size });
-  const parts = [listWords('folders', { n: folders.count })];
-  if (folders.outCount > 0) parts.push(listWords('leftOut', { n: folders.outCount }));
-  if (marked.size > 0) parts.push(listWords('keys', { n: marked.size }));
-  return parts.reduce((some, next) => listWords('markedSome', { some, next }));
+  const parts = [listMessages('folders', { n: folders.count })];
+  if (folders.outCount > 0) parts.push(listMessages('leftOut', { n: folders.outCount }));
+  if (marked.size > 0) parts.push(listMessages('keys', { n: marked.size }));
+  return parts.reduce((some, next) => listMessages('markedSome', { some, next }));
 });
 
 function markedCommands(): string {
@@ -241,7 +241,7 @@ const commands: RowCommands = {
         onclick={commands.deleteMarked}
       >{w('deleteMarked')}</Button>
       <BulkMenuButton
-        label={bulkWords('open')}
+        label={bulkMessages('open')}
         size="sm"
         {refusal}
         testid="keys-marked-more"

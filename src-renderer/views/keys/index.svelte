@@ -3,7 +3,7 @@ import { onDestroy, tick, untrack } from 'svelte';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
-import { registerAll, useApp, useT, useWords } from '../../lib/context.ts';
+import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
 import { acceptFiles } from '../../lib/file-drop.ts';
 import { isFocusLost } from '../../lib/lost-focus.ts';
 import type { ViewProps } from '../../lib/view.ts';
@@ -13,21 +13,21 @@ import KeysHead from './KeysHead.svelte';
 import { type KeysActions, useKeysActions } from './keys-actions.ts';
 import { KeysModel, type Refusal } from './keys-model.svelte.ts';
 import ListPane from './ListPane.svelte';
+import { keysMessages } from './messages.ts';
 import OperationsNotice from './operations/OperationsNotice.svelte';
 import OperationsView from './operations/OperationsView.svelte';
+import { keysPastMessages } from './past/messages.ts';
 import PastBar from './past/PastBar.svelte';
-import { keysPastWords } from './past/words.ts';
+import { keysTrashMessages } from './trash/messages.ts';
 import TrashView from './trash/TrashView.svelte';
-import { keysTrashWords } from './trash/words.ts';
 import TxnView from './txn/TxnView.svelte';
-import { keysWords } from './words.ts';
 
 const { cluster, overview, client, params }: ViewProps = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(keysWords);
-const pastWords = useWords(keysPastWords);
-const trashWords = useWords(keysTrashWords);
+const w = useMessages(keysMessages);
+const pastMessages = useMessages(keysPastMessages);
+const trashMessages = useMessages(keysTrashMessages);
 
 const model = untrack(() => new KeysModel(client, () => cluster));
 const { browser, tree, mode, finder } = model;
@@ -44,7 +44,7 @@ function textOf(why: Refusal | null): string | null {
   if (why === 'noQuorum') return w('refuseNoQuorum');
   if (why === 'noDatabase') return t('cluster.noDatabase');
   if (why === 'unreachable') return t('cluster.unreachableWhy');
-  return why === 'past' ? pastWords('readOnly') : null;
+  return why === 'past' ? pastMessages('readOnly') : null;
 }
 
 // The cluster looks for the keys while the view is put up.
@@ -92,7 +92,7 @@ const isAway = $derived(place !== 'list' || model.past !== null);
 /** Wherever the focus is in the view. */
 const back = {
   keys: 'escape',
-  label: () => (place === 'list' ? pastWords('back') : trashWords('close')),
+  label: () => (place === 'list' ? pastMessages('back') : trashMessages('close')),
   group: () => w('title'),
   inFields: true,
   when: () => isAway,

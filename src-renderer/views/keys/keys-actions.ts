@@ -1,14 +1,14 @@
-import { type PaletteAction, useWords } from '../../lib/context.ts';
+import { type PaletteAction, useMessages } from '../../lib/context.ts';
 import type { Shortcut } from '../../lib/keyboard.ts';
-import { keysBulkWords } from './bulk/words.ts';
-import { keysListWords } from './list/words.ts';
-import { keysOperationsWords } from './operations/words.ts';
-import { keysPastWords } from './past/words.ts';
-import { keysSearchWords } from './search/words.ts';
-import { keysTransferWords } from './transfer/words.ts';
-import { keysTrashWords } from './trash/words.ts';
-import { keysTxnWords } from './txn/words.ts';
-import { keysWords } from './words.ts';
+import { keysBulkMessages } from './bulk/messages.ts';
+import { keysListMessages } from './list/messages.ts';
+import { keysMessages } from './messages.ts';
+import { keysOperationsMessages } from './operations/messages.ts';
+import { keysPastMessages } from './past/messages.ts';
+import { keysSearchMessages } from './search/messages.ts';
+import { keysTransferMessages } from './transfer/messages.ts';
+import { keysTrashMessages } from './trash/messages.ts';
+import { keysTxnMessages } from './txn/messages.ts';
 
 /** All that can be done in the view, however it is asked for. */
 export interface KeysActions {
@@ -36,33 +36,38 @@ export function useKeysActions(actions: KeysActions): {
   shortcuts: Shortcut[];
   palette: PaletteAction[];
 } {
-  const w = useWords(keysWords);
-  const bulkWords = useWords(keysBulkWords);
-  const listWords = useWords(keysListWords);
-  const operationsWords = useWords(keysOperationsWords);
-  const pastWords = useWords(keysPastWords);
-  const searchWords = useWords(keysSearchWords);
-  const transferWords = useWords(keysTransferWords);
-  const trashWords = useWords(keysTrashWords);
-  const txnWords = useWords(keysTxnWords);
+  const w = useMessages(keysMessages);
+  const bulkMessages = useMessages(keysBulkMessages);
+  const listMessages = useMessages(keysListMessages);
+  const operationsMessages = useMessages(keysOperationsMessages);
+  const pastMessages = useMessages(keysPastMessages);
+  const searchMessages = useMessages(keysSearchMessages);
+  const transferMessages = useMessages(keysTransferMessages);
+  const trashMessages = useMessages(keysTrashMessages);
+  const txnMessages = useMessages(keysTxnMessages);
   const { create, refresh, bulk, find, past, trash, exportKeys, importKeys, txn, kind } = actions;
   const { operations } = actions;
   const ways: Way[] = [
     { keys: '/', label: () => w('searchLabel'), run: actions.focusSearch },
     { keys: 'n', id: 'create', icon: 'plus', label: () => w('newKey'), run: create },
     { keys: 'r', id: 'refresh', icon: 'refresh', label: () => w('refresh'), run: refresh },
-    { id: 'bulk', icon: 'more', label: () => bulkWords('open'), run: bulk },
-    { keys: 'f', id: 'find', icon: 'filter', label: () => searchWords('open'), run: find },
-    { keys: 'p', id: 'past', icon: 'history', label: () => pastWords('open'), run: past },
-    { keys: 'b', id: 'trash', icon: 'trash', label: () => trashWords('open'), run: trash },
+    { id: 'bulk', icon: 'more', label: () => bulkMessages('open'), run: bulk },
+    { keys: 'f', id: 'find', icon: 'filter', label: () => searchMessages('open'), run: find },
+    { keys: 'p', id: 'past', icon: 'history', label: () => pastMessages('open'), run: past },
+    { keys: 'b', id: 'trash', icon: 'trash', label: () => trashMessages('open'), run: trash },
     {
       ...{ keys: 'o', id: 'operations', icon: 'list' },
-      ...{ label: () => operationsWords('open'), run: operations },
+      ...{ label: () => operationsMessages('open'), run: operations },
     },
-    { id: 'export', icon: 'download', label: () => transferWords('exportMenu'), run: exportKeys },
-    { id: 'import', icon: 'upload', label: () => transferWords('importMenu'), run: importKeys },
-    { keys: 'x', id: 'txn', icon: 'terminal', label: () => txnWords('open'), run: txn },
-    { keys: 't', id: 'kind', icon: 'tree', label: () => listWords('toggleKind'), run: kind },
+    {
+      id: 'export',
+      icon: 'download',
+      label: () => transferMessages('exportMenu'),
+      run: exportKeys,
+    },
+    { id: 'import', icon: 'upload', label: () => transferMessages('importMenu'), run: importKeys },
+    { keys: 'x', id: 'txn', icon: 'terminal', label: () => txnMessages('open'), run: txn },
+    { keys: 't', id: 'kind', icon: 'tree', label: () => listMessages('toggleKind'), run: kind },
     { keys: 'e', label: () => w('edit'), run: actions.edit },
     { keys: 'mod+s', label: () => w('save'), run: actions.save },
   ];

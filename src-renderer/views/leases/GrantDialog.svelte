@@ -8,9 +8,9 @@ import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { GrantForm } from './grant-form.svelte.ts';
-import { leasesWords } from './words.ts';
+import { leasesMessages } from './messages.ts';
 
 interface Props {
   reach: Reach;
@@ -20,7 +20,7 @@ interface Props {
 }
 
 const { reach, grant, ondone, onclose }: Props = $props();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 const form = new GrantForm();
 let element: HTMLFormElement | undefined = $state();
 let running = $state(false);

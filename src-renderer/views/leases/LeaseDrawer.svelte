@@ -11,12 +11,12 @@ import Notice from '../../components/Notice.svelte';
 import VirtualList from '../../components/VirtualList.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatInteger, formatTtl } from '../../lib/format.ts';
 import { EXPIRING_MS, remainingShare, wholeSeconds } from './countdown.ts';
 import type { LeaseItem } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
-import { leasesWords } from './words.ts';
+import { leasesMessages } from './messages.ts';
 
 interface Props {
   model: LeasesModel;
@@ -31,7 +31,7 @@ interface Props {
 
 const { model, id, item, reach, refusal, onrevoke, onclose }: Props = $props();
 const app = useApp();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 
 const language = $derived(app.i18n.language);
 const isGone = $derived(item === null || item.goneAtMs !== null);

@@ -2,11 +2,11 @@
 import Checkbox from '../../components/Checkbox.svelte';
 import ColumnHead from '../../components/ColumnHead.svelte';
 import VirtualList from '../../components/VirtualList.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import LeaseRowCells from './LeaseRowCells.svelte';
 import { MAX_MARKED, type SortColumn } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
-import { leasesWords } from './words.ts';
+import { leasesMessages } from './messages.ts';
 
 interface Props {
   model: LeasesModel;
@@ -15,7 +15,7 @@ interface Props {
 
 const { model, onrevoke }: Props = $props();
 const app = useApp();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 
 let active = $state(-1);
 let list: VirtualList | undefined = $state();

@@ -4,11 +4,11 @@ import ExactText from '../../components/ExactText.svelte';
 import Icon from '../../components/Icon.svelte';
 import Meter from '../../components/Meter.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatTtl } from '../../lib/format.ts';
 import { EXPIRING_MS, remainingShare, wholeSeconds } from './countdown.ts';
 import type { LeaseItem } from './lease-table.svelte.ts';
-import { leasesWords } from './words.ts';
+import { leasesMessages } from './messages.ts';
 
 interface Props {
   item: LeaseItem;
@@ -21,7 +21,7 @@ interface Props {
 
 const { item, found, leftMs, marked, onmark }: Props = $props();
 const app = useApp();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 
 const language = $derived(app.i18n.language);
 const isGone = $derived(item.goneAtMs !== null);

@@ -2,9 +2,9 @@
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
-import { leasesWords } from './words.ts';
+import { leasesMessages } from './messages.ts';
 
 interface Props {
   model: LeasesModel;
@@ -13,7 +13,7 @@ interface Props {
 
 const { model, onrevoke }: Props = $props();
 const app = useApp();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 
 const table = $derived(model.table);
 const markedKeys = $derived(

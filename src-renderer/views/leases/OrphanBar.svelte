@@ -2,10 +2,10 @@
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Meter from '../../components/Meter.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatClock } from '../../lib/format.ts';
+import { leasesMessages } from './messages.ts';
 import type { OrphanSearch } from './orphan-search.svelte.ts';
-import { leasesWords } from './words.ts';
 
 interface Props {
   search: OrphanSearch;
@@ -15,7 +15,7 @@ interface Props {
 }
 
 const { search, unknown, disabled }: Props = $props();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 
 const progress = $derived(search.progress);
 /** Of the keys, while these are looked at, and then of the leases. */

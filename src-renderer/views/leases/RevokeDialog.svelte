@@ -11,9 +11,9 @@ import Skeleton from '../../components/Skeleton.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { linesOf } from '../../lib/code/command.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
+import { leasesMessages } from './messages.ts';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
-import { leasesWords } from './words.ts';
 
 interface Props {
   plan: RevokePlan;
@@ -23,7 +23,7 @@ interface Props {
 }
 
 const { plan, reach, ondone, onclose }: Props = $props();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 
 /** Commands that are written out; a longer list is a script of its own. */
 const MAX_COMMANDS = 20;

@@ -9,7 +9,7 @@ import Segments from '../../components/Segments.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
-import { registerAll, useApp, useWords } from '../../lib/context.ts';
+import { registerAll, useApp, useMessages } from '../../lib/context.ts';
 import { formatClock, formatInteger, formatTtl, joinSentences } from '../../lib/format.ts';
 import { afterLastRow } from '../../lib/last-row.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
@@ -20,14 +20,14 @@ import LeaseList from './LeaseList.svelte';
 import type { Filter } from './lease-table.svelte.ts';
 import { LeasesModel } from './leases-model.svelte.ts';
 import MarkedBar from './MarkedBar.svelte';
+import { leasesMessages } from './messages.ts';
 import OrphanBar from './OrphanBar.svelte';
 import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
-import { leasesWords } from './words.ts';
 
 const { cluster, client, params }: ViewProps = $props();
 const app = useApp();
-const w = useWords(leasesWords);
+const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
 const { table, lookup } = model;
 

@@ -3,13 +3,13 @@ import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
 import CopyButton from '../../components/CopyButton.svelte';
 import Drawer from '../../components/Drawer.svelte';
 import ExactText from '../../components/ExactText.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatClockMs, formatDateTime } from '../../lib/format.ts';
 import { lineJson } from './log-book.svelte.ts';
-import { logsWords } from './words.ts';
+import { logsMessages } from './messages.ts';
 
 const { line, onclose }: { line: LogLine; onclose: () => void } = $props();
-const w = useWords(logsWords);
+const w = useMessages(logsMessages);
 
 const fields = $derived(Object.entries(line.fields));
 const time = $derived(

@@ -15,18 +15,18 @@ import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
 import VirtualList from '../../components/VirtualList.svelte';
 import { displayText } from '../../lib/bytes.ts';
-import { registerAll, useApp, useT, useWords } from '../../lib/context.ts';
+import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatClock, formatClockMs } from '../../lib/format.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import LineDrawer from './LineDrawer.svelte';
 import { fieldsText, LogBook, lineJson, type MinLevel } from './log-book.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
-import { logsWords } from './words.ts';
+import { logsMessages } from './messages.ts';
 
 const { cluster, overview, client, params }: ViewProps = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(logsWords);
+const w = useMessages(logsMessages);
 
 const isLocal = $derived(cluster.kind === 'local');
 const book = new LogBook();

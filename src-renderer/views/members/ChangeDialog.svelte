@@ -10,10 +10,10 @@ import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useApp, useT, useWords } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { changeCommand, parseUrls, startCommand } from './commands.ts';
 import type { ChangeInput, ChangeKind } from './members-model.svelte.ts';
-import { membersWords } from './words.ts';
+import { membersMessages } from './messages.ts';
 
 interface Props {
   kind: ChangeKind;
@@ -29,7 +29,7 @@ interface Props {
 const { kind, member, table, isLocal, reach, run, ondone, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(membersWords);
+const w = useMessages(membersMessages);
 
 let name = $state(untrack(() => `member${table.members.length + 1}`));
 let urlText = $state(untrack(() => member?.peerUrls.join(',') ?? ''));

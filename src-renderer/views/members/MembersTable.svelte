@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { MemberRow, MemberTable } from '../../../src-main/contract/members/members.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import IconButton from '../../components/IconButton.svelte';
 import Menu from '../../components/Menu.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
 import type { ChangeKind } from './members-model.svelte.ts';
-import { membersWords } from './words.ts';
+import { membersMessages } from './messages.ts';
 
 interface Props {
   table: MemberTable;
@@ -19,7 +19,7 @@ interface Props {
 
 const { table, isLocal, refusal, onchange }: Props = $props();
 const t = useT();
-const w = useWords(membersWords);
+const w = useMessages(membersMessages);
 
 let menuOf = $state<MemberRow | null>(null);
 let anchor = $state<HTMLElement>();
@@ -111,7 +111,7 @@ function openMenu(event: MouseEvent, member: MemberRow): void {
       <span
         role="cell"
         class={['ell', { 't-warn': !member.isUp && !member.isUnseen }]}
-        title={member.error !== null ? inWords(member.error) : (member.isUnseen ? w('unseenTitle') : undefined)}
+        title={member.error !== null ? localize(member.error) : (member.isUnseen ? w('unseenTitle') : undefined)}
       >{healthOf(member)}</span>
       <span role="cell">
         {#if !table.isPartial}

@@ -7,19 +7,19 @@ import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
-import { useApp, useT, useWords } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { joinSentences } from '../../lib/format.ts';
 import { useRootRights } from '../../lib/root-rights.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import ChangeDialog from './ChangeDialog.svelte';
 import MembersTable from './MembersTable.svelte';
 import { type ChangeKind, MembersModel } from './members-model.svelte.ts';
-import { membersWords } from './words.ts';
+import { membersMessages } from './messages.ts';
 
 const { cluster, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(membersWords);
+const w = useMessages(membersMessages);
 const model = untrack(() => new MembersModel(client, cluster.id));
 
 const rootRights = useRootRights(() => ({ client, cluster }));

@@ -1,22 +1,22 @@
 <script lang="ts">
 import type { NoteExperiment } from '../../../src-main/contract/notes/notes.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Icon from '../../components/Icon.svelte';
 import Select from '../../components/Select.svelte';
 import { clusterLabel } from '../../lib/cluster-label.ts';
-import { useApp, useWords } from '../../lib/context.ts';
-import { fill } from '../../lib/i18n/messages.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { fill } from '../../lib/i18n/catalogue.ts';
 import ExperimentSteps from './ExperimentSteps.svelte';
 import type { ExperimentDesk } from './experiment-desk.svelte.ts';
-import { experimentWords } from './experiment-words.ts';
+import { experimentMessages } from './experiment-messages.ts';
 
 /** So many fill the pane. */
 const STEPS_IN_SIGHT = 12;
 
 const { desk, experiment }: { desk: ExperimentDesk; experiment: NoteExperiment } = $props();
 const app = useApp();
-const w = useWords(experimentWords);
+const w = useMessages(experimentMessages);
 const language = $derived(app.i18n.language);
 
 let section: HTMLElement | undefined = $state();
@@ -59,7 +59,7 @@ const cleaned = $derived.by(() => {
   }
   if (left === 0) return { isGone: true, text: w('ui.cleaned', { keys, leases }) };
   if (left === null) {
-    const error = inWords(cleanup.error ?? '');
+    const error = localize(cleanup.error ?? '');
     return { isGone: false, text: w('ui.leftUnknown', { prefix, error }) };
   }
   return { isGone: false, text: w('ui.left', { left, prefix }) };

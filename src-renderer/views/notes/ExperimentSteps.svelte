@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { ExperimentActor } from '../../../src-main/contract/notes/experiments.ts';
-import { useApp, useWords } from '../../lib/context.ts';
-import { fill } from '../../lib/i18n/messages.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { fill } from '../../lib/i18n/catalogue.ts';
+import { experimentMessages } from './experiment-messages.ts';
 import type { Step } from './experiment-run.svelte.ts';
-import { experimentWords } from './experiment-words.ts';
 
 const { steps }: { steps: readonly Step[] } = $props();
 const app = useApp();
-const w = useWords(experimentWords);
+const w = useMessages(experimentMessages);
 const language = $derived(app.i18n.language);
 
 function actor(who: ExperimentActor): string {

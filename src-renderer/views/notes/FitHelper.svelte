@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onMount, tick } from 'svelte';
 import Button from '../../components/Button.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import {
   type Answers,
   advise,
@@ -11,7 +11,7 @@ import {
   type Question,
   REASONS,
 } from './fit.ts';
-import { fitWords } from './fit-words.ts';
+import { fitMessages } from './fit-messages.ts';
 
 interface Props {
   answers: Answers;
@@ -20,7 +20,7 @@ interface Props {
 }
 
 let { answers = $bindable(), onrow }: Props = $props();
-const w = useWords(fitWords);
+const w = useMessages(fitMessages);
 
 let list: HTMLOListElement | undefined = $state();
 /** An answer that is given again. */

@@ -2,10 +2,10 @@
 import { type Snippet, tick, untrack } from 'svelte';
 import type { NoteSystem } from '../../../src-main/contract/notes/notes.ts';
 import Icon from '../../components/Icon.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { notesMessages } from './messages.ts';
 import { type NotesModel, type Place, SYSTEM_NAMES } from './notes-model.svelte.ts';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
-import { notesWords } from './words.ts';
 
 interface Props {
   model: NotesModel;
@@ -20,7 +20,7 @@ interface Props {
 
 const { model, own, shown, open, onenter, intro }: Props = $props();
 const app = useApp();
-const w = useWords(notesWords);
+const w = useMessages(notesMessages);
 const language = $derived(app.i18n.language);
 
 let pane: HTMLDivElement | undefined = $state();

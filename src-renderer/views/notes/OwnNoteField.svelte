@@ -1,11 +1,11 @@
 <script lang="ts">
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { MAX_OWN_NOTE_CHARS } from '../../lib/limits.ts';
+import { notesMessages } from './messages.ts';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
-import { notesWords } from './words.ts';
 
 const { own, noteKey }: { own: OwnNotesModel; noteKey: string } = $props();
-const w = useWords(notesWords);
+const w = useMessages(notesMessages);
 const id = $props.id();
 
 let area: HTMLTextAreaElement | undefined = $state();

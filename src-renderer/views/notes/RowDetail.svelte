@@ -1,12 +1,12 @@
 <script lang="ts">
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import ExperimentPanel from './ExperimentPanel.svelte';
 import type { ExperimentDesk } from './experiment-desk.svelte.ts';
-import { experimentWords } from './experiment-words.ts';
+import { experimentMessages } from './experiment-messages.ts';
+import { notesMessages } from './messages.ts';
 import { type NotesModel, type Place, SYSTEM_NAMES } from './notes-model.svelte.ts';
 import OwnNoteField from './OwnNoteField.svelte';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
-import { notesWords } from './words.ts';
 
 interface Props {
   model: NotesModel;
@@ -19,11 +19,11 @@ interface Props {
 
 const { model, own, desk, place, onleave }: Props = $props();
 const app = useApp();
-const w = useWords(notesWords);
+const w = useMessages(notesMessages);
 const language = $derived(app.i18n.language);
 const experiment = $derived(place.row.etcd.tryIt);
 const noTry = $derived(place.row.etcd.noTry);
-const experimentWord = useWords(experimentWords);
+const experimentWord = useMessages(experimentMessages);
 
 let pane: HTMLElement | undefined = $state();
 let field: OwnNoteField | undefined = $state();

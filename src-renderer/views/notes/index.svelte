@@ -7,23 +7,23 @@ import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
-import { registerAll, useApp, useWords } from '../../lib/context.ts';
+import { registerAll, useApp, useMessages } from '../../lib/context.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import { ExperimentDesk } from './experiment-desk.svelte.ts';
 import FitHelper from './FitHelper.svelte';
 import type { Answers } from './fit.ts';
-import { fitWords } from './fit-words.ts';
+import { fitMessages } from './fit-messages.ts';
 import Matrix from './Matrix.svelte';
+import { notesMessages } from './messages.ts';
 import { NotesModel, SYSTEM_NAMES, SYSTEMS } from './notes-model.svelte.ts';
 import { noteKey, OwnNotesModel } from './own-notes.svelte.ts';
 import RowDetail from './RowDetail.svelte';
-import { notesWords } from './words.ts';
 
 const { cluster, client, params }: Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null } =
   $props();
 const app = useApp();
-const w = useWords(notesWords);
-const fitWord = useWords(fitWords);
+const w = useMessages(notesMessages);
+const fitWord = useMessages(fitMessages);
 const own = untrack(() => new OwnNotesModel(client));
 const model = untrack(() => new NotesModel(client, own));
 const desk = untrack(() => new ExperimentDesk(client, cluster?.id ?? null));

@@ -2,9 +2,9 @@
 import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
 import SamplePlot from '../../components/SamplePlot.svelte';
 import { type Figure, formatRate, rateNow, revisionsPerSecond } from '../../components/samples.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatLatency } from '../../lib/format.ts';
-import { overviewWords } from './words.ts';
+import { overviewMessages } from './messages.ts';
 
 interface Props {
   samples: readonly ClusterSample[];
@@ -15,7 +15,7 @@ interface Props {
 }
 
 const { samples, isOnDatabase, isAcross = false }: Props = $props();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 interface Row {
   id: string;

@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { ClusterEvent } from '../../../src-main/contract/overview/overview.ts';
 import EventLines, { type EventLine } from '../../components/EventLines.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { overviewMessages } from './messages.ts';
 import { eventText } from './overview-model.ts';
-import { overviewWords } from './words.ts';
 
 const { events }: { events: readonly ClusterEvent[] } = $props();
 const app = useApp();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 const BAD = new Set<ClusterEvent['kind']>([
   'noLeader',

@@ -3,8 +3,8 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import { type ContractClient, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
-import { type FirstSteps, useApp, useWords } from '../../lib/context.ts';
-import { overviewWords } from './words.ts';
+import { type FirstSteps, useApp, useMessages } from '../../lib/context.ts';
+import { overviewMessages } from './messages.ts';
 
 interface Props {
   cluster: ClusterSummary;
@@ -14,7 +14,7 @@ interface Props {
 
 const { cluster, client, steps }: Props = $props();
 const app = useApp();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 let isAdding = $state(false);
 

@@ -1,8 +1,8 @@
 <script lang="ts">
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
-import { overviewWords } from './words.ts';
+import { overviewMessages } from './messages.ts';
 
 interface Props {
   overview: ClusterOverview;
@@ -11,7 +11,7 @@ interface Props {
 
 /** What a table of many nodes has no room for. */
 const { overview, node }: Props = $props();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 const figure = (value: number | null) => (value === null ? null : formatInteger(value));
 const facts = $derived(

@@ -5,13 +5,13 @@ import CopyButton from '../../components/CopyButton.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import Menu from '../../components/Menu.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
-import { useApp, useT, useWords } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatLatency } from '../../lib/format.ts';
+import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
 import { goesOnWithout, nodeMenu } from './node-menu.ts';
 import { isBad, stateText, wayBack, whyText } from './node-state.ts';
 import { isLagging, lagOf } from './overview-model.ts';
-import { overviewWords } from './words.ts';
 
 interface Props {
   overview: ClusterOverview;
@@ -21,7 +21,7 @@ interface Props {
 const { overview, actions }: Props = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 let menuOf = $state<string | null>(null);
 let anchor = $state<HTMLElement>();

@@ -3,10 +3,10 @@ import type { ClusterSummary } from '../../../src-main/contract/clusters/summary
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
 import Icon from '../../components/Icon.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
 import { capabilities, recoverySteps } from './quorum-help.ts';
-import { overviewWords } from './words.ts';
 
 interface Props {
   cluster: ClusterSummary;
@@ -16,7 +16,7 @@ interface Props {
 
 const { cluster, overview, actions }: Props = $props();
 const app = useApp();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 const works = $derived(capabilities(overview, w));
 const steps = $derived(recoverySteps(cluster, overview, w));

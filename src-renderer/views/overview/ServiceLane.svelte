@@ -3,14 +3,14 @@ import type { ClusterOverview } from '../../../src-main/contract/overview/overvi
 import Button from '../../components/Button.svelte';
 import type { RoleStretch } from '../../components/RoleLane.svelte';
 import RoleLanes from '../../components/RoleLanes.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatClock, formatDuration, formatGap } from '../../lib/format.ts';
+import { overviewMessages } from './messages.ts';
 import { type Break, type Stretch, serviceOf } from './service.ts';
-import { overviewWords } from './words.ts';
 
 const { overview }: { overview: ClusterOverview } = $props();
 const app = useApp();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 const isOnDatabase = $derived(overview.cluster.store === 'database');
 const service = $derived(serviceOf(overview));

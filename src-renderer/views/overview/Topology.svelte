@@ -2,13 +2,13 @@
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { isServed } from '../../../src-main/contract/overview/served.ts';
 import { ICONS } from '../../components/icons.ts';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { overviewMessages } from './messages.ts';
 import { isLagging, isUp, lagOf } from './overview-model.ts';
-import { overviewWords } from './words.ts';
 
 const { overview }: { overview: ClusterOverview } = $props();
 const t = useT();
-const w = useWords(overviewWords);
+const w = useMessages(overviewMessages);
 
 const WIDTH = 224;
 const HEIGHT = 224;

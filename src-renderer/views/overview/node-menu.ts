@@ -3,10 +3,10 @@ import type { ClusterOverview, NodeView } from '../../../src-main/contract/overv
 import type { IconName } from '../../components/icons.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
 import type { AppContext } from '../../lib/context.ts';
+import { overviewMessages } from './messages.ts';
 import { type NodeAction, type NodeActions, votersWithout } from './node-actions.svelte.ts';
 import { wayBack } from './node-state.ts';
 import { isAlive, isUp, type OverviewLookup } from './overview-model.ts';
-import { overviewWords } from './words.ts';
 
 const ICONS: Readonly<Record<NodeAction, IconName>> = {
   start: 'play',
@@ -51,7 +51,7 @@ export function nodeMenu(
   actions: NodeActions,
   app: AppContext,
 ): MenuItem[] {
-  const w = app.i18n.words(overviewWords);
+  const w = app.i18n.messages(overviewMessages);
   return [
     {
       id: 'logs',
@@ -81,7 +81,7 @@ export function goesOnWithout(
 ): string | null {
   const node = overview.nodes.find((one) => one.name === name);
   if (node === undefined || !isAlive(node)) return null;
-  const w = i18n.words(overviewWords);
+  const w = i18n.messages(overviewMessages);
   const { quorum } = overview.voting;
   if (votersWithout(name, overview) < quorum) {
     const isOnDatabase = overview.cluster.store === 'database';

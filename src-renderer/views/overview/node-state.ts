@@ -1,6 +1,6 @@
 /** How a node does, in words. */
 import type { NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import type { AppContext } from '../../lib/context.ts';
 import { formatDuration } from '../../lib/format.ts';
 import { isAlive, type OverviewLookup } from './overview-model.ts';
@@ -56,9 +56,9 @@ export function whyText(node: NodeView, w: OverviewLookup): string {
   if (process !== null && process.restarts > 0) parts.push(w('restarts', { n: process.restarts }));
   if (process?.lastExit != null && !isAlive(node)) {
     if (process.lastExit === CLEAN_EXIT) return parts.join(', ');
-    parts.push(w('lastExit', { exit: inWords(process.lastExit) }));
+    parts.push(w('lastExit', { exit: localize(process.lastExit) }));
   } else if (node.error !== null && (process === null || isAlive(node))) {
-    parts.push(inWords(node.error));
+    parts.push(localize(node.error));
   }
   return parts.join(', ');
 }

@@ -3,12 +3,12 @@ import type {
   ClusterOverview,
   NodeView,
 } from '../../../src-main/contract/overview/overview.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import { formatBytes, formatGap, type Language } from '../../lib/format.ts';
-import type { WordsLookup } from '../../lib/i18n/i18n.svelte.ts';
-import type { overviewWords } from './words.ts';
+import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { overviewMessages } from './messages.ts';
 
-export type OverviewLookup = WordsLookup<(typeof overviewWords)['en']>;
+export type OverviewLookup = MessageLookup<(typeof overviewMessages)['en']>;
 
 /**
  * Entries behind the highest commit index from which a node is marked. Members are asked one after
@@ -86,9 +86,9 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
     case 'resumed':
       return w('evResumed');
     case 'crashed':
-      return w('evCrashed', { exit: inWords(text('exit')) });
+      return w('evCrashed', { exit: localize(text('exit')) });
     case 'restarting':
-      return w('evRestarting', { exit: inWords(text('exit')) });
+      return w('evRestarting', { exit: localize(text('exit')) });
     case 'alarm':
       return detail.type === undefined
         ? w('evAlarm', { alarm: text('alarm') })
@@ -108,7 +108,7 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
       return w('evReachable');
     case 'unreachable':
       if (detail.defragmenting === 1) return w('evDefragmenting');
-      return w('evUnreachable', { error: inWords(text('error')) });
+      return w('evUnreachable', { error: localize(text('error')) });
     default:
       return event.text;
   }

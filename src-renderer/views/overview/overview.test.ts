@@ -9,15 +9,15 @@ import { ContractCallError } from '../../api/client.ts';
 import { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import { downNode, FakeClient, node, overview, summary } from '../../testing/fake-client.ts';
 import { Activity } from './activity.svelte.ts';
+import { overviewMessages } from './messages.ts';
 import { NodeActions, startFailureOf, votersWithout } from './node-actions.svelte.ts';
 import { nodeActions } from './node-menu.ts';
 import { eventText, isLagging, LAG_ENTRIES, shortAddress } from './overview-model.ts';
 import { capabilities, diagnosis, recoverySteps, startOrder } from './quorum-help.ts';
 import { sentenceOf } from './sentence.ts';
 import { MAX_SPAN_MS, MIN_SPAN_MS, serviceOf } from './service.ts';
-import { overviewWords } from './words.ts';
 
-const w = new I18n('en').words(overviewWords);
+const w = new I18n('en').messages(overviewMessages);
 const leader = node('n1', { role: 'leader' });
 
 function sentence(

@@ -1,6 +1,6 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
-import { asSentence, inWords } from '../../api/errors.ts';
+import { asSentence, localize } from '../../api/errors.ts';
 import { joinSentences } from '../../lib/format.ts';
 import { wayBack } from './node-state.ts';
 import { isAlive, type OverviewLookup, upNodes } from './overview-model.ts';
@@ -96,7 +96,7 @@ function databaseSteps(overview: ClusterOverview, w: OverviewLookup): RecoverySt
     return [step(w('stepPassword'), w('stepPasswordText'))];
   }
   const ended = order.find(({ process }) => process?.lastExit != null);
-  const why = ended && { node: ended.name, exit: inWords(ended.process?.lastExit ?? '') };
+  const why = ended && { node: ended.name, exit: localize(ended.process?.lastExit ?? '') };
   const title = startTitle(order, w);
   const text = why === undefined ? w('stepStartDatabase') : w('stepStartCrashed', why);
   return [{ title, text, start: order.map(({ name }) => name), logs: why !== undefined }];
@@ -119,7 +119,7 @@ function localSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[
   const why =
     crashed === undefined
       ? ''
-      : ` ${w('stepStartCrashed', { node: crashed.name, exit: inWords(crashed.process?.lastExit ?? '?') })}`;
+      : ` ${w('stepStartCrashed', { node: crashed.name, exit: localize(crashed.process?.lastExit ?? '?') })}`;
   const steps: RecoveryStep[] = [
     {
       title: startTitle(first, w),

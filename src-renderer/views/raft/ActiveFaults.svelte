@@ -1,15 +1,15 @@
 <script lang="ts">
 import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
 import Button from '../../components/Button.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { type ActiveFault, activeFaults } from './fault-plan.ts';
+import { raftMessages } from './messages.ts';
 import type { RaftModel } from './raft-model.svelte.ts';
 import { activeText } from './say.ts';
-import { raftWords } from './words.ts';
 
 const { model, view }: { model: RaftModel; view: RaftView } = $props();
 const app = useApp();
-const w = useWords(raftWords);
+const w = useMessages(raftMessages);
 
 const active = $derived(activeFaults(view));
 

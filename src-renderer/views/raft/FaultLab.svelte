@@ -8,17 +8,17 @@ import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import Tabs from '../../components/Tabs.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import ActiveFaults from './ActiveFaults.svelte';
 import { amountOf, FAULT_KINDS, type FaultKind, isLinkKind, isProcessKind } from './fault-plan.ts';
+import { raftMessages } from './messages.ts';
 import ReadsPane from './ReadsPane.svelte';
 import { DURATIONS, type Duration, type LabTab, type RaftModel } from './raft-model.svelte.ts';
 import type { ReadsModel } from './reads-model.svelte.ts';
 import ScenarioPane from './ScenarioPane.svelte';
 import { consequences } from './say.ts';
+import { scenarioMessages } from './scenario-messages.ts';
 import type { ScenarioModel } from './scenario-model.svelte.ts';
-import { scenarioWords } from './scenario-words.ts';
-import { raftWords } from './words.ts';
 
 interface Props {
   model: RaftModel;
@@ -32,8 +32,8 @@ interface Props {
 
 let { model, view, scenarios, reads, tab = $bindable(), runsEtcd, onclose }: Props = $props();
 const app = useApp();
-const w = useWords(raftWords);
-const s = useWords(scenarioWords);
+const w = useMessages(raftMessages);
+const s = useMessages(scenarioMessages);
 
 const KIND_WORDS = {
   isolate: 'kindIsolate',

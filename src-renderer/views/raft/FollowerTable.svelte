@@ -1,11 +1,11 @@
 <script lang="ts">
 import type { FollowerView, RaftView } from '../../../src-main/contract/raft/raft.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatInteger, formatLatency } from '../../lib/format.ts';
-import { raftWords } from './words.ts';
+import { raftMessages } from './messages.ts';
 
 const { view }: { view: RaftView } = $props();
-const w = useWords(raftWords);
+const w = useMessages(raftMessages);
 
 /** One that is cut off, or hangs, may still take itself for the leader of an earlier term. */
 const leader = $derived(

@@ -4,13 +4,13 @@ import type {
   RaftMemberView,
   RaftView,
 } from '../../../src-main/contract/raft/raft.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import Meter from '../../components/Meter.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
+import { raftMessages } from './messages.ts';
 import { stateOf } from './say.ts';
-import { raftWords } from './words.ts';
 
 interface Props {
   view: RaftView;
@@ -20,7 +20,7 @@ interface Props {
 
 const { view, narrow }: Props = $props();
 const t = useT();
-const w = useWords(raftWords);
+const w = useMessages(raftMessages);
 
 /** Else it is an etcd that tells role, term and indexes: the other columns would be empty. */
 const tells = $derived(view.members.some(({ source }) => source === 'inspect'));
@@ -122,7 +122,7 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
       <span
         role="cell"
         class={['ell', state.tone === 'plain' ? 'dim' : `t-${state.tone}`]}
-        title={member.error === null ? state.text : inWords(member.error)}
+        title={member.error === null ? state.text : localize(member.error)}
         data-testid="raft-state"
       >{state.text}</span>
     </div>

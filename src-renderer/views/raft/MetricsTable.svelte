@@ -1,11 +1,11 @@
 <script lang="ts">
 import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatInteger, formatLatency } from '../../lib/format.ts';
-import { raftWords } from './words.ts';
+import { raftMessages } from './messages.ts';
 
 const { view }: { view: RaftView } = $props();
-const w = useWords(raftWords);
+const w = useMessages(raftMessages);
 
 const rows = $derived(
   view.members.flatMap(({ name, metrics }) => (metrics === null ? [] : [{ name, metrics }])),

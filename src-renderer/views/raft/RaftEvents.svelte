@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { RaftEventView } from '../../../src-main/contract/raft/raft.ts';
 import EventLines, { type EventLine } from '../../components/EventLines.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { raftMessages } from './messages.ts';
 import { eventText } from './say.ts';
-import { raftWords } from './words.ts';
 
 const { events }: { events: readonly RaftEventView[] } = $props();
 const app = useApp();
-const w = useWords(raftWords);
+const w = useMessages(raftMessages);
 
 const BAD = new Set<RaftEventView['kind']>([
   'leaderLost',

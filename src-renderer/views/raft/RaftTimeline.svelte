@@ -3,16 +3,16 @@ import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
 import RoleLanes from '../../components/RoleLanes.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
 import Segments from '../../components/Segments.svelte';
-import { useApp, useT, useWords } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatClockMs } from '../../lib/format.ts';
+import { raftMessages } from './messages.ts';
 import { eventText } from './say.ts';
 import { lanesOf, type MarkKind, SPANS, type Span, type Stretch, spanOf } from './timeline.ts';
-import { raftWords } from './words.ts';
 
 const { view }: { view: RaftView } = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(raftWords);
+const w = useMessages(raftMessages);
 
 const GLYPHS: Record<MarkKind, string> = { crash: '✕', snapshot: '▾', members: '◆', faults: '⌁' };
 const MARK_WORDS = {

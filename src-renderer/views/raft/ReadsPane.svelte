@@ -1,17 +1,17 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import { errorText, inWords } from '../../api/client.ts';
+import { errorText, localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayShort } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { isAnswer, judge, newestOf, type Read, type ReadsModel } from './reads-model.svelte.ts';
-import { scenarioWords } from './scenario-words.ts';
+import { scenarioMessages } from './scenario-messages.ts';
 
 const { model }: { model: ReadsModel } = $props();
-const w = useWords(scenarioWords);
+const w = useMessages(scenarioMessages);
 
 const MAX_VALUE_CHARS = 24;
 const view = $derived(model.view);
@@ -42,7 +42,7 @@ onMount(() => {
       {w('atRevision', { revision: String(read.modRevision), ms: read.tookMs.toFixed(1) })}
     </span>
   {:else}
-    <span class="t-danger sm error" title={inWords(read.error)}>{inWords(read.error)}</span>
+    <span class="t-danger sm error" title={localize(read.error)}>{localize(read.error)}</span>
   {/if}
 {/snippet}
 

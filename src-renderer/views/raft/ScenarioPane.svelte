@@ -1,16 +1,16 @@
 <script lang="ts">
 import { onMount } from 'svelte';
-import { errorText, inWords } from '../../api/client.ts';
+import { errorText, localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { scenarioMessages } from './scenario-messages.ts';
 import { type ScenarioModel, textOf } from './scenario-model.svelte.ts';
-import { scenarioWords } from './scenario-words.ts';
 
 const { model, nodes }: { model: ScenarioModel; nodes: number } = $props();
 const app = useApp();
-const w = useWords(scenarioWords);
+const w = useMessages(scenarioMessages);
 
 const language = $derived(app.i18n.language);
 const words = $derived(model.progress?.words ?? {});
@@ -82,7 +82,7 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
       {:else if model.isStopped}
         <Notice>{w('stopped')}</Notice>
       {:else if model.progress?.state === 'failed'}
-        <Notice tone="danger">{w('failed', { error: inWords(model.progress.error ?? '') })}</Notice>
+        <Notice tone="danger">{w('failed', { error: localize(model.progress.error ?? '') })}</Notice>
       {:else if model.progress?.state === 'healing'}
         <Notice>{w('healing')}</Notice>
       {:else if model.progress?.state === 'done'}

@@ -5,7 +5,7 @@ import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { joinSentences } from '../../lib/format.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import FaultLab from './FaultLab.svelte';
@@ -13,14 +13,14 @@ import FollowerTable from './FollowerTable.svelte';
 import { activeFaults } from './fault-plan.ts';
 import MemberTable from './MemberTable.svelte';
 import MetricsTable from './MetricsTable.svelte';
+import { raftMessages } from './messages.ts';
 import RaftEvents from './RaftEvents.svelte';
 import RaftTimeline from './RaftTimeline.svelte';
 import { type LabTab, RaftModel } from './raft-model.svelte.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
 import { sentenceOf } from './say.ts';
+import { scenarioMessages } from './scenario-messages.ts';
 import { ScenarioModel } from './scenario-model.svelte.ts';
-import { scenarioWords } from './scenario-words.ts';
-import { raftWords } from './words.ts';
 
 const { cluster, client, params }: ViewProps = $props();
 /** The table of members needs so much for all its columns. */
@@ -28,8 +28,8 @@ const NARROW_PX = 1_000;
 
 const app = useApp();
 let widthPx = $state(NARROW_PX);
-const w = useWords(raftWords);
-const s = useWords(scenarioWords);
+const w = useMessages(raftMessages);
+const s = useMessages(scenarioMessages);
 const model = untrack(() => new RaftModel(client, cluster.id));
 
 // It plays on while other views show what it does.

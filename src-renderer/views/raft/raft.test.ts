@@ -5,14 +5,14 @@ import type {
   RaftMemberView,
   RaftView,
 } from '../../../src-main/contract/raft/raft.ts';
-import { fill } from '../../lib/i18n/messages.ts';
+import { fill } from '../../lib/i18n/catalogue.ts';
 import { activeFaults, type FaultWish, planOf, planWithout } from './fault-plan.ts';
+import { raftMessages } from './messages.ts';
 import { consequences, eventText, type RaftTranslate, sentenceOf, stateOf } from './say.ts';
 import { lanesOf, spanOf } from './timeline.ts';
-import { raftWords } from './words.ts';
 
-const w = ((key: keyof typeof raftWords.en, params?: Record<string, string | number>) =>
-  fill(raftWords.en[key], params)) as RaftTranslate;
+const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | number>) =>
+  fill(raftMessages.en[key], params)) as RaftTranslate;
 
 const none: FaultsView = { links: [], disk: { syncDelayMs: 0, error: 'none' }, endsAtMs: null };
 function member(name: string, changes: Partial<RaftMemberView> = {}): RaftMemberView {

@@ -4,11 +4,11 @@ import type {
   RaftView,
 } from '../../../src-main/contract/raft/raft.ts';
 import { formatGap, type Language } from '../../lib/format.ts';
-import type { WordsLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
 import { type ActiveFault, activeFaults, type FaultWish, reachableAfter } from './fault-plan.ts';
-import type { raftWords } from './words.ts';
+import type { raftMessages } from './messages.ts';
 
-export type RaftTranslate = WordsLookup<(typeof raftWords)['en']>;
+export type RaftTranslate = MessageLookup<(typeof raftMessages)['en']>;
 
 /** Entries that a member may lack for a moment while others are written. */
 const BEHIND_ENTRIES = 100;

@@ -12,9 +12,9 @@ import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
-import { storageToolWords } from './tool-words.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   now: AutoCompactionView;
@@ -25,7 +25,7 @@ interface Props {
 }
 
 const { now, nodes, set, ondone, onclose }: Props = $props();
-const w = useWords(storageToolWords);
+const w = useMessages(storageToolMessages);
 const form = untrack(() => new AutoCompactionForm(now.setting));
 
 const setting = $derived(form.setting);

@@ -13,13 +13,13 @@ import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
 import { compactCommand } from '../../lib/code/etcdctl.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatDateTime } from '../../lib/format.ts';
 import { CompactForm } from './compact-form.svelte.ts';
 import { readableRevisions } from './compact-plan.ts';
 import { parseTime } from './compact-time.ts';
-import { storageToolWords } from './tool-words.ts';
-import { storageWords } from './words.ts';
+import { storageMessages } from './messages.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   clusterName: string;
@@ -34,8 +34,8 @@ interface Props {
 
 const { clusterName, view, reach, timeline, countEffect, compact, ondone, onclose }: Props =
   $props();
-const w = useWords(storageWords);
-const t = useWords(storageToolWords);
+const w = useMessages(storageMessages);
+const t = useMessages(storageToolMessages);
 const form = untrack(
   () =>
     new CompactForm(

@@ -2,10 +2,10 @@
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { HashCheck } from './hash-check.svelte.ts';
+import { storageMessages } from './messages.ts';
 import { outliers } from './outliers.ts';
-import { storageWords } from './words.ts';
 
 interface Props {
   alarms: StorageView['alarms'];
@@ -14,7 +14,7 @@ interface Props {
 }
 
 const { alarms, hashes, whyNot }: Props = $props();
-const w = useWords(storageWords);
+const w = useMessages(storageMessages);
 
 /** etcd raises it for nobody where it cannot tell whose data is wrong. */
 const named = $derived(alarms.filter(({ memberId }) => !/^0+$/.test(memberId)));

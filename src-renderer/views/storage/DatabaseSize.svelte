@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import Button from '../../components/Button.svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
-import { storageWords } from './words.ts';
+import { storageMessages } from './messages.ts';
 
 const { view }: { view: StorageView } = $props();
 const app = useApp();
-const w = useWords(storageWords);
+const w = useMessages(storageMessages);
 
 const bytes = $derived(Math.max(0, ...view.members.map(({ dbSizeBytes }) => dbSizeBytes)));
 </script>

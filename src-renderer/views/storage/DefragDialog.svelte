@@ -1,16 +1,16 @@
 <script lang="ts">
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import type { DefragItem, DefragRun } from './defrag-run.svelte.ts';
+import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
-import { storageWords } from './words.ts';
 
 interface Props {
   run: DefragRun;
@@ -23,7 +23,7 @@ interface Props {
 }
 
 const { run, view, freeBytes, commands, start, onclose }: Props = $props();
-const w = useWords(storageWords);
+const w = useMessages(storageMessages);
 
 const count = $derived(run.items.length);
 const rest = $derived(run.items.filter((item) => item.state !== 'done').length);
@@ -45,7 +45,7 @@ function stateText(item: DefragItem): string {
     case 'skipped':
       return w('stateSkipped');
     case 'failed':
-      return w('stateFailed', { error: inWords(item.error ?? '') });
+      return w('stateFailed', { error: localize(item.error ?? '') });
   }
 }
 </script>

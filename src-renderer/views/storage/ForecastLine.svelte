@@ -1,13 +1,13 @@
 <script lang="ts">
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatDateTime, formatDuration } from '../../lib/format.ts';
 import { forecast } from './forecast.ts';
-import { storageToolWords } from './tool-words.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 const { view }: { view: StorageView } = $props();
 const app = useApp();
-const w = useWords(storageToolWords);
+const w = useMessages(storageToolMessages);
 const span = (ms: number) => formatDuration(ms, app.i18n.language);
 const seen = $derived(forecast(view.samples, view.quotaBytes));
 const isSoon = $derived(seen.kind === 'hits' && seen.inMs < 24 * 3_600_000);

@@ -2,13 +2,13 @@
 import type { ClusterSample, StorageView } from '../../../src-main/contract/storage/view.ts';
 import SamplePlot from '../../components/SamplePlot.svelte';
 import { formatRate, rateNow, revisionsPerSecond } from '../../components/samples.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import { isQuotaInSight } from './growth.ts';
-import { storageWords } from './words.ts';
+import { storageMessages } from './messages.ts';
 
 const { view }: { view: StorageView } = $props();
-const w = useWords(storageWords);
+const w = useMessages(storageMessages);
 
 const hasFreePages = $derived(view.store !== 'database');
 const samples = $derived(view.samples);

@@ -1,11 +1,11 @@
 <script lang="ts">
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import Button from '../../components/Button.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatInteger } from '../../lib/format.ts';
 import { readableRevisions } from './compact-plan.ts';
-import { storageToolWords } from './tool-words.ts';
-import { storageWords } from './words.ts';
+import { storageMessages } from './messages.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   view: StorageView;
@@ -14,8 +14,8 @@ interface Props {
 }
 
 const { view, whyNot, onauto }: Props = $props();
-const w = useWords(storageWords);
-const t = useWords(storageToolWords);
+const w = useMessages(storageMessages);
+const t = useMessages(storageToolMessages);
 const auto = $derived.by(() => {
   if (view.autoCompaction === null) return t('autoUnknown');
   const { setting } = view.autoCompaction;

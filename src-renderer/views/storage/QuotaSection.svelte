@@ -1,14 +1,14 @@
 <script lang="ts">
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import RoleMark from '../../components/RoleMark.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
+import { storageMessages } from './messages.ts';
 import { fullest, gauges, scaleBytes } from './quota.ts';
-import { storageWords } from './words.ts';
 
 const { view }: { view: StorageView } = $props();
-const w = useWords(storageWords);
+const w = useMessages(storageMessages);
 
 const SILENCE = {
   stopped: 'silenceStopped',
@@ -73,9 +73,9 @@ const leftBytes = $derived(
         <span class="name">
           <RoleMark role={isDown ? 'down' : 'unknown'} /><span class="ell">{member.name}</span>
         </span>
-        <span class={['gone', isDown ? 't-down' : 'dim']} title={inWords(member.error)}>
+        <span class={['gone', isDown ? 't-down' : 'dim']} title={localize(member.error)}>
           {member.why === undefined
-            ? w('unreachable', { error: inWords(member.error) })
+            ? w('unreachable', { error: localize(member.error) })
             : w(SILENCE[member.why])}
         </span>
       </li>

@@ -6,8 +6,8 @@ import type {
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
-import { useWords } from '../../lib/context.ts';
-import { storageToolWords } from './tool-words.ts';
+import { useMessages } from '../../lib/context.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 /** Nodes that do not run with what is set yet, and what can be done about it. */
 interface Props {
@@ -18,7 +18,7 @@ interface Props {
 }
 
 const { now, nodes, whyNot, set }: Props = $props();
-const w = useWords(storageToolWords);
+const w = useMessages(storageToolMessages);
 let running = $state(false);
 let error = $state.raw<unknown>(null);
 

@@ -12,10 +12,10 @@ import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
 import { inShell } from '../../lib/code/command.ts';
 import { operands } from '../../lib/code/etcdctl.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
+import { storageMessages } from './messages.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
-import { storageToolWords } from './tool-words.ts';
-import { storageWords } from './words.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   client: ContractClient;
@@ -25,8 +25,8 @@ interface Props {
 }
 
 const { client, clusterName, ondone, onclose }: Props = $props();
-const w = useWords(storageToolWords);
-const common = useWords(storageWords);
+const w = useMessages(storageToolMessages);
+const common = useMessages(storageMessages);
 const form = untrack(() => new RestoreForm(client, clusterName));
 const file = $derived(form.file.trim() === '' ? 'snapshot.db' : form.file.trim());
 const node = $derived(

@@ -5,14 +5,14 @@ import ExactText from '../../components/ExactText.svelte';
 import Meter from '../../components/Meter.svelte';
 import Segments from '../../components/Segments.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger, formatPercent } from '../../lib/format.ts';
 import { reveal } from '../../lib/reveal.ts';
 import type { SpaceModel } from './space-model.svelte.ts';
-import { storageToolWords } from './tool-words.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 const { model, whyNot }: { model: SpaceModel; whyNot: string } = $props();
-const w = useWords(storageToolWords);
+const w = useMessages(storageToolMessages);
 const report = $derived(model.report);
 const seen = $derived({ keys: report?.keys ?? 0, total: report?.totalKeys ?? 0 });
 </script>

@@ -8,8 +8,9 @@ import CopyButton from '../../components/CopyButton.svelte';
 import Icon from '../../components/Icon.svelte';
 import Notice from '../../components/Notice.svelte';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger, joinSentences } from '../../lib/format.ts';
+import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
 import {
   outOfReach,
@@ -20,7 +21,6 @@ import {
   toDefragment,
 } from './recovery.ts';
 import type { StorageModel } from './storage-model.svelte.ts';
-import { storageWords } from './words.ts';
 
 interface Props {
   model: StorageModel;
@@ -37,7 +37,7 @@ interface Props {
 const { model, view, steps, reach, defragCommands, oncompact, ondefragment, ondisarm }: Props =
   $props();
 const app = useApp();
-const w = useWords(storageWords);
+const w = useMessages(storageMessages);
 
 const current = $derived(steps.findIndex((step) => step.state === 'next') + 1);
 const waiting = $derived(toDefragment(view, model.facts));

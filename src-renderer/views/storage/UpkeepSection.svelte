@@ -2,18 +2,18 @@
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import type { NodeRole } from '../../../src-main/contract/overview/overview.ts';
 import type { MemberHash } from '../../../src-main/contract/storage/storage.ts';
-import { errorText, inWords } from '../../api/client.ts';
+import { errorText, localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import Meter from '../../components/Meter.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
 import { etcdctl, operands } from '../../lib/code/etcdctl.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
 import { reveal } from '../../lib/reveal.ts';
 import type { HashCheck } from './hash-check.svelte.ts';
 import { type SnapshotRun, snapshotName } from './snapshot-run.svelte.ts';
-import { storageToolWords } from './tool-words.ts';
+import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   snapshot: SnapshotRun;
@@ -30,7 +30,7 @@ interface Props {
 
 const { snapshot, hashes, clusterName, reach, nodeUrl, revision, whyNot, onrestore }: Props =
   $props();
-const w = useWords(storageToolWords);
+const w = useMessages(storageToolMessages);
 
 const snapshotFile = $derived(
   snapshot.fileName || `${snapshotName(clusterName, 0).slice(0, -23)}.db`,
@@ -174,7 +174,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
               <RoleMark role={markOf(member)} />{member.name}
             </span>
             {#if member.hash === null}
-              {@const why = member.missing === undefined ? inWords(member.error ?? '') : w(MISSING[member.missing])}
+              {@const why = member.missing === undefined ? localize(member.error ?? '') : w(MISSING[member.missing])}
               <span
                 role="cell"
                 class={['rest', member.missing === undefined ? 't-down' : 'dim']}

@@ -2,11 +2,11 @@
 import { ROOT } from '../../../src-main/contract/users/rights.ts';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import ChangeForm from './ChangeForm.svelte';
+import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
 import type { UsersModel } from './users-model.svelte.ts';
-import { usersWords } from './words.ts';
 
 interface Props {
   model: UsersModel;
@@ -17,7 +17,7 @@ interface Props {
 
 /** Access control, on or off: what will happen is said first. */
 const { model, table, ondone, onclose }: Props = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 let password = $state('');
 let touched = $state(false);
 const others = $derived(table.users.filter(({ name }) => name !== ROOT).length);

@@ -4,8 +4,8 @@ import { asCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import Dialog from '../../components/Dialog.svelte';
-import { useT, useWords } from '../../lib/context.ts';
-import { usersWords } from './words.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { usersMessages } from './messages.ts';
 
 interface Props {
   title: string;
@@ -40,7 +40,7 @@ const {
   children,
 }: Props = $props();
 const t = useT();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 let running = $state(false);
 let failure = $state('');
 let isConflict = $state(false);

@@ -3,13 +3,13 @@ import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import Menu, { type MenuItem } from '../../components/Menu.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { grantedTo, isRoot, ROOT } from '../../lib/rights.ts';
 import KeySpace from './KeySpace.svelte';
 import type { KeyMap } from './key-map.svelte.ts';
+import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
 import type { Chosen } from './users-model.svelte.ts';
-import { usersWords } from './words.ts';
 
 interface Props {
   table: UserTable;
@@ -23,7 +23,7 @@ interface Props {
 
 /** What the chosen user or role may see and change. */
 const { table, chosen, mayChange, map, onedit, onpassword, onremove }: Props = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 const isUser = $derived(chosen.kind === 'user');
 const isAll = $derived(isUser ? isRoot(chosen.name, table) : chosen.name === ROOT);
 const granted = $derived.by(() => {

@@ -1,9 +1,9 @@
 <script lang="ts">
 import { displayShort } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { type Cover, coverOf, type Granted } from '../../lib/rights.ts';
 import type { KeyMap } from './key-map.svelte.ts';
-import { usersWords } from './words.ts';
+import { usersMessages } from './messages.ts';
 
 interface Props {
   name: string;
@@ -14,7 +14,7 @@ interface Props {
 }
 
 const { name, map, granted, isAll }: Props = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 const LEGEND = [
   ...(['both', 'write', 'read', 'part_both', 'part_write', 'part_read', 'none'] as const),
 ];

@@ -3,10 +3,10 @@ import { untrack } from 'svelte';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
 import type { UsersModel } from './users-model.svelte.ts';
-import { usersWords } from './words.ts';
 
 interface Props {
   model: UsersModel;
@@ -19,7 +19,7 @@ interface Props {
 
 const { model, user = '', others = [], onclose }: Props = $props();
 const t = useT();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 let name = $state(untrack(() => user));
 let password = $state('');
 let touched = $state(false);

@@ -1,9 +1,9 @@
 <script lang="ts">
 import ExactText from '../../components/ExactText.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { type Granted, reachOf } from '../../lib/rights.ts';
-import { usersWords } from './words.ts';
+import { usersMessages } from './messages.ts';
 
 interface Props {
   granted: readonly Granted[];
@@ -12,7 +12,7 @@ interface Props {
 }
 
 const { granted, withRole = false }: Props = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 </script>
 
 <ul data-testid="permissions">

@@ -7,12 +7,12 @@ import IconButton from '../../components/IconButton.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
 import { compareBytes, displayBytes, typedBytes } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { allow, permissionFor, REACHES, type Reach, reachOf } from '../../lib/rights.ts';
 import ChangeForm from './ChangeForm.svelte';
+import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
 import type { UsersModel } from './users-model.svelte.ts';
-import { usersWords } from './words.ts';
 
 interface Props {
   model: UsersModel;
@@ -26,7 +26,7 @@ interface Props {
 }
 
 const { model, table, role, ondone, onreload, onclose }: Props = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 const roles = untrack(() => table.roles);
 const before = untrack(() => roles.find(({ name }) => name === role)?.permissions ?? []);
 

@@ -3,13 +3,13 @@ import { untrack } from 'svelte';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import Checkbox from '../../components/Checkbox.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { allow, grantedTo, ROOT } from '../../lib/rights.ts';
 import ChangeForm from './ChangeForm.svelte';
+import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
 import { isPassword } from './password-rule.ts';
 import type { UsersModel } from './users-model.svelte.ts';
-import { usersWords } from './words.ts';
 
 interface Props {
   model: UsersModel;
@@ -22,7 +22,7 @@ interface Props {
 }
 
 const { model, table, user, ondone, onclose }: Props = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 const before = untrack(() => table.users.find(({ name }) => name === user)?.roles ?? []);
 
 /** Root's can be granted without being there. */

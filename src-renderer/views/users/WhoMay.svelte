@@ -3,12 +3,12 @@ import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import ExactText from '../../components/ExactText.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayBytes, typedBytes } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { reachOf, whoMay } from '../../lib/rights.ts';
-import { usersWords } from './words.ts';
+import { usersMessages } from './messages.ts';
 
 const { table }: { table: UserTable } = $props();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 let typed = $state('');
 const answers = $derived(typed === '' ? [] : whoMay(typedBytes(typed), table));
 const others = $derived(table.users.length - answers.length);

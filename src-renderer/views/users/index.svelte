@@ -7,24 +7,24 @@ import Dialog from '../../components/Dialog.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useApp, useT, useWords } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import AccessSwitch from './AccessSwitch.svelte';
 import ChangeForm from './ChangeForm.svelte';
 import Holder from './Holder.svelte';
 import { KeyMap } from './key-map.svelte.ts';
 import LoginForm from './LoginForm.svelte';
+import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
 import RoleForm from './RoleForm.svelte';
 import UserForm from './UserForm.svelte';
 import { type Chosen, isAnother, UsersModel } from './users-model.svelte.ts';
 import WhoMay from './WhoMay.svelte';
-import { usersWords } from './words.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(usersWords);
+const w = useMessages(usersMessages);
 const model = untrack(() => new UsersModel(client, cluster.id));
 const map = untrack(() => new KeyMap(client, cluster.id));
 

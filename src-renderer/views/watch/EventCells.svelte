@@ -1,14 +1,14 @@
 <script lang="ts">
 import ExactText from '../../components/ExactText.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
 import type { LogEvent } from './event-log.ts';
 import { preview } from './event-text.ts';
-import { watchWords } from './words.ts';
+import { watchMessages } from './messages.ts';
 
 const { event }: { event: LogEvent } = $props();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 const key = $derived(displayBytes(event.key));
 const isPut = $derived(event.type === 'put');

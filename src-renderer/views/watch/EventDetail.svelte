@@ -9,12 +9,12 @@ import ExactText from '../../components/ExactText.svelte';
 import { displayBytes, plainText } from '../../lib/bytes.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../lib/code/typescript.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
 import { compareLines, countChanged, diffRows, splitLines } from '../../lib/line-diff.ts';
 import type { LogEvent } from './event-log.ts';
 import { detailText, MAX_DETAIL_BYTES } from './event-text.ts';
-import { watchWords } from './words.ts';
+import { watchMessages } from './messages.ts';
 
 interface Props {
   event: LogEvent;
@@ -24,7 +24,7 @@ interface Props {
 
 const { event, reach, onclose }: Props = $props();
 const app = useApp();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 const key = $derived(displayBytes(event.key));
 const isPut = $derived(event.type === 'put');

@@ -1,10 +1,10 @@
 <script lang="ts">
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { Gap } from './gap.ts';
-import { watchWords } from './words.ts';
+import { watchMessages } from './messages.ts';
 
 const { gap }: { gap: Gap } = $props();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 const text = $derived(
   gap.from === 0 ? w('gapReplaced', { revision: gap.to }) : w('gap', { n: gap.to - gap.from + 1 }),
 );

@@ -5,12 +5,12 @@ import IconButton from '../../components/IconButton.svelte';
 import Menu, { type MenuItem } from '../../components/Menu.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import type { ShownType } from './event-filter.ts';
+import { watchMessages } from './messages.ts';
 import { describe, statusOf } from './status.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { targetText } from './watch-target.ts';
-import { watchWords } from './words.ts';
 
 interface Props {
   session: WatchSession;
@@ -22,7 +22,7 @@ interface Props {
 }
 
 const { session, isActive, menu, ontoggle, onlist }: Props = $props();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 const events = $derived(session.events);
 
 let field: HTMLInputElement | undefined = $state();

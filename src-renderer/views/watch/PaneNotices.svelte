@@ -1,14 +1,14 @@
 <script lang="ts">
-import { inWords } from '../../api/client.ts';
+import { localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatClock } from '../../lib/format.ts';
+import { watchMessages } from './messages.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
-import { watchWords } from './words.ts';
 
 const { session, onresume }: { session: WatchSession; onresume: () => void } = $props();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 const held = $derived.by(() => {
   const { count, isFull, reason, sinceMs } = session.hold;
@@ -41,7 +41,7 @@ const held = $derived.by(() => {
 {/if}
 {#if session.status === 'reconnecting'}
   <Notice tone="warn" testid="watch-reconnecting">
-    {w('reconnecting', { error: inWords(session.error), revision: session.nextRevision })}
+    {w('reconnecting', { error: localize(session.error), revision: session.nextRevision })}
   </Notice>
 {:else if session.status === 'lost'}
   <Notice tone="warn" testid="watch-lost">{w('lost')}</Notice>
@@ -61,7 +61,7 @@ const held = $derived.by(() => {
   </Notice>
 {:else if session.status === 'failed'}
   <Notice tone="danger" testid="watch-failed">
-    {session.isDenied ? w('denied') : w('failed', { error: inWords(session.error) })}
+    {session.isDenied ? w('denied') : w('failed', { error: localize(session.error) })}
     {#snippet action()}
       <Button size="sm" onclick={() => session.restart()}>{w('restart')}</Button>
     {/snippet}

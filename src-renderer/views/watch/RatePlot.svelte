@@ -1,9 +1,9 @@
 <script lang="ts">
 import { ticks } from '../../components/plot.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatInteger } from '../../lib/format.ts';
+import { watchMessages } from './messages.ts';
 import { barPath, gapPath } from './rate-history.svelte.ts';
-import { watchWords } from './words.ts';
 
 interface Props {
   /** Events in each second, oldest first; null where that is not known. */
@@ -13,7 +13,7 @@ interface Props {
 }
 
 const { seconds, now }: Props = $props();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 let width = $state(0);
 /** The pane's height decides it. */

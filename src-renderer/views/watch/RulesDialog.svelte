@@ -7,8 +7,9 @@ import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
-import { useApp, useT, useWords } from '../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatWhen } from '../../lib/format.ts';
+import { watchMessages } from './messages.ts';
 import {
   MAX_RULES,
   MAX_THRESHOLD,
@@ -17,7 +18,6 @@ import {
   type NoticeRules,
 } from './notice-rules.svelte.ts';
 import { RuleForm } from './rule-form.svelte.ts';
-import { watchWords } from './words.ts';
 
 interface Props {
   open: boolean;
@@ -29,7 +29,7 @@ interface Props {
 const { open, rules, onsave, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 const form = new RuleForm();
 
 /** There is no event for its changes: it is read when the dialog opens and after a question. */

@@ -4,10 +4,10 @@ import IconButton from '../../components/IconButton.svelte';
 import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
-import { useT, useWords } from '../../lib/context.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { watchMessages } from './messages.ts';
 import type { From, Kinds, WatchForm } from './watch-form.svelte.ts';
 import type { Scope } from './watch-target.ts';
-import { watchWords } from './words.ts';
 
 interface Props {
   form: WatchForm;
@@ -31,7 +31,7 @@ interface Choice {
 
 let { form, refusal, field = $bindable(), onstart, onclose }: Props = $props();
 const t = useT();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 /** Enlarged twice there is room for one line of short choices. */
 const NARROW_PX = 640;

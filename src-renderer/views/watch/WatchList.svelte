@@ -3,14 +3,14 @@ import CommandLine from '../../components/CommandLine.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import type { ShellText } from '../../lib/code/command.ts';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatDuration, formatInteger } from '../../lib/format.ts';
+import { watchMessages } from './messages.ts';
 import { barPath } from './rate-history.svelte.ts';
 import { describe, statusOf } from './status.ts';
 import { MAX_SHOWN, type WatchBoard } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { targetText } from './watch-target.ts';
-import { watchWords } from './words.ts';
 
 interface Props {
   board: WatchBoard;
@@ -20,7 +20,7 @@ interface Props {
 
 const { board, command }: Props = $props();
 const app = useApp();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 const SPARK_WIDTH_PX = 200;
 const SPARK_HEIGHT_PX = 18;

@@ -1,14 +1,14 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { useApp, useWords } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { watchMessages } from './messages.ts';
 import { SpokenNews } from './spoken-news.svelte.ts';
 import { statusOf } from './status.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
-import { watchWords } from './words.ts';
 
 const { session }: { session: WatchSession } = $props();
 const app = useApp();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 
 const state = () => statusOf(session, w).text;
 const shown = () => session.events.kept + session.events.dropped;

@@ -8,7 +8,7 @@ import type { MenuItem } from '../../components/Menu.svelte';
 import VirtualList from '../../components/VirtualList.svelte';
 import { displayBytes, utf8Encode } from '../../lib/bytes.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
-import { useWords } from '../../lib/context.ts';
+import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
 import { focusPart } from '../../lib/lost-focus.ts';
 import EventCells from './EventCells.svelte';
@@ -16,6 +16,7 @@ import EventDetail from './EventDetail.svelte';
 import { MAX_LOG_BYTES, MAX_LOG_EVENTS } from './event-log.ts';
 import GapCell from './GapCell.svelte';
 import { gapOf } from './gap.ts';
+import { watchMessages } from './messages.ts';
 import PaneHead from './PaneHead.svelte';
 import PaneNotices from './PaneNotices.svelte';
 import RatePlot from './RatePlot.svelte';
@@ -24,7 +25,6 @@ import WatchNews from './WatchNews.svelte';
 import { MAX_REPLAYED_EVENTS } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { targetText } from './watch-target.ts';
-import { watchWords } from './words.ts';
 
 interface Props {
   session: WatchSession;
@@ -38,7 +38,7 @@ interface Props {
 }
 
 const { session, isActive, reach, readable, menu, onactivate, ontoggle }: Props = $props();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 const events = $derived(session.events);
 
 let head: PaneHead | undefined = $state();

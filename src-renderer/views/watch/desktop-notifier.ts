@@ -1,17 +1,17 @@
 import { notificationPermission, notify, requestNotifications } from '../../lib/notifications.ts';
 import type { Notice, Notifier, Permission } from './notice-rules.svelte.ts';
 
-export interface NoticeWords {
+export interface NoticeMessages {
   title(notice: Notice): string;
   body(notice: Notice): string;
 }
 
 /** Desktop notifications by the Notification API; a browser needs the user's permission. */
 export class DesktopNotifier implements Notifier {
-  readonly #words: NoticeWords;
+  readonly #words: NoticeMessages;
   readonly #onclick: (notice: Notice) => void;
 
-  constructor(words: NoticeWords, onclick: (notice: Notice) => void) {
+  constructor(words: NoticeMessages, onclick: (notice: Notice) => void) {
     this.#words = words;
     this.#onclick = onclick;
   }

@@ -14,10 +14,11 @@ import type { KeyAction } from '../../lib/code/actions.ts';
 import { SHELL_NAMES } from '../../lib/code/command.ts';
 import { etcdctl, toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../lib/code/typescript.ts';
-import { registerAll, useApp, useT, useWords } from '../../lib/context.ts';
+import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import { saveEvents } from './event-export.ts';
+import { watchMessages } from './messages.ts';
 import RulesDialog from './RulesDialog.svelte';
 import WatchFormBar from './WatchFormBar.svelte';
 import WatchList from './WatchList.svelte';
@@ -28,12 +29,11 @@ import { keepDesk } from './watch-desk.ts';
 import { WatchForm } from './watch-form.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { type Scope, targetEnd, targetText } from './watch-target.ts';
-import { watchWords } from './words.ts';
 
 const { cluster, overview, client, params }: ViewProps = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(watchWords);
+const w = useMessages(watchMessages);
 // Another cluster mounts the view anew.
 const desk = untrack(() => keepDesk(app, client, cluster.id));
 const { board } = desk;

@@ -1,12 +1,12 @@
-import type { WordsLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { watchMessages } from './messages.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
-import type { watchWords } from './words.ts';
 
-export type WatchWords = WordsLookup<(typeof watchWords)['en']>;
+export type WatchMessages = MessageLookup<(typeof watchMessages)['en']>;
 export type Tone = 'plain' | 'ok' | 'warn' | 'danger';
 
 /** How a watch is, in a word or two. */
-export function statusOf(session: WatchSession, w: WatchWords): { tone: Tone; text: string } {
+export function statusOf(session: WatchSession, w: WatchMessages): { tone: Tone; text: string } {
   if (session.status === 'live' && session.hold.reason === 'paused') {
     return { tone: 'warn', text: w('statusPaused') };
   }
@@ -29,7 +29,7 @@ export function statusOf(session: WatchSession, w: WatchWords): { tone: Tone; te
 }
 
 /** What is watched, beside its name: "prefix, from revision 48,211, puts only". Or how late it is. */
-export function describe(session: WatchSession, w: WatchWords): string {
+export function describe(session: WatchSession, w: WatchMessages): string {
   const { behind } = session.lag;
   if (session.status === 'live' && behind !== null) {
     return w('late', { at: behind.at, of: behind.of });

@@ -1,6 +1,6 @@
 import type { PaletteAction } from '../../lib/context.ts';
 import type { Shortcut } from '../../lib/keyboard.ts';
-import type { WatchWords } from './status.ts';
+import type { WatchMessages } from './status.ts';
 import { MAX_SHOWN, type WatchBoard } from './watch-board.svelte.ts';
 
 /** All that can be done in the view, however it is asked for. */
@@ -30,7 +30,7 @@ function isOnButton(): boolean {
 export function watchShortcuts(
   board: WatchBoard,
   actions: WatchActions,
-  w: WatchWords,
+  w: WatchMessages,
 ): Shortcut[] {
   const group = () => w('title');
   const has = () => board.active !== null;
@@ -83,7 +83,7 @@ function canShowMore(board: WatchBoard): boolean {
 export function offeredActions(
   board: WatchBoard,
   actions: WatchActions,
-  w: WatchWords,
+  w: WatchMessages,
 ): PaletteAction[] {
   const { active } = board;
   const list: PaletteAction[] = [

@@ -3,10 +3,10 @@ import type { AppContext, Kept } from '../../lib/context.ts';
 import { formatInteger } from '../../lib/format.ts';
 import { DesktopNotifier } from './desktop-notifier.ts';
 import { frameSchedule } from './frame-schedule.ts';
+import { watchMessages } from './messages.ts';
 import type { Notice } from './notice-rules.svelte.ts';
 import { loadRules, NO_WATCHES, saveRules, saveWatches, takeWatches } from './saved-watches.ts';
 import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
-import { watchWords } from './words.ts';
 
 /** The rate is updated this often. */
 const TICK_MS = 1_000;
@@ -22,7 +22,7 @@ export function keepDesk(app: AppContext, client: ContractClient, clusterId: str
 }
 
 function makeDesk(app: AppContext, client: ContractClient, clusterId: string): WatchDesk {
-  const w = app.i18n.words(watchWords);
+  const w = app.i18n.messages(watchMessages);
   const words = {
     title: ({ rule, count }: Notice) =>
       rule.threshold === 1

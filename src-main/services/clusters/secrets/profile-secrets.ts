@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Disposable } from '../../../base/disposable.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { Turns } from '../../../base/turns.ts';
+import { Sequencer } from '../../../base/sequencer.ts';
 import type { CallParsed } from '../../../contract/calls.ts';
 import type { Keeping, SecretsState } from '../../../contract/clusters/secrets.ts';
 import { failure } from '../../shared/errors.ts';
@@ -44,7 +44,7 @@ export class ProfileSecrets {
   /** Of these, what still lies unencrypted. */
   #open = new Map<string, Secrets>();
   /** Changes run one after the other: each begins with what the last one left. */
-  readonly #turns = new Turns();
+  readonly #turns = new Sequencer();
 
   private constructor(files: SecretsFiles, options: SecretsOptions) {
     this.#files = files;

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '../../../base/disposable.ts';
-import { Turns } from '../../../base/turns.ts';
+import { Sequencer } from '../../../base/sequencer.ts';
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
 import { failure } from '../../shared/errors.ts';
 import { scratchName } from '../../shared/scratch-folder.ts';
@@ -32,7 +32,7 @@ interface Staged {
   folder: string;
   size: number;
   /** Writing, reading and deleting the files take turns, so that nothing is written after the deletion. */
-  turns: Turns;
+  turns: Sequencer;
   /** Aborted when the file is closed. */
   lifetime: AbortController;
   /** Set if a chunk is missing. */
@@ -64,7 +64,7 @@ export class ImportStaging implements Disposable {
     const lifetime = new AbortController();
     const folder = join(this.#folder, scratchName());
     this.#staged = {
-      ...{ id, format, folder, lifetime, turns: new Turns(), writeError: null },
+      ...{ id, format, folder, lifetime, turns: new Sequencer(), writeError: null },
       ...{ size: 0, readings: 0, read: null, operations: [] },
     };
     ownerGone?.addEventListener('abort', () => this.#closeLater(id), { signal: lifetime.signal });

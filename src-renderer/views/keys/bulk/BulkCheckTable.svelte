@@ -3,10 +3,10 @@ import type { BulkCheck } from '../../../../src-main/contract/keys/bulk.ts';
 import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import type { BulkKind } from './bulk-model.svelte.ts';
-import { keysBulkWords } from './words.ts';
+import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   check: BulkCheck;
@@ -14,7 +14,7 @@ interface Props {
 }
 
 const { check, kind }: Props = $props();
-const w = useWords(keysBulkWords);
+const w = useMessages(keysBulkMessages);
 
 const does = $derived.by(() => {
   const n = check.changes;

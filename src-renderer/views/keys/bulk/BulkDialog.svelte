@@ -6,14 +6,14 @@ import Segments from '../../../components/Segments.svelte';
 import TextField from '../../../components/TextField.svelte';
 import { displayShort } from '../../../lib/bytes.ts';
 import { type CommandPlace, changeCommand } from '../../../lib/code/raftdeck.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import LeaseField from '../LeaseField.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import BulkCheckTable from './BulkCheckTable.svelte';
 import type { BulkKind, BulkModel } from './bulk-model.svelte.ts';
 import ChangeDialog from './ChangeDialog.svelte';
-import { keysBulkWords } from './words.ts';
+import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   model: BulkModel;
@@ -22,7 +22,7 @@ interface Props {
 }
 
 const { model, place, onclose }: Props = $props();
-const w = useWords(keysBulkWords);
+const w = useMessages(keysBulkMessages);
 
 const TITLE_CHARS = 60;
 const { phase, check, isOver, isWriting } = $derived(model);

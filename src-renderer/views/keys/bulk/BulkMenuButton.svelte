@@ -2,10 +2,10 @@
 import IconButton from '../../../components/IconButton.svelte';
 import type { IconName } from '../../../components/icons.ts';
 import Menu, { type MenuItem } from '../../../components/Menu.svelte';
-import { useWords } from '../../../lib/context.ts';
-import { keysTransferWords } from '../transfer/words.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysTransferMessages } from '../transfer/messages.ts';
 import type { BulkKind } from './bulk-model.svelte.ts';
-import { keysBulkWords } from './words.ts';
+import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   label: string;
@@ -30,8 +30,8 @@ const {
   onexport,
   onimport,
 }: Props = $props();
-const w = useWords(keysBulkWords);
-const transferWords = useWords(keysTransferWords);
+const w = useMessages(keysBulkMessages);
+const transferMessages = useMessages(keysTransferMessages);
 
 let button: HTMLButtonElement | undefined = $state();
 let isOpen = $state(false);
@@ -46,13 +46,13 @@ const items = $derived.by(() => {
   });
   const files: MenuItem[] = [];
   if (onexport !== undefined) {
-    const text = transferWords('exportMenu');
+    const text = transferMessages('exportMenu');
     files.push({ id: 'export', label: text, icon: 'download', separated: true, run: onexport });
   }
   if (onimport !== undefined) {
     files.push({
       id: 'import',
-      label: transferWords('importMenu'),
+      label: transferMessages('importMenu'),
       icon: 'upload',
       refusal,
       run: onimport,

@@ -2,10 +2,10 @@
 import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
 import type { ContractClient } from '../../../api/client.ts';
 import Notice from '../../../components/Notice.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import LeftKeysList from './LeftKeysList.svelte';
-import { keysBulkWords } from './words.ts';
+import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   progress: BulkProgress;
@@ -16,7 +16,7 @@ interface Props {
 }
 
 const { progress, isUndone, writesPerKey, client, clusterId }: Props = $props();
-const w = useWords(keysBulkWords);
+const w = useMessages(keysBulkMessages);
 
 const said = $derived.by(() => {
   const { changed, revision } = progress;

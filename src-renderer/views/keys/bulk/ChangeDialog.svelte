@@ -7,11 +7,11 @@ import Dialog from '../../../components/Dialog.svelte';
 import Meter from '../../../components/Meter.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { type CommandPlace, undoCommand } from '../../../lib/code/raftdeck.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import BulkOutcome from './BulkOutcome.svelte';
 import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
-import { keysBulkWords } from './words.ts';
+import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   run: ChangeRun<ChangeCheck>;
@@ -45,7 +45,7 @@ const {
   children,
   actions,
 }: Props = $props();
-const w = useWords(keysBulkWords);
+const w = useMessages(keysBulkMessages);
 const { phase, isWriting, isOver } = $derived(run);
 
 onDestroy(() => run.dispose());

@@ -7,9 +7,9 @@ import ExactText from '../../../components/ExactText.svelte';
 import Notice from '../../../components/Notice.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { LeftKeys } from './left-keys.svelte.ts';
-import { keysBulkWords } from './words.ts';
+import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   client: ContractClient;
@@ -20,7 +20,7 @@ interface Props {
 
 const { client, clusterId, id }: Props = $props();
 const app = useApp();
-const w = useWords(keysBulkWords);
+const w = useMessages(keysBulkMessages);
 
 const MAX_ROWS = 8;
 const left = untrack(() => new LeftKeys(client, clusterId, id));

@@ -1,10 +1,10 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import type { CodeEditorView, Edit, EditorSettings, Mark } from './code-editor.ts';
 import { editorPhrases } from './editor-phrases.ts';
 import type { Issue, Language } from './languages.ts';
-import { keyDetailWords } from './words.ts';
+import { keyDetailMessages } from './messages.ts';
 
 interface Props {
   text: string;
@@ -40,7 +40,7 @@ const {
   onedit,
   onescape,
 }: Props = $props();
-const w = useWords(keyDetailWords);
+const w = useMessages(keyDetailMessages);
 
 let host: HTMLDivElement | undefined = $state();
 let view = $state.raw<CodeEditorView | null>(null);

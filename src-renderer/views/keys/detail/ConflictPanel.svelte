@@ -1,8 +1,8 @@
 <script lang="ts">
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import Button from '../../../components/Button.svelte';
-import { useWords } from '../../../lib/context.ts';
-import { keysWords } from '../words.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysMessages } from '../messages.ts';
 import ConflictHead from './ConflictHead.svelte';
 import { inspectContent } from './content.ts';
 import type { Draft } from './draft.svelte.ts';
@@ -18,7 +18,7 @@ interface Props {
 }
 
 const { draft, theirs, onoverwrite, ondiscard, onkeep }: Props = $props();
-const viewWords = useWords(keysWords);
+const viewMessages = useMessages(keysMessages);
 
 const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 </script>
@@ -32,25 +32,25 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 
 <div class="conflict" data-testid="key-conflict">
   <ConflictHead
-    title={theirs === null ? viewWords('conflictGoneTitle') : viewWords('conflictTitle')}
+    title={theirs === null ? viewMessages('conflictGoneTitle') : viewMessages('conflictTitle')}
     text={theirs === null
-      ? viewWords('conflictGoneText', { base: draft.baseModRevision })
-      : viewWords('conflictText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
+      ? viewMessages('conflictGoneText', { base: draft.baseModRevision })
+      : viewMessages('conflictText', { base: draft.baseModRevision, theirs: theirs.modRevision })}
   />
   <div class="sides" class:one={theirs === null}>
     {#if theirs !== null}
-      {@render side(viewWords('theirs', { revision: theirs.modRevision }), theirs.value, 'conflict-theirs')}
+      {@render side(viewMessages('theirs', { revision: theirs.modRevision }), theirs.value, 'conflict-theirs')}
     {/if}
-    {@render side(viewWords('yours'), mine, 'conflict-yours')}
+    {@render side(viewMessages('yours'), mine, 'conflict-yours')}
   </div>
   <div class="foot-bar">
     <span class="grow"></span>
-    <Button onclick={onkeep}>{viewWords('keepEditing')}</Button>
-    <Button onclick={ondiscard} testid="conflict-discard">{viewWords('takeTheirs')}</Button>
+    <Button onclick={onkeep}>{viewMessages('keepEditing')}</Button>
+    <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
     <Button variant="dangerFill" onclick={onoverwrite} testid="conflict-overwrite">
       {theirs === null
-        ? viewWords('createAgain')
-        : viewWords('overwrite', { revision: theirs.modRevision })}
+        ? viewMessages('createAgain')
+        : viewMessages('overwrite', { revision: theirs.modRevision })}
     </Button>
   </div>
 </div>

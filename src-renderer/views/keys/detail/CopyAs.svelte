@@ -7,8 +7,8 @@ import type { KeyAction } from '../../../lib/code/actions.ts';
 import { SHELL_NAMES } from '../../../lib/code/command.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useApp, useT, useWords } from '../../../lib/context.ts';
-import { keyDetailWords } from './words.ts';
+import { useApp, useMessages, useT } from '../../../lib/context.ts';
+import { keyDetailMessages } from './messages.ts';
 
 type Verb = 'Read' | 'Save' | 'Watch' | 'Delete' | 'Restore';
 
@@ -22,7 +22,7 @@ interface Props {
 const { actions, reach, testid = 'copy-as' }: Props = $props();
 const app = useApp();
 const t = useT();
-const w = useWords(keyDetailWords);
+const w = useMessages(keyDetailMessages);
 
 let anchor: HTMLButtonElement | undefined = $state();
 let open = $state(false);

@@ -7,15 +7,15 @@ import Checkbox from '../../../components/Checkbox.svelte';
 import DiffView from '../../../components/DiffView.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { putIf } from '../../../lib/code/actions.ts';
-import { registerAll, useApp, useWords } from '../../../lib/context.ts';
+import { registerAll, useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes } from '../../../lib/format.ts';
 import { countChanged, diffLines, diffRows, splitLines } from '../../../lib/line-diff.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import CopyAs from './CopyAs.svelte';
 import type { Draft } from './draft.svelte.ts';
+import { keyDetailMessages } from './messages.ts';
 import { TextIssue } from './text-issue.svelte.ts';
-import { keyDetailWords } from './words.ts';
 
 interface Props {
   draft: Draft;
@@ -50,8 +50,8 @@ const {
   onback,
 }: Props = $props();
 const app = useApp();
-const viewWords = useWords(keysWords);
-const w = useWords(keyDetailWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keyDetailMessages);
 
 let wasReviewed = $state(false);
 let editor: CodeEditor | undefined = $state();
@@ -64,16 +64,16 @@ const isSaving = $derived(draft.save.kind === 'saving');
 const problem = $derived.by(() => {
   if (bytes.ok) return null;
   const { problem: found } = bytes;
-  if (found.kind === 'hexOdd') return viewWords('hexOdd', { line: found.line });
-  if (found.kind === 'hexDigit') return viewWords('hexDigit', { found: found.found });
+  if (found.kind === 'hexOdd') return viewMessages('hexOdd', { line: found.line });
+  if (found.kind === 'hexDigit') return viewMessages('hexDigit', { found: found.found });
   if (found.kind === 'base64') return w('base64Invalid');
-  return viewWords('tooLarge', { size: found.bytes, max: found.maxBytes });
+  return viewMessages('tooLarge', { size: found.bytes, max: found.maxBytes });
 });
 const hint = $derived.by(() => {
   if (draft.note !== null)
-    return draft.note === 'cannotShow' ? viewWords('cannotShow') : w('formatRefused');
+    return draft.note === 'cannotShow' ? viewMessages('cannotShow') : w('formatRefused');
   if (draft.isTooLargeToKeep) return w('notKept');
-  if (draft.mode === 'hex' && draft.lineEnding === 'mixed') return viewWords('mixedLines');
+  if (draft.mode === 'hex' && draft.lineEnding === 'mixed') return viewMessages('mixedLines');
   return null;
 });
 const isReview = $derived(draft.stage === 'review' && draft.baseText !== null);
@@ -102,21 +102,21 @@ $effect(() =>
       // The editor does it itself, and is listed here.
       keys: 'shift+alt+m',
       label: () => w('tabLeaves'),
-      group: () => viewWords('title'),
+      group: () => viewMessages('title'),
       when: () => !isReview,
       run: () => {},
     },
     {
       keys: 'shift+alt+f',
       label: () => w('format'),
-      group: () => viewWords('title'),
+      group: () => viewMessages('title'),
       inFields: true,
       run: () => void draft.reformat(),
     },
     {
       keys: 'escape',
       label: () => w('backToEdit'),
-      group: () => viewWords('title'),
+      group: () => viewMessages('title'),
       inFields: true,
       when: () => isReview,
       run: () => (draft.stage = 'edit'),
@@ -145,15 +145,15 @@ export function focus(): void {
 {:else}
   {#if newerRevision !== null}
     <Notice tone="warn" testid="draft-newer">
-      {viewWords('movedSince', { theirs: newerRevision, base: draft.baseModRevision })}
-      {#snippet action()}<Button size="sm" onclick={oncompare}>{viewWords('compare')}</Button>{/snippet}
+      {viewMessages('movedSince', { theirs: newerRevision, base: draft.baseModRevision })}
+      {#snippet action()}<Button size="sm" onclick={oncompare}>{viewMessages('compare')}</Button>{/snippet}
     </Notice>
   {/if}
   <CodeEditor
     bind:this={editor}
     text={draft.text}
     language={draft.language}
-    label={viewWords('valueInput')}
+    label={viewMessages('valueInput')}
     testid="draft-input"
     {wrap}
     baseline={draft.baseText}
@@ -175,22 +175,22 @@ export function focus(): void {
   <p class="under sm t-warn" role="status" data-testid="draft-issue">
     {draft.checkedAs === draft.language
       ? w('issueLine', { line: issue.line, message: issue.message })
-      : viewWords('jsonInvalid', { line: issue.line, message: issue.message })}
+      : viewMessages('jsonInvalid', { line: issue.line, message: issue.message })}
   </p>
 {/if}
 {#if draft.save.kind === 'failed'}
   <Notice tone="danger" testid="draft-failed">
-    {viewWords('saveFailed', { error: errorText(draft.save.error) })} {viewWords('saveUnknown')}
+    {viewMessages('saveFailed', { error: errorText(draft.save.error) })} {viewMessages('saveUnknown')}
   </Notice>
 {/if}
 <div class="foot-bar save" data-testid="save-bar">
   <span class="med">
     {#if !draft.isChanged}
-      {viewWords('unchanged')}
+      {viewMessages('unchanged')}
     {:else if draft.changedLines !== null && draft.changedLines > 0}
       {w('changedLines', { n: draft.changedLines })}
     {:else if bytes.ok}
-      {viewWords('changed', {
+      {viewMessages('changed', {
         size: formatBytes(bytes.bytes.length),
         was: formatBytes(draft.baseValue.length),
       })}
@@ -218,7 +218,7 @@ export function focus(): void {
   {#if isReview}
     <Button testid="review-back" onclick={() => (draft.stage = 'edit')}>{w('backToEdit')}</Button>
   {:else}
-    <Button testid="draft-discard" onclick={ondiscard}>{viewWords('discard')}</Button>
+    <Button testid="draft-discard" onclick={ondiscard}>{viewMessages('discard')}</Button>
   {/if}
   <Button
     variant="primary"
@@ -226,11 +226,11 @@ export function focus(): void {
     disabled={!bytes.ok || !draft.isChanged || refusal !== null}
     title={refusal ?? problem ?? ''}
     busy={isSaving}
-    busyLabel={viewWords('saving')}
+    busyLabel={viewMessages('saving')}
     bind:element={saveButton}
     testid={isReview ? 'draft-confirm' : 'draft-save'}
     onclick={onsave}
-  >{isReview || !reviewFirst ? viewWords('save') : w('review')}</Button>
+  >{isReview || !reviewFirst ? viewMessages('save') : w('review')}</Button>
 </div>
 
 <style>

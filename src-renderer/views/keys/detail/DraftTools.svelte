@@ -2,13 +2,13 @@
 import Button from '../../../components/Button.svelte';
 import Checkbox from '../../../components/Checkbox.svelte';
 import Select from '../../../components/Select.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import type { Draft, DraftMode } from './draft.svelte.ts';
 import { kindWord } from './kind-text.ts';
-import { keyDetailWords } from './words.ts';
+import { keyDetailMessages } from './messages.ts';
 
 const { draft }: { draft: Draft } = $props();
-const w = useWords(keyDetailWords);
+const w = useMessages(keyDetailMessages);
 
 const MODES: readonly DraftMode[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base64'];
 </script>

@@ -9,13 +9,13 @@ import IconButton from '../../../components/IconButton.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import { isTextField } from '../../../lib/keyboard.ts';
 import CopyAs from './CopyAs.svelte';
 import type { ViewKind } from './content.ts';
 import { type HistoryEntry, KeyHistory } from './key-history.svelte.ts';
-import { keyDetailWords } from './words.ts';
+import { keyDetailMessages } from './messages.ts';
 
 interface Props {
   key: Uint8Array;
@@ -34,7 +34,7 @@ interface Props {
 const { key, client, clusterId, modRevision, view, reach, refusal, onrestored, onback }: Props =
   $props();
 const app = useApp();
-const w = useWords(keyDetailWords);
+const w = useMessages(keyDetailMessages);
 
 const history = untrack(() => new KeyHistory(client, clusterId, key));
 let list: VirtualList | undefined = $state();

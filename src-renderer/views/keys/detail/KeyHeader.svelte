@@ -8,13 +8,13 @@ import CopyButton from '../../../components/CopyButton.svelte';
 import ExactText from '../../../components/ExactText.svelte';
 import { plainText } from '../../../lib/bytes.ts';
 import { deleteIf } from '../../../lib/code/actions.ts';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger, formatTtl } from '../../../lib/format.ts';
-import { keysPastWords } from '../past/words.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
+import { keysPastMessages } from '../past/messages.ts';
 import CopyAs from './CopyAs.svelte';
 import { LeaseClock, READ_EVERY_MS } from './lease-clock.svelte.ts';
-import { keyDetailWords } from './words.ts';
+import { keyDetailMessages } from './messages.ts';
 
 interface Props {
   key: Uint8Array;
@@ -55,9 +55,9 @@ const {
   onexpired,
 }: Props = $props();
 const app = useApp();
-const viewWords = useWords(keysWords);
-const w = useWords(keyDetailWords);
-const pastWords = useWords(keysPastWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keyDetailMessages);
+const pastMessages = useMessages(keysPastMessages);
 
 /** A longer folder is cut, so that the name at its end is in sight; the tooltip has it whole. */
 const LONG_FOLDER_CHARS = 160;
@@ -111,7 +111,7 @@ const leaseText = $derived.by(() => {
     <span class="faint folder" class:long={slash > LONG_FOLDER_CHARS}><ExactText shown={text} to={slash} /></span
     ><span class="base"><ExactText shown={text} from={slash} /></span>
   </h2>
-  <CopyButton text={plainText(key)} label={viewWords('copyKey')} />
+  <CopyButton text={plainText(key)} label={viewMessages('copyKey')} />
   <span class="acts">
     {#if detail !== null && isPast}
       <Button
@@ -121,7 +121,7 @@ const leaseText = $derived.by(() => {
         title={restoreRefusal ?? ''}
         testid="past-restore"
         onclick={onrestore}
-      >{pastWords('restore')}</Button>
+      >{pastMessages('restore')}</Button>
     {:else if detail !== null && !isEditing}
       <Button
         size="sm"
@@ -131,7 +131,7 @@ const leaseText = $derived.by(() => {
         title={refusal ?? ''}
         testid="key-edit"
         onclick={onedit}
-      >{viewWords('edit')}</Button>
+      >{viewMessages('edit')}</Button>
     {/if}
     <Button
       size="sm"
@@ -157,33 +157,33 @@ const leaseText = $derived.by(() => {
         title={refusal ?? ''}
         testid="key-delete"
         onclick={ondelete}
-      >{viewWords('delete')}</Button>
+      >{viewMessages('delete')}</Button>
     {/if}
   </span>
 </header>
 {#if detail !== null}
   <dl class="strip">
     <div>
-      <dt>{viewWords('createRev')}</dt>
+      <dt>{viewMessages('createRev')}</dt>
       <dd data-testid="key-create">{formatInteger(detail.createRevision)}</dd>
     </div>
     <div>
-      <dt>{viewWords('modRev')}</dt>
+      <dt>{viewMessages('modRev')}</dt>
       <dd data-testid="key-mod">{formatInteger(detail.modRevision)}</dd>
     </div>
     <div>
-      <dt>{viewWords('version')}</dt>
+      <dt>{viewMessages('version')}</dt>
       <dd data-testid="key-version">{formatInteger(detail.version)}</dd>
     </div>
     <div>
-      <dt>{viewWords('size')}</dt>
+      <dt>{viewMessages('size')}</dt>
       <dd data-testid="key-size">{formatBytes(detail.valueBytes)}</dd>
     </div>
     <div>
-      <dt>{viewWords('lease')}</dt>
+      <dt>{viewMessages('lease')}</dt>
       <dd>
         {#if lease === null}
-          <span class="faint">{viewWords('noLease')}</span>
+          <span class="faint">{viewMessages('noLease')}</span>
         {:else}
           <button
             type="button"

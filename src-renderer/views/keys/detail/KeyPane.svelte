@@ -10,12 +10,12 @@ import Select from '../../../components/Select.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import Tabs from '../../../components/Tabs.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
-import { type PaletteAction, registerAll, useApp, useWords } from '../../../lib/context.ts';
+import { type PaletteAction, registerAll, useApp, useMessages } from '../../../lib/context.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
 import { reveal } from '../../../lib/reveal.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
-import { keysPastWords } from '../past/words.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
+import { keysPastMessages } from '../past/messages.ts';
 import ConflictPanel from './ConflictPanel.svelte';
 import type { ViewKind } from './content.ts';
 import DraftPane from './DraftPane.svelte';
@@ -27,9 +27,9 @@ import HistoryPane from './HistoryPane.svelte';
 import KeyHeader from './KeyHeader.svelte';
 import { kindWord } from './kind-text.ts';
 import MergePane from './MergePane.svelte';
+import { keyDetailMessages } from './messages.ts';
 import ValuePane from './ValuePane.svelte';
 import { folderOf } from './viewer-memory.ts';
-import { keyDetailWords } from './words.ts';
 
 interface Props {
   browser: KeyBrowser;
@@ -59,9 +59,9 @@ const {
   onrestore,
 }: Props = $props();
 const app = useApp();
-const w = useWords(keyDetailWords);
-const viewWords = useWords(keysWords);
-const pastWords = useWords(keysPastWords);
+const w = useMessages(keyDetailMessages);
+const viewMessages = useMessages(keysMessages);
+const pastMessages = useMessages(keysPastMessages);
 
 const model = untrack(() => new DetailModel(browser, clusterId));
 const { preferences } = model;
@@ -99,14 +99,14 @@ const history = {
   run: () => model.toggleHistory(),
 };
 $effect(() =>
-  registerAll(app.shortcuts, [{ keys: 'h', group: () => viewWords('title'), ...history }]),
+  registerAll(app.shortcuts, [{ keys: 'h', group: () => viewMessages('title'), ...history }]),
 );
 $effect(() =>
   app.offer(() =>
     key === null
       ? []
       : [
-          { id: 'keys.edit', label: () => viewWords('edit'), icon: 'edit', run: edit },
+          { id: 'keys.edit', label: () => viewMessages('edit'), icon: 'edit', run: edit },
           { id: 'keys.history', icon: 'history', ...history },
           ...(detail === null || refusal !== null ? [] : [deleting(detail)]),
           ...(draft === null ? [] : [discarding(draft)]),
@@ -118,7 +118,7 @@ function discarding(of: Draft): PaletteAction {
   const run = () => editor.discard(of);
   return {
     id: 'keys.discard',
-    label: () => viewWords('discard'),
+    label: () => viewMessages('discard'),
     icon: 'close',
     danger: true,
     run,
@@ -128,7 +128,7 @@ function discarding(of: Draft): PaletteAction {
 function deleting(of: KeyDetail): PaletteAction {
   return {
     id: 'keys.delete',
-    label: () => viewWords('delete'),
+    label: () => viewMessages('delete'),
     detail: () => text,
     icon: 'trash',
     danger: true,
@@ -139,7 +139,7 @@ function deleting(of: KeyDetail): PaletteAction {
 export function edit(): void {
   if (refusal !== null) return;
   const outcome = model.edit();
-  if (outcome === 'full') app.toasts.failed(viewWords('tooManyDrafts', { max: MAX_DRAFTS }));
+  if (outcome === 'full') app.toasts.failed(viewMessages('tooManyDrafts', { max: MAX_DRAFTS }));
   else if (outcome === 'open') draftPane?.focus();
   else if (outcome === 'begun') begun = model.draft;
 }
@@ -159,7 +159,7 @@ export async function save(): Promise<void> {
 
 async function said(outcome: SaveOutcome): Promise<void> {
   if (outcome !== 'saved') return;
-  app.toasts.done(viewWords('saved', { revision: browser.savedRevision }));
+  app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }));
   await tick();
   // What had the focus went with the edit.
   if (isFocusLost()) onback();
@@ -188,7 +188,7 @@ function choose(next: ViewKind | 'auto'): void {
 {#snippet viewer()}
   {#if content !== null && detail !== null && draft === null && tab === 'value'}
     {#if content.text !== null}
-      <CopyButton text={content.text} label={viewWords('copyValue')} />
+      <CopyButton text={content.text} label={viewMessages('copyValue')} />
     {/if}
     <Button
       variant="quiet"
@@ -221,9 +221,9 @@ function choose(next: ViewKind | 'auto'): void {
   {/if}
 {/snippet}
 
-<section class="pane" aria-label={text === '' ? viewWords('detailLabel') : text} data-testid="key-pane">
+<section class="pane" aria-label={text === '' ? viewMessages('detailLabel') : text} data-testid="key-pane">
   {#if key === null}
-    <EmptyState title={viewWords('detailNone')} text={viewWords('detailHint')} />
+    <EmptyState title={viewMessages('detailNone')} text={viewMessages('detailHint')} />
   {:else}
     <KeyHeader
       {text}
@@ -278,7 +278,7 @@ function choose(next: ViewKind | 'auto'): void {
         {/key}
       {:else if draft !== null}
         {#if isGone}
-          <p class="note sm t-warn" role="status">{viewWords('detailGone')}</p>
+          <p class="note sm t-warn" role="status">{viewMessages('detailGone')}</p>
         {/if}
         {#if merge !== null}
           {#key merge.theirs.modRevision}
@@ -330,22 +330,22 @@ function choose(next: ViewKind | 'auto'): void {
         />
       {:else if isGone}
         <EmptyState
-          title={browser.past === null ? viewWords('detailGone') : pastWords('title')}
+          title={browser.past === null ? viewMessages('detailGone') : pastMessages('title')}
           text={browser.past === null
-            ? viewWords('detailGoneText', { revision: browser.pages.revision })
-            : pastWords('gone', { revision: browser.past })}
+            ? viewMessages('detailGoneText', { revision: browser.pages.revision })
+            : pastMessages('gone', { revision: browser.past })}
           testid="key-gone"
         >
           <Button testid="gone-history" onclick={() => (model.tab = 'history')}>{w('openHistory')}</Button>
-          <Button onclick={() => void browser.refresh()}>{viewWords('refresh')}</Button>
+          <Button onclick={() => void browser.refresh()}>{viewMessages('refresh')}</Button>
         </EmptyState>
       {:else if opened.state.kind === 'failed'}
         <EmptyState
-          title={viewWords('detailFailed')}
+          title={viewMessages('detailFailed')}
           text={errorText(opened.state.error)}
           testid="key-failed"
         >
-          <Button onclick={() => void opened.reload()}>{viewWords('retry')}</Button>
+          <Button onclick={() => void opened.reload()}>{viewMessages('retry')}</Button>
         </EmptyState>
       {:else}
         <Skeleton rows={6} columns={['60%']} />

@@ -3,15 +3,15 @@ import { untrack } from 'svelte';
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import Button from '../../../components/Button.svelte';
 import Segments from '../../../components/Segments.svelte';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { reveal } from '../../../lib/reveal.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import ConflictHead from './ConflictHead.svelte';
 import type { Draft } from './draft.svelte.ts';
 import { type Choice, type Decision, MergeModel } from './merge.svelte.ts';
+import { keyDetailMessages } from './messages.ts';
 import { TextIssue } from './text-issue.svelte.ts';
-import { keyDetailWords } from './words.ts';
 
 interface Props {
   draft: Draft;
@@ -27,8 +27,8 @@ interface Props {
 
 const { draft, theirs, base, theirText, refusal, onsave, ondiscard, onkeep }: Props = $props();
 const app = useApp();
-const viewWords = useWords(keysWords);
-const w = useWords(keyDetailWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keyDetailMessages);
 
 /** Differences that are drawn as blocks; more are in the result alone. */
 const MAX_BLOCKS = 200;
@@ -182,8 +182,8 @@ function choose(index: number, choice: Choice): void {
   {/if}
   <div class="foot-bar">
     <span class="faint grow ell">{w('mergeGuard', { revision: theirs.modRevision })}</span>
-    <Button onclick={onkeep} testid="merge-keep">{viewWords('keepEditing')}</Button>
-    <Button onclick={ondiscard} testid="conflict-discard">{viewWords('takeTheirs')}</Button>
+    <Button onclick={onkeep} testid="merge-keep">{viewMessages('keepEditing')}</Button>
+    <Button onclick={ondiscard} testid="conflict-discard">{viewMessages('takeTheirs')}</Button>
     <Button
       variant="primary"
       kbd={app.shortcuts.display('mod+s')}

@@ -3,15 +3,15 @@ import Button from '../../../components/Button.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatBytes } from '../../../lib/format.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import type { ViewKind } from './content.ts';
 import HexView from './HexView.svelte';
 import { kindWord } from './kind-text.ts';
+import { keyDetailMessages } from './messages.ts';
 import { type Fact, render, renderNow, type Shown } from './render.ts';
-import { keyDetailWords } from './words.ts';
 
 interface Props {
   value: Uint8Array;
@@ -21,8 +21,8 @@ interface Props {
 }
 
 const { value, kind, wrap, onhex }: Props = $props();
-const viewWords = useWords(keysWords);
-const w = useWords(keyDetailWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keyDetailMessages);
 
 const now = $derived(renderNow(value, kind));
 const later = $derived(now === null ? render(value, kind) : null);
@@ -60,16 +60,16 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
     {#if shown.facts.length > 0}
       <p class="facts sm dim" data-testid="value-facts">
         <span class="ell">{shown.facts.map(factText).join(' · ')}</span>
-        {#if shown.kind === 'text'}<CopyButton text={shown.text} label={viewWords('copyValue')} />{/if}
+        {#if shown.kind === 'text'}<CopyButton text={shown.text} label={viewMessages('copyValue')} />{/if}
       </p>
     {/if}
     {#if shown.kind === 'bytes'}
-      <HexView value={shown.bytes} label={viewWords('valueLabel')} />
+      <HexView value={shown.bytes} label={viewMessages('valueLabel')} />
     {:else}
       <CodeEditor
         text={shown.text}
         language={shown.language}
-        label={viewWords('valueLabel')}
+        label={viewMessages('valueLabel')}
         testid="key-value"
         readOnly
         {wrap}
@@ -80,7 +80,7 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
 
 <div class="value" data-mode={kind} data-testid="value-pane">
   {#if value.length === 0}
-    <p class="empty faint">{viewWords('emptyValue')}</p>
+    <p class="empty faint">{viewMessages('emptyValue')}</p>
   {:else if now !== null}
     {@render body(now)}
   {:else if later !== null}

@@ -1,9 +1,9 @@
-import type { WordsLookup } from '../../../lib/i18n/i18n.svelte.ts';
-import type { keyDetailWords } from './words.ts';
+import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { keyDetailMessages } from './messages.ts';
 
 /** CodeMirror's words, by their English. */
 export function editorPhrases(
-  w: WordsLookup<(typeof keyDetailWords)['en']>,
+  w: MessageLookup<(typeof keyDetailMessages)['en']>,
 ): Readonly<Record<string, string>> {
   return {
     Find: w('find'),

@@ -1,6 +1,6 @@
-import type { WordsLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
 import type { ViewKind } from './content.ts';
-import type { keyDetailWords } from './words.ts';
+import type { keyDetailMessages } from './messages.ts';
 
 const KEYS = {
   json: 'kindJson',
@@ -18,6 +18,9 @@ const KEYS = {
   base64: 'kindBase64',
 } as const;
 
-export function kindWord(w: WordsLookup<(typeof keyDetailWords)['en']>, kind: ViewKind): string {
+export function kindWord(
+  w: MessageLookup<(typeof keyDetailMessages)['en']>,
+  kind: ViewKind,
+): string {
   return w(KEYS[kind]);
 }

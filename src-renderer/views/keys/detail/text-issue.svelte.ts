@@ -1,4 +1,4 @@
-import { inWords } from '../../../api/client.ts';
+import { localize } from '../../../api/client.ts';
 import { check, type Issue, type Language } from './languages.ts';
 
 /** A pause in typing after which the text is checked. */
@@ -15,7 +15,7 @@ export class TextIssue {
       let isStale = false;
       const timer = setTimeout(async () => {
         const found = await check(language, text);
-        if (!isStale) this.found = found && { ...found, message: inWords(found.message) };
+        if (!isStale) this.found = found && { ...found, message: localize(found.message) };
       }, CHECK_DELAY_MS);
       return () => {
         isStale = true;

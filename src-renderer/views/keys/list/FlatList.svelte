@@ -2,9 +2,9 @@
 import { type Snippet, untrack } from 'svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { equalBytes } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 import KeyRowCells from './KeyRowCells.svelte';
 import { lastWas } from './last-was.ts';
 import { useMarkLimit } from './mark-limit.ts';
@@ -19,7 +19,7 @@ interface Props {
 
 const { heads, browser, withSize, commands }: Props = $props();
 const sayLimit = useMarkLimit();
-const viewWords = useWords(keysWords);
+const viewMessages = useMessages(keysMessages);
 const { pages, opened, editor } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
@@ -84,7 +84,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   {heads}
   active={browser.cursor}
   count={pages.count}
-  label={viewWords('listLabel')}
+  label={viewMessages('listLabel')}
   {selected}
   isMarked={(index) => {
     const item = pages.row(index);

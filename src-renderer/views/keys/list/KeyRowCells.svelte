@@ -4,9 +4,9 @@ import Checkbox from '../../../components/Checkbox.svelte';
 import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 
 interface Props {
   item: KeyRow;
@@ -19,7 +19,7 @@ interface Props {
 }
 
 const { item, prefix, marked, edited, withSize, onmark }: Props = $props();
-const viewWords = useWords(keysWords);
+const viewMessages = useMessages(keysMessages);
 
 /** Long keys differ at their end, mostly: that stays in sight, and what is before it is cut. */
 const TAIL_CHARS = 12;
@@ -40,7 +40,7 @@ const cut = $derived.by(() => {
     <Checkbox
       checked={marked}
       tabindex={-1}
-      label={viewWords('markKey', { key: text })}
+      label={viewMessages('markKey', { key: text })}
       onchange={onmark}
     />
   </span>
@@ -54,11 +54,11 @@ const cut = $derived.by(() => {
       ><span class="tail"><ExactText shown={text} from={cut} /></span></span
     >
     {#if item.lease !== null}
-      <span class="lease" title={viewWords('onLease', { lease: item.lease })}>
-        <Icon name="clock" size={13} label={viewWords('onLease', { lease: item.lease })} />
+      <span class="lease" title={viewMessages('onLease', { lease: item.lease })}>
+        <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.lease })} />
       </span>
     {/if}
-    {#if edited}<span class="xs t-accent nowrap">{viewWords('edited')}</span>{/if}
+    {#if edited}<span class="xs t-accent nowrap">{viewMessages('edited')}</span>{/if}
   </span>
   <span role="gridcell" class="num">{formatInteger(item.modRevision)}</span>
   <span role="gridcell" class="num faint">{formatInteger(item.version)}</span>

@@ -7,12 +7,12 @@ import EmptyState from '../../../components/EmptyState.svelte';
 import ReadableRanges from '../../../components/ReadableRanges.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import { etcdctl } from '../../../lib/code/etcdctl.ts';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
-import { keysSearchWords } from '../search/words.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
+import { keysSearchMessages } from '../search/messages.ts';
 import { isEveryKey, listedText } from './listed.ts';
-import { keysListWords } from './words.ts';
+import { keysListMessages } from './messages.ts';
 
 interface Props {
   browser: KeyBrowser;
@@ -27,19 +27,19 @@ interface Props {
 /** What stands in place of rows: they are being read, cannot be, or there are none. */
 const { browser, reach, refusal, isStopped, oncreate, onfindanywhere }: Props = $props();
 const app = useApp();
-const viewWords = useWords(keysWords);
-const w = useWords(keysListWords);
-const searchWords = useWords(keysSearchWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
+const searchMessages = useMessages(keysSearchMessages);
 const pages = $derived(browser.pages);
 const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied');
 </script>
 
 {#if !pages.loaded && isStopped}
-  <EmptyState title={viewWords('stoppedTitle')} text={viewWords('stoppedText')} testid="keys-stopped">
-    <Button onclick={() => app.navigate('overview')}>{viewWords('openOverview')}</Button>
+  <EmptyState title={viewMessages('stoppedTitle')} text={viewMessages('stoppedText')} testid="keys-stopped">
+    <Button onclick={() => app.navigate('overview')}>{viewMessages('openOverview')}</Button>
   </EmptyState>
 {:else if !pages.loaded && pages.problem !== null && isDenied}
-  <EmptyState title={viewWords('listDenied')} text={viewWords('listDeniedText')} testid="keys-denied">
+  <EmptyState title={viewMessages('listDenied')} text={viewMessages('listDeniedText')} testid="keys-denied">
     <ReadableRanges
       users={browser.users}
       onchoose={(key, isPrefix) =>
@@ -47,24 +47,24 @@ const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied'
     />
   </EmptyState>
 {:else if !pages.loaded && pages.problem !== null}
-  <EmptyState title={viewWords('listFailed')} text={errorText(pages.problem)} testid="keys-failed">
+  <EmptyState title={viewMessages('listFailed')} text={errorText(pages.problem)} testid="keys-failed">
     {#if asCallError(pages.problem).code === 'Unauthenticated'}
       <Button variant="primary" onclick={() => app.navigate('users')}>{app.i18n.t('nav.users')}</Button>
     {/if}
-    <Button onclick={() => void pages.retry()}>{viewWords('retry')}</Button>
+    <Button onclick={() => void pages.retry()}>{viewMessages('retry')}</Button>
   </EmptyState>
 {:else if !pages.loaded}
-  <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewWords('sayLoading')} />
+  <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('sayLoading')} />
 {:else if isEveryKey(pages.listed)}
-  <EmptyState title={viewWords('emptyTitle')} text={viewWords('emptyText')} testid="keys-empty">
+  <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
     <div class="next">
       <Button
         icon="plus"
         disabled={refusal !== null}
         title={refusal ?? ''}
         onclick={oncreate}
-      >{viewWords('newKey')}</Button>
-      <p class="sm faint">{viewWords('emptyCommand')}</p>
+      >{viewMessages('newKey')}</Button>
+      <p class="sm faint">{viewMessages('emptyCommand')}</p>
       <CommandLine command={etcdctl(reach, 'put', '/greeting', 'hello')} />
     </div>
   </EmptyState>
@@ -72,18 +72,18 @@ const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied'
   {@const prefix = listedText(pages.listed, 40)}
   <EmptyState
     title={pages.listed.rangeEnd === undefined
-      ? viewWords('noMatchTitle', { prefix })
+      ? viewMessages('noMatchTitle', { prefix })
       : w('noneInRange', { range: prefix })}
-    text={viewWords('noMatchText')}
+    text={viewMessages('noMatchText')}
     testid="keys-none"
   >
     <div class="acts">
       {#if browser.prefixText !== ''}
         <Button icon="search" testid="find-anywhere" onclick={() => onfindanywhere(browser.prefixText)}
-        >{searchWords('anywhere')}</Button>
+        >{searchMessages('anywhere')}</Button>
       {/if}
-      <Button onclick={() => browser.type('')}>{viewWords('clearSearch')}</Button>
-      <Button icon="plus" disabled={refusal !== null} onclick={oncreate}>{viewWords('newKey')}</Button>
+      <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+      <Button icon="plus" disabled={refusal !== null} onclick={oncreate}>{viewMessages('newKey')}</Button>
     </div>
   </EmptyState>
 {/if}

@@ -1,9 +1,9 @@
 <script lang="ts">
 import ColumnHead from '../../../components/ColumnHead.svelte';
-import { useWords } from '../../../lib/context.ts';
-import { keysWords } from '../words.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysMessages } from '../messages.ts';
 import type { ListMode } from './list-mode.svelte.ts';
-import { keysListWords } from './words.ts';
+import { keysListMessages } from './messages.ts';
 
 interface Props {
   mode: ListMode;
@@ -13,14 +13,14 @@ interface Props {
 
 const { mode, isTree, withSize }: Props = $props();
 const id = $props.id();
-const viewWords = useWords(keysWords);
-const w = useWords(keysListWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
 </script>
 
 <div class="heads key-columns" class:tree={isTree} class:sized={withSize && !isTree} role="row">
   <span></span>
   <span class="key">
-    <ColumnHead label={viewWords('colKey')} />
+    <ColumnHead label={viewMessages('colKey')} />
     {#if isTree}
       <span class="apart">
         <label for="{id}-separator">{w('separator')}</label>
@@ -39,9 +39,9 @@ const w = useWords(keysListWords);
     {/if}
   </span>
   {#if isTree}<ColumnHead label={w('colKeys')} numeric />{/if}
-  <ColumnHead label={viewWords('colMod')} numeric />
-  {#if !isTree}<ColumnHead label={viewWords('colVersion')} numeric />{/if}
-  {#if withSize && !isTree}<ColumnHead label={viewWords('colSize')} numeric />{/if}
+  <ColumnHead label={viewMessages('colMod')} numeric />
+  {#if !isTree}<ColumnHead label={viewMessages('colVersion')} numeric />{/if}
+  {#if withSize && !isTree}<ColumnHead label={viewMessages('colSize')} numeric />{/if}
 </div>
 
 <style>

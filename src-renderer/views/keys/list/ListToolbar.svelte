@@ -2,15 +2,15 @@
 import IconButton from '../../../components/IconButton.svelte';
 import Segments from '../../../components/Segments.svelte';
 import TextField from '../../../components/TextField.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import BulkMenuButton from '../bulk/BulkMenuButton.svelte';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
-import { keysBulkWords } from '../bulk/words.ts';
+import { keysBulkMessages } from '../bulk/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
-import { keysSearchWords } from '../search/words.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
+import { keysSearchMessages } from '../search/messages.ts';
 import type { ListKind } from './list-mode.svelte.ts';
-import { keysListWords } from './words.ts';
+import { keysListMessages } from './messages.ts';
 
 interface Props {
   browser: KeyBrowser;
@@ -40,10 +40,10 @@ const {
   onbulk,
   onfile,
 }: Props = $props();
-const viewWords = useWords(keysWords);
-const w = useWords(keysListWords);
-const searchWords = useWords(keysSearchWords);
-const bulkWords = useWords(keysBulkWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
+const searchMessages = useMessages(keysSearchMessages);
+const bulkMessages = useMessages(keysBulkMessages);
 
 let search: HTMLInputElement | undefined = $state();
 
@@ -72,9 +72,9 @@ function onkeydown(event: KeyboardEvent): void {
     <TextField
       value={browser.prefixText}
       bind:element={search}
-      label={viewWords('searchLabel')}
+      label={viewMessages('searchLabel')}
       hideLabel
-      placeholder={viewWords('searchPlaceholder')}
+      placeholder={viewMessages('searchPlaceholder')}
       icon="filter"
       kbd="/"
       mono
@@ -96,7 +96,7 @@ function onkeydown(event: KeyboardEvent): void {
   <IconButton
     icon="search"
     outlined
-    label="{searchWords('open')} (F)"
+    label="{searchMessages('open')} (F)"
     pressed={isFinding}
     testid="keys-find"
     onclick={onfind}
@@ -104,12 +104,12 @@ function onkeydown(event: KeyboardEvent): void {
   <IconButton
     icon="refresh"
     outlined
-    label="{viewWords('refresh')} (R)"
+    label="{viewMessages('refresh')} (R)"
     testid="keys-refresh"
     onclick={() => void browser.refresh()}
   />
   <BulkMenuButton
-    label={bulkWords('more')}
+    label={bulkMessages('more')}
     {refusal}
     testid="keys-more"
     {onbulk}

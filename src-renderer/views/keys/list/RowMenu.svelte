@@ -8,14 +8,14 @@ import type { KeyAction } from '../../../lib/code/actions.ts';
 import { SHELL_NAMES } from '../../../lib/code/command.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useApp, useT, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages, useT } from '../../../lib/context.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
-import { keysBulkWords } from '../bulk/words.ts';
-import { keyDetailWords } from '../detail/words.ts';
-import { keysTransferWords } from '../transfer/words.ts';
-import { keysWords } from '../words.ts';
+import { keysBulkMessages } from '../bulk/messages.ts';
+import { keyDetailMessages } from '../detail/messages.ts';
+import { keysMessages } from '../messages.ts';
+import { keysTransferMessages } from '../transfer/messages.ts';
+import { keysListMessages } from './messages.ts';
 import type { RowTarget } from './row-target.ts';
-import { keysListWords } from './words.ts';
 
 interface Props {
   target: RowTarget | null;
@@ -31,11 +31,11 @@ interface Props {
 const { target, anchor, reach, refusal, onbulk, onexport, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
-const viewWords = useWords(keysWords);
-const w = useWords(keysListWords);
-const bulkWords = useWords(keysBulkWords);
-const detailWords = useWords(keyDetailWords);
-const transferWords = useWords(keysTransferWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
+const bulkMessages = useMessages(keysBulkMessages);
+const detailMessages = useMessages(keyDetailMessages);
+const transferMessages = useMessages(keysTransferMessages);
 
 const items = $derived(target === null ? [] : itemsOf(target));
 
@@ -54,19 +54,19 @@ function itemsOf(of: RowTarget): MenuItem[] {
   return [
     {
       id: 'row-watch',
-      label: detailWords('watch'),
+      label: detailMessages('watch'),
       icon: 'activity',
       run: () => app.navigate('watch', watch),
     },
     {
       id: 'row-name',
-      label: isFolder ? w('copyPrefix') : viewWords('copyKey'),
+      label: isFolder ? w('copyPrefix') : viewMessages('copyKey'),
       icon: 'copy',
       run: () => void copy(plainText(key)),
     },
     {
       id: 'row-etcdctl',
-      label: viewWords('copyCommand'),
+      label: viewMessages('copyCommand'),
       icon: 'terminal',
       run: () => void copy(toEtcdctl(read, reach)(app.shell)),
     },
@@ -76,17 +76,17 @@ function itemsOf(of: RowTarget): MenuItem[] {
       icon: 'file',
       run: () => void copy(toTypeScript(read, reach)),
     },
-    { ...change('copy', bulkWords('copyMenu'), 'copy'), separated: true },
-    change('move', bulkWords('moveMenu'), 'right'),
-    change('lease', bulkWords('leaseMenu'), 'clock'),
+    { ...change('copy', bulkMessages('copyMenu'), 'copy'), separated: true },
+    change('move', bulkMessages('moveMenu'), 'right'),
+    change('lease', bulkMessages('leaseMenu'), 'clock'),
     {
       id: 'row-export',
-      label: transferWords('exportMenu'),
+      label: transferMessages('exportMenu'),
       icon: 'download',
       separated: true,
       run: () => onexport(of),
     },
-    { ...change('delete', bulkWords('deleteMenu'), 'trash'), danger: true, separated: true },
+    { ...change('delete', bulkMessages('deleteMenu'), 'trash'), danger: true, separated: true },
   ];
 }
 

@@ -7,16 +7,16 @@ import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes, equalBytes, typedBytes } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 import type { KeyTree, TreeRow } from './key-tree.svelte.ts';
 import { lastWas } from './last-was.ts';
 import { useMarkLimit } from './mark-limit.ts';
+import { keysListMessages } from './messages.ts';
 import { onRowKey, type RowCommands } from './row-commands.ts';
 import type { RowTarget } from './row-target.ts';
-import { keysListWords } from './words.ts';
 
 interface Props {
   heads: Snippet;
@@ -28,8 +28,8 @@ interface Props {
 
 const { heads, browser, tree, separator, commands }: Props = $props();
 const sayLimit = useMarkLimit();
-const viewWords = useWords(keysWords);
-const w = useWords(keysListWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
 
 let list: VirtualList | undefined = $state();
 /** A click moves the cursor and opens in one go; Enter only opens. */
@@ -141,7 +141,7 @@ function depthOf(row: TreeRow): number {
   kind="treegrid"
   active={tree.cursor}
   count={tree.rows.length}
-  label={viewWords('listLabel')}
+  label={viewMessages('listLabel')}
   {selected}
   levelOf={(index) => {
     const row = tree.rows[index];
@@ -174,7 +174,7 @@ function depthOf(row: TreeRow): number {
             <Checkbox
               checked={browser.isMarked(item.row)}
               tabindex={-1}
-              label={viewWords('markKey', { key: displayBytes(item.row.key) })}
+              label={viewMessages('markKey', { key: displayBytes(item.row.key) })}
               onchange={() => mark(index)}
             />
           {:else if item.kind === 'folder'}
@@ -200,12 +200,12 @@ function depthOf(row: TreeRow): number {
             <span class="twist"></span>
             <span class="mono ell" title={displayBytes(item.row.key)}><ExactText shown={nameOf(item)} /></span>
             {#if item.row.lease !== null}
-              <span class="lease" title={viewWords('onLease', { lease: item.row.lease })}>
-                <Icon name="clock" size={13} label={viewWords('onLease', { lease: item.row.lease })} />
+              <span class="lease" title={viewMessages('onLease', { lease: item.row.lease })}>
+                <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.row.lease })} />
               </span>
             {/if}
             {#if browser.editor.of(item.row.key)?.isChanged}
-              <span class="xs t-accent">{viewWords('edited')}</span>
+              <span class="xs t-accent">{viewMessages('edited')}</span>
             {/if}
           {:else if item.parent.problem !== null}
             <span class="twist"></span>

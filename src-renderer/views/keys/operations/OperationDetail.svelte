@@ -6,13 +6,13 @@ import ExactText from '../../../components/ExactText.svelte';
 import Meter from '../../../components/Meter.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatDateTime } from '../../../lib/format.ts';
 import { MAX_OPERATIONS_KEPT } from '../../../lib/limits.ts';
 import BulkOutcome from '../bulk/BulkOutcome.svelte';
+import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';
 import type { OperationsModel } from './operations-model.svelte.ts';
-import { keysOperationsWords } from './words.ts';
 
 interface Props {
   model: OperationsModel;
@@ -21,7 +21,7 @@ interface Props {
 }
 
 const { model, operation, refusal }: Props = $props();
-const w = useWords(keysOperationsWords);
+const w = useMessages(keysOperationsMessages);
 
 /** Their whole names stand below. */
 const TITLE_CHARS = 32;

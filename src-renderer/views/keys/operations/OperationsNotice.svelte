@@ -1,10 +1,10 @@
 <script lang="ts">
 import Button from '../../../components/Button.svelte';
 import Notice from '../../../components/Notice.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';
 import type { OperationsModel } from './operations-model.svelte.ts';
-import { keysOperationsWords } from './words.ts';
 
 interface Props {
   model: OperationsModel;
@@ -12,7 +12,7 @@ interface Props {
 }
 
 const { model, onshow }: Props = $props();
-const w = useWords(keysOperationsWords);
+const w = useMessages(keysOperationsMessages);
 
 const TITLE_CHARS = 32;
 </script>

@@ -4,13 +4,13 @@ import Button from '../../../components/Button.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
 import Icon from '../../../components/Icon.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatWhen } from '../../../lib/format.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
+import { keysOperationsMessages } from './messages.ts';
 import OperationDetail from './OperationDetail.svelte';
 import { operationTitle } from './operation-title.ts';
 import type { OperationsModel } from './operations-model.svelte.ts';
-import { keysOperationsWords } from './words.ts';
 
 interface Props {
   model: OperationsModel;
@@ -21,7 +21,7 @@ interface Props {
 
 const { model, refusal, onclose }: Props = $props();
 const app = useApp();
-const w = useWords(keysOperationsWords);
+const w = useMessages(keysOperationsMessages);
 
 const ROW_PX = 44;
 const TITLE_CHARS = 28;

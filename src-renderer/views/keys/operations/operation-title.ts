@@ -1,9 +1,9 @@
 import type { KeyOperation } from '../../../../src-main/contract/keys/operations.ts';
 import { displayShort } from '../../../lib/bytes.ts';
-import type { WordsLookup } from '../../../lib/i18n/i18n.svelte.ts';
-import type { keysOperationsWords } from './words.ts';
+import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { keysOperationsMessages } from './messages.ts';
 
-type W = WordsLookup<typeof keysOperationsWords.en>;
+type W = MessageLookup<typeof keysOperationsMessages.en>;
 
 /** What an operation is about, in a few words: "Delete 5,000 keys below /a/". */
 export function operationTitle(

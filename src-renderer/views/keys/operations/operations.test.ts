@@ -6,9 +6,9 @@ import { utf8Encode } from '../../../lib/bytes.ts';
 import { I18n } from '../../../lib/i18n/i18n.svelte.ts';
 import { FakeClient } from '../../../testing/fake-client.ts';
 import { LeftKeys } from '../bulk/left-keys.svelte.ts';
+import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';
 import { OperationsModel } from './operations-model.svelte.ts';
-import { keysOperationsWords } from './words.ts';
 
 const PROGRESS: BulkProgress = {
   id: 'b1',
@@ -143,7 +143,7 @@ describe('the operations on many keys', () => {
 });
 
 it('names an operation by what it does, and to which keys', () => {
-  const w = new I18n().words(keysOperationsWords);
+  const w = new I18n().messages(keysOperationsMessages);
   const title = (one: KeyOperation, ...others: KeyOperation[]) =>
     operationTitle(w, one, [one, ...others], 12);
   const [from, to] = [utf8Encode('/m/'), utf8Encode('/a/very/long/folder/')];

@@ -5,11 +5,11 @@ import Button from '../../../components/Button.svelte';
 import Icon from '../../../components/Icon.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Select from '../../../components/Select.svelte';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatDateTime, formatDuration, formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
+import { keysPastMessages } from './messages.ts';
 import type { PastModel } from './past-model.svelte.ts';
-import { keysPastWords } from './words.ts';
 
 interface Props {
   model: PastModel;
@@ -21,7 +21,7 @@ const { model: given, browser, onback }: Props = $props();
 // As the bar goes, its field still tells what was typed last.
 const model = untrack(() => given);
 const app = useApp();
-const w = useWords(keysPastWords);
+const w = useMessages(keysPastMessages);
 
 /** A pause in dragging or typing after which the list follows. */
 const DRAG_MS = 120;

@@ -13,9 +13,9 @@ import { displayShort } from '../../../lib/bytes.ts';
 import { putIf } from '../../../lib/code/actions.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysPastMessages } from './messages.ts';
 import type { RestorePlan } from './restore-plan.svelte.ts';
-import { keysPastWords } from './words.ts';
 
 interface Props {
   plan: RestorePlan;
@@ -25,7 +25,7 @@ interface Props {
 }
 
 const { plan, reach, ondone, onclose }: Props = $props();
-const w = useWords(keysPastWords);
+const w = useMessages(keysPastMessages);
 
 const { present } = $derived(plan);
 const action = $derived.by(() => {

@@ -13,16 +13,16 @@ import Segments from '../../../components/Segments.svelte';
 import TextField from '../../../components/TextField.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { lastWas } from '../list/last-was.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import { useMarkLimit } from '../list/mark-limit.ts';
 import { onRowKey, type RowCommands, targetOf } from '../list/row-commands.ts';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
 import { type FindMode, type KeyFinder, splitAt } from './key-finder.svelte.ts';
-import { keysSearchWords } from './words.ts';
+import { keysSearchMessages } from './messages.ts';
 
 interface Props {
   finder: KeyFinder;
@@ -34,8 +34,8 @@ interface Props {
 
 const { finder, browser, commands, onfindanywhere, onclose }: Props = $props();
 const sayLimit = useMarkLimit();
-const viewWords = useWords(keysWords);
-const w = useWords(keysSearchWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysSearchMessages);
 
 let field: HTMLInputElement | undefined = $state();
 let list: VirtualList | undefined = $state();
@@ -261,9 +261,9 @@ function onkey(event: KeyboardEvent, index: number): void {
     {#snippet heads()}
       <div class="hit heads" class:two={finder.ran?.inValues} role="row">
         <span></span>
-        <ColumnHead label={viewWords('colKey')} />
+        <ColumnHead label={viewMessages('colKey')} />
         {#if finder.ran?.inValues}<ColumnHead label={w('value')} />{/if}
-        <ColumnHead label={viewWords('colMod')} numeric />
+        <ColumnHead label={viewMessages('colMod')} numeric />
       </div>
     {/snippet}
     {#snippet row(index)}
@@ -276,7 +276,7 @@ function onkey(event: KeyboardEvent, index: number): void {
             <Checkbox
               checked={browser.isMarked(hit.row)}
               tabindex={-1}
-              label={viewWords('markKey', { key: text })}
+              label={viewMessages('markKey', { key: text })}
               onchange={() => mark(index)}
             />
           </span>

@@ -10,11 +10,11 @@ import Meter from '../../../components/Meter.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Segments from '../../../components/Segments.svelte';
 import { type CommandPlace, exportCommand } from '../../../lib/code/raftdeck.ts';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import type { ExportRun } from './export-run.svelte.ts';
-import { keysTransferWords } from './words.ts';
+import { keysTransferMessages } from './messages.ts';
 
 interface Props {
   run: ExportRun;
@@ -27,7 +27,7 @@ interface Props {
 
 const { run, scope, past, place, onclose }: Props = $props();
 const app = useApp();
-const w = useWords(keysTransferWords);
+const w = useMessages(keysTransferMessages);
 
 const title = $derived.by(() => {
   if (scope.kind === 'keys') return w('exportTitleKeys', { n: scope.keys.length });

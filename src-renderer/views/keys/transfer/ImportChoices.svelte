@@ -10,9 +10,9 @@ import Notice from '../../../components/Notice.svelte';
 import Segments from '../../../components/Segments.svelte';
 import Select from '../../../components/Select.svelte';
 import TextField from '../../../components/TextField.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
-import { keysTransferWords } from './words.ts';
+import { keysTransferMessages } from './messages.ts';
 
 interface Props {
   run: ImportRun;
@@ -20,7 +20,7 @@ interface Props {
 }
 
 const { run, found }: Props = $props();
-const w = useWords(keysTransferWords);
+const w = useMessages(keysTransferMessages);
 
 let prefix = $derived(run.prefix);
 const optionOf = (value: ImportFormat) => ({ value, label: w(value) });

@@ -3,13 +3,13 @@ import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
 import { typedBytes } from '../../../lib/bytes.ts';
 import { type CommandPlace, importCommand } from '../../../lib/code/raftdeck.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import ChangeDialog from '../bulk/ChangeDialog.svelte';
 import ImportChoices from './ImportChoices.svelte';
 import ImportFigures from './ImportFigures.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
-import { keysTransferWords } from './words.ts';
+import { keysTransferMessages } from './messages.ts';
 
 interface Props {
   run: ImportRun;
@@ -18,7 +18,7 @@ interface Props {
 }
 
 const { run, place, onclose }: Props = $props();
-const w = useWords(keysTransferWords);
+const w = useMessages(keysTransferMessages);
 
 let input: HTMLInputElement | undefined = $state();
 let isOver = $state(false);

@@ -1,14 +1,14 @@
 <script lang="ts">
 import type { ImportCheck } from '../../../../src-main/contract/keys/transfer.ts';
-import { inWords } from '../../../api/client.ts';
+import { localize } from '../../../api/client.ts';
 import Checkbox from '../../../components/Checkbox.svelte';
 import ExactText from '../../../components/ExactText.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Segments from '../../../components/Segments.svelte';
 import { displayBytes, displayShort } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
-import { keysTransferWords } from './words.ts';
+import { keysTransferMessages } from './messages.ts';
 
 interface Props {
   run: ImportRun;
@@ -16,7 +16,7 @@ interface Props {
 }
 
 const { run, check }: Props = $props();
-const w = useWords(keysTransferWords);
+const w = useMessages(keysTransferMessages);
 type Choice = 'keep' | 'take';
 const VALUE_CHARS = 48;
 
@@ -33,7 +33,7 @@ const untold = $derived(check.changes + check.kept - present.length);
     {#each check.faults as fault, index (index)}
       <li class="sm">
         <span class="faint">{w('line', { line: fault.line })}</span>
-        <span class="ell" title={inWords(fault.message)}>{inWords(fault.message)}</span>
+        <span class="ell" title={localize(fault.message)}>{localize(fault.message)}</span>
       </li>
     {/each}
   </ul>

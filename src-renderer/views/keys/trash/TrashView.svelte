@@ -13,13 +13,13 @@ import TextField from '../../../components/TextField.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes, displayShort, isPlainText, typedBytes } from '../../../lib/bytes.ts';
 import { putIf } from '../../../lib/code/actions.ts';
-import { useApp, useWords } from '../../../lib/context.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
 import CopyAs from '../detail/CopyAs.svelte';
-import { keysWords } from '../words.ts';
+import { keysMessages } from '../messages.ts';
+import { keysTrashMessages } from './messages.ts';
 import type { TrashModel } from './trash-model.svelte.ts';
-import { keysTrashWords } from './words.ts';
 
 interface Props {
   model: TrashModel;
@@ -34,8 +34,8 @@ interface Props {
 
 const { model, users, prefix, reach, refusal, onclose }: Props = $props();
 const app = useApp();
-const viewWords = useWords(keysWords);
-const w = useWords(keysTrashWords);
+const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysTrashMessages);
 
 const SHOWN_CHARS = 20_000;
 // svelte-ignore state_referenced_locally (a beginning)
@@ -89,8 +89,8 @@ async function restore(): Promise<void> {
     </form>
     {#if model.error !== null && asCallError(model.error).code === 'PermissionDenied'}
       <EmptyState
-        title={viewWords('listDenied')}
-        text={viewWords('listDeniedText')}
+        title={viewMessages('listDenied')}
+        text={viewMessages('listDeniedText')}
         testid="trash-denied"
       >
         <ReadableRanges

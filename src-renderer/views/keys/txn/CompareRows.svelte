@@ -2,9 +2,9 @@
 import IconButton from '../../../components/IconButton.svelte';
 import Select from '../../../components/Select.svelte';
 import TextField from '../../../components/TextField.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysTxnMessages } from './messages.ts';
 import type { Operator, Target, TxnDraft } from './txn-draft.svelte.ts';
-import { keysTxnWords } from './words.ts';
 
 interface Props {
   draft: TxnDraft;
@@ -13,7 +13,7 @@ interface Props {
 }
 
 const { draft, tried }: Props = $props();
-const w = useWords(keysTxnWords);
+const w = useMessages(keysTxnMessages);
 
 const TARGETS: readonly Target[] = ['mod', 'create', 'version', 'value'];
 const OPERATORS: readonly Operator[] = ['=', '!=', '<', '>'];

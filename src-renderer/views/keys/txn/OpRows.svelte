@@ -3,9 +3,9 @@ import Checkbox from '../../../components/Checkbox.svelte';
 import IconButton from '../../../components/IconButton.svelte';
 import Select from '../../../components/Select.svelte';
 import TextField from '../../../components/TextField.svelte';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysTxnMessages } from './messages.ts';
 import type { Branch, Kind, TxnDraft } from './txn-draft.svelte.ts';
-import { keysTxnWords } from './words.ts';
 
 interface Props {
   draft: TxnDraft;
@@ -14,7 +14,7 @@ interface Props {
 }
 
 const { draft, branch, tried }: Props = $props();
-const w = useWords(keysTxnWords);
+const w = useMessages(keysTxnMessages);
 
 const KINDS: readonly Kind[] = ['put', 'get', 'delete'];
 const kinds = $derived(KINDS.map((value) => ({ value, label: w(value) })));

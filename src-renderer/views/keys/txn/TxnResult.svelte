@@ -5,14 +5,14 @@ import Badge from '../../../components/Badge.svelte';
 import ExactText from '../../../components/ExactText.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { displayBytes, displayShort } from '../../../lib/bytes.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatBytes } from '../../../lib/format.ts';
 import { MAX_TXN_ROWS } from '../../../lib/limits.ts';
+import { keysTxnMessages } from './messages.ts';
 import type { TxnRun } from './txn-run.svelte.ts';
-import { keysTxnWords } from './words.ts';
 
 const { run }: { run: TxnRun } = $props();
-const w = useWords(keysTxnWords);
+const w = useMessages(keysTxnMessages);
 
 const VALUE_CHARS = 400;
 /** After these nobody knows whether the cluster has done it. */

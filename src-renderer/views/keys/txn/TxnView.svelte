@@ -7,15 +7,15 @@ import CommandLine from '../../../components/CommandLine.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
-import { useWords } from '../../../lib/context.ts';
+import { useMessages } from '../../../lib/context.ts';
 import { formatClockMs } from '../../../lib/format.ts';
 import CompareRows from './CompareRows.svelte';
+import { keysTxnMessages } from './messages.ts';
 import OpRows from './OpRows.svelte';
 import TxnResult from './TxnResult.svelte';
 import { type Branch, type Kind, TxnDraft } from './txn-draft.svelte.ts';
 import type { RecentTxns } from './txn-recent.svelte.ts';
 import { TxnRun } from './txn-run.svelte.ts';
-import { keysTxnWords } from './words.ts';
 
 interface Props {
   client: ContractClient;
@@ -29,7 +29,7 @@ interface Props {
 }
 
 const { client, clusterId, recent, draft, reach, refusal, onclose }: Props = $props();
-const w = useWords(keysTxnWords);
+const w = useMessages(keysTxnMessages);
 // svelte-ignore state_referenced_locally (both live as long as the view)
 const run = new TxnRun(client, clusterId, recent);
 let tried = $state(false);

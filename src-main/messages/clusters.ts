@@ -1,0 +1,4 @@
+// Messages about clusters, connections and their health.
+import { defineMessages } from '../base/message.ts';
+
+export const clustersMessage = defineMessages('clusters', {});

@@ -1,0 +1,17 @@
+import type { Templates } from '../base/message.ts';
+import { clustersMessage } from './clusters.ts';
+import { databaseMessage } from './database.ts';
+import { featuresMessage } from './features.ts';
+import { keysMessage } from './keys.ts';
+import { remoteMessage } from './remote.ts';
+import { supervisorMessage } from './supervisor.ts';
+
+/** Every message that the main process can report, by id. */
+export const TEMPLATES: Readonly<Record<string, Templates>> = {
+  ...clustersMessage.templates,
+  ...databaseMessage.templates,
+  ...featuresMessage.templates,
+  ...keysMessage.templates,
+  ...remoteMessage.templates,
+  ...supervisorMessage.templates,
+};

@@ -1,0 +1,75 @@
+import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
+
+/** What becomes of passwords and pasted keys when the app ends. */
+const en = {
+  title: 'Passwords and pasted keys',
+  keep_keychain: 'In the keychain',
+  keep_passphrase: 'With a passphrase',
+  keep_memory: 'Until Raftdeck ends',
+  text_keychain: 'The keychain of this computer encrypts them.',
+  text_passphrase:
+    'They are in a file that only the passphrase opens. Raftdeck asks for it when it starts. Nobody can restore it.',
+  text_memory: 'They are in memory alone: you log in again after a restart.',
+  text_open:
+    'Until you choose, those of an earlier version stay in their file. A passphrase lets them outlive a restart.',
+  checking: 'Checking the keychain…',
+  noKeyring: 'This desktop has no keyring that could protect them.',
+  elsewhere:
+    'They are in the keychain of the desktop app, which opens them there. A choice made here forgets them.',
+  passphrase: 'Passphrase',
+  again: 'Repeat the passphrase',
+  errEmpty: 'Enter a passphrase.',
+  errDiffers: 'The two passphrases differ.',
+  use: 'Use this passphrase',
+  using: 'Encrypting',
+  askTitle: 'Where should passwords be kept?',
+  askText:
+    'Earlier versions wrote passwords and pasted keys into a file without protecting them. They still work. Choose what becomes of them.',
+  later: 'Later',
+  lockedTitle: 'Unlock passwords and keys',
+  lockedText: 'Without them you log in to each cluster by hand.',
+  unlock: 'Unlock',
+  unlocking: 'Unlocking',
+  wrong: 'This is not the passphrase.',
+  forget: 'Forget them all',
+  forgetSure: 'Yes, forget them for good',
+  forgetText:
+    'Is the passphrase lost? Forget them all, and each cluster asks for its password again.',
+  loginTitle: '{name} wants a login',
+  loginText: 'The password of {user} is not known here, or not taken any more.',
+} as const;
+
+const zh: Translation<typeof en> = {
+  title: '密码和粘贴的密钥',
+  keep_keychain: '保存在钥匙串',
+  keep_passphrase: '用口令加密',
+  keep_memory: '直到 Raftdeck 结束',
+  text_keychain: '由本机的钥匙串加密。',
+  text_passphrase: '保存在只有口令才能打开的文件中。Raftdeck 启动时会询问口令；口令无法找回。',
+  text_memory: '仅保存在内存中：重启后需要重新登录。',
+  text_open: '在你选择之前，早期版本保存的内容仍留在其文件中。使用口令可在重启后继续使用。',
+  checking: '正在检查钥匙串…',
+  noKeyring: '此桌面没有可以保护它们的密钥环。',
+  elsewhere: '它们保存在桌面应用的钥匙串中，只能在那里打开。在此处选择会将其删除。',
+  passphrase: '口令',
+  again: '再输入一次',
+  errEmpty: '请填写口令。',
+  errDiffers: '两次输入不一致。',
+  use: '使用此口令',
+  using: '正在加密',
+  askTitle: '密码应保存在哪里？',
+  askText: '早期版本把密码和粘贴的密钥写入了文件，但未加保护。它们仍然有效，请选择如何处理。',
+  later: '以后再说',
+  lockedTitle: '解锁密码和密钥',
+  lockedText: '不解锁则需要逐个登录集群。',
+  unlock: '解锁',
+  unlocking: '正在解锁',
+  wrong: '口令不正确。',
+  forget: '全部删除',
+  forgetSure: '确认永久删除',
+  forgetText: '忘记口令了？全部删除后，各集群会重新询问密码。',
+  loginTitle: '{name} 需要登录',
+  loginText: '这里没有 {user} 的密码，或密码已失效。',
+};
+
+export const secretsMessages: Messages<typeof en> = { en, zh };

@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { defineMessages, fillTemplate } from '../../../src-main/base/message.ts';
+import { TEMPLATES } from '../../../src-main/messages/index.ts';
+import { refInChinese, textInChinese } from './main-messages.ts';
+
+const entries = Object.entries(TEMPLATES);
+const namesIn = (template: string) => [...new Set(template.match(/\{\w+\}/g))].sort();
+
+describe('messages of the main process', () => {
+  it('have the same parameters in both languages', () => {
+    const wrong = entries.filter(([, { en, zh }]) => namesIn(en).join() !== namesIn(zh).join());
+    expect(wrong).toEqual([]);
+  });
+
+  it('get the same translation with and without their id', () => {
+    const wrong = entries.filter(([id, { en }]) => {
+      const params = Object.fromEntries(namesIn(en).map((name) => [name.slice(1, -1), '7']));
+      return textInChinese(fillTemplate(en, () => '7')) !== refInChinese({ id, params });
+    });
+    expect(wrong).toEqual([]);
+  });
+
+  it('carry the ids of nested messages, and leave braces in values alone', () => {
+    const message = defineMessages('test', {
+      inner: { en: 'key {key} is missing', zh: '键 {key} 不存在' },
+      outer: { en: 'step {n} failed: {cause}', zh: '第 {n} 步失败：{cause}' },
+    });
+    const outer = message('outer', { n: 2, cause: message('inner', { key: '{n}' }) });
+    expect(`${outer}`).toBe('step 2 failed: key {n} is missing');
+    expect(outer.ref).toEqual({
+      id: 'test.outer',
+      params: { n: '2', cause: { id: 'test.inner', params: { key: '{n}' } } },
+    });
+  });
+
+  it("leave etcd's own errors and unknown ids untranslated", () => {
+    expect(textInChinese('etcdserver: role name not found')).toBe(
+      'etcdserver: role name not found',
+    );
+    expect(refInChinese({ id: 'newer.message' })).toBeUndefined();
+  });
+});

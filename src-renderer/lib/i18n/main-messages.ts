@@ -1,0 +1,71 @@
+// Translates messages of the main process into Chinese.
+import { fillTemplate, type MessageRef } from '../../../src-main/base/message.ts';
+import { TEMPLATES } from '../../../src-main/messages/index.ts';
+import { inChinese } from './said.ts';
+
+/** Parameters with these names hold another message. All others, such as keys and user names, are never translated. */
+const NESTED = new Set(['cause', 'advice', 'step']);
+
+/** First words that are safe to capitalise in text from outside the catalogue. */
+const COMMON_OPENING = /^(?:an?|another|cannot|it|no|not|nothing|the|there|this|too)[ ,]/;
+
+let patterns: { id: string; pattern: RegExp }[] | undefined;
+
+/** Returns the Chinese text of a message, or undefined if its id is unknown. */
+export function refInChinese({ id, params = {} }: MessageRef): string | undefined {
+  const template = TEMPLATES[id]?.zh;
+  if (template === undefined) return undefined;
+  return fillTemplate(template, (name) => {
+    const value = params[name] ?? '';
+    if (typeof value !== 'string') return refInChinese(value) ?? value.id;
+    return NESTED.has(name) ? textInChinese(value) : value;
+  });
+}
+
+/** Translates text without an id. Text from elsewhere, such as etcd's errors, stays as it is so that it is searchable. */
+export function textInChinese(text: string): string {
+  const ref = identify(text);
+  return (ref && refInChinese(ref)) ?? inChinese(text);
+}
+
+/** Returns whether the first letter may be capitalised. Names of keys, hosts and programs must keep their case. */
+export function startsWithOwnWord(text: string, ref = identify(text)): boolean {
+  const template = ref && TEMPLATES[ref.id]?.en;
+  if (template === undefined) return COMMON_OPENING.test(text);
+  const first = /^\{(\w+)\}/.exec(template)?.[1];
+  if (first === undefined) return /^(?!etcd|raftdeck|ssh|kube|gRPC)[a-z]+[ ,:]/.test(template);
+  const inner = ref?.params?.[first] ?? '';
+  if (typeof inner !== 'string') return startsWithOwnWord(text, inner);
+  return NESTED.has(first) && startsWithOwnWord(inner);
+}
+
+/**
+ * Recovers the id of a message that arrived as plain text: a status field, a node's last output or a stored error.
+ * It matches the catalogue's own English templates, so rewording a template cannot break the translation.
+ */
+function identify(text: string): MessageRef | undefined {
+  patterns ??= compilePatterns();
+  for (const { id, pattern } of patterns) {
+    const match = pattern.exec(text);
+    if (match !== null) return { id, params: { ...match.groups } };
+  }
+  return undefined;
+}
+
+/** Templates that wrap another message come first, because a trailing parameter of the inner one would match too. */
+function compilePatterns(): { id: string; pattern: RegExp }[] {
+  const rank = (template: string): number =>
+    (/^\{(cause|step)\}/.test(template) ? 1_000 : 0) + template.replace(/\{\w+\}/g, '').length;
+  return Object.entries(TEMPLATES)
+    .filter(([, { en }]) => /[a-z]/i.test(en.replace(/\{\w+\}/g, '')))
+    .sort(([, a], [, b]) => rank(b.en) - rank(a.en))
+    .map(([id, { en }]) => {
+      const seen = new Set<string>();
+      const source = fillTemplate(en.replace(/[.*+?^$()|[\]\\]|\{(?!\w+\})/g, '\\$&'), (name) => {
+        if (seen.has(name)) return `\\k<${name}>`;
+        seen.add(name);
+        return `(?<${name}>.+?)`;
+      });
+      return { id, pattern: new RegExp(`^${source}$`, 's') };
+    });
+}

@@ -1,0 +1,48 @@
+/** Words that nothing shows are to be taken out. */
+import { expect, it } from 'vitest';
+import { en } from './en.ts';
+
+const catalogues = import.meta.glob<Record<string, { en: object }>>(
+  '../../{app,views}/**/*messages.ts',
+  {
+    eager: true,
+  },
+);
+const sources = import.meta.glob<string>(
+  ['../../**/*.{ts,svelte}', '!../../**/*messages.ts', '!../../**/*.test.ts', '!./{en,zh}.ts'],
+  { query: '?raw', import: 'default', eager: true },
+);
+
+/** What main sends may be a word's name, too. */
+const contract = import.meta.glob<string>('../../../src-main/contract/**/*.ts', {
+  query: '?raw',
+  import: 'default',
+  eager: true,
+});
+
+/** Whether a source below this folder names a word, as 'kind_a' or `kind_${kind}`. */
+function usedBelow(folder: string): (word: string) => boolean {
+  const below = Object.keys(sources).filter((path) => path.startsWith(folder));
+  const text = [...below.map((path) => sources[path]), ...Object.values(contract)].join('\n');
+  // In quotes, or as a key in a table of numbers.
+  const literals = new Set(
+    [...text.matchAll(/'([\w.]+)'|\b\w+(?=: (?:\d|null))/g)].map(([all, word]) => word ?? all),
+  );
+  const patterns = [...text.matchAll(/`([\w.]*\$\{[^`]+)`/g)]
+    .map(([, template = '']) => template.split(/\$\{[^}]*\}/))
+    .filter((parts) => parts.join('').length > 1 && parts.every((part) => /^[\w.]*$/.test(part)))
+    .map((parts) => new RegExp(`^${parts.map((part) => part.replaceAll('.', '\\.')).join('.+')}$`));
+  return (word) => literals.has(word) || patterns.some((pattern) => pattern.test(word));
+}
+
+const all: [catalogue: string, folder: string, words: object][] = [['the app', '', en]];
+for (const [path, module] of Object.entries(catalogues)) {
+  // A view's words serve the whole view, those of the app's dialogs the whole app.
+  const folder = /^(..\/){2}(app|views\/\w+)\//.exec(path)?.[0] ?? '';
+  for (const [name, words] of Object.entries(module)) all.push([name, folder, words.en]);
+}
+
+it.each(all)('every word of %s is used', (_, folder, words) => {
+  const isUsed = usedBelow(folder);
+  expect(Object.keys(words).filter((word) => !isUsed(word))).toEqual([]);
+});

@@ -27,6 +27,8 @@ export type Capability =
 export interface ConnectionType {
   kind: ClusterKind;
   engine: ClusterTraits['engine'];
+  /** Reported by the nodes, so it also covers a remote cluster of nodes on a database. */
+  store?: 'database' | undefined;
 }
 
 const ETCD_API: readonly Capability[] = [
@@ -39,18 +41,13 @@ const ETCD_API: readonly Capability[] = [
   'maintenance',
 ];
 
-const CAPABILITIES: Record<
-  NonNullable<ConnectionType['engine']> | 'remote',
-  readonly Capability[]
-> = {
-  remote: [...ETCD_API, 'members', 'raft'],
-  bundled: [...ETCD_API, 'members', 'raft', 'processes', 'faults'],
-  binary: [...ETCD_API, 'members', 'raft', 'processes'],
-  database: [...ETCD_API, 'processes', 'database'],
-};
-
-export function capabilitiesOf({ kind, engine }: ConnectionType): readonly Capability[] {
-  return CAPABILITIES[kind === 'remote' ? 'remote' : (engine ?? 'bundled')];
+export function capabilitiesOf({ kind, engine, store }: ConnectionType): readonly Capability[] {
+  const capabilities = [...ETCD_API];
+  if (kind === 'local') capabilities.push('processes');
+  if (engine === 'database' || store === 'database') capabilities.push('database');
+  else capabilities.push('members', 'raft');
+  if (engine === 'bundled') capabilities.push('faults');
+  return capabilities;
 }
 
 export function can(connection: ConnectionType, capability: Capability): boolean {

@@ -7,7 +7,7 @@ import { inChinese } from './said.ts';
 const NESTED = new Set(['cause', 'advice', 'step']);
 
 /** First words that are safe to capitalise in text from outside the catalogue. */
-const COMMON_OPENING = /^(?:an?|another|cannot|it|no|not|nothing|the|there|this|too)[ ,]/;
+const COMMON_OPENING = /^(?:an?|another|cannot|it|no|not|nothing|port|the|there|this|too)[ ,]/;
 
 let patterns: { id: string; pattern: RegExp }[] | undefined;
 

@@ -2,7 +2,6 @@ import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { RaftView } from '../../../contract/raft/raft.ts';
 import type { ScenarioProgress } from '../../../contract/raft/scenarios.ts';
-import type { Cluster } from '../../clusters/cluster.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import {
@@ -16,6 +15,7 @@ import {
   successorOf,
 } from './conditions.ts';
 import type { Action, Condition, Part, Scenario, ScenarioStep } from './schema.ts';
+import type { ScenarioCluster } from './stage.ts';
 import { Stage } from './stage.ts';
 
 const DEFAULT_WITHIN_MS = 30_000;
@@ -47,7 +47,7 @@ export class ScenarioPlayer implements StreamSource {
     scenario: Scenario;
     /** Rest after each step. */
     pauseMs: number;
-    cluster: Cluster;
+    cluster: ScenarioCluster;
     clock: Clock;
     wallClockMs: () => number;
     sink: StreamSink<ScenarioProgress>;

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { ScenarioInfo, ScenarioProgress } from '../../../contract/raft/scenarios.ts';
-import type { Cluster } from '../../clusters/cluster.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { infoOf } from './load.ts';
 import { ScenarioPlayer } from './player.ts';
 import type { Scenario } from './schema.ts';
+import type { ScenarioCluster } from './stage.ts';
 
 /** The scenarios there are, and those that play: one at a time on a cluster. */
 export class ScenarioService {
@@ -27,7 +27,7 @@ export class ScenarioService {
 
   /** Closing the stream ends the scenario; the cluster is put right either way. */
   async play(
-    cluster: Cluster,
+    cluster: ScenarioCluster,
     { scenario: id, pauseMs }: { scenario: string; pauseMs: number },
     sink: StreamSink<ScenarioProgress>,
   ): Promise<StreamSource> {

@@ -2,10 +2,13 @@ import { prefixEnd } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { RaftView } from '../../../contract/raft/raft.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../proto/etcd/rpc.ts';
+import type { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
-import type { Cluster } from '../../clusters/cluster.ts';
+import type { ClusterSupervisor } from '../../../supervisor/cluster-supervisor.ts';
+import type { ClusterMonitor } from '../../overview/cluster-monitor.ts';
 import { failure } from '../../shared/errors.ts';
 import { inParallel } from '../../shared/parallel.ts';
+import type { RaftInspector } from '../raft.ts';
 import { leaderIn } from './conditions.ts';
 import type { Action } from './schema.ts';
 
@@ -22,9 +25,18 @@ const FILL_VALUE_BYTES = 512 * 1024;
 const MAX_FILLS = 400;
 const ELECTION_MS = 1_000;
 
+/** The parts of a cluster that scenarios use. */
+export interface ScenarioCluster {
+  readonly id: string;
+  readonly supervisor: ClusterSupervisor | null;
+  readonly etcd: EtcdConnection;
+  readonly monitor: ClusterMonitor;
+  readonly raft: RaftInspector;
+}
+
 /** What scenarios do to one cluster, and how they look at it. */
 export class Stage {
-  readonly #cluster: Cluster;
+  readonly #cluster: ScenarioCluster;
   readonly #clock: Clock;
   /** Those that a scenario has ended, and nobody has started since. */
   readonly #killed = new Set<string>();
@@ -32,14 +44,14 @@ export class Stage {
   readonly #ending: AbortSignal;
   #view: RaftView | null = null;
 
-  private constructor(cluster: Cluster, clock: Clock, ending: AbortSignal) {
+  private constructor(cluster: ScenarioCluster, clock: Clock, ending: AbortSignal) {
     this.#cluster = cluster;
     this.#clock = clock;
     this.#ending = ending;
   }
 
   /** Throws FailedPrecondition, Unsupported. */
-  static of(cluster: Cluster, clock: Clock, ending: AbortSignal): Stage {
+  static of(cluster: ScenarioCluster, clock: Clock, ending: AbortSignal): Stage {
     if (cluster.supervisor === null) {
       throw failure(
         'Unsupported',

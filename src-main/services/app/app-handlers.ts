@@ -1,0 +1,58 @@
+import type { AppInfo } from '../../contract/app/app.ts';
+import type { ClustersService } from '../clusters/clusters.ts';
+import type { FeatureHandlers } from '../session/feature-handlers.ts';
+import { about } from './about.ts';
+import type { AppLog } from './app-log.ts';
+import type { Commands } from './commands.ts';
+import { collectDiagnostics } from './diagnostics.ts';
+import { findNewer } from './new-version.ts';
+import type { SettingsService } from './settings.ts';
+
+export interface AppServices {
+  info: AppInfo;
+  settings: SettingsService;
+  clusters: ClustersService;
+  commands: Commands;
+  log: AppLog;
+  showFolder: () => void;
+  showWindow: () => void;
+}
+
+export function appHandlers(
+  services: AppServices,
+): FeatureHandlers<`app.${string}` | `settings.${string}`> {
+  const { info, settings, clusters, commands } = services;
+  return {
+    calls: {
+      'app.info': () => info,
+      'app.about': () => about(info.version),
+      'app.newVersion': async () => {
+        const releases = settings.get().tellNewVersion ? info.releases : null;
+        return { found: releases === null ? null : await findNewer(releases, info.version) };
+      },
+      'app.showDataFolder': () => {
+        services.showFolder();
+        return {};
+      },
+      'app.showWindow': () => {
+        services.showWindow();
+        return {};
+      },
+      'app.viewBroke': (input) => {
+        services.log.error('a view broke', input);
+        return {};
+      },
+      'app.diagnostics': () =>
+        collectDiagnostics({
+          ...{ info, log: services.log, settings: settings.get() },
+          clusters: clusters.all(),
+          nowMs: Date.now(),
+        }),
+      'settings.get': () => settings.get(),
+      'settings.set': (input) => settings.set(input),
+    },
+    streams: {
+      'app.commands': { mode: 'queue', open: (_, sink) => commands.follow(sink) },
+    },
+  };
+}

@@ -1,0 +1,107 @@
+import { discover } from '../../remote/discovery.ts';
+import { sshHosts } from '../../remote/ssh/ssh-hosts.ts';
+import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import type { ClustersService } from './clusters.ts';
+import { connectedPrograms } from './connected-programs.ts';
+import { lookAtEngine } from './new-cluster.ts';
+
+type Prefix =
+  | 'cluster'
+  | 'clusters'
+  | 'engines'
+  | 'kubernetes'
+  | 'nodes'
+  | 'profiles'
+  | 'secrets'
+  | 'ssh';
+/** The calls on users that also read or change the app's own login. */
+type LoginCall = 'logIn' | 'certificate' | 'goOnAsRoot' | 'setPassword' | 'enable' | 'disable';
+type Names = `${Prefix}.${string}` | `users.${LoginCall}`;
+
+export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Names> {
+  const nodes: ClusterLookup<ClusterSupervisor> = ({ clusterId }) => clusters.supervisor(clusterId);
+  return {
+    calls: {
+      'clusters.list': () => clusters.list(),
+      'clusters.createLocal': (input) => clusters.createLocal(input),
+      'clusters.clone': (input) => clusters.clone(input),
+      'engines.look': (input) => lookAtEngine(input.path),
+      'clusters.addRemote': (input) => clusters.addRemote(input),
+      'clusters.secure': ({ clusterId }) => clusters.setSecure(clusterId, true),
+      'clusters.unsecure': ({ clusterId }) => clusters.setSecure(clusterId, false),
+      'clusters.setDatabase': ({ clusterId, url }) => clusters.setDatabase(clusterId, url),
+      'clusters.programs': ({ clusterId }) => connectedPrograms(clusters.supervisor(clusterId)),
+      'clusters.rename': (input) => clusters.rename(input.clusterId, input.name),
+      'clusters.setReadOnly': (input) => clusters.mark(input.clusterId, 'readOnly', input.readOnly),
+      'clusters.setLook': ({ clusterId, ...look }) => clusters.setLook(clusterId, look),
+      'clusters.arrange': (input) => done(clusters.arrange(input.clusterIds)),
+      'clusters.dismissReplacement': (input) => clusters.dismissReplacement(input.clusterId),
+      'clusters.guard': (input) => clusters.mark(input.clusterId, 'guarded', true),
+      'clusters.unguard': (input) => clusters.mark(input.clusterId, 'guarded', false),
+      'clusters.remove': (input) => done(clusters.remove(input.clusterId, input.deleteData)),
+      'clusters.testEndpoints': (input) => clusters.testEndpoints(input),
+      'clusters.discover': async ({ domain, name }) => ({
+        endpoints: await discover(domain, name),
+      }),
+      'secrets.keep': (input) => done(clusters.secrets.keep(input)),
+      'secrets.unlock': (input) => done(clusters.unlockSecrets(input.passphrase)),
+      'ssh.hosts': () => sshHosts(),
+      'ssh.answer': ({ id, text }) => {
+        clusters.ssh.questions.answer(id, text);
+        return {};
+      },
+      'kubernetes.contexts': async ({ kubeconfig }) =>
+        (await kubernetes()).kubeContexts(kubeconfig),
+      'kubernetes.find': async (input) => (await kubernetes()).findEtcd(input),
+      'kubernetes.credentials': async (input) => (await kubernetes()).findCredentials(input),
+      'profiles.get': (input) => clusters.profile(input.clusterId),
+      'profiles.export': () => clusters.exportProfiles(),
+      'profiles.import': (input) => clusters.importProfiles(input.text),
+      'profiles.edit': (input) => clusters.editProfile(input),
+      'clusters.start': (input) => done(clusters.start(input.clusterId, input.otherPorts)),
+      'clusters.stop': (input) => done(clusters.stop(input.clusterId)),
+      'nodes.start': (input) => done(nodes(input).startNode(input.node)),
+      'nodes.stop': (input) => done(nodes(input).stopNode(input.node)),
+      'nodes.kill': (input) => done(nodes(input).killNode(input.node)),
+      'nodes.restart': (input) => done(nodes(input).restartNode(input.node)),
+      'nodes.pause': async (input) => {
+        nodes(input).pauseNode(input.node);
+        return {};
+      },
+      'nodes.resume': async (input) => {
+        nodes(input).resumeNode(input.node);
+        return {};
+      },
+      'users.logIn': ({ clusterId, ...user }) => done(clusters.logins.logIn(clusterId, user)),
+      'users.certificate': ({ clusterId, name }) => clusters.logins.certificate(clusterId, name),
+      'users.goOnAsRoot': ({ clusterId }) => done(clusters.logins.goOnAsRoot(clusterId)),
+      'users.setPassword': ({ clusterId, ...user }) =>
+        done(clusters.logins.setPassword(clusterId, user)),
+      'users.enable': ({ clusterId, password, expectOff }) =>
+        done(clusters.logins.enableAccess(clusterId, password, expectOff)),
+      'users.disable': ({ clusterId }) => done(clusters.logins.disableAccess(clusterId)),
+    },
+    streams: {
+      'clusters.follow': {
+        mode: 'latest',
+        open: (_, sink) => clusters.follow((list) => sink.push(list)),
+      },
+      'secrets.follow': {
+        mode: 'latest',
+        open: ({ passive }, sink) => clusters.secrets.follow((state) => sink.push(state), passive),
+      },
+      'ssh.questions': {
+        mode: 'latest',
+        open: (_, sink) => clusters.ssh.questions.follow((questions) => sink.push(questions)),
+      },
+      'cluster.overview': {
+        mode: 'latest',
+        open: ({ clusterId }, sink) => clusters.get(clusterId).follow((view) => sink.push(view)),
+      },
+    },
+  };
+}
+
+/** Loaded on first use, because most users never need it. */
+const kubernetes = () => import('../../remote/kubernetes/find.ts');

@@ -1,0 +1,19 @@
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import type { DatabaseInspector } from './database.ts';
+
+export function databaseHandlers(
+  cluster: ClusterLookup<{ database: DatabaseInspector }>,
+): FeatureHandlers<`database.${string}`> {
+  return {
+    calls: {
+      'database.samples': ({ clusterId, afterMs }) =>
+        cluster({ clusterId }).database.samplesAfter(afterMs),
+    },
+    streams: {
+      'database.follow': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).database.follow(sink),
+      },
+    },
+  };
+}

@@ -1,0 +1,80 @@
+import type { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '../../../contract/keys/bulk.ts';
+import type {
+  KEY_OPERATION_CALLS,
+  KEY_OPERATION_STREAMS,
+} from '../../../contract/keys/operations.ts';
+import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '../../../contract/keys/transfer.ts';
+import type { EtcdConnection } from '../../../remote/connection.ts';
+import type { ClusterMonitor } from '../../overview/cluster-monitor.ts';
+import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
+import { readerOf } from '../stale-reads.ts';
+import type { BulkOperations } from './bulk-operations.ts';
+import { openExport, weighExport } from './key-export.ts';
+
+type Names = keyof (typeof KEY_BULK_CALLS &
+  typeof KEY_BULK_STREAMS &
+  typeof KEY_OPERATION_CALLS &
+  typeof KEY_OPERATION_STREAMS &
+  typeof KEY_TRANSFER_CALLS &
+  typeof KEY_TRANSFER_STREAMS);
+
+export function bulkHandlers(
+  cluster: ClusterLookup<{ etcd: EtcdConnection; monitor: ClusterMonitor; bulk: BulkOperations }>,
+): FeatureHandlers<Names> {
+  return {
+    calls: {
+      'keys.importOpen': (input, { sessionEnded }) => ({
+        id: cluster(input).bulk.imports.open(input.format, sessionEnded),
+      }),
+      'keys.importChunk': (input) => done(cluster(input).bulk.imports.add(input.id, input.bytes)),
+      'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),
+      'keys.bulkCancel': (input) => {
+        cluster(input).bulk.cancel(input.id);
+        return {};
+      },
+      'keys.putAway': (input) => done(cluster(input).bulk.putAway(input.id)),
+    },
+    streams: {
+      'keys.export': {
+        mode: 'queue',
+        weigh: weighExport,
+        open: ({ clusterId, ...input }, sink) =>
+          openExport(readerOf(cluster({ clusterId })), input, sink),
+      },
+      'keys.importCheck': {
+        mode: 'latest',
+        open: ({ clusterId, ...input }, sink) =>
+          cluster({ clusterId }).bulk.checkImport(input, sink),
+      },
+      'keys.importRun': {
+        mode: 'latest',
+        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.runImport(input, sink),
+      },
+      'keys.bulkCheck': {
+        mode: 'latest',
+        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.check(input, sink),
+      },
+      'keys.bulkRun': {
+        mode: 'latest',
+        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.run(input, sink),
+      },
+      'keys.bulkUndo': {
+        mode: 'latest',
+        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.undo(input, sink),
+      },
+      'keys.goOn': {
+        mode: 'latest',
+        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.goOn(input, sink),
+      },
+      'keys.operations': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).bulk.follow(sink),
+      },
+      'keys.leftAlone': {
+        mode: 'queue',
+        weigh: (page) => ({ count: page.length, bytes: 0 }),
+        open: ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.leftAlone(id, sink),
+      },
+    },
+  };
+}

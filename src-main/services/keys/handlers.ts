@@ -1,0 +1,68 @@
+import type { KEY_CALLS } from '../../contract/keys/keys.ts';
+import type { KEY_LEVEL_CALLS } from '../../contract/keys/level.ts';
+import type { KEY_PAST_CALLS } from '../../contract/keys/past.ts';
+import type { KEY_SEARCH_STREAMS } from '../../contract/keys/search.ts';
+import type { KEY_TRASH_CALLS } from '../../contract/keys/trash.ts';
+import type { KEY_TXN_CALLS } from '../../contract/keys/txn.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { historyBounds } from './history-bounds.ts';
+import { keyDeletions, keyHistory } from './key-history.ts';
+import { countFolders, keyLevel } from './key-level.ts';
+import { listKeys } from './key-list.ts';
+import { openSearch, weighSearch } from './key-search.ts';
+import { keyTrash } from './key-trash.ts';
+import { runTxn } from './key-txn.ts';
+import { countKeys, deleteKeyRange, deleteKeys, getKey, putKey } from './keys.ts';
+import type { PageEnds } from './page-ends.ts';
+import { addSampleKeys } from './sample-keys.ts';
+import { type KeyReader, readerOf } from './stale-reads.ts';
+
+type Names = keyof (typeof KEY_CALLS &
+  typeof KEY_LEVEL_CALLS &
+  typeof KEY_PAST_CALLS &
+  typeof KEY_SEARCH_STREAMS &
+  typeof KEY_TRASH_CALLS &
+  typeof KEY_TXN_CALLS);
+
+interface KeysCluster {
+  etcd: EtcdConnection;
+  monitor: ClusterMonitor;
+  pageEnds: PageEnds;
+  storage: { readonly compactRevision: number | null };
+}
+
+export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandlers<Names> {
+  const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
+  const reader: ClusterLookup<KeyReader> = (input) => readerOf(cluster(input));
+  return {
+    calls: {
+      'keys.list': (input, context) =>
+        listKeys(reader(input), input, context, cluster(input).pageEnds),
+      'keys.trash': (input, context) => keyTrash(etcd(input), input, context),
+      'keys.bounds': (input, context) =>
+        historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
+      'keys.txn': (input, context) => runTxn(etcd(input), input, context),
+      'keys.level': (input, context) => keyLevel(reader(input), input, context),
+      'keys.countFolders': (input, context) => countFolders(reader(input), input, context),
+      'keys.count': (input, context) =>
+        countKeys(reader(input), input, context, cluster(input).pageEnds),
+      'keys.get': (input, context) => getKey(reader(input), input, context),
+      // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
+      'keys.addSamples': (input) => addSampleKeys(etcd(input)),
+      'keys.put': (input) => putKey(etcd(input), input, {}),
+      'keys.delete': (input) => deleteKeys(etcd(input), input, {}),
+      'keys.deleteRange': (input) => deleteKeyRange(etcd(input), input, {}),
+      'keys.history': (input, context) => keyHistory(reader(input), input, context),
+      'keys.deletions': (input, context) => keyDeletions(etcd(input), input, context),
+    },
+    streams: {
+      'keys.search': {
+        mode: 'queue',
+        weigh: weighSearch,
+        open: ({ clusterId, ...search }, sink) => openSearch(reader({ clusterId }), search, sink),
+      },
+    },
+  };
+}

@@ -1,0 +1,35 @@
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { weighLeaseChange } from './lease-feed.ts';
+import type { LeaseInspector } from './leases.ts';
+
+export function leaseHandlers(
+  cluster: ClusterLookup<{ leases: LeaseInspector }>,
+): FeatureHandlers<`leases.${string}`> {
+  return {
+    calls: {
+      'leases.grant': (input) => cluster(input).leases.grant(input),
+      'leases.revoke': (input) => cluster(input).leases.revoke(input),
+      'leases.renew': (input) => cluster(input).leases.renew(input),
+      'leases.keepAlive': (input) => cluster(input).leases.keepAlive(input),
+      'leases.keys': (input) => cluster(input).leases.keys(input),
+      'leases.ttl': (input) => cluster(input).leases.ttl(input),
+      'leases.choices': (input) => cluster(input).leases.choices(),
+      'leases.look': (input) => cluster(input).leases.look(input),
+    },
+    streams: {
+      'leases.follow': {
+        mode: 'queue',
+        weigh: weighLeaseChange,
+        open: ({ clusterId, read }, sink) => cluster({ clusterId }).leases.follow(sink, read),
+      },
+      'leases.count': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).leases.count(sink),
+      },
+      'leases.orphans': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).leases.orphans(sink),
+      },
+    },
+  };
+}

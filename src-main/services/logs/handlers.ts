@@ -1,0 +1,21 @@
+import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { LogFollower, weighLogLines } from './logs.ts';
+
+export function logHandlers(
+  supervisor: ClusterLookup<ClusterSupervisor>,
+): FeatureHandlers<`logs.${string}`> {
+  return {
+    calls: {
+      'logs.older': (input) =>
+        supervisor(input).logs(input.node).older(input.beforeSeq, input.limit),
+    },
+    streams: {
+      'logs.follow': {
+        mode: 'queue',
+        weigh: weighLogLines,
+        open: ({ clusterId, tail }, sink) => new LogFollower(supervisor({ clusterId }), tail, sink),
+      },
+    },
+  };
+}

@@ -1,0 +1,18 @@
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import type { MemberAdmin } from './member-admin.ts';
+
+export function memberHandlers(
+  cluster: ClusterLookup<{ members: MemberAdmin }>,
+): FeatureHandlers<`members.${string}`> {
+  return {
+    calls: {
+      'members.list': (input) => cluster(input).members.list(),
+      'members.add': (input) => cluster(input).members.add(input),
+      'members.promote': (input) => cluster(input).members.promote(input),
+      'members.update': (input) => cluster(input).members.update(input),
+      'members.remove': (input) => cluster(input).members.remove(input),
+      'members.moveLeader': (input) => cluster(input).members.moveLeader(input),
+    },
+    streams: {},
+  };
+}

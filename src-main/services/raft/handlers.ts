@@ -1,0 +1,34 @@
+import type { Clock } from '../../base/clock.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { followReads } from './consistency.ts';
+import type { RaftInspector } from './raft.ts';
+
+interface RaftCluster {
+  etcd: EtcdConnection;
+  monitor: ClusterMonitor;
+  raft: RaftInspector;
+  times: { clock: Clock; wallClockMs: () => number };
+}
+
+export function raftHandlers(
+  cluster: ClusterLookup<RaftCluster>,
+): FeatureHandlers<`raft.${string}` | `faults.${string}` | `consistency.${string}`> {
+  return {
+    calls: {
+      'faults.set': (input) => done(cluster(input).raft.setFaults(input)),
+      'faults.heal': (input) => done(cluster(input).raft.healAll()),
+    },
+    streams: {
+      'raft.follow': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).raft.follow(sink),
+      },
+      'consistency.follow': {
+        mode: 'latest',
+        open: ({ clusterId, key }, sink) => followReads(cluster({ clusterId }), key, sink),
+      },
+    },
+  };
+}

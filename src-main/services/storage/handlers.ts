@@ -1,0 +1,46 @@
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { readerOf } from '../keys/stale-reads.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { openSnapshot, weighSnapshotItem } from './snapshot-download.ts';
+import { openSpaceScan } from './space-scan.ts';
+import type { StorageInspector } from './storage.ts';
+import { compactionEffect, compareHashes } from './storage-checks.ts';
+
+export function storageHandlers(
+  cluster: ClusterLookup<{
+    etcd: EtcdConnection;
+    monitor: ClusterMonitor;
+    storage: StorageInspector;
+  }>,
+): FeatureHandlers<`storage.${string}`> {
+  return {
+    calls: {
+      'storage.compact': (input) => cluster(input).storage.compact(input),
+      'storage.defragment': (input) => cluster(input).storage.defragment(input),
+      'storage.setAutoCompaction': (input) => done(cluster(input).storage.setAutoCompaction(input)),
+      'storage.disarm': (input) => cluster(input).storage.disarm(input),
+      'storage.compactionEffect': (input, context) =>
+        compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
+      'storage.timeline': (input) => cluster(input).storage.timeline(),
+      'storage.samples': (input) => cluster(input).storage.samples.after(input.afterMs),
+      'storage.hashes': (input, context) => compareHashes(cluster(input), context),
+    },
+    streams: {
+      'storage.follow': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).storage.follow(sink),
+      },
+      'storage.space': {
+        mode: 'latest',
+        open: ({ clusterId, prefix }, sink) =>
+          openSpaceScan(readerOf(cluster({ clusterId })), prefix, sink),
+      },
+      'storage.snapshot': {
+        mode: 'queue',
+        weigh: weighSnapshotItem,
+        open: ({ clusterId, node }, sink) => openSnapshot(cluster({ clusterId }), node, sink),
+      },
+    },
+  };
+}

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { TestClock } from './api/testing/call.ts';
+import { FakeClock } from '../base/testing/fake-clock.ts';
 import { collectGarbage, tidyWhenIdle } from './idle-memory.ts';
 
 const SECOND_MS = 1_000;
 
 /** Runs through seconds, in each of which so much of a core is used; answers in which ones memory was given back. */
 function tidiedIn(shares: number[]): number[] {
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const tidied: number[] = [];
   let cpuMs = 0;
   let second = 0;

@@ -3,6 +3,12 @@ import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import {
+  type ClusterOptions,
+  startMember,
+  TestCluster,
+  type TestMember,
+} from '../../test/support/cluster.ts';
 import { builtEtcd } from '../../test/support/etcd-versions.mjs';
 import { KVService, MaintenanceService, PutRequest, RangeRequest } from '../proto/etcd/rpc.ts';
 import { FaultSet } from '../proto/raftdeck/inspect.ts';
@@ -12,7 +18,7 @@ import { EtcdConnection } from './connection.ts';
 import { toRemoteError } from './errors.ts';
 import { renewOnce } from './lease-keeper.ts';
 import { surveyAddresses } from './survey.ts';
-import { ETCD, type EtcdOptions, hasEtcd, TestEtcd } from './testing/etcd.ts';
+import { ETCD, hasEtcd } from './testing/etcd.ts';
 import { etcdctl } from './testing/etcdctl.ts';
 import { TestFront } from './testing/front.ts';
 import { WatchSubscription } from './watch.ts';
@@ -22,17 +28,18 @@ const FOREIGN = /belongs to another cluster/;
 /** Gives a busy machine time to respond to a survey. */
 const SLOW = { timeoutMs: 30_000 };
 
-const ctl = (etcd: TestEtcd, ...args: string[]) => etcdctl('--endpoints', etcd.clientUrl, ...args);
-const idOf = (etcd: TestEtcd) =>
+const ctl = (etcd: TestMember, ...args: string[]) =>
+  etcdctl('--endpoints', etcd.clientUrl, ...args);
+const idOf = (etcd: TestMember) =>
   BigInt(/"cluster_id":(\d+)/.exec(ctl(etcd, 'get', 'x', '-w', 'json'))?.[1] ?? '');
 
-async function start(options: EtcdOptions = {}): Promise<TestEtcd> {
-  const etcd = await TestEtcd.start(options);
+async function start(options: ClusterOptions = {}): Promise<TestMember> {
+  const etcd = await startMember('etcd', [], options);
   onTestFinished(() => etcd.dispose());
   return etcd;
 }
 
-async function recreate(etcd: TestEtcd, token: string): Promise<void> {
+async function recreate(etcd: TestMember, token: string): Promise<void> {
   await etcd.kill();
   await rm(etcd.dataDir, { recursive: true });
   await etcd.start('--initial-cluster-token', token);
@@ -51,13 +58,16 @@ function open(urls: string[], clusterId?: bigint, settings: AccessSettings = {})
 }
 
 /** Returns how often the server has received each RPC, from its own metrics. */
-async function received({ clientUrl }: TestEtcd): Promise<Map<string, string>> {
+async function received({ clientUrl }: TestMember): Promise<Map<string, string>> {
   const text = await (await fetch(`${clientUrl}/metrics`)).text();
   const lines = text.matchAll(/^grpc_server_started_total\{grpc_method="(\w+)".*\} (\d+)$/gm);
   return new Map([...lines].map(([, method = '', count = '']) => [method, count]));
 }
 
-async function methodsReceivedDuring(etcd: TestEtcd, work: () => Promise<void>): Promise<string[]> {
+async function methodsReceivedDuring(
+  etcd: TestMember,
+  work: () => Promise<void>,
+): Promise<string[]> {
   const before = await received(etcd);
   await work();
   const changed = [...(await received(etcd))].filter(
@@ -123,10 +133,10 @@ it('enumerates every call of a connection', () => {
 });
 
 describe.runIf(hasEtcd)('a connection with an address of another cluster', () => {
-  let own: TestEtcd;
-  let other: TestEtcd;
+  let own: TestMember;
+  let other: TestMember;
   beforeAll(async () => {
-    [own, other] = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    [own, other] = await Promise.all([startMember('etcd'), startMember('etcd')]);
   });
   afterAll(() => Promise.all([own?.dispose(), other?.dispose()]));
 
@@ -186,7 +196,7 @@ describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path)
   it.runIf(path)(
     'receives no call and no password, even while the own cluster is down',
     async () => {
-      const options = { command: [path ?? ''] as const, args: ['--bcrypt-cost=4'] };
+      const options = { command: [path ?? ''] as const, flags: ['--bcrypt-cost=4'] };
       const [own, other] = await Promise.all([start(options), start(options)]);
       const user = { name: 'root', password: 'secret' };
       const { connection } = open([own.clientUrl, other.clientUrl], idOf(own), { user });
@@ -211,7 +221,7 @@ describe.each(Object.entries(SERVERS))('etcd (%s) of another cluster', (_, path)
   );
 
   it.runIf(path)('is recognized behind a gRPC proxy before any login', async () => {
-    const options = { command: [path ?? ''] as const, args: ['--bcrypt-cost=4'] };
+    const options = { command: [path ?? ''] as const, flags: ['--bcrypt-cost=4'] };
     const [own, other] = await Promise.all([start(options), start(options)]);
     const proxy = await TestFront.grpcProxy([other.clientUrl], options.command);
     onTestFinished(() => proxy.dispose());
@@ -243,9 +253,10 @@ describe.runIf(hasEtcd)('a cluster that is re-created', () => {
   });
 
   it('is adopted only when all addresses report the new ID', async () => {
-    const members = await TestEtcd.startCluster(3);
+    const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+      .members;
     onTestFinished(async () => void (await Promise.all(members.map((one) => one.dispose()))));
-    const [first, , last] = members as [TestEtcd, TestEtcd, TestEtcd];
+    const [first, , last] = members as [TestMember, TestMember, TestMember];
     const urls = members.map(({ clientUrl }) => clientUrl);
     const { connection, changes } = open(urls, 1n);
     await last.kill();

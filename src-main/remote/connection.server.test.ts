@@ -3,7 +3,14 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
 import { status as GrpcStatus, Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import {
+  addLearner,
+  startMember,
+  TestCluster,
+  type TestMember,
+} from '../../test/support/cluster.ts';
 import { closedEndpoint } from '../base/testing/free-ports.ts';
+import { until } from '../base/testing/wait.ts';
 import {
   type KVServer,
   KVService,
@@ -20,7 +27,7 @@ import { Access } from './access.ts';
 import type { EndpointChannel } from './channel.ts';
 import { EtcdConnection } from './connection.ts';
 import { renewOnce } from './lease-keeper.ts';
-import { eventually, hasEtcd, TestEtcd } from './testing/etcd.ts';
+import { hasEtcd } from './testing/etcd.ts';
 import { enableAuth, etcdctl } from './testing/etcdctl.ts';
 import { SlowLink } from './testing/slow-link.ts';
 
@@ -165,7 +172,7 @@ describe('EtcdConnection', () => {
     await connection.range({ key });
     const first = () => connection.candidates()[0]?.endpoint.address;
     const isKnown = async () => [first(), first()].every((one) => one === alive.endpoint);
-    await eventually(async () => (await isKnown()) || undefined, 'the other one is known');
+    await until('the other one is known', async () => (await isKnown()) || undefined);
     for (let i = 0; i < 3; i++) expect(first()).toBe(alive.endpoint);
   });
 
@@ -399,16 +406,17 @@ describe('EtcdConnection during an election', () => {
 
 describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   it('fails at once where there is no leader, instead of waiting', async () => {
-    const members = await TestEtcd.startCluster(3);
+    const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+      .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
     const [first, ...others] = members;
     const connection = connect([first?.clientUrl ?? '']);
     await connection.put({ key });
     await Promise.all(others.map((member) => member.kill()));
-    await eventually(async () => {
+    await until('the last member notices', async () => {
       const { leader } = await connection.status(first?.clientUrl ?? '');
       return leader === 0n ? true : undefined;
-    }, 'the last member notices');
+    });
     await expect(connection.put({ key })).rejects.toMatchObject({
       code: 'NoLeader',
       outcome: 'unsent',
@@ -417,10 +425,11 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   });
 
   it('sends nobody to a member that was found to hang, and finds it again', async () => {
-    const members = await TestEtcd.startCluster(3);
+    const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+      .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
     const leads = await Promise.all(members.map((member) => member.leads()));
-    const hanging = members[leads.indexOf(false)] as TestEtcd;
+    const hanging = members[leads.indexOf(false)] as TestMember;
     const urls = members.map(({ clientUrl }) => clientUrl);
     // The others may take its time: a busy machine is no member that hangs.
     const connection = connect(urls, { attemptTimeoutMs: 30_000, timeoutMs: 30_000 });
@@ -431,10 +440,10 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
       connection.rangeAt(hanging.clientUrl, { key }, { timeoutMs: 300 }),
     ).rejects.toMatchObject({ code: 'Timeout' });
     asked.mockClear();
-    await eventually(async () => {
+    await until('somebody looks whether it is back', async () => {
       await connection.range({ key });
       return asked.mock.results[0];
-    }, 'somebody looks whether it is back');
+    });
     await Promise.allSettled(asked.mock.results.map(({ value }) => value));
     for (let i = 0; i < 4; i++) await connection.range({ key });
     const forCallers = asked.mock.calls.filter(
@@ -442,36 +451,36 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     );
     expect(forCallers).toEqual([]);
     hanging.signal('SIGCONT');
-    await eventually(
-      () => Promise.resolve(connection.candidates().findIndex(isHanging) === 0 || undefined),
-      'it is asked again',
+    await until('it is asked again', () =>
+      Promise.resolve(connection.candidates().findIndex(isHanging) === 0 || undefined),
     );
   });
 
   it('learns from a member that nobody can log in to that it has no leader', async () => {
-    const members = await TestEtcd.startCluster(2);
+    const members = (await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true }))
+      .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
-    const [left, lost] = members as [TestEtcd, TestEtcd];
+    const [left, lost] = members as [TestMember, TestMember];
     enableAuth((...args) => etcdctl('--endpoints', left.address, ...args));
     await lost.kill();
     const user = { name: 'root', password: 'secret' };
     const connection = connect([left.clientUrl], { access: new Access({ user }) });
-    await eventually(async () => {
+    await until('the other one notices', async () => {
       const { leader } = await connection.status(left.clientUrl);
       return leader === 0n || undefined;
-    }, 'the other one notices');
+    });
     // Whoever logged in while it still waited for the other one was told of a time-out.
-    await eventually(
-      () => connection.put({ key }).catch(({ code }) => (code === 'NoLeader' ? true : undefined)),
-      'a change is refused at once',
+    await until('a change is refused at once', () =>
+      connection.put({ key }).catch(({ code }) => (code === 'NoLeader' ? true : undefined)),
     );
   });
 
   it('changes a key although a member hangs, connected or not', async () => {
-    const members = await TestEtcd.startCluster(3);
+    const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+      .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
     const leading = await Promise.all(members.map((member) => member.leads()));
-    const hanging = members[leading.indexOf(false)] as TestEtcd;
+    const hanging = members[leading.indexOf(false)] as TestMember;
     const others = members.filter((member) => member !== hanging);
     const urls = [hanging, ...others].map(({ clientUrl }) => clientUrl);
     const old = connect(urls);
@@ -484,7 +493,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   });
 
   it('logs in at the next member where the first one hangs', async () => {
-    const members = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    const members = await Promise.all([startMember('etcd'), startMember('etcd')]);
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
     for (const { address } of members) {
       enableAuth((...args) => etcdctl('--endpoints', address, ...args));
@@ -503,7 +512,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   it('answers although a changed network has killed the connection without a word', async () => {
     const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
     cleanups.push(() => link.close());
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     link.leadsTo(etcd.clientUrl);
     // gRPC itself would notice after many minutes.
@@ -528,7 +537,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   it('gives a large value the time that a slow link takes for it', async () => {
     const link = await SlowLink.open({ roundTripMs: 20, bitsPerSecond: 1_000_000 });
     cleanups.push(() => link.close());
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     link.leadsTo(etcd.clientUrl);
     const connection = await connected(link.url, { timeoutMs: 1_000 });
@@ -542,9 +551,9 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   });
 
   it('asks another member where a learner takes no call', async () => {
-    const voter = await TestEtcd.start();
+    const voter = await startMember('etcd');
     cleanups.push(() => voter.dispose());
-    const learner = await TestEtcd.addLearner([voter]);
+    const learner = await addLearner([voter]);
     cleanups.push(() => learner.dispose());
     const connection = connect([learner.clientUrl, voter.clientUrl]);
     /** So that the next call begins at the learner every other time. */
@@ -569,7 +578,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   });
 
   it('that was idle reaches a server that was restarted meanwhile at its first call', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect([etcd.clientUrl]);
     await connection.put({ key, value: Buffer.from('v') });
@@ -581,7 +590,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
   });
 
   it('finds a restarted server again without being told', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect([etcd.clientUrl]);
     await connection.put({ key, value: Buffer.from('v') });
@@ -589,7 +598,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     await expect(connection.range({ key })).rejects.toMatchObject({ code: 'Unavailable' });
     await etcd.start();
     const read = () => connection.range({ key }).catch(() => undefined);
-    const { kvs } = await eventually(read, 'it answers again');
+    const { kvs } = await until('it answers again', read);
     expect(kvs[0]?.value.toString()).toBe('v');
   });
 });

@@ -1,7 +1,9 @@
 import { type handleBidiStreamingCall, Server, ServerCredentials } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
+import { startMember } from '../../test/support/cluster.ts';
 import { inFull } from '../../test/support/full.ts';
 import { closedEndpoint } from '../base/testing/free-ports.ts';
+import { until } from '../base/testing/wait.ts';
 import {
   type LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
@@ -9,7 +11,7 @@ import {
 } from '../proto/etcd/rpc.ts';
 import { EtcdConnection } from './connection.ts';
 import { LeaseKeeper, MAX_KEPT_LEASES, renewOnce } from './lease-keeper.ts';
-import { eventually, hasEtcd, TestEtcd } from './testing/etcd.ts';
+import { hasEtcd } from './testing/etcd.ts';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -17,7 +19,7 @@ afterEach(async () => {
 });
 
 async function start() {
-  const etcd = await TestEtcd.start();
+  const etcd = await startMember('etcd');
   cleanups.push(() => etcd.dispose());
   const connection = new EtcdConnection([etcd.clientUrl]);
   cleanups.push(() => connection.dispose());
@@ -34,10 +36,10 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     const { keeper, grant, ttl } = await start();
     const [kept, left] = [await grant(2), await grant(2)];
     keeper.add(kept);
-    await eventually(async () => ((await ttl(left)) < 0 ? true : undefined), 'the other ended');
+    await until('the other ended', async () => ((await ttl(left)) < 0 ? true : undefined));
     expect(await ttl(kept)).toBeGreaterThanOrEqual(0);
     keeper.remove(kept);
-    await eventually(async () => ((await ttl(kept)) < 0 ? true : undefined), 'it ended, too');
+    await until('it ended, too', async () => ((await ttl(kept)) < 0 ? true : undefined));
   });
 
   it('goes on after a restart of the server', inFull, async () => {
@@ -47,7 +49,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     await etcd.kill();
     await etcd.start();
     const other = await grant(5);
-    await eventually(async () => ((await ttl(other)) < 0 ? true : undefined), 'the other ended');
+    await until('the other ended', async () => ((await ttl(other)) < 0 ? true : undefined));
     expect(await ttl(kept)).toBeGreaterThan(0);
   });
 
@@ -56,7 +58,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
     const kept = await grant(60);
     await connection.leaseRevoke(kept);
     keeper.add(kept);
-    await eventually(() => gone.length > 0 || undefined, 'it is told');
+    await until('it is told', () => gone.length > 0);
     expect(gone).toEqual([kept]);
     expect(keeper.has(kept)).toBe(false);
   });

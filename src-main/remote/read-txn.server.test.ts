@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { startMember } from '../../test/support/cluster.ts';
 import { seededRandom } from '../base/prng.ts';
 import {
   type Compare,
@@ -14,7 +15,7 @@ import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
 import { type CallContext, toRemoteError } from './errors.ts';
 import { type ReadRange, readTxn } from './read-txn.ts';
-import { hasEtcd, TestEtcd } from './testing/etcd.ts';
+import { hasEtcd } from './testing/etcd.ts';
 import { SecureEtcd } from './testing/secure-etcd.ts';
 
 const cleanups: (() => unknown)[] = [];
@@ -28,7 +29,7 @@ const get = (range: Partial<RangeRequest>): RequestOp => ({
 });
 
 async function start() {
-  const etcd = await TestEtcd.start();
+  const etcd = await startMember('etcd');
   cleanups.push(() => etcd.dispose());
   const connection = new EtcdConnection([etcd.clientUrl]);
   cleanups.push(() => connection.dispose());

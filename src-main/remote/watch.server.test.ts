@@ -8,8 +8,10 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
+import { addLearner, startMember } from '../../test/support/cluster.ts';
 import { prefixEnd } from '../base/bytes.ts';
 import { closedEndpoint } from '../base/testing/free-ports.ts';
+import { until } from '../base/testing/wait.ts';
 import { type AuthenticateRequest, AuthenticateResponse, AuthService } from '../proto/etcd/auth.ts';
 import { Event } from '../proto/etcd/kv.ts';
 import {
@@ -23,7 +25,7 @@ import {
 } from '../proto/etcd/rpc.ts';
 import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
-import { eventually, hasEtcd, TestEtcd } from './testing/etcd.ts';
+import { hasEtcd } from './testing/etcd.ts';
 import { SlowLink } from './testing/slow-link.ts';
 import { type WatchReport, WatchSubscription } from './watch.ts';
 
@@ -62,14 +64,14 @@ function eventsOf(reports: WatchReport[]): Event[] {
 
 const kinds = (reports: WatchReport[]) => reports.map((report) => report.kind);
 const opened = (reports: WatchReport[], times = 1) =>
-  eventually(
-    () => kinds(reports).filter((kind) => kind === 'opened').length >= times || undefined,
+  until(
     `the watch is opened ${times} times`,
+    () => kinds(reports).filter((kind) => kind === 'opened').length >= times,
   );
 
 describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
   it('goes on after a restart of the server without gap or duplicate', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
     const { reports } = watch(connection);
@@ -77,15 +79,15 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     const put = (i: number) =>
       connection.put({ key: Buffer.from(`k/${i}`), value: Buffer.from(`${i}`) });
     for (let i = 0; i < 20; i++) await put(i);
-    await eventually(() => eventsOf(reports).length >= 20 || undefined, '20 events came');
+    await until('20 events came', () => eventsOf(reports).length >= 20);
     await etcd.kill();
-    await eventually(() => kinds(reports).includes('reconnecting') || undefined, 'it is noticed');
+    await until('it is noticed', () => kinds(reports).includes('reconnecting'));
     await etcd.start();
     const writer = connect(etcd.clientUrl);
     for (let i = 20; i < 40; i++) {
       await writer.put({ key: Buffer.from(`k/${i}`), value: Buffer.from(`${i}`) });
     }
-    await eventually(() => eventsOf(reports).length >= 40 || undefined, '40 events came');
+    await until('40 events came', () => eventsOf(reports).length >= 40);
     const values = eventsOf(reports).map((event) => event.kv?.value.toString());
     expect(values).toEqual(Array.from({ length: 40 }, (_, i) => `${i}`));
     const revisions = eventsOf(reports).map((event) => event.kv?.modRevision ?? 0);
@@ -97,7 +99,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
   it('goes on over a new connection once a call finds the old one dead', async () => {
     const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
     cleanups.push(() => link.close());
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     link.leadsTo(etcd.clientUrl);
     // A ping would tell after an hour.
@@ -106,29 +108,29 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     await opened(reports);
     link.forget();
     await connection.range({ key: prefix }, { timeoutMs: 60_000 });
-    await eventually(
-      () => kinds(reports).filter((kind) => kind === 'opened').length > 1 || undefined,
+    await until(
       'it is opened again',
+      () => kinds(reports).filter((kind) => kind === 'opened').length > 1,
     );
     await connect(etcd.clientUrl).put({ key: Buffer.from('k/a') });
-    await eventually(() => eventsOf(reports).length > 0 || undefined, 'the event came');
+    await until('the event came', () => eventsOf(reports).length > 0);
   });
 
   it('reports a compaction and goes on from there', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
     for (let i = 0; i < 10; i++) await connection.put({ key: Buffer.from('k/a') });
     await connection.compact({ revision: 8, physical: true });
     const { reports } = watch(connection, { startRevision: 2 });
     await opened(reports);
-    await eventually(() => eventsOf(reports).length >= 4 || undefined, 'the rest came');
+    await until('the rest came', () => eventsOf(reports).length >= 4);
     expect(reports).toContainEqual({ kind: 'compacted', compactRevision: 8 });
     expect(eventsOf(reports).map((event) => event.kv?.modRevision)).toEqual([8, 9, 10, 11]);
   });
 
   it('tells that the store was restored to an older state, and goes on from there', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
     const put = () => connection.put({ key: Buffer.from('k/a') });
@@ -146,15 +148,15 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     await etcd.start();
     await opened(reports, 2);
     await connect(etcd.clientUrl).put({ key: Buffer.from('k/new') });
-    await eventually(() => eventsOf(reports).length > 0 || undefined, 'the event came');
+    await until('the event came', () => eventsOf(reports).length > 0);
     expect(eventsOf(reports)[0]?.kv?.key.toString()).toBe('k/new');
     expect(reports).toContainEqual({ kind: 'replaced', revision: 2 });
   });
 
   it('is served by another member than a learner', async () => {
-    const voter = await TestEtcd.start();
+    const voter = await startMember('etcd');
     cleanups.push(() => voter.dispose());
-    const learner = await TestEtcd.addLearner([voter]);
+    const learner = await addLearner([voter]);
     cleanups.push(() => learner.dispose());
     const connection = connect([learner.clientUrl, voter.clientUrl]);
     const watches = [watch(connection), watch(connection)];
@@ -165,7 +167,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
   });
 
   it('holds events back while paused and loses none', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
     const { reports, subscription } = watch(connection);
@@ -176,13 +178,13 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     // What was in the hands of the stream may have come; the rest waits at the server.
     expect(eventsOf(reports).length).toBeLessThan(250);
     subscription.resume();
-    await eventually(() => eventsOf(reports).length >= 300 || undefined, 'all came');
+    await until('all came', () => eventsOf(reports).length >= 300);
     const names = eventsOf(reports).map((event) => event.kv?.key.toString());
     expect(names).toEqual(Array.from({ length: 300 }, (_, i) => `k/${i}`));
   });
 
   it('keeps a large transaction whole and in order', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);
     const { reports } = watch(connection, { startRevision: 1 });
@@ -201,7 +203,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
       },
     }));
     await connection.txn({ success: ops });
-    await eventually(() => eventsOf(reports).length >= 100 || undefined, 'all came');
+    await until('all came', () => eventsOf(reports).length >= 100);
     expect(new Set(eventsOf(reports).map((event) => event.kv?.modRevision)).size).toBe(1);
     expect(eventsOf(reports).length).toBe(100);
   });
@@ -284,7 +286,7 @@ describe('WatchSubscription', () => {
       },
     );
     const { reports } = watch(connect(endpoint));
-    await eventually(() => eventsOf(reports).length >= 4 || undefined, 'all came');
+    await until('all came', () => eventsOf(reports).length >= 4);
     expect(eventsOf(reports).map((e) => e.kv?.key.toString())).toEqual(['a', 'b', 'c', 'd']);
     const again = requests[1]?.requestUnion;
     expect(again?.$case === 'createRequest' && again.value.startRevision).toBe(6);
@@ -311,7 +313,7 @@ describe('WatchSubscription', () => {
       call.write(response({ created: true, canceled: true, cancelReason }, 4));
     });
     const { reports } = watch(connect(endpoint));
-    await eventually(() => kinds(reports).includes('failed') || undefined, 'it failed');
+    await until('it failed', () => kinds(reports).includes('failed'));
     expect(reports).toEqual([{ kind: 'failed', error: 'rpc error: permission denied' }]);
     expect(requests).toHaveLength(1);
   });
@@ -323,7 +325,7 @@ describe('WatchSubscription', () => {
     });
     store.revision = 95;
     const { reports } = watch(connect(endpoint), { startRevision: 90 });
-    await eventually(() => eventsOf(reports).length > 0 || undefined, 'the event came');
+    await until('the event came', () => eventsOf(reports).length > 0);
     expect(kinds(reports)).toEqual(['opened', 'events']);
   });
 
@@ -340,7 +342,7 @@ describe('WatchSubscription', () => {
       (call) => call.write(response({ created: true }, 70)),
     );
     const { reports } = watch(connect(endpoint));
-    await eventually(() => kinds(reports).includes('replaced') || undefined, 'it is told');
+    await until('it is told', () => kinds(reports).includes('replaced'));
     expect(reports).toContainEqual({ kind: 'replaced', revision: 70 });
   });
 
@@ -372,15 +374,15 @@ describe('WatchSubscription', () => {
     const { endpoint, signIns } = await scriptedServer(refuse, refuse, refuse);
     const access = new Access({ user: { name: 'a', password: 'b' } });
     const { reports } = watch(connect(endpoint, access));
-    await eventually(() => kinds(reports).includes('failed') || undefined, 'it failed');
+    await until('it failed', () => kinds(reports).includes('failed'));
     expect(signIns.count).toBe(2);
   });
 
   it('keeps trying while nobody answers', async () => {
     const { reports } = watch(connect(await closedEndpoint()));
-    await eventually(
-      () => kinds(reports).filter((kind) => kind === 'reconnecting').length >= 2 || undefined,
+    await until(
       'it tried twice',
+      () => kinds(reports).filter((kind) => kind === 'reconnecting').length >= 2,
     );
     expect(kinds(reports)).not.toContain('failed');
   });

@@ -1,12 +1,13 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { FakeClock } from '../base/testing/fake-clock.ts';
 import { certificateFiles, prepareCertificates } from './certificates.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { composeDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { nodeArgs } from './node-args.ts';
-import { FakeClock, tempDir } from './testing/fixtures.ts';
+import { tempDir } from './testing/fixtures.ts';
 
 const definition = composeDefinition({
   ...{ id: 'safe', name: 'safe', nodes: 1, basePort: 24_000, secure: true },

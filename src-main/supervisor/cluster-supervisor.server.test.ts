@@ -5,9 +5,10 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeBasePort } from '../base/testing/free-ports.ts';
+import { passes, until } from '../base/testing/wait.ts';
 import { ClusterSupervisor } from './cluster-supervisor.ts';
 import { composeDefinition } from './definition.ts';
-import { eventually, tempDir } from './testing/fixtures.ts';
+import { tempDir } from './testing/fixtures.ts';
 
 const ETCD = process.env.ETCD_PATH ?? '/usr/bin/etcd';
 const hasEtcd = existsSync(ETCD);
@@ -66,9 +67,12 @@ async function leaderOf(supervisor: ClusterSupervisor): Promise<string> {
 
 async function eventualLeader(supervisor: ClusterSupervisor): Promise<string> {
   let leader = '';
-  await eventually(async () => {
-    leader = await leaderOf(supervisor);
-  });
+  await until(
+    'a leader',
+    passes(async () => {
+      leader = await leaderOf(supervisor);
+    }),
+  );
   return leader;
 }
 
@@ -81,7 +85,10 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     const key = Buffer.from('k').toString('base64');
     // The member that is asked may not know the leader yet.
     const value = Buffer.from('v').toString('base64');
-    await eventually(() => post(urls[0] ?? '', 'kv/put', { key, value }));
+    await until(
+      'a write succeeds',
+      passes(() => post(urls[0] ?? '', 'kv/put', { key, value })),
+    );
 
     const crashed = supervisor.snapshot().nodes.find((node) => node.name === leader);
     process.kill(crashed?.pid ?? Number.NaN, 'SIGKILL');
@@ -95,10 +102,13 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     expect(supervisor.snapshot().nodes.map((node) => node.state)).toEqual(Array(3).fill('stopped'));
     await supervisor.start();
     await eventualLeader(supervisor);
-    await eventually(async () => {
-      const { kvs } = (await post(urls[2] ?? '', 'kv/range', { key })) as { kvs: unknown[] };
-      expect(kvs).toHaveLength(1);
-    });
+    await until(
+      'the key is replicated',
+      passes(async () => {
+        const { kvs } = (await post(urls[2] ?? '', 'kv/range', { key })) as { kvs: unknown[] };
+        expect(kvs).toHaveLength(1);
+      }),
+    );
     const [line] = supervisor.logs('n1').query({ search: 'elected leader', limit: 1 });
     expect(line).toMatchObject({
       node: 'n1',
@@ -115,7 +125,10 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     supervisor.pauseNode(first);
     expect(await eventualLeader(supervisor)).not.toBe(first);
     supervisor.resumeNode(first);
-    await eventually(async () => expect(await leaderOf(supervisor)).not.toBe(first));
+    await until(
+      'another leader',
+      passes(async () => expect(await leaderOf(supervisor)).not.toBe(first)),
+    );
 
     await supervisor.stop();
     // etcd waits for more than five seconds for a successor that stops as well.

@@ -1,11 +1,12 @@
 import { appendFile, rename, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { passes, until } from '../base/testing/wait.ts';
 import type { LogLine } from '../contract/logs/logs.ts';
 import { parseLogLine } from './log-line.ts';
 import { LogRing } from './log-ring.ts';
 import { LogTail } from './log-tail.ts';
-import { eventually, tempDir } from './testing/fixtures.ts';
+import { tempDir } from './testing/fixtures.ts';
 
 const json = (msg: string, level = 'info') => `${JSON.stringify({ level, msg })}\n`;
 const messages = (tail: LogTail) => tail.query().map((line) => line.message);
@@ -49,9 +50,15 @@ describe('log tail', () => {
     const told: string[] = [];
     tail.onLines((lines) => told.push(...lines.map((line) => line.message)));
     tail.follow();
-    await eventually(() => expect(told).toEqual(['a']));
+    await until(
+      'the lines arrive',
+      passes(() => expect(told).toEqual(['a'])),
+    );
     await appendFile(file, json('b') + json('c'));
-    await eventually(() => expect(told).toEqual(['a', 'b', 'c']));
+    await until(
+      'the lines arrive',
+      passes(() => expect(told).toEqual(['a', 'b', 'c'])),
+    );
     expect(tail.query().map((line) => line.seq)).toEqual([1, 2, 3]);
   });
 
@@ -59,14 +66,20 @@ describe('log tail', () => {
     const { tail, file } = await openTail();
     await writeFile(file, json('old'));
     tail.follow();
-    await eventually(() => expect(messages(tail)).toEqual(['old']));
+    await until(
+      'the lines arrive',
+      passes(() => expect(messages(tail)).toEqual(['old'])),
+    );
     // What read it may not be through, and would tell of it.
     await tail.poll();
     await appendFile(file, json('new'));
     const told: string[] = [];
     tail.onLines((lines) => told.push(...lines.map((line) => line.message)));
     expect(messages(tail)).toEqual(['old']);
-    await eventually(() => expect(told).toEqual(['new']));
+    await until(
+      'the lines arrive',
+      passes(() => expect(told).toEqual(['new'])),
+    );
   });
 
   it('waits for the file to appear', async () => {

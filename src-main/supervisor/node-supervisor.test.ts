@@ -5,6 +5,7 @@ import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { FakeClock } from '../base/testing/fake-clock.ts';
 import { freePorts } from '../base/testing/free-ports.ts';
 import { ClusterSupervisor, type ClusterSupervisorOptions } from './cluster-supervisor.ts';
 import { composeDefinition, type Engine } from './definition.ts';
@@ -13,7 +14,7 @@ import { describeExit, type NodeSnapshot } from './node-state.ts';
 import { findOrphan, writeLaunchMark, writePidFile } from './pid-file.ts';
 import { isAlive } from './process-info.ts';
 import { DEFAULT_RESTART_LIMITS } from './restart-policy.ts';
-import { FakeClock, type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
+import { type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
 
 /** Quick restarts, so that five of them take no time; the delays have their own test. */
 const restartLimits = { ...DEFAULT_RESTART_LIMITS, baseDelayMs: 1, maxDelayMs: 5 };

@@ -1,20 +1,14 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { prepareDataDir } from '../../src-main/supervisor/data-dir.ts';
 import { InstanceLock } from '../../src-main/supervisor/instance-lock.ts';
 import { processInfo } from '../../src-main/supervisor/process-info.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { etcdctl } from '../support/tools.ts';
-import {
-  type Exit,
-  eventually,
-  type Raftdeck,
-  raftdeck,
-  requireBuild,
-  tempDir,
-} from './raftdeck.ts';
+import { type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -97,7 +91,10 @@ describe('raftdeck clusters, while no app runs', () => {
     const node = async (verb: string) => (await json(dir, 'nodes', verb, 'dev', 'n2')).nodes[1];
     expect(await node('kill')).toMatchObject({ role: 'down', state: 'stopped', pid: null });
     expect(await node('start')).toMatchObject({ name: 'n2', pid: expect.any(Number) });
-    await eventually(async () => (await json(dir, 'clusters', 'status', 'dev')).upCount === 3);
+    await until(
+      'all nodes are up',
+      passes(async () => (await json(dir, 'clusters', 'status', 'dev')).upCount === 3),
+    );
     expect(await node('pause')).toMatchObject({ state: 'paused', pid: expect.any(Number) });
     const paused = await json(dir, 'clusters', 'status', 'dev');
     expect(paused).toMatchObject({ health: 'degraded', upCount: 2 });

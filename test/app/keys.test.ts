@@ -4,17 +4,11 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { hasEtcd, TestEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { passes, until } from '../../src-main/base/testing/wait.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import {
-  BIN,
-  type Exit,
-  eventually,
-  type Raftdeck,
-  raftdeck,
-  requireBuild,
-  tempDir,
-} from './raftdeck.ts';
+import { BIN, type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -103,7 +97,7 @@ it('commands can read what another one prints, while no app is open', inFull, as
 
 describe.runIf(hasEtcd)('an operation', inFull, () => {
   it('is ended by Ctrl-C or from another shell, and goes on from there', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     onTestFinished(() => etcd.dispose());
     const { dir, run } = await terminal({ ETCDCTL_ENDPOINTS: etcd.address });
     const entry = (i: number) => `${JSON.stringify({ key: `/a/${i}`, value: 'x'.repeat(500) })}\n`;
@@ -113,11 +107,14 @@ describe.runIf(hasEtcd)('an operation', inFull, () => {
     const env = { RAFTDECK_DATA_DIR: dir, ETCDCTL_ENDPOINTS: etcd.address };
     const copy = raftdeck(['keys', 'copy', '--prefix', '/a/', '--to', '/b/', '--json'], env);
     const begun = async (id: string, command: Raftdeck) => {
-      await eventually(async () => {
-        const files = await readdir(join(dir, 'addresses'), { recursive: true });
-        const hasEnded = command.process.exitCode !== null;
-        return hasEnded || files.some((name) => name.endsWith(`${id}.journal`));
-      });
+      await until(
+        'the operation has started',
+        passes(async () => {
+          const files = await readdir(join(dir, 'addresses'), { recursive: true });
+          const hasEnded = command.process.exitCode !== null;
+          return hasEnded || files.some((name) => name.endsWith(`${id}.journal`));
+        }),
+      );
       expect(command.process.exitCode, command.stderr() + command.stdout()).toBeNull();
     };
     await begun('b2', copy);
@@ -137,7 +134,10 @@ describe.runIf(hasEtcd)('an operation', inFull, () => {
     await begun('b3', undo);
     etcd.signal('SIGSTOP');
     const cancel = raftdeck(['keys', 'cancel'], env);
-    await eventually(() => cancel.stderr().includes('b3 ends with its transaction'));
+    await until(
+      'the cancellation is reported',
+      passes(() => cancel.stderr().includes('b3 ends with its transaction')),
+    );
     etcd.signal('SIGCONT');
     expect((await cancel.exit).stdout).toMatch(/^b3 has changed \d+ keys\n$/);
     expect(await undo.exit).toMatchObject({ code: 1 });

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { errorMessage } from '../../src-main/base/errors.ts';
 import { seededRandom } from '../../src-main/base/prng.ts';
+import { passes, until } from '../../src-main/base/testing/wait.ts';
 import type { ClusterOverview, NodeView } from '../../src-main/contract/overview/overview.ts';
 import { type ContractClient, connectToApp } from '../../src-main/hosts/control/client.ts';
 import { ETCD, hasEtcd } from '../../src-main/remote/testing/etcd.ts';
@@ -15,15 +16,7 @@ import { TestClient } from '../support/client.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { trials } from '../support/trials.ts';
-import {
-  type Exit,
-  eventually,
-  nodePids,
-  type Raftdeck,
-  raftdeck,
-  requireBuild,
-  tempDir,
-} from './raftdeck.ts';
+import { type Exit, nodePids, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 const KEYS = 1_000;
 const VALUE = 'v'.repeat(3_000);
@@ -85,18 +78,27 @@ async function expectWhole({ client }: App, dataDir: string, keys: number): Prom
     });
     const urls = nodes.map(({ clientUrl }) => clientUrl);
     pids.push(...nodes.flatMap(({ process }) => process?.pid ?? []));
-    await eventually(async () =>
-      expect(await Promise.all(urls.map(countKeys))).toEqual(urls.map(() => keys)),
+    await until(
+      'every node has the keys',
+      passes(async () =>
+        expect(await Promise.all(urls.map(countKeys))).toEqual(urls.map(() => keys)),
+      ),
     );
-    await eventually(async () => {
-      const { members, unsettled } = await client.call('members.list', { clusterId });
-      expect([members.length, unsettled]).toEqual([urls.length, []]);
-    });
+    await until(
+      'the members are settled',
+      passes(async () => {
+        const { members, unsettled } = await client.call('members.list', { clusterId });
+        expect([members.length, unsettled]).toEqual([urls.length, []]);
+      }),
+    );
   }
-  await eventually(async () => {
-    const names = await readdir(dataDir, { recursive: true });
-    expect(names.filter((name) => /\.snapshot$|\/restor/.test(name))).toEqual([]);
-  });
+  await until(
+    'temporary files are removed',
+    passes(async () => {
+      const names = await readdir(dataDir, { recursive: true });
+      expect(names.filter((name) => /\.snapshot$|\/restor/.test(name))).toEqual([]);
+    }),
+  );
   expect(await nodePids(dataDir)).toEqual(pids.sort((a, b) => a - b));
   return clusters.map(({ id }) => id);
 }
@@ -289,7 +291,10 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
 
       const { client } = await open(dataDir);
       const file = join(dataDir, 'clusters', clusterId, 'cluster.json');
-      await eventually(async () => expect(await readFile(file, 'utf8')).not.toContain('securing'));
+      await until(
+        'the cluster is secured',
+        passes(async () => expect(await readFile(file, 'utf8')).not.toContain('securing')),
+      );
       await client.follow('cluster.overview', { clusterId }, isHealthy);
       expect((await client.call('keys.get', { clusterId, key }))?.value).toEqual(value);
       const isSecure = (await readFile(file, 'utf8')).includes('"secure"');

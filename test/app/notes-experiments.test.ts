@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../src-main/base/logger.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type { ExperimentItem } from '../../src-main/contract/notes/experiments.ts';
-import { eventually } from '../../src-main/remote/testing/etcd.ts';
 import { type App, createApp } from '../../src-main/services/app/app.ts';
 import {
   EXPERIMENT_PREFIX,
@@ -31,7 +31,7 @@ let client: TestClient;
 
 async function run(experiment: string) {
   const stream = client.open('notes.try', { clusterId: 'dev', experiment });
-  await eventually(() => stream.ends.length > 0 || undefined, `${experiment} ends`, END_MS);
+  await until(`${experiment} ends`, () => stream.ends.length > 0, END_MS);
   expect(stream.ends.map((error) => error && `${error.code}: ${error.message}`)).toEqual([
     undefined,
   ]);
@@ -87,14 +87,14 @@ describe('experiments on the bundled node', () => {
   it('wait for a member that answers late', inFull, async () => {
     const stream = client.open('notes.try', { experiment: 'pre-vote' });
     const isWaiting = () => stream.items.some(({ kind }) => kind === 'say') || undefined;
-    await eventually(isWaiting, 'a member is cut off', END_MS);
+    await until('a member is cut off', isWaiting, END_MS);
     const cut = stream.items.find((item) => item.kind === 'say')?.params.node as string;
     const { supervisor } = app.clusters.get('notes-experiment');
     supervisor?.pauseNode(cut);
     // It is asked after 2.4 s.
     await setTimeout(6_000);
     supervisor?.resumeNode(cut);
-    await eventually(() => stream.ends.length > 0 || undefined, 'it ends', END_MS);
+    await until('it ends', () => stream.ends.length > 0, END_MS);
     expect(stream.ends).toEqual([undefined]);
     expect(stream.items.at(-1)).toEqual({ kind: 'verdict', held: true });
   });
@@ -110,17 +110,14 @@ describe('experiments on the bundled node', () => {
   it('deletes its cluster when it is stopped half-way', async () => {
     const stream = client.open('notes.try', { clusterId: 'dev', experiment: 'quorum-reads' });
     const names = async () => (await client.call('clusters.list', {})).map(({ name }) => name);
-    await eventually(
-      () => stream.items.some((item) => item.kind === 'answer') || undefined,
-      'its cluster serves',
-    );
+    await until('its cluster serves', () => stream.items.some((item) => item.kind === 'answer'));
     expect(await names()).toEqual(['dev', 'notes-experiment']);
     // As any other cluster it has the first ports that are free and that nobody has claimed.
     const port = app.clusters.get('notes-experiment').supervisor?.definition.nodes[0]?.clientPort;
     expect(port).toBeGreaterThanOrEqual(APP_BASE_PORT);
     expect(port).toBeLessThan(APP_BASE_PORT + 200);
     stream.close();
-    await eventually(async () => (await names()).length === 1 || undefined, 'it is gone', 40_000);
+    await until('it is gone', async () => (await names()).length === 1, 40_000);
     expect(await readdir(join(dir, 'data', 'clusters'))).toEqual(['dev']);
   });
 });
@@ -156,6 +153,6 @@ it('an experiment waits for nodes that start slowly', inFull, async () => {
     user.open('notes.try', { experiment: 'one-revision' }),
   );
   const areOver = () => streams.every(({ ends }) => ends.length > 0) || undefined;
-  await eventually(areOver, 'all end', 60_000).finally(() => slow.close());
+  await until('all end', areOver, 60_000).finally(() => slow.close());
   expect(streams.flatMap(({ ends }) => ends)).toEqual(streams.map(() => undefined));
 });

@@ -104,20 +104,6 @@ export function raftdeck(
   };
 }
 
-/** Until `check` neither throws nor answers false. Ends with its last failure. */
-export async function eventually(check: () => unknown, withinMs = 60_000): Promise<void> {
-  const deadlineMs = performance.now() + withinMs;
-  for (;;) {
-    try {
-      if ((await check()) !== false) return;
-      if (performance.now() > deadlineMs) throw new Error(`still not so: ${check}`);
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-}
-
 /** For the app's source: the nodes are those of the build. */
 export const builtNodes: Launcher = {
   launch: (spec) => {

@@ -1,9 +1,10 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
+import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { processInfo } from '../../src-main/supervisor/process-info.ts';
 import { inFull } from '../support/full.ts';
-import { eventually, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -57,13 +58,21 @@ it('starts all, none, or those that ran', inFull, async () => {
     );
     return states.map(({ nodes }) => nodes[0]?.pid != null);
   };
-  await during(dir, {}, () => eventually(async () => expect(await runs()).toEqual([true, false])));
+  await during(dir, {}, () =>
+    until(
+      'only the first cluster runs',
+      passes(async () => expect(await runs()).toEqual([true, false])),
+    ),
+  );
   // One that is stopped with the app is started with it; by another setting it is not.
   await during(dir, { startClusters: 'none' }, async () =>
     expect(await runs()).toEqual([false, false]),
   );
   await during(dir, { startClusters: 'all' }, () =>
-    eventually(async () => expect(await runs()).toEqual([true, true])),
+    until(
+      'both clusters run',
+      passes(async () => expect(await runs()).toEqual([true, true])),
+    ),
   );
 });
 
@@ -79,9 +88,12 @@ it('opens the browser with an address that is worth nothing afterwards', async (
   const app = raftdeck(['serve', '--data-dir', dataDir], env);
   const printed = /http:\S+/.exec(await app.firstLine())?.[0] ?? '';
   let url = '';
-  await eventually(async () => {
-    url = (await readFile(opened, 'utf8')).trim();
-  });
+  await until(
+    'the browser is opened',
+    passes(async () => {
+      url = (await readFile(opened, 'utf8')).trim();
+    }),
+  );
   const statuses = [];
   for (const address of [url, url, printed, printed]) statuses.push((await fetch(address)).status);
   expect(statuses).toEqual([200, 401, 200, 200]);

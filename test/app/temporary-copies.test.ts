@@ -5,16 +5,18 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../src-main/base/logger.ts';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
+import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { type ContractClient, clientOf } from '../../src-main/hosts/control/client.ts';
 import { ControlServer } from '../../src-main/hosts/control/server.ts';
-import { hasEtcd, TestEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import type { App } from '../../src-main/services/app/app.ts';
 import { openApp } from '../../src-main/services/testing/client.ts';
-import { eventually, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { startMember, type TestMember } from '../support/cluster.ts';
+import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 const SECRET = 'correct-horse-battery';
 
-let etcd: TestEtcd;
+let etcd: TestMember;
 let home: string;
 let dataDir: string;
 let app: App;
@@ -54,7 +56,10 @@ async function killImport(...flags: string[]): Promise<void> {
   const writer = await open(pipe, 'r+');
   await writer.write(newFile());
   const command = raftdeck(['keys', 'import', pipe, '--data-dir', dataDir, ...flags]);
-  await eventually(() => copies() !== '' || command.process.exitCode !== null);
+  await until(
+    'a copy exists',
+    passes(() => copies() !== '' || command.process.exitCode !== null),
+  );
   command.process.kill('SIGKILL');
   expect(await command.exit).toMatchObject({ signal: 'SIGKILL' });
   await writer.close();
@@ -63,7 +68,7 @@ async function killImport(...flags: string[]): Promise<void> {
 describe.skipIf(!hasEtcd)('no copy of an imported file remains', () => {
   beforeAll(async () => {
     requireBuild();
-    etcd = await TestEtcd.start();
+    etcd = await startMember('etcd');
   });
   afterAll(() => etcd?.dispose());
   beforeEach(async () => {
@@ -148,7 +153,10 @@ describe.skipIf(!hasEtcd)('no copy of an imported file remains', () => {
           throwAway: true,
         };
         clusterId = (await client.call('clusters.createLocal', cluster)).id;
-        await eventually(() => client.call('keys.bounds', { clusterId }));
+        await until(
+          'the cluster serves',
+          passes(() => client.call('keys.bounds', { clusterId })),
+        );
         await runImport();
       },
     ],

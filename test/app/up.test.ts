@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ETCD_RELEASE } from '../../src-main/base/etcd-release.ts';
+import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { PutRequest, RangeRequest } from '../../src-main/proto/etcd/rpc.ts';
 import { KVClient, MaintenanceClient } from '../../src-main/remote/clients.ts';
 import { processInfo } from '../../src-main/supervisor/process-info.ts';
 import { inFull } from '../support/full.ts';
-import { eventually, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+import { type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
 
@@ -116,14 +117,21 @@ describe('raftdeck up', () => {
     const [victim, other] = cluster.summary.nodes;
     if (victim === undefined || other === undefined) throw new Error('three nodes');
     process.kill(victim.pid, 'SIGKILL');
-    await eventually(() => put(other.clientUrl, 'k', 'while it was down'));
-    await eventually(async () => {
-      const pid = await pidFromFile(dir, victim.name);
-      expect(pid).not.toBe(victim.pid);
-      expect(await isAlive(pid)).toBe(true);
-    });
-    await eventually(async () =>
-      expect(await get(victim.clientUrl, 'k')).toBe('while it was down'),
+    await until(
+      'a write succeeds',
+      passes(() => put(other.clientUrl, 'k', 'while it was down')),
+    );
+    await until(
+      'the node is restarted',
+      passes(async () => {
+        const pid = await pidFromFile(dir, victim.name);
+        expect(pid).not.toBe(victim.pid);
+        expect(await isAlive(pid)).toBe(true);
+      }),
+    );
+    await until(
+      'the node catches up',
+      passes(async () => expect(await get(victim.clientUrl, 'k')).toBe('while it was down')),
     );
     expect(cluster.stderr()).toContain(`node ${victim.name} killed by SIGKILL; starting it again`);
     const restarted = await pidFromFile(dir, victim.name);
@@ -209,7 +217,10 @@ describe('raftdeck up', () => {
 
   it('prints a table and an export line for people', async () => {
     const cluster = raftdeck(['up', '--nodes', '1', '--data-dir', await tempDir()]);
-    await eventually(() => expect(cluster.stdout()).toContain('Ctrl-C'));
+    await until(
+      'the banner is printed',
+      passes(() => expect(cluster.stdout()).toContain('Ctrl-C')),
+    );
     expect(cluster.stdout()).toMatch(/n1 +http:\/\/127\.0\.0\.1:\d+ .*leader, term \d+/);
     expect(cluster.stdout()).toMatch(/^export ETCDCTL_ENDPOINTS=http:\/\/127\.0\.0\.1:\d+$/m);
     cluster.process.kill('SIGTERM');

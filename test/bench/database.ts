@@ -1,7 +1,7 @@
 /** Our node on a PostgreSQL, beside kine on the same one and a node that keeps its keys itself. */
 import { totalmem } from 'node:os';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { Connections, type Statement } from '../../src-main/node/database/connections.ts';
-import { eventually } from '../../src-main/remote/testing/server.ts';
 import { ensureKine } from '../support/kine.mjs';
 import { TestPostgres } from '../support/postgres.ts';
 import { FOLDER_KEYS } from './client/messages.ts';
@@ -116,7 +116,7 @@ class Databases {
     for (const name of this.#names) {
       // The connections of a node that was killed are there for a moment.
       const drop = () => run(this.#url, { text: `DROP DATABASE ${name}` }).then(() => true);
-      await eventually(() => drop().catch(() => undefined), `${name} can be dropped`);
+      await until(`${name} can be dropped`, () => drop().catch(() => undefined));
     }
   }
 

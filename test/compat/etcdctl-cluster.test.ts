@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { type AlarmResponse, AlarmType } from '../../src-main/proto/etcd/rpc.ts';
-import { onPath, type TestMember, until } from '../support/cluster.ts';
+import { onPath, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type CtlResult, EtcdctlSession, etcdctl, etcdctlJson } from './support/etcdctl.ts';

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import {
   type Engine,
   etcdctl,
@@ -6,7 +7,6 @@ import {
   type Ran,
   TestCluster,
   type TestMember,
-  until,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { etcdWanted, raftdeckWanted } from './support/compat.ts';

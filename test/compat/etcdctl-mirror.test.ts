@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Engine, onPath, startMember, type TestMember, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { type Engine, onPath, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { etcdWanted } from './support/compat.ts';
 import { EtcdctlSession } from './support/etcdctl.ts';

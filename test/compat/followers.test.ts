@@ -1,6 +1,7 @@
 /** What somebody sees who talks to a follower, right after a change by way of the leader. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { TestCluster, type TestMember, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { call, failure, type GrpcClients, WatchCall } from './support/grpc.ts';
 import { bytes } from './support/ops.ts';
 
@@ -8,7 +9,7 @@ let cluster: TestCluster;
 let leader: GrpcClients;
 let follower: GrpcClients;
 beforeAll(async () => {
-  cluster = await TestCluster.start({ count: 3 });
+  cluster = await TestCluster.start({ count: 3, fastElections: true });
   const leads = await cluster.leader();
   leader = leads.clients;
   follower = (cluster.others(leads)[0] as TestMember).clients;

@@ -1,6 +1,7 @@
 import { type ServiceError, status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
 import { closedEndpoint } from '../../src-main/base/testing/free-ports.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type {
   Member,
   MemberAddResponse,
@@ -10,7 +11,7 @@ import type {
   MemberUpdateResponse,
   MoveLeaderResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
-import { type TestMember, until } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, failure, type GrpcClients, withClients } from './support/grpc.ts';
 

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import {
   AlarmRequest,
   type AlarmResponse,
@@ -10,7 +11,6 @@ import {
   type MoveLeaderResponse,
   type StatusResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
-import { until } from '../support/cluster.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';

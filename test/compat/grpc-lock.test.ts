@@ -1,7 +1,8 @@
 import { status } from '@grpc/grpc-js';
 import { expect } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type { LeaseTimeToLiveResponse, StatusResponse } from '../../src-main/proto/etcd/rpc.ts';
-import { type TestMember, until } from '../support/cluster.ts';
+import type { TestMember } from '../support/cluster.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type ConcurrencyClients, withConcurrency } from './support/concurrency.ts';
 import { call, failure, ranOutOfTime } from './support/grpc.ts';

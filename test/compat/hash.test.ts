@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { HashRequest, RequestOp } from '../../src-main/proto/etcd/rpc.ts';
-import { TestCluster, until } from '../support/cluster.ts';
+import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, failure, type GrpcClients, withClients } from './support/grpc.ts';

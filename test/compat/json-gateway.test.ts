@@ -1,8 +1,9 @@
 /** gRPC's methods as JSON over HTTP: the same requests to ours and to real etcds, answer by answer. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { HTTP_ROUTES } from '../../src-main/proto/etcd/http.ts';
-import { ETCD, hasEtcd, TestEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { ETCD, hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import type { Command } from '../../src-main/remote/testing/server.ts';
+import { startMember, type TestMember } from '../support/cluster.ts';
 import { builtEtcd } from '../support/etcd-versions.mjs';
 import { inFull } from '../support/full.ts';
 import { NODE_MAIN } from '../support/tools.ts';
@@ -182,10 +183,10 @@ const STEP_TIMEOUT_MS = 10_000;
 
 /** One server, and the tokens of its users. */
 class Target {
-  readonly etcd: TestEtcd;
+  readonly etcd: TestMember;
   readonly #tokens = new Map<string, string>();
 
-  constructor(etcd: TestEtcd) {
+  constructor(etcd: TestMember) {
     this.etcd = etcd;
   }
 
@@ -249,7 +250,7 @@ function masked(text: string): unknown {
   });
 }
 
-const start = async (command: Command) => new Target(await TestEtcd.start({ command }));
+const start = async (command: Command) => new Target(await startMember('etcd', [], { command }));
 
 test('there is a request for every route', () => {
   const asked = new Set(STEPS.map(({ path }) => path));

@@ -1,10 +1,10 @@
 /** A real API server of Kubernetes on one of our nodes. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
-import { TestCluster, until } from '../support/cluster.ts';
+import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres } from '../support/postgres.ts';
-import { NODE_MAIN } from '../support/tools.ts';
 
 const MAPS = '/api/v1/namespaces/default/configmaps';
 const COUNT = 30;
@@ -16,7 +16,7 @@ interface MapList {
 describe.skipIf(!hasKubernetes)('Kubernetes', inFull, () => {
   let kubernetes: TestKubernetes;
   beforeAll(async () => {
-    kubernetes = await TestKubernetes.start({ command: [process.execPath, NODE_MAIN] });
+    kubernetes = await TestKubernetes.start({ engine: 'raftdeck' });
   });
   afterAll(() => kubernetes?.dispose());
   defineTests(() => kubernetes);

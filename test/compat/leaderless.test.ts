@@ -1,7 +1,8 @@
 import { Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type { LeaseKeepAliveResponse } from '../../src-main/proto/etcd/rpc.ts';
-import { type Engine, TestCluster, until } from '../support/cluster.ts';
+import { type Engine, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { etcdWanted, raftdeckWanted } from './support/compat.ts';
 import { failure, type GrpcClients, type GrpcFailure, WatchCall } from './support/grpc.ts';
@@ -57,7 +58,7 @@ function putFailure(clients: GrpcClients, metadata: Record<string, string>): Pro
 
 /** What the clients of a member see that is alone after the two others were killed. */
 async function withoutQuorum(kind: Engine): Promise<unknown> {
-  const cluster = await TestCluster.start({ engine: kind, count: 3 });
+  const cluster = await TestCluster.start({ engine: kind, count: 3, fastElections: true });
   try {
     const alone = cluster.at(0);
     const others = cluster.others(alone);

@@ -2,20 +2,14 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import {
   LeaseTimeToLiveRequest,
   RequestOp,
   SnapshotRequest,
   type SnapshotResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
-import {
-  onPath,
-  removeDir,
-  startMember,
-  type TestMember,
-  tempDir,
-  until,
-} from '../support/cluster.ts';
+import { onPath, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { call, failure, type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';

@@ -1,6 +1,7 @@
 /** The v2 API of several members at once. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TestCluster, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeckWanted } from './support/compat.ts';
 import { V2Client } from './support/v2.ts';
@@ -14,7 +15,7 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
   let cluster: TestCluster;
   let clients: V2Client[];
   beforeAll(async () => {
-    cluster = await TestCluster.start({ count: 3, flags: ['--enable-v2'] });
+    cluster = await TestCluster.start({ count: 3, fastElections: true, flags: ['--enable-v2'] });
     clients = cluster.members.map((member) => new V2Client(member));
   });
   afterAll(() => cluster.dispose());

@@ -2,7 +2,8 @@
 import { execFile } from 'node:child_process';
 import { it } from 'vitest';
 import { seededRandom } from '../../src-main/base/prng.ts';
-import { onPath, type TestMember, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { onPath, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { runOverV2, V2_PYTHON } from './support/python.ts';

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
-import { type Engine, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import type { Engine } from '../support/cluster.ts';
 import { compatSuite } from './support/compat.ts';
 import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';

@@ -1,14 +1,14 @@
 import { rm } from 'node:fs/promises';
-import { hasEtcd, TestEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { etcdctl } from '../support/cluster.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
 test.describe('a connection belongs to one cluster', () => {
   test.skip(!hasEtcd, 'etcd is not installed');
-  let own: TestEtcd;
-  let other: TestEtcd;
+  let own: TestMember;
+  let other: TestMember;
   test.beforeAll(async () => {
-    [own, other] = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    [own, other] = await Promise.all([startMember('etcd'), startMember('etcd')]);
     etcdctl([own.address], 'put', '/former', 'x');
   });
   test.afterAll(() => Promise.all([own.dispose(), other.dispose()]));

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { freeBasePort, RAFTDECK } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { hasEtcd } from './etcd.ts';
 import { endpoints, expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
 if (!hasEtcd) console.warn('SKIPPED: a local cluster of etcd. It is not on PATH.');

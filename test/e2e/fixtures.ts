@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { test as base, expect, type Page } from '@playwright/test';
 import { Etcd3 } from 'etcd3';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
-import { ROOT, removeDir, tempDir } from '../support/cluster.ts';
+import { ROOT, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { Etcd, hasEtcd } from './etcd.ts';
 import { launchApp, type RunningApp } from './hosts.ts';
 import { SharedApp } from './shared-app.ts';
 
@@ -24,7 +24,7 @@ interface Target {
   nodes: string[];
   client: TestClient;
   /** Where it is a remote one. */
-  etcd?: Etcd;
+  etcd?: TestMember;
 }
 
 interface Fixtures {
@@ -87,9 +87,9 @@ export const test = base.extend<Fixtures, { shared: SharedApp }>({
     expect(problems).toEqual([]);
   },
   target: async ({ page, where }, use) => {
-    const etcd = where === 'a remote etcd' ? await Etcd.start() : undefined;
-    if (etcd !== undefined) await addRemote(page, etcd.endpoint);
-    const nodes = etcd === undefined ? await endpoints(page) : [etcd.endpoint];
+    const etcd = where === 'a remote etcd' ? await startMember('etcd') : undefined;
+    if (etcd !== undefined) await addRemote(page, etcd.address);
+    const nodes = etcd === undefined ? await endpoints(page) : [etcd.address];
     const client = new TestClient(`http://${nodes[0]}`);
     await use({ nodes, client, ...(etcd && { etcd }) });
     client.close();

@@ -1,5 +1,5 @@
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl } from '../support/cluster.ts';
-import { hasEtcd } from './etcd.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from './fixtures.ts';
 
 const KEYS = 150;

@@ -63,7 +63,7 @@ onEachKind('odd keys of', () => {
       await page.getByTestId('cluster-menu').click();
       await page.getByTestId('menu-start').click();
     } else {
-      await etcd.run();
+      await etcd.start();
     }
     await healthy(page);
     await expect(page.getByTestId('value-pane')).toContainText('value', { timeout: 30_000 });

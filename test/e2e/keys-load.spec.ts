@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
 import type { Page } from '@playwright/test';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { inFull } from '../support/full.ts';
-import { hasEtcd } from './etcd.ts';
 import { expect, ownApp, putMany, test } from './fixtures.ts';
 import { FREEZE_MS, type Task, tell, traceTasks } from './page-tasks.ts';
 

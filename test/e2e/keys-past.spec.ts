@@ -1,7 +1,7 @@
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
-import { hasEtcd } from './etcd.ts';
 import { expect, goTo, runCode, screenshots, test } from './fixtures.ts';
 
 /** As the page writes numbers. */

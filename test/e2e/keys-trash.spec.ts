@@ -1,6 +1,6 @@
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { hasEtcd } from './etcd.ts';
 import { copied, expect, goTo, inShell, screenshots, test } from './fixtures.ts';
 
 test.describe('deleted keys', () => {

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { etcdctl } from '../support/cluster.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
-import { EtcdCluster, hasEtcd } from './etcd.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
 const row = (page: Page, name: string) =>
@@ -114,36 +114,47 @@ test('what would break the quorum is refused unless insisted on', inFull, async 
 
 test.describe('a remote etcd of three members', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
-  let etcd: EtcdCluster;
+  let etcd: TestCluster;
+  let added: TestMember;
   test.beforeAll(async () => {
-    etcd = await EtcdCluster.start(3);
+    etcd = await TestCluster.start({ engine: 'etcd', count: 3 });
+    added = (await TestCluster.prepare({ engine: 'etcd' })).at(0);
   });
-  test.afterAll(() => etcd.dispose());
+  test.afterAll(() => Promise.all([etcd.dispose(), added.dispose()]));
 
   test('adds, promotes, moves the leader and removes', async ({ page }) => {
-    await addRemote(page, [0, 1, 2].map((i) => etcd.client(i)).join(','));
+    await addRemote(page, etcd.endpoints.join(','));
     await goTo(page, 'members');
     await page.getByTestId('member-add').click();
-    await page.getByTestId('member-name').fill('far3');
-    await page.getByTestId('member-urls').fill(etcd.peer(3));
-    await expect(page.getByTestId('member-start-command')).toContainText(`far3=${etcd.peer(3)}`);
+    await page.getByTestId('member-name').fill('m3');
+    await page.getByTestId('member-urls').fill(added.peerUrl);
+    await expect(page.getByTestId('member-start-command')).toContainText(`m3=${added.peerUrl}`);
     await screenshots(page, 'members-add-remote');
     await submit(page);
     await expect(page.getByTestId('member-row')).toHaveCount(4);
-    etcd.run(3, 4, 'existing');
-    await expect(row(page, 'far3')).toHaveAttribute('data-role', 'learner', { timeout: 30_000 });
-    await promote(page, 'far3');
-    await expect.poll(() => members(etcd.client(0))).toMatchObject({ far3: false });
-    await act(page, 'far3', /Change peer URLs/);
+    const peers = [
+      ...etcd.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`),
+      `m3=${added.peerUrl}`,
+    ];
+    added.run(
+      '--name=m3',
+      `--initial-cluster=${peers}`,
+      '--initial-cluster-state=existing',
+      '--election-timeout=2000',
+    );
+    await expect(row(page, 'm3')).toHaveAttribute('data-role', 'learner', { timeout: 30_000 });
+    await promote(page, 'm3');
+    await expect.poll(() => members(etcd.at(0).address)).toMatchObject({ m3: false });
+    await act(page, 'm3', /Change peer URLs/);
     await expect(page.getByTestId('member-submit')).toBeDisabled();
-    await page.getByTestId('member-urls').fill(etcd.peer(3).replace('127.0.0.1', 'localhost'));
+    await page.getByTestId('member-urls').fill(added.peerUrl.replace('127.0.0.1', 'localhost'));
     await submit(page);
-    await expect(row(page, 'far3')).toContainText('http://localhost:');
-    await act(page, 'far3', /Make leader/);
+    await expect(row(page, 'm3')).toContainText('http://localhost:');
+    await act(page, 'm3', /Make leader/);
     await submit(page);
-    await expect(row(page, 'far3')).toHaveAttribute('data-role', 'leader');
-    await act(page, 'far0', /Remove/);
+    await expect(row(page, 'm3')).toHaveAttribute('data-role', 'leader');
+    await act(page, 'm0', /Remove/);
     await submit(page);
-    expect(Object.keys(members(etcd.client(1))).sort()).toEqual(['far1', 'far2', 'far3']);
+    expect(Object.keys(members(etcd.at(1).address)).sort()).toEqual(['m1', 'm2', 'm3']);
   });
 });

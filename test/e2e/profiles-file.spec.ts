@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { Etcd, hasEtcd } from './etcd.ts';
 import { addRemote, expect, healthy, screenshots, test } from './fixtures.ts';
 import { savedBy } from './saved.ts';
 
@@ -11,16 +12,14 @@ test(
   inFull,
   async ({ page }) => {
     test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
-    const etcd = await Etcd.start();
+    const etcd = await startMember('etcd');
     try {
       await healthy(page);
-      await addRemote(page, etcd.endpoint);
+      await addRemote(page, etcd.address);
       await page.getByTestId('add-cluster').click();
       const { path } = await savedBy(page, () => page.getByTestId('profiles-export').click());
       const file = JSON.parse(readFileSync(path, 'utf8'));
-      expect(file.clusters).toMatchObject([
-        { name: 'far', endpoints: [`http://${etcd.endpoint}`] },
-      ]);
+      expect(file.clusters).toMatchObject([{ name: 'far', endpoints: [`http://${etcd.address}`] }]);
       await screenshots(page, 'profiles-file');
 
       await page.getByTestId('profiles-file').setInputFiles(path);
@@ -30,7 +29,7 @@ test(
 
       await page.getByTestId('add-cluster').click();
       const tls = { skipVerify: true };
-      const clusters = [{ name: 'open', endpoints: [`https://${etcd.endpoint}`], tls }];
+      const clusters = [{ name: 'open', endpoints: [`https://${etcd.address}`], tls }];
       const buffer = Buffer.from(JSON.stringify({ ...file, clusters }));
       const unverified = { name: 'open.json', mimeType: 'application/json', buffer };
       await page.getByTestId('profiles-file').setInputFiles(unverified);

@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasOpenssl } from '../../src-main/remote/testing/certificates.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
 import { inFull } from '../support/full.ts';
-import { hasEtcd } from './etcd.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
 test.describe('a remote cluster behind TLS and a password', () => {

@@ -1,6 +1,7 @@
 import type { Page } from '@playwright/test';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { EtcdCluster, hasEtcd } from './etcd.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
 const members = (page: Page, role: string) =>
@@ -262,16 +263,16 @@ test(
 
 test.describe('a remote etcd of three members', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
-  let etcd: EtcdCluster;
+  let etcd: TestCluster;
   test.beforeAll(async () => {
-    etcd = await EtcdCluster.start(3);
+    etcd = await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true });
   });
   test.afterAll(() => etcd.dispose());
 
   test('shows what Status and /metrics give, says what is missing, and sees a leader fall', async ({
     page,
   }) => {
-    await addRemote(page, [0, 1, 2].map((i) => etcd.client(i)).join(','));
+    await addRemote(page, etcd.endpoints.join(','));
     await goTo(page, 'raft');
     await expect(page.getByTestId('raft-status-only')).toContainText(
       'by Raftdeck’s own nodes alone',
@@ -281,11 +282,11 @@ test.describe('a remote etcd of three members', inFull, () => {
     const metrics = page.getByTestId(`metrics-${leader}`);
     // Its log is synced, and it measures the way to both others.
     await expect(metrics).toContainText(/\d ms/);
-    for (const name of ['far0', 'far1', 'far2'].filter((one) => one !== leader)) {
+    for (const name of ['m0', 'm1', 'm2'].filter((one) => one !== leader)) {
       await expect(metrics).toContainText(new RegExp(`${name} [\\d.]+ m?s`), { timeout: 60_000 });
     }
     await screenshots(page, 'raft-remote');
-    etcd.kill(Number(leader.replace('far', '')));
+    await etcd.at(Number(leader.slice(1))).kill();
     await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-source', 'none');
     const next = await leaderOf(page);
     expect(next).not.toBe(leader);

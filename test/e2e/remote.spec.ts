@@ -1,13 +1,13 @@
-import { etcdctl, freeBasePort } from '../support/cluster.ts';
-import { Etcd, hasEtcd } from './etcd.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { etcdctl, freeBasePort, startMember, type TestMember } from '../support/cluster.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
 test.describe('a remote etcd', () => {
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
-  let etcd: Etcd;
+  let etcd: TestMember;
   test.beforeAll(async () => {
-    etcd = await Etcd.start();
-    etcdctl([etcd.endpoint], 'put', '/far/key', 'away');
+    etcd = await startMember('etcd');
+    etcdctl([etcd.address], 'put', '/far/key', 'away');
   });
   test.afterAll(() => etcd.dispose());
 
@@ -25,7 +25,7 @@ test.describe('a remote etcd', () => {
     await page.getByTestId('connect-paste').press('Enter');
     await expect(result.getByRole('heading')).toBeInViewport({ ratio: 1 });
     await page.setViewportSize({ width: 1280, height: 800 });
-    await page.getByTestId('connect-paste').fill(`etcdctl --endpoints=${etcd.endpoint} get /far`);
+    await page.getByTestId('connect-paste').fill(`etcdctl --endpoints=${etcd.address} get /far`);
     await expect(page.getByTestId('connect-page')).toContainText('Found: 1 address.');
     await page.getByTestId('connect-try').click();
     await expect(result).toContainText('etcd 3.');
@@ -39,7 +39,7 @@ test.describe('a remote etcd', () => {
     await page.getByTestId('watch-key').fill('/far/');
     await page.getByTestId('watch-start').click();
     await expect(page.getByTestId('watch-status')).toBeVisible();
-    etcdctl([etcd.endpoint], 'put', '/far/other', 'seen');
+    etcdctl([etcd.address], 'put', '/far/other', 'seen');
     await expect(page.getByTestId('watch-event').filter({ hasText: '/far/other' })).toHaveCount(1);
     await goTo(page, 'storage');
     await expect(page.getByTestId('storage-quota')).toBeVisible();
@@ -47,7 +47,7 @@ test.describe('a remote etcd', () => {
     await expect(page.getByTestId('leases-empty')).toBeVisible();
     // What etcd's Status does not tell is said, not left out.
     await goTo(page, 'raft');
-    await expect(page.getByTestId('raft-far')).toHaveAttribute('data-source', 'status');
+    await expect(page.getByTestId('raft-m0')).toHaveAttribute('data-source', 'status');
     await expect(page.getByTestId('raft-status-only')).toBeVisible();
     await expect(page.getByTestId('open-lab')).toHaveCount(0);
     await screenshots(page, 'raft-remote');

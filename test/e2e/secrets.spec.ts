@@ -1,9 +1,9 @@
 import { connectToApp } from '../../src-main/hosts/control/client.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { enableAuth } from '../../src-main/remote/testing/etcdctl.ts';
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
-import { hasEtcd } from './etcd.ts';
 import { expect, healthy, ownApp, test } from './fixtures.ts';
 import { launchApp } from './hosts.ts';
 

@@ -1,10 +1,10 @@
 /** Whoever is far away: 200 ms there and back, and 1 Mbit/s. The figures are in docs/remote-clusters.md. */
 import { setTimeout as after } from 'node:timers/promises';
-import { TestEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { SlowLink } from '../../src-main/remote/testing/slow-link.ts';
 import { TestClient } from '../support/client.ts';
+import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { hasEtcd } from './etcd.ts';
 import { addRemote, expect, goTo, ownApp, putMany, test } from './fixtures.ts';
 import { hide } from './hosts.ts';
 
@@ -18,7 +18,10 @@ const STARTED = /^grpc_server_started_total\{.*\} (\S+)$/gm;
 const MINUTE_MS = 60_000;
 
 /** As the members count them. */
-async function requestsPerMinute(members: readonly TestEtcd[], withinMs: number): Promise<number> {
+async function requestsPerMinute(
+  members: readonly TestMember[],
+  withinMs: number,
+): Promise<number> {
   const count = async () => {
     let all = 0;
     for (const { clientUrl } of members) {
@@ -35,11 +38,13 @@ async function requestsPerMinute(members: readonly TestEtcd[], withinMs: number)
 test.describe('over a slow link', () => {
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
   const links: SlowLink[] = [];
-  let members: TestEtcd[] = [];
+  let members: TestMember[] = [];
 
   test.beforeAll(async () => {
     for (let i = 0; i < 3; i++) links.push(await SlowLink.open(LINK));
-    members = await TestEtcd.startCluster(3, { advertise: (i) => links[i]?.url ?? '' });
+    members = (
+      await TestCluster.start({ engine: 'etcd', count: 3, advertise: (i) => links[i]?.url ?? '' })
+    ).members;
     for (const [i, link] of links.entries()) link.leadsTo(members[i]?.clientUrl ?? '');
     const client = new TestClient(members[0]?.clientUrl ?? '');
     await putMany(client, 5_000, (i) => [`/app/${i}`, 'x'.repeat(300)]);

@@ -1,16 +1,17 @@
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { hasSshd, startSshd, type TestSshd } from '../../src-main/remote/testing/sshd.ts';
+import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
-import { Etcd, hasEtcd } from './etcd.ts';
 import { expect, healthy, ownApp, screenshots, test } from './fixtures.ts';
 
 test.describe('a cluster behind a host with SSH', { tag: [inFull.tag, ownApp.tag] }, () => {
   test.skip(!hasEtcd || !hasSshd, 'etcd or sshd is not there');
-  let etcd: Etcd;
+  let etcd: TestMember;
   let sshd: TestSshd;
   const { PATH } = process.env;
   test.beforeAll(async () => {
-    [etcd, sshd] = await Promise.all([Etcd.start(), startSshd()]);
+    [etcd, sshd] = await Promise.all([startMember('etcd'), startSshd()]);
     process.env.PATH = sshd.path;
   });
   test.afterAll(async () => {
@@ -21,7 +22,7 @@ test.describe('a cluster behind a host with SSH', { tag: [inFull.tag, ownApp.tag
   test('is reached after the questions of ssh', async ({ page }) => {
     await page.getByTestId('add-cluster').click();
     await page.getByTestId('remote-connect').click();
-    await page.getByTestId('connect-addresses').fill(etcd.endpoint);
+    await page.getByTestId('connect-addresses').fill(etcd.address);
     await page.getByTestId('connect-reach').getByRole('radio', { name: 'Through SSH' }).click();
     await page.getByTestId('connect-ssh').fill('locked');
     await page.getByTestId('connect-ssh').press('Enter');

@@ -1,11 +1,11 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
-import { etcdctl, onPath } from '../support/cluster.ts';
+import { etcdctl, onPath, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
-import { Etcd, hasEtcd } from './etcd.ts';
 import {
   addRemote,
   endpoints,
@@ -268,16 +268,16 @@ test('auto-compaction: set on a running cluster, node by node, and kept', {
 test.describe('a remote etcd that is full', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
   const quotaBytes = 16 * 1024 * 1024;
-  let etcd: Etcd;
+  let etcd: TestMember;
   test.beforeAll(async () => {
-    etcd = await Etcd.start(['--quota-backend-bytes', String(quotaBytes)]);
+    etcd = await startMember('etcd', ['--quota-backend-bytes', String(quotaBytes)]);
   });
   test.afterAll(() => etcd.dispose());
 
   test('is led out of NOSPACE step by step, each with its command', async ({ page }) => {
-    const client = new TestClient(`http://${etcd.endpoint}`);
+    const client = new TestClient(`http://${etcd.address}`);
     await fillUp(client);
-    await addRemote(page, etcd.endpoint, 'full', 'degraded');
+    await addRemote(page, etcd.address, 'full', 'degraded');
     await leadOut(page);
     await client.put('/blob', 'again');
     client.close();

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
-import { until } from '../support/cluster.ts';
 import { expectAccessible } from './a11y.ts';
 import {
   expect,
@@ -251,7 +251,7 @@ onEachKind('a watch on', () => {
       await etcd.kill();
       await expect(pane.getByTestId('watch-reconnecting')).toContainText('nothing is lost');
       await screenshots(page, 'watch-reconnecting');
-      await etcd.run();
+      await etcd.start();
     }
     const other = new TestClient(`http://${nodes.find((_, i) => i !== place)}`);
     // It may have led: a put to a dead leader fails, and nobody knows whether it took place.

@@ -1,13 +1,13 @@
 /** What is said of a cluster and its members, and what is done to them. */
 import { expect } from 'vitest';
 import { idToHex } from '../../src-main/base/bytes.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type { ClusterOverview, NodeView } from '../../src-main/contract/overview/overview.ts';
 import type { WatchItem } from '../../src-main/contract/watch/watch.ts';
 import { Access } from '../../src-main/remote/access.ts';
 import { EtcdConnection } from '../../src-main/remote/connection.ts';
-import type { TestEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { eventually } from '../../src-main/remote/testing/server.ts';
 import { bytes, text } from '../../src-main/services/testing/client.ts';
+import type { TestMember } from '../support/cluster.ts';
 import type { Check } from './checks.ts';
 import { below, ROOT, type Scene } from './scene.ts';
 import { copyData, restoreData } from './ways.ts';
@@ -39,9 +39,8 @@ async function tellsHealth(scene: Scene): Promise<void> {
   const isAsked = (overview: ClusterOverview) => reach.test(reachesOf(overview));
   await scene.client.overviewWhere(scene.clusterId, isAsked, `its members are ${reach}`);
   const stream = scene.open('cluster.overview', {});
-  const looks = await eventually(
-    () => (stream.items.length >= LOOKS ? stream.items : undefined),
-    'it was looked at several times',
+  const looks = await until('it was looked at several times', () =>
+    stream.items.length >= LOOKS ? stream.items : undefined,
   ).finally(stream.close);
   for (const look of looks) {
     expect(look).toMatchObject({ cluster: { health }, noLeaderSinceMs: null });
@@ -108,14 +107,14 @@ async function freesSpace(scene: Scene): Promise<void> {
     if (refusal !== null) {
       const said = () => defragment().then(String, ({ message }: Error) => message);
       // What stands between may still be looking for the member that was restarted.
-      await eventually(async () => refusal.test(await said()) || undefined, 'it is refused');
+      await until('it is refused', async () => refusal.test(await said()) || undefined);
       continue;
     }
     // The compaction is through at the member that was asked; another one may still be at it.
-    await eventually(async () => {
+    await until(`${node.name} is small`, async () => {
       await defragment();
       return ((await statusById(scene, node))?.dbSize ?? 4 * MIB) < 4 * MIB || undefined;
-    }, `${node.name} is small`);
+    });
   }
 }
 
@@ -137,14 +136,14 @@ const seenBy = ({ items }: Watch) =>
 /** Each watch is at another member where the app has several. */
 async function watchesOverRestart(scene: Scene): Promise<void> {
   const watches = scene.members.map(() => scene.open('watch.open', below('watched/')));
-  await eventually(() => watches.every(isOpen) || undefined, 'they are open');
+  await until('they are open', () => watches.every(isOpen));
   await scene.put('watched/a', 'before');
-  const [member] = scene.members as [TestEtcd];
+  const [member] = scene.members as [TestMember];
   await member.kill();
   await member.start();
   await putAgain(scene, 'watched/a', 'after');
   for (const watch of watches) {
-    await eventually(() => seenBy(watch).includes('after') || undefined, 'the watch goes on');
+    await until('the watch goes on', () => seenBy(watch).includes('after'));
     expect([...new Set(seenBy(watch))]).toEqual(['before', 'after']);
     expect(watch.ends).toEqual([]);
     watch.close();
@@ -158,16 +157,16 @@ async function testsConnection(scene: Scene): Promise<void> {
 }
 
 async function noticesRestore(scene: Scene): Promise<void> {
-  const [member] = scene.members as [TestEtcd];
+  const [member] = scene.members as [TestMember];
   await scene.put('life/a', 'first');
   await copyData(member);
   const begunAt = await putAgain(scene, 'life/a', 'lost');
   for (let i = 0; i < 20; i++) await scene.put('life/later', `${i}`);
   const watch = scene.open('watch.open', below('life/'));
-  await eventually(() => isOpen(watch) || undefined, 'the watch is open');
+  await until('the watch is open', () => isOpen(watch) || undefined);
   await restoreData(member);
   const isTold = () => watch.items.some(({ kind }) => kind === 'replaced') || undefined;
-  await eventually(isTold, 'the watch tells that the store is an older one');
+  await until('the watch tells that the store is an older one', isTold);
   expect(text((await scene.get('life/a'))?.value)).toBe('first');
   // The same revision again, of another value: an edit that was begun before must not replace it.
   expect(await scene.put('life/a', 'anew')).toBe(begunAt);
@@ -175,13 +174,13 @@ async function noticesRestore(scene: Scene): Promise<void> {
   const late = scene.call('keys.put', { key: bytes(`${ROOT}life/a`), value: bytes(''), ...edit });
   await expect(late).rejects.toMatchObject({ code: 'Conflict' });
   const goesOn = () => seenBy(watch).includes('anew') || undefined;
-  await eventually(goesOn, 'the watch tells what is written');
+  await until('the watch tells what is written', goesOn);
   watch.close();
 }
 
 /** After a restart the first calls may fail. */
 function putAgain(scene: Scene, key: string, value: string): Promise<number> {
-  return eventually(() => scene.put(key, value).catch(() => undefined), 'it writes again');
+  return until('it writes again', () => scene.put(key, value).catch(() => undefined));
 }
 
 async function tellsWhatIsRefused(scene: Scene): Promise<void> {
@@ -215,7 +214,7 @@ async function writesPastHanging(scene: Scene): Promise<void> {
   expect(failed).toBeLessThanOrEqual(1);
 }
 
-async function statusOf(member: TestEtcd, { access }: Scene) {
+async function statusOf(member: TestMember, { access }: Scene) {
   const connection = new EtcdConnection([member.clientUrl], { access: new Access(access) });
   try {
     return await connection.status(member.clientUrl, { timeoutMs: 3_000 }).catch(() => null);

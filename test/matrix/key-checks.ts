@@ -1,6 +1,6 @@
 /** What people do with keys and leases. */
 import { expect } from 'vitest';
-import { eventually } from '../../src-main/remote/testing/server.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { bytes, text } from '../../src-main/services/testing/client.ts';
 import type { Check } from './checks.ts';
 import { below, ROOT, type Scene } from './scene.ts';
@@ -142,7 +142,7 @@ async function looksThroughAll(scene: Scene): Promise<void> {
     const items = await scene.gather('keys.search', { ...where, ...what });
     return items.flatMap(({ hits }) => hits).length;
   };
-  await eventually(async () => (await found()) === count || undefined, 'all members have them');
+  await until('all members have them', async () => (await found()) === count);
   let isBusy = true;
   const write = async () => {
     for (let i = 0; isBusy; i++) await scene.put('newest', `${i}`);

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixEnd } from '../../src-main/base/bytes.ts';
 import { silentLogger } from '../../src-main/base/logger.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type { CallInput, CallName, CallOutput } from '../../src-main/contract/calls.ts';
 import type { ClusterOverview } from '../../src-main/contract/overview/overview.ts';
 import type { StreamInput, StreamItem, StreamName } from '../../src-main/contract/streams.ts';
-import type { TestEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { eventually } from '../../src-main/remote/testing/server.ts';
 import { type App, createApp } from '../../src-main/services/app/app.ts';
 import { bytes, TestClient, text } from '../../src-main/services/testing/client.ts';
+import type { TestMember } from '../support/cluster.ts';
 import type { Server } from './servers.ts';
 import { type Opened, WAYS, type Way, type WayName } from './ways.ts';
 
@@ -76,7 +76,7 @@ export class Scene {
     return WAYS[this.wayName];
   }
 
-  get members(): readonly TestEtcd[] {
+  get members(): readonly TestMember[] {
     return this.#parts.opened.members;
   }
 
@@ -91,7 +91,7 @@ export class Scene {
   /** Everything that a stream brings until it ends; throws what it failed with. */
   async gather<N extends StreamName>(name: N, input: Of<StreamInput<N>>): Promise<StreamItem<N>[]> {
     const stream = this.open(name, input);
-    await eventually(() => stream.ends.length > 0 || undefined, `${name} ends`, 30_000);
+    await until(`${name} ends`, () => stream.ends.length > 0, 30_000);
     if (stream.ends[0] !== undefined) throw stream.ends[0];
     return stream.items;
   }

@@ -2,10 +2,15 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
-import { type EtcdOptions, TestEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../src-main/remote/testing/etcdctl.ts';
 import { TestFront } from '../../src-main/remote/testing/front.ts';
 import { PeerProxy } from '../robustness/history/peer-proxy.ts';
+import {
+  addLearner,
+  type ClusterOptions,
+  TestCluster,
+  type TestMember,
+} from '../support/cluster.ts';
 import type { Server } from './servers.ts';
 
 export interface User {
@@ -14,7 +19,7 @@ export interface User {
 }
 
 export interface Opened {
-  members: TestEtcd[];
+  members: TestMember[];
   /** What the person types. */
   endpoints: string[];
   user?: User;
@@ -36,11 +41,13 @@ export interface Way {
 /** Slower than any answer of the leader, and well within a heartbeat's patience. */
 const LAG_MS = 30;
 
-const start = (server: Server, members: number, options: EtcdOptions = {}) =>
-  TestEtcd.startCluster(members, { command: server.command, ...options });
-const urls = (members: readonly TestEtcd[]) => members.map(({ clientUrl }) => clientUrl);
+async function start(server: Server, count: number, options: ClusterOptions = {}) {
+  const { command } = server;
+  return (await TestCluster.start({ engine: 'etcd', count, command, ...options })).members;
+}
+const urls = (members: readonly TestMember[]) => members.map(({ clientUrl }) => clientUrl);
 /** Members that say that they are where nobody listens. */
-async function startHidden(server: Server): Promise<TestEtcd[]> {
+async function startHidden(server: Server): Promise<TestMember[]> {
   const nowhere = await freePorts(3);
   return start(server, 3, { advertise: (i) => `http://127.0.0.1:${nowhere[i]}` });
 }
@@ -82,9 +89,9 @@ const asUser = (user: User) => async (server: Server) => {
 };
 
 async function learner(server: Server): Promise<Opened> {
-  const options = { command: server.command, args: ['--strict-reconfig-check=false'] };
+  const options = { command: server.command, flags: ['--strict-reconfig-check=false'] };
   const voters = await start(server, 2, options);
-  const members = [...voters, await TestEtcd.addLearner(voters, options)];
+  const members = [...voters, await addLearner(voters, options)];
   return { members, endpoints: urls(members) };
 }
 
@@ -92,7 +99,7 @@ async function learner(server: Server): Promise<Opened> {
 async function paused(server: Server): Promise<Opened> {
   const { members } = await direct(server);
   const leads = await Promise.all(members.map((member) => member.leads()));
-  const hangs = members[leads.indexOf(false)] as TestEtcd;
+  const hangs = members[leads.indexOf(false)] as TestMember;
   const others = members.filter((member) => member !== hangs);
   return {
     members: [...others, hangs],
@@ -136,13 +143,13 @@ async function single(server: Server): Promise<Opened> {
 }
 
 /** What a member had, to go back to. */
-export async function copyData(member: TestEtcd): Promise<void> {
+export async function copyData(member: TestMember): Promise<void> {
   await member.kill('SIGTERM');
   await cp(member.dataDir, join(member.dir, 'copy'), { recursive: true });
   await member.start();
 }
 
-export async function restoreData(member: TestEtcd): Promise<void> {
+export async function restoreData(member: TestMember): Promise<void> {
   await member.kill();
   await rm(member.dataDir, { recursive: true });
   await cp(join(member.dir, 'copy'), member.dataDir, { recursive: true });

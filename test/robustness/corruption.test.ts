@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { LmdbStateStore } from '../../src-main/node/storage/lmdb-store.ts';
-import { etcdctl, onPath, TestCluster, type TestMember, until } from '../support/cluster.ts';
+import { etcdctl, onPath, TestCluster, type TestMember } from '../support/cluster.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {
-  cluster = await TestCluster.prepare({ count: 3 });
+  cluster = await TestCluster.prepare({ count: 3, fastElections: true });
 });
 afterEach(() => cluster.dispose());
 

@@ -3,6 +3,7 @@ import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { DatabaseProxy } from '../../src-main/node/database/testing/proxy.ts';
 import {
   onPath,
@@ -12,7 +13,6 @@ import {
   TestCluster,
   type TestMember,
   tempDir,
-  until,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres, TestPostgres } from '../support/postgres.ts';

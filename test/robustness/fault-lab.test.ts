@@ -1,12 +1,13 @@
 import { status as grpcStatus } from '@grpc/grpc-js';
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import {
   DiskError,
   EventKind,
   ProgressState,
   Role,
 } from '../../src-main/proto/raftdeck/inspect.ts';
-import { runNode, TestCluster, until } from '../support/cluster.ts';
+import { runNode, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 const ALL = [0, 1, 2];
@@ -18,7 +19,7 @@ let ids: bigint[] = [];
 afterEach(() => cluster?.dispose());
 
 async function start(flags: string[]): Promise<{ leader: number; others: [number, number] }> {
-  cluster = await TestCluster.start({ count: 3, flags });
+  cluster = await TestCluster.start({ count: 3, fastElections: true, flags });
   const leader = await leaderOf();
   ids = await Promise.all(ALL.map(async (i) => (await inspect(i)).memberId));
   return { leader, others: ALL.filter((i) => i !== leader) as [number, number] };

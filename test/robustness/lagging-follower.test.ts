@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { TestCluster, type TestMember, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { TestCluster, type TestMember } from '../support/cluster.ts';
 
 let cluster: TestCluster;
 afterEach(() => cluster.dispose());

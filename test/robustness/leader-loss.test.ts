@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
-import { freeBasePort, removeDir, tempDir, type Up, until, up } from '../support/cluster.ts';
+import { freeBasePort, removeDir, tempDir, type Up, up } from '../support/cluster.ts';
 
 const dirs: string[] = [];
 const running: Up[] = [];

@@ -1,23 +1,18 @@
 import { join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type {
   LeaseKeepAliveResponse,
   LeaseTimeToLiveResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
 import { call, type GrpcClients } from '../compat/support/grpc.ts';
 import { bytes } from '../compat/support/ops.ts';
-import {
-  type ClusterOptions,
-  ROOT,
-  TestCluster,
-  type TestMember,
-  until,
-} from '../support/cluster.ts';
+import { type ClusterOptions, ROOT, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 /** A cluster for one test: most of their time goes by in waiting, so they run side by side. */
 async function start({ onTestFinished }: TestContext, options: ClusterOptions = {}) {
-  const cluster = await TestCluster.start({ count: 3, ...options });
+  const cluster = await TestCluster.start({ count: 3, fastElections: true, ...options });
   onTestFinished(() => cluster.dispose());
   return cluster;
 }

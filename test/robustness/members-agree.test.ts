@@ -1,8 +1,9 @@
 import { afterEach, expect, test } from 'vitest';
 import { seededRandom } from '../../src-main/base/prng.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { type GrpcClients, outcome, WatchCall } from '../compat/support/grpc.ts';
 import { bytes, del, get, nested, type Op, put, versionIs } from '../compat/support/ops.ts';
-import { TestCluster, until } from '../support/cluster.ts';
+import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 let cluster: TestCluster;

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { etcdctl, onPath, TestCluster, type TestMember, until } from '../support/cluster.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { etcdctl, onPath, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {
-  cluster = await TestCluster.prepare({ count: 5 });
+  cluster = await TestCluster.prepare({ count: 5, fastElections: true });
 });
 afterEach(() => cluster.dispose());
 

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../src-main/base/clock.ts';
 import { silentLogger } from '../../src-main/base/logger.ts';
 import { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import type { ConsistencyView } from '../../src-main/contract/raft/reads.ts';
 import type { ScenarioProgress } from '../../src-main/contract/raft/scenarios.ts';
 import { type App, createApp } from '../../src-main/services/app/app.ts';
@@ -16,7 +17,7 @@ import {
   type Launcher,
   type LaunchSpec,
 } from '../../src-main/supervisor/launcher.ts';
-import { NODE_MAIN, removeDir, tempDir, until } from '../support/cluster.ts';
+import { NODE_MAIN, removeDir, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 const QUOTA_BYTES = 32 * 1024 * 1024;

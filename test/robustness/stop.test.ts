@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { DEFAULT_STOP_DEADLINE_MS } from '../../src-main/supervisor/node-supervisor.ts';
-import { TestCluster, type TestMember, until } from '../support/cluster.ts';
+import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 let cluster: TestCluster;
@@ -44,7 +45,7 @@ test(
     // So long that an election by time-out could not be mistaken for a hand-over, on a busy machine neither.
     const electionMs = 10_000;
     const flags = ['--election-timeout', String(electionMs)];
-    cluster = await TestCluster.start({ count: 3, flags });
+    cluster = await TestCluster.start({ count: 3, fastElections: true, flags });
     for (let round = 0; round < 2; round++) {
       const leader = await cluster.leader();
       const others = cluster.others(leader);
@@ -83,7 +84,7 @@ test(
 );
 
 test('a follower stops at once, and what it was asked before is answered', async () => {
-  cluster = await TestCluster.start({ count: 3 });
+  cluster = await TestCluster.start({ count: 3, fastElections: true });
   const leader = await cluster.leader();
   const [follower] = cluster.others(leader) as [TestMember];
   const puts = Array.from({ length: 200 }, (_, i) => follower.client.put(`/last/${i}`, 'v'));
@@ -100,7 +101,7 @@ test('a follower stops at once, and what it was asked before is answered', async
 });
 
 test('a leader without anybody to hand over to still stops in time', async () => {
-  cluster = await TestCluster.start({ count: 3 });
+  cluster = await TestCluster.start({ count: 3, fastElections: true });
   const leader = await cluster.leader();
   for (const other of cluster.others(leader)) other.signal('SIGSTOP');
   const asked = performance.now();
@@ -110,7 +111,7 @@ test('a leader without anybody to hand over to still stops in time', async () =>
 });
 
 test('a second signal ends it at once', async () => {
-  cluster = await TestCluster.start({ count: 3 });
+  cluster = await TestCluster.start({ count: 3, fastElections: true });
   for (const second of ['SIGTERM', 'SIGINT'] as const) {
     const leader = await cluster.leader();
     await leader.client.put(second, 'v');

@@ -1,8 +1,9 @@
 import { status } from '@grpc/grpc-js';
 import { afterEach, expect, test } from 'vitest';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { ConcurrencyClients } from '../compat/support/concurrency.ts';
 import { failure } from '../compat/support/grpc.ts';
-import { startMember, TestCluster, type TestMember, until } from '../support/cluster.ts';
+import { startMember, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
 const closing: (() => unknown)[] = [];
@@ -12,7 +13,7 @@ afterEach(async () => {
 });
 
 async function startMembers() {
-  const cluster = await TestCluster.start({ count: 3 });
+  const cluster = await TestCluster.start({ count: 3, fastElections: true });
   closing.push(() => cluster.dispose());
   return { cluster, members: cluster.members.map(connect) };
 }

@@ -1,35 +1,31 @@
 /**
- * Real servers for tests, ours or etcd's, which nothing but the test starts, stops or kills:
+ * Starts real servers for tests, either Raftdeck nodes or etcd. Only the test starts, stops or kills them:
  *
- *     const cluster = await TestCluster.start({ count: 3, flags: ['--snapshot-count', '40'] });
+ *     const cluster = await TestCluster.start({ count: 3, fastElections: true });
  *     const leader = await cluster.leader();
  *     await leader.kill();
  *     await cluster.others(leader)[0]?.client.put('key', 'value');
  *     await leader.start();
  *     await cluster.dispose();
- *
- * What a member can do besides is in src-main/remote/testing/etcd.ts.
  */
-import {
-  ETCD,
-  type MemberSpec,
-  memberSpecs,
-  TestEtcd,
-} from '../../src-main/remote/testing/etcd.ts';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePorts } from '../../src-main/base/testing/free-ports.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { EtcdConnection } from '../../src-main/remote/connection.ts';
+import { ETCD } from '../../src-main/remote/testing/etcd.ts';
 import {
   type Command,
   type ServerOptions,
   TestServer,
 } from '../../src-main/remote/testing/server.ts';
-import { GrpcClients } from '../compat/support/grpc.ts';
-import { TestClient } from './client.ts';
+import { type Engine, TestMember } from './member.ts';
 import { sharedPostgres, type TestPostgres } from './postgres.ts';
-import { NODE_MAIN, until } from './tools.ts';
+import { NODE_MAIN } from './tools.ts';
 
 export * from './tools.ts';
-
-/** `database`: nodes of ours that keep their keys in a PostgreSQL. */
-export type Engine = 'raftdeck' | 'etcd' | 'database';
+export { type Engine, TestMember };
 
 const OURS: Command = [process.execPath, NODE_MAIN];
 const COMMANDS: Record<Engine, Command> = {
@@ -38,89 +34,92 @@ const COMMANDS: Record<Engine, Command> = {
   etcd: [ETCD, '--logger', 'zap'],
 };
 
-/** A node of ours with these flags and no others. */
+/** Runs a Raftdeck node with these flags and no others. */
 export const runNode = (flags: readonly string[], options?: ServerOptions) =>
   new TestServer(COMMANDS.raftdeck, flags, options);
 
-/** About members that keep their keys themselves. */
-const NOT_BESIDE_A_DATABASE = [
+/** A node that stores its keys in a database rejects these flags. */
+const RAFT_ONLY_FLAGS = [
   ...['data-dir', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster'],
 ];
 
-const LOGS = ['--log-level', 'info'];
-/** A lost leader is replaced within a second, and a lease may be as short. */
-const QUICK = ['--heartbeat-interval', '50', '--election-timeout', '500'];
-
 export interface ClusterOptions {
-  /** Ours if absent. */
+  /** Default: `raftdeck`. */
   engine?: Engine;
-  /** Members; one if absent. */
+  /** The number of members. Default: 1. */
   count?: number;
-  /** For every member, after those that name ports and folders: of a flag that comes twice the last one counts. */
-  flags?: readonly string[];
-  env?: NodeJS.ProcessEnv;
-  /** For the engine `database`: of its own, to be harmed. Else one that other tests use, too. */
+  /** For a test that waits for an election or needs short leases; see `electionTimeoutMs`. */
+  fastElections?: boolean;
+  /** Added last for every member. If a flag is repeated, the last value wins. */
+  flags?: readonly string[] | undefined;
+  env?: NodeJS.ProcessEnv | undefined;
+  /** For the engine `database`: a server that the test may break. Default: one that tests share. */
   postgres?: TestPostgres;
-  /** What runs one of our nodes in place of its own main file. */
+  /** Replaces the engine's program, for example with another etcd version (etcd-versions.mjs). */
+  command?: Command | undefined;
+  /** Replaces the main file of a Raftdeck node. */
   main?: string;
-  /** Where the other members are to reach the one that listens there, as through a link that can be cut. */
+  /** Returns the client URL that member `i` advertises, which may differ from the one it listens on. */
+  advertise?: (i: number, clientUrls: readonly string[]) => string;
+  /** Returns the URL at which the others reach a member, such as a link that can be cut. Called in member order. */
   advertisePeer?: (peerUrl: string) => Promise<string>;
 }
 
-/** One member, and clients of it alone. */
-export class TestMember extends TestEtcd {
-  readonly engine: Engine;
-  readonly client: TestClient;
-  #clients: GrpcClients | undefined;
-
-  constructor(spec: MemberSpec, engine: Engine) {
-    super(spec);
-    this.engine = engine;
-    this.client = new TestClient(this.clientUrl);
-  }
-
-  /** For whole requests. */
-  get clients(): GrpcClients {
-    this.#clients ??= new GrpcClients(this);
-    return this.#clients;
-  }
-
-  override async dispose(): Promise<void> {
-    this.client.close();
-    this.#clients?.close();
-    await super.dispose();
-  }
+/**
+ * A member that is starved of CPU for an election timeout starts an election in the middle of a test, so the default is
+ * long. That does not delay a new Raftdeck cluster, which campaigns as soon as a majority is connected, but etcd waits
+ * for a random part of the timeout. A cluster that cannot lose its leader gets a short timeout, because the minimum
+ * lease TTL is 1.5 election timeouts.
+ */
+function electionTimeoutMs(engine: Engine, count: number, fastElections: boolean): number {
+  if (count === 1 || engine === 'database') return 500;
+  if (engine === 'etcd') return fastElections ? 1_000 : 2_000;
+  return fastElections ? 500 : 5_000;
 }
 
 /** The members m0, m1, … of one cluster. */
 export class TestCluster {
-  readonly members: readonly TestMember[];
+  readonly members: TestMember[];
 
-  private constructor(members: readonly TestMember[]) {
+  private constructor(members: TestMember[]) {
     this.members = members;
   }
 
-  /** Starts none of them yet. */
+  /** Gives each member a folder and ports, but starts nothing. */
   static async prepare(options: ClusterOptions = {}): Promise<TestCluster> {
-    const { engine = 'raftdeck', count = 1, flags = [], main, env, advertisePeer } = options;
+    const { engine = 'raftdeck', count = 1, fastElections = false, main } = options;
     const { postgres = engine === 'database' ? await sharedPostgres() : undefined } = options;
-    const command = main === undefined ? COMMANDS[engine] : ([process.execPath, main] as const);
-    const args = [...LOGS, ...QUICK, ...flags];
-    const url = postgres?.database();
-    const specs = await memberSpecs(count, {
-      command,
-      args,
-      env: url === undefined ? env : { ...env, ETCD_DATABASE_URL: url },
-      advertisePeer,
+    const command =
+      options.command ?? (main === undefined ? COMMANDS[engine] : [process.execPath, main]);
+    const args = [
+      ...['--log-level', 'info', '--heartbeat-interval', '50'],
+      ...['--election-timeout', String(electionTimeoutMs(engine, count, fastElections))],
+      ...(options.flags ?? []),
+    ];
+    const env = { ...options.env, ...(postgres && { ETCD_DATABASE_URL: postgres.database() }) };
+    const urls = (await freePorts(2 * count)).map((port) => `http://127.0.0.1:${port}`);
+    const [clientUrls, peerUrls] = [urls.slice(0, count), urls.slice(count)];
+    const links: string[] = [];
+    for (const url of peerUrls) links.push((await options.advertisePeer?.(url)) ?? url);
+    const members = clientUrls.map(async (clientUrl, i) => {
+      const dir = await mkdtemp(join(tmpdir(), 'raftdeck-etcd-'));
+      const flags = {
+        name: `m${i}`,
+        'data-dir': join(dir, 'data'),
+        'listen-client-urls': clientUrl,
+        'advertise-client-urls': options.advertise?.(i, clientUrls) ?? clientUrl,
+        'listen-peer-urls': peerUrls[i] as string,
+        'initial-advertise-peer-urls': links[i] as string,
+        'initial-cluster': links.map((url, k) => `m${k}=${url}`).join(','),
+      };
+      const member = new TestMember({ engine, dir, command, flags, args, env });
+      for (const flag of engine === 'database' ? RAFT_ONLY_FLAGS : []) member.setFlag(flag, null);
+      return member;
     });
-    const members = specs.map((spec) => new TestMember(spec, engine));
-    for (const member of engine === 'database' ? members : []) {
-      for (const flag of NOT_BESIDE_A_DATABASE) member.setFlag(flag, null);
-    }
-    return new TestCluster(members);
+    return new TestCluster(await Promise.all(members));
   }
 
-  /** Answers once every member serves. */
+  /** Resolves once every member serves. */
   static async start(options: ClusterOptions = {}): Promise<TestCluster> {
     const cluster = await TestCluster.prepare(options);
     try {
@@ -146,19 +145,19 @@ export class TestCluster {
     return this.members.filter((member) => member !== than);
   }
 
-  /** Those that do not run, and waits until all serve. */
+  /** Starts the members that are down and waits until they serve. */
   async start(): Promise<void> {
     const down = this.members.filter(({ hasEnded }) => hasEnded);
     await Promise.all(down.map((member) => member.start()));
   }
 
-  /** SIGKILL to all at once. */
+  /** Sends SIGKILL to all members. */
   async kill(): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()));
   }
 
-  /** The member that says that it leads, once one does; of several the one with the highest term. */
-  leader(among = this.members, timeoutMs = 60_000): Promise<TestMember> {
+  /** Waits for a member that reports itself as leader. If several do, returns the one with the highest term. */
+  leader(among: readonly TestMember[] = this.members, timeoutMs = 60_000): Promise<TestMember> {
     const find = async () => {
       const all = await Promise.all(
         among.map(async (member) => {
@@ -177,10 +176,37 @@ export class TestCluster {
   }
 }
 
-/** A cluster of one. */
+/** Starts a cluster of one member. */
 export async function startMember(
   engine: Engine = 'raftdeck',
   flags: readonly string[] = [],
+  options: ClusterOptions = {},
 ): Promise<TestMember> {
-  return (await TestCluster.start({ engine, flags })).at(0);
+  return (await TestCluster.start({ engine, flags, ...options })).at(0);
+}
+
+/** Adds a learner of the same engine to a running cluster, and starts it. */
+export async function addLearner(
+  members: readonly TestMember[],
+  options: ClusterOptions = {},
+): Promise<TestMember> {
+  const { engine } = members[0] as TestMember;
+  const learner = (await TestCluster.prepare({ engine, ...options })).at(0);
+  const connection = new EtcdConnection(members.map(({ clientUrl }) => clientUrl));
+  try {
+    const added = await connection.memberAdd({ peerURLs: [learner.peerUrl], isLearner: true });
+    // The learner exits if it contacts a member that has not applied the change yet.
+    for (const { clientUrl } of members) {
+      const count = async () => (await connection.memberListAt(clientUrl)).members.length;
+      await until('all know the learner', async () => (await count()) === added.members.length);
+    }
+    const names = added.members.map(({ name, peerURLs }) => `${name || 'learner'}=${peerURLs[0]}`);
+    learner.setFlag('name', 'learner');
+    learner.setFlag('initial-cluster', names.join(','));
+    learner.setFlag('initial-cluster-state', 'existing');
+    await learner.start();
+    return learner;
+  } finally {
+    connection.dispose();
+  }
 }

@@ -3,10 +3,11 @@ import { chownSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
 import { makeCertificate } from '../../src-main/certificates/certificate.ts';
 import { TestServer } from '../../src-main/remote/testing/server.ts';
 import { postgresFolder } from './postgres-programs.mjs';
-import { removeDir, tempDir, until } from './tools.ts';
+import { removeDir, tempDir } from './tools.ts';
 
 /** PostgreSQL refuses to run as root. */
 const NOBODY = 65_534;

@@ -100,21 +100,6 @@ export function etcdctl(endpoints: string[], ...args: string[]): Ran {
   return { code: result.status, stdout: result.stdout, stderr: result.stderr };
 }
 
-/** Waits until `probe` answers something, at most `timeoutMs`. */
-export async function until<T>(
-  what: string,
-  probe: () => Promise<T | undefined> | T | undefined,
-  timeoutMs = 60_000,
-): Promise<T> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    const value = await probe();
-    if (value !== undefined && value !== false) return value;
-    if (performance.now() > deadline) throw new Error(`not in ${timeoutMs} ms: ${what}`);
-    await new Promise((resolveNext) => setTimeout(resolveNext, 25));
-  }
-}
-
 /** For what fetches packages: see surroundings.mjs. */
 export const FOR_NPM = {
   NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? process.env.REGISTRY_CA_CERTS,

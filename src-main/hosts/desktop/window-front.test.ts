@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { packageRoot } from '../../services/app/package-root.ts';
 import { type FrontWindow, GROUND, WindowFront } from './window-front.ts';
 
@@ -20,17 +21,12 @@ class Window extends EventEmitter implements FrontWindow {
 
 function setUp(isMaximized = false) {
   const window = new Window();
-  let late = () => {};
-  const clock = {
-    nowMs: () => 0,
-    setTimer(_: number, callback: () => void) {
-      late = callback;
-      return () => {
-        late = () => {};
-      };
-    },
+  const clock = new FakeClock();
+  return {
+    window,
+    front: new WindowFront(window, isMaximized, clock),
+    late: () => clock.advance(60_000),
   };
-  return { window, front: new WindowFront(window, isMaximized, clock), late: () => late() };
 }
 
 it('the window is not shown before its page is painted, and grows before it is seen', () => {

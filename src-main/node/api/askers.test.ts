@@ -1,18 +1,18 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { Asker } from '../../proto/raftdeck/internal.ts';
 import type { SignedTokens } from '../auth/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { Askers } from './askers.ts';
-import { TestClock } from './testing/call.ts';
 import { LiveBackend } from './testing/live-backend.ts';
 import { TEST_SECRETS } from './testing/secrets.ts';
 
 let backend: LiveBackend;
-let clock: TestClock;
+let clock: FakeClock;
 beforeEach(() => {
   backend = new LiveBackend();
-  clock = new TestClock();
+  clock = new FakeClock();
   const options = { noPassword: true };
   for (const name of ['root', 'ann']) {
     backend.machine.do('userAdd', { name, password: '', hashedPassword: '', options });

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { RpcStatus } from '../rpc/status.ts';
 import { Guard } from './guard.ts';
 import { TestBackend } from './testing/backend.ts';
-import { TestClock } from './testing/call.ts';
 import { TEST_SECRETS } from './testing/secrets.ts';
 
 it('lets a learner serve the streams that are for learners', async () => {
   const backend = new TestBackend();
   backend.currentStatus.isLearner = true;
   const guard = new Guard(backend, {
-    clock: new TestClock(),
+    clock: new FakeClock(),
     secrets: TEST_SECRETS,
     logger: silentLogger,
     watchProgressIntervalMs: 600_000,

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { AuthService } from '../../proto/etcd/auth.ts';
 import {
   ClusterService,
@@ -13,7 +14,6 @@ import { LockService } from '../../proto/etcd/v3lock.ts';
 import { HealthService } from '../../proto/grpc/health.ts';
 import { createServices } from './services.ts';
 import { TestBackend } from './testing/backend.ts';
-import { TestClock } from './testing/call.ts';
 import { TEST_SECRETS } from './testing/secrets.ts';
 
 interface MethodShape {
@@ -25,7 +25,7 @@ interface MethodShape {
 it('implements every method of every service, as the kind that it is', () => {
   const services = createServices(new TestBackend(), {
     logger: silentLogger,
-    clock: new TestClock(),
+    clock: new FakeClock(),
     secrets: TEST_SECRETS,
     watchProgressIntervalMs: 600_000,
   });

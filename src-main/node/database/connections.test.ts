@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestClock } from '../api/testing/call.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { untilDone } from './connections.ts';
 import { isLost } from './errors.ts';
 
@@ -24,6 +24,6 @@ test('a full disk is told at once, and nothing is tried again', async () => {
     tries++;
     return Promise.reject(full);
   };
-  await expect(untilDone(work, new TestClock())).rejects.toBe(full);
+  await expect(untilDone(work, new FakeClock())).rejects.toBe(full);
   expect(tries).toBe(1);
 });

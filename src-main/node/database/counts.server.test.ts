@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../../../test/support/postgres.ts';
-import { until } from '../../../test/support/tools.ts';
 import { type Random, seededRandom } from '../../base/prng.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { RequestOp } from '../../proto/etcd/rpc.ts';
 import { deleteOp, putOp, rangeRequest, txnRequest } from '../apply/testing/machine.ts';
 import { MEMBER } from '../auth/types.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { inFull } from '../../../test/support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../../../test/support/postgres.ts';
-import { until } from '../../../test/support/tools.ts';
 import { seededRandom } from '../../base/prng.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { RangeResponse, TxnRequest, TxnResponse } from '../../proto/etcd/rpc.ts';
 import { putRequest, rangeRequest } from '../apply/testing/machine.ts';
 import { Model, plain } from '../apply/testing/model.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
-import { until } from '../../../test/support/tools.ts';
 import { seededRandom } from '../../base/prng.ts';
+import { until } from '../../base/testing/wait.ts';
 import { putRequest } from '../apply/testing/machine.ts';
 import { RecordingSink, watchSpec } from '../apply/testing/watchers.ts';
 import type { DatabaseNode } from './node.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import { seededRandom } from '../../base/prng.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { DiskError, FaultSet, LinkFault } from '../../proto/raftdeck/inspect.ts';
 import { Message, MessageType, type PeerCall, type PeerReply } from '../../proto/raftdeck/raft.ts';
-import { TestClock } from '../api/testing/call.ts';
 import type { PeerHandler, PeerNetwork } from '../peer/types.ts';
 import { systemFiles, type WalFile } from '../wal/files.ts';
 import { faultyFiles } from './fault-files.ts';
@@ -12,7 +12,7 @@ import { Faults, MAX_DELAY_MS, MAX_DURATION_MS, refusalOfFaults } from './faults
 const PEER = 2n;
 
 function setup() {
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const faults = new Faults(clock);
   const sent: number[] = [];
   const got: number[] = [];
@@ -170,7 +170,7 @@ describe('the disk', () => {
   });
 
   async function open() {
-    const clock = new TestClock();
+    const clock = new FakeClock();
     const faults = new Faults(clock);
     const files = { ...systemFiles, open: async () => file(), create: async () => file() };
     const faulty = faultyFiles(files, faults, clock);
@@ -204,7 +204,7 @@ describe('the disk', () => {
 
 describe('a set of faults', () => {
   test('ends by itself, says how long it still lasts, and tells whoever listens', () => {
-    const clock = new TestClock();
+    const clock = new FakeClock();
     const faults = new Faults(clock);
     const changed = vi.fn();
     faults.onChange(changed);
@@ -217,7 +217,7 @@ describe('a set of faults', () => {
   });
 
   test('that replaces another one is not ended with it', () => {
-    const clock = new TestClock();
+    const clock = new FakeClock();
     const faults = new Faults(clock);
     faults.set(set({ ...link({ delayMs: 5 }), durationMs: 100 }));
     faults.set(set(link({ cutIncoming: true })));

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { DiskSpace } from '../io.ts';
 import { DiskRoom } from './disk-room.ts';
 
@@ -44,7 +45,7 @@ it('counts what was taken since it looked, and leaves small disks usable', () =>
 });
 
 it('admits everything where nobody knows', () => {
-  const clock = { nowMs: () => 0, setTimer: () => () => {} };
+  const clock = new FakeClock();
   const space = () => {
     throw new Error('unknown');
   };

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { TestClock } from '../api/testing/call.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { openEnvironment } from './environment.ts';
 import { FlushThread } from './flush-thread.ts';
 import { Layer } from './layer.ts';
@@ -64,7 +64,7 @@ it('tells what LMDB refused', async () => {
 });
 
 it('ends after a while without work, and starts again with the next', async () => {
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const thread = new FlushThread({ clock });
   const environment = openEnvironment(join(dir, 'state.mdb'), { thread, threadRows: 1 });
   const value = () => environment.get('current', bytes('a'))?.toString();

@@ -4,8 +4,8 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Clock } from '../../base/clock.ts';
 import type { CodedError } from '../../base/errors.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { LmdbStateStore, type LmdbStoreOptions } from './lmdb-store.ts';
 import { TABLES } from './types.ts';
 
@@ -62,30 +62,9 @@ async function refusal(promise: Promise<unknown>): Promise<CodedError> {
   );
 }
 
-/** A clock whose timers fire when the test says so. */
-function manualClock(): Clock & { fire(): void; readonly armed: number } {
-  const timers = new Set<() => void>();
-  return {
-    nowMs: () => 0,
-    setTimer(_delayMs, callback) {
-      timers.add(callback);
-      return () => timers.delete(callback);
-    },
-    fire() {
-      for (const timer of [...timers]) {
-        timers.delete(timer);
-        timer();
-      }
-    },
-    get armed() {
-      return timers.size;
-    },
-  };
-}
-
 describe('flushing', () => {
   it('makes everything durable when flush resolves', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     put('a', '1');
     store.put('meta', Buffer.from('applied'), Buffer.from('7'));
     store.endBatch();
@@ -101,7 +80,7 @@ describe('flushing', () => {
   });
 
   it('flushes by itself after enough rows, without the half batch behind them', async () => {
-    await open({ clock: manualClock(), flushRows: 10 });
+    await open({ clock: new FakeClock(), flushRows: 10 });
     for (let i = 0; i < 10; i++) put(`a${i}`, 'x');
     store.endBatch();
     put('half', 'x');
@@ -115,7 +94,7 @@ describe('flushing', () => {
   });
 
   it('leaves a half batch alone when a flush ends in its midst', async () => {
-    await open({ clock: manualClock(), flushRows: 10 });
+    await open({ clock: new FakeClock(), flushRows: 10 });
     for (let i = 0; i < 10; i++) put(`a${i}`, 'x');
     store.endBatch();
     // The flush runs; this batch is due for the next one, and another one begins before that.
@@ -132,13 +111,13 @@ describe('flushing', () => {
   });
 
   it('flushes a small overlay when its time is up, at the end of a batch', async () => {
-    const clock = manualClock();
+    const clock = new FakeClock();
     await open({ clock });
     put('a', '1');
-    expect(clock.armed).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
     store.endBatch();
     put('b', '2');
-    clock.fire();
+    clock.advance(60_000);
     await new Promise((resolve) => setImmediate(resolve));
     expect(await afterCrash((copy) => all(copy))).toEqual([]);
     store.endBatch();
@@ -162,7 +141,7 @@ describe('flushing', () => {
   });
 
   it('takes many flushes at once', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     const flushes = Array.from({ length: 50 }, (_, i) => {
       put(`k${String(i).padStart(2, '0')}`, 'v');
       return store.flush();
@@ -172,7 +151,7 @@ describe('flushing', () => {
   });
 
   it('reads the newest of active layer, flushing layer and LMDB', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     for (const key of ['a', 'b', 'c', 'd']) put(key, 'lmdb');
     await store.flush();
     for (const key of ['b', 'c']) put(key, 'flushing');
@@ -193,7 +172,7 @@ describe('flushing', () => {
   });
 
   it('asks to wait while the overlays hold too much', async () => {
-    await open({ clock: manualClock(), overlayLimitBytes: 100_000 });
+    await open({ clock: new FakeClock(), overlayLimitBytes: 100_000 });
     store.put('current', Buffer.from('big'), Buffer.alloc(50_000));
     store.endBatch();
     expect(store.pressure).toBeUndefined();
@@ -266,7 +245,7 @@ describe('size and defragment', () => {
   }
 
   it('counts the overlay at once, and pages when they are written', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     const empty = store.size();
     store.put('current', Buffer.from('a'), Buffer.alloc(1_000_000));
     expect(store.size().inUseBytes).toBeGreaterThanOrEqual(empty.inUseBytes + 1_000_000);
@@ -279,7 +258,7 @@ describe('size and defragment', () => {
   });
 
   it('frees pages by deletes and gives them back when defragmented', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     await fill(3000);
     const full = store.size();
     for (let i = 10; i < 3000; i++) store.delete('current', Buffer.from(`key${i}`));
@@ -300,7 +279,7 @@ describe('size and defragment', () => {
 
   // The package's LMDB ended the process here: in a compacted copy no page is free.
   it.each(['at once', 'after a restart'])('frees several large values %s', async (when) => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     for (let i = 0; i < 6; i++) {
       store.put('current', Buffer.from(`large${i}`), Buffer.alloc(500_000, i));
       await store.flush();
@@ -308,7 +287,7 @@ describe('size and defragment', () => {
     put('small', 'x');
     await store.flush();
     await store.defragment();
-    if (when === 'after a restart') await reopen({ clock: manualClock() });
+    if (when === 'after a restart') await reopen({ clock: new FakeClock() });
     for (let i = 0; i < 6; i++) store.delete('current', Buffer.from(`large${i}`));
     await store.flush();
     for (let i = 0; i < 20; i++) {
@@ -340,7 +319,7 @@ describe('size and defragment', () => {
   });
 
   it('leaves the old state or the new if it is cut short', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     await fill(100);
     await store.close();
     const old = await readFile(join(dir, 'state-000001.mdb'));
@@ -383,7 +362,7 @@ describe('opening', () => {
   });
 
   it('outlives a file that was cut short', async () => {
-    await open({ clock: manualClock() });
+    await open({ clock: new FakeClock() });
     for (let i = 0; i < 500; i++) put(`key${i}`, 'v'.repeat(500));
     await store.flush();
     await store.close();
@@ -394,7 +373,7 @@ describe('opening', () => {
       // Where the damage shows depends on the page. It must be an error, never the end of the
       // process.
       const read = async () => {
-        await open({ clock: manualClock() });
+        await open({ clock: new FakeClock() });
         return all().length;
       };
       await expect(read()).rejects.toThrow();
@@ -431,7 +410,7 @@ describe.each([
   it.skipIf(process.platform !== 'linux')('gives up at a failed flush and says so', async () => {
     const failures: Error[] = [];
     const onFailure = (error: Error) => failures.push(error);
-    await open({ clock: manualClock(), onFailure, threadRows });
+    await open({ clock: new FakeClock(), onFailure, threadRows });
     put('safe', '1');
     await store.flush();
     expect(limitFileSize('300000')).toBe(true);
@@ -457,7 +436,7 @@ describe.each([
   });
 
   it.skipIf(process.platform !== 'linux')('keeps the old state when an import fails', async () => {
-    await open({ clock: manualClock(), threadRows });
+    await open({ clock: new FakeClock(), threadRows });
     store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
     const chunks: Buffer[] = [];
     for await (const chunk of store.exportSnapshot()) chunks.push(chunk);
@@ -479,7 +458,7 @@ describe.each([
   it.skipIf(process.platform !== 'linux')(
     'keeps the old file when defragmenting fails',
     async () => {
-      await open({ clock: manualClock(), threadRows });
+      await open({ clock: new FakeClock(), threadRows });
       store.put('current', Buffer.from('big'), Buffer.alloc(3_000_000));
       await store.flush();
       expect(limitFileSize('300000')).toBe(true);

@@ -3,11 +3,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { inFull } from '../../../test/support/full.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { KubeEtcd, KubeRefusal } from '../../contract/clusters/kubernetes.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 import { Authority } from '../testing/certificates.ts';
-import { eventually, hasEtcd } from '../testing/etcd.ts';
+import { hasEtcd } from '../testing/etcd.ts';
 import { hasKubernetes, type Manifest, TestKubernetes } from '../testing/kubernetes.ts';
 import { kubeadmEtcd, NODE_ADDRESS, vclusterEtcd } from '../testing/kubernetes-pods.ts';
 import { SecureEtcd } from '../testing/secure-etcd.ts';
@@ -102,14 +103,14 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
       gracePeriodSeconds: 0,
     });
     kubernetes.kubelet.cut();
-    await eventually(async () => {
+    await until('the pod is missed', async () => {
       const said = await calls.revision().then(String, errorMessage);
       return said.includes('no etcd in the namespace kube-system') || undefined;
-    }, 'the pod is missed');
+    });
     pod.metadata.name = 'etcd-control-1b';
     kubernetes.kubelet.ports.set('kube-system/etcd-control-1b:2379', port);
     await kubernetes.createPod(pod, NODE_ADDRESS);
-    await eventually(() => calls.revision().catch(() => undefined), 'the new pod answers');
+    await until('the new pod answers', () => calls.revision().catch(() => undefined));
   });
 
   it('is reached with the certificates of its Secret, as they are now', async () => {
@@ -132,7 +133,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     await expect(calls.revision()).rejects.toThrow();
     const data = await certificates(etcd.authority);
     await kubernetes.ask('PATCH', `${TEAM}/secrets/dev-certs`, { data });
-    await eventually(() => calls.revision().catch(() => undefined), 'the new files are used');
+    await until('the new files are used', () => calls.revision().catch(() => undefined));
 
     await kubernetes.ask('PATCH', `${TEAM}/secrets/dev-certs`, { data: { [key.key]: null } });
     using later = connect(cluster, (way) => ({
@@ -142,7 +143,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     }));
     await expect(later.revision()).rejects.toThrow(`is not in the Secret dev-certs/${key.key}`);
     await kubernetes.ask('PATCH', `${TEAM}/secrets/dev-certs`, { data });
-    await eventually(() => later.revision().catch(() => undefined), 'the Secret is read again');
+    await until('the Secret is read again', () => later.revision().catch(() => undefined));
   });
 
   it('is reached by somebody who was refused once the roles are applied that were shown', async () => {
@@ -153,18 +154,18 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
       'Kubernetes does not let jane list pods in the namespace team',
     ]);
     await apply(refused);
-    const [cluster] = (await eventually(async () => {
+    const [cluster] = (await until('she may see the pods', async () => {
       const found = await findEtcd(jane);
       return found.clusters.length > 0 ? found.clusters : undefined;
-    }, 'she may see the pods')) as [KubeEtcd];
+    })) as [KubeEtcd];
     const certificatesOf = () => findCredentials({ ...jane, ...cluster });
     const { refused: secret } = await certificatesOf();
     expect(secret?.message).toBe('Kubernetes does not let jane get secrets in the namespace team');
     await apply(secret);
-    const found = await eventually(async () => {
+    const found = await until('she may read the Secret', async () => {
       const now = await certificatesOf();
       return now.refused === null ? now : undefined;
-    }, 'she may read the Secret');
+    });
     expect(found.key?.name).toBe('dev-certs');
   });
 

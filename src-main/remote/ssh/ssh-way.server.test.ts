@@ -1,19 +1,21 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { SshQuestion } from '../../contract/clusters/ssh.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
-import { eventually, hasEtcd, TestEtcd } from '../testing/etcd.ts';
+import { hasEtcd } from '../testing/etcd.ts';
 import { hasSshd, startSshd, type TestSshd } from '../testing/sshd.ts';
 import { Ssh } from './ssh.ts';
 import { SshWay } from './ssh-way.ts';
 
 describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => {
-  let etcd: TestEtcd;
+  let etcd: TestMember;
   let sshd: TestSshd;
   const { PATH } = process.env;
   beforeAll(async () => {
-    [etcd, sshd] = await Promise.all([TestEtcd.start(), startSshd()]);
+    [etcd, sshd] = await Promise.all([startMember('etcd'), startSshd()]);
     process.env.PATH = sshd.path;
   });
   afterAll(async () => {
@@ -103,10 +105,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
     const streams = await Promise.all([1, 2, 3].map(() => way.open('127.0.0.1', port)));
     for (const stream of streams) {
       stream.write('GET /version HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n');
-      await eventually(
-        () => /etcdserver/.test(String(stream.read() ?? '')) || undefined,
-        'it answers',
-      );
+      await until('it answers', () => /etcdserver/.test(String(stream.read() ?? '')) || undefined);
       stream.destroy();
     }
     ssh.dispose();

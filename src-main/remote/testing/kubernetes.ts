@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { stringify } from 'yaml';
+import { type ClusterOptions, startMember, TestMember } from '../../../test/support/cluster.ts';
 import { condaProgram } from '../../../test/support/conda.mjs';
 import { freePorts } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/wait.ts';
 import { Authority, OPENSSL, type Pair } from './certificates.ts';
-import { type EtcdOptions, eventually, TestEtcd } from './etcd.ts';
 import { Kubelet } from './kubelet.ts';
 import { TestServer } from './server.ts';
 
@@ -32,32 +33,32 @@ export class TestKubernetes {
   readonly #server: Pair;
   readonly #authority: Authority;
   readonly #servers: readonly string[];
-  readonly #etcd: TestEtcd | undefined;
+  readonly #etcd: TestMember | undefined;
   #process: TestServer | null = null;
 
   private constructor(
     dir: string,
     port: number,
     [authority, server]: [Authority, Pair],
-    [etcd, kubelet]: [TestEtcd | readonly string[], Kubelet],
+    [etcd, kubelet]: [TestMember | readonly string[], Kubelet],
   ) {
     this.dir = dir;
     this.kubeconfig = join(dir, 'config');
     this.#port = port;
     this.#authority = authority;
     this.#server = server;
-    this.#etcd = etcd instanceof TestEtcd ? etcd : undefined;
-    this.#servers = etcd instanceof TestEtcd ? [etcd.clientUrl] : etcd;
+    this.#etcd = etcd instanceof TestMember ? etcd : undefined;
+    this.#servers = etcd instanceof TestMember ? [etcd.clientUrl] : etcd;
     this.kubelet = kubelet;
   }
 
   /** On an etcd with these options, or on those that run at these URLs. */
-  static async start(options?: EtcdOptions | readonly string[]): Promise<TestKubernetes> {
+  static async start(options?: ClusterOptions | readonly string[]): Promise<TestKubernetes> {
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-kubernetes-'));
     const authority = new Authority(dir);
     const server = await authority.sign('kubernetes', 'IP:127.0.0.1');
     const [port = 0] = await freePorts(1);
-    const etcd = isList(options) ? options : TestEtcd.start(options);
+    const etcd = isList(options) ? options : startMember('etcd', [], options);
     const parts = await Promise.all([etcd, Kubelet.start(server)]);
     const kubernetes = new TestKubernetes(dir, port, [authority, server], parts);
     await kubernetes.#run();
@@ -91,7 +92,7 @@ export class TestKubernetes {
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
     this.#process = new TestServer([API_SERVER], args);
-    await eventually(() => this.#isReady(), 'the API server is ready', 60_000);
+    await until('the API server is ready', () => this.#isReady(), 60_000);
     await this.create(
       '/api/v1/nodes',
       { metadata: { name: NODE } },
@@ -174,7 +175,7 @@ export class TestKubernetes {
   }
 }
 
-function isList(options?: EtcdOptions | readonly string[]): options is readonly string[] {
+function isList(options?: ClusterOptions | readonly string[]): options is readonly string[] {
   return Array.isArray(options);
 }
 

@@ -1,5 +1,6 @@
 /** A server that a test starts and ends: an etcd, one of our nodes, or what stands in front of them. */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { until } from '../../base/testing/wait.ts';
 import type { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 
@@ -10,21 +11,6 @@ export type Command = readonly [program: string, ...before: string[]];
 const READY_MS = 60_000;
 /** Of what it complained about, this much at the end is told when it does not start. */
 const COMPLAINT_CHARS = 2_000;
-
-/** Asks again until `read` gives something; fails loudly when it never does. */
-export async function eventually<T>(
-  read: () => Promise<T | undefined> | T | undefined,
-  what: string,
-  withinMs = 60_000,
-): Promise<T> {
-  const deadline = performance.now() + withinMs;
-  for (;;) {
-    const value = await read();
-    if (value !== undefined) return value;
-    if (performance.now() > deadline) throw new Error(`timed out waiting until ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
 
 export interface ServerExit {
   code: number | null;
@@ -82,11 +68,11 @@ export class TestServer {
 
   /** Waits until its log holds this. */
   async says(text: string): Promise<void> {
-    await eventually(() => {
+    await until(`it says "${text}"`, () => {
       if (this.#stderr.includes(text)) return true;
       this.#assertRuns();
       return undefined;
-    }, `it says "${text}"`);
+    });
   }
 
   /** Waits until a member answers at this address and knows a leader. */
@@ -99,7 +85,7 @@ export class TestServer {
       return leader === 0n ? undefined : leader;
     };
     try {
-      await eventually(ask, `${url} answers`, READY_MS);
+      await until(`${url} answers`, ask, READY_MS);
     } finally {
       connection.dispose();
     }

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { freePorts } from '../../base/testing/free-ports.ts';
-import { eventually } from './etcd.ts';
+import { until } from '../../base/testing/wait.ts';
 
 const SSHD = '/usr/sbin/sshd';
 const SSH = '/usr/bin/ssh';
@@ -51,7 +51,7 @@ export async function startSshd(): Promise<TestSshd> {
   // Where it runs as root it wants this folder, which a start of the machine would make.
   if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true });
   const child = spawn(SSHD, ['-D', '-e', '-f', file('sshd_config')], { stdio: 'ignore' });
-  await eventually(() => answers(port), 'sshd answers');
+  await until('sshd answers', () => answers(port));
   return {
     dir,
     path: [file('bin'), process.env.PATH].join(delimiter),

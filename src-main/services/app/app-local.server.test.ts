@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { inFull } from '../../../test/support/full.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { WatchItem } from '../../contract/watch/watch.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import { eventually, hasEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { bytes, hasLeader, openApp, TestClient, text } from '../testing/client.ts';
 import { followedLeases } from '../testing/leases.ts';
 import type { App } from './app.ts';
@@ -178,15 +179,15 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
       code: 'AlreadyExists',
     });
     await client.call('leases.keepAlive', { clusterId, id, on: true });
-    const row = await eventually(() => {
+    const row = await until('the lease is listed as kept alive', () => {
       const lease = followedLeases(stream.items).leases.get(id);
       return lease?.keepAlive ? lease : undefined;
-    }, 'the lease is listed as kept alive');
+    });
     expect(row.grantedTtl).toBe(120);
     expect(row.ttl).toBeGreaterThan(100);
     await client.call('leases.keepAlive', { clusterId, id, on: false });
     await client.call('leases.revoke', { clusterId, ids: [id] });
-    await eventually(() => !followedLeases(stream.items).leases.has(id) || undefined, 'it is gone');
+    await until('it is gone', () => !followedLeases(stream.items).leases.has(id) || undefined);
     await expect(client.call('leases.renew', { clusterId, id })).rejects.toMatchObject({
       code: 'NotFound',
     });
@@ -197,16 +198,15 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     const clusterId = 'dev';
     const put = await client.call('keys.put', { clusterId, key: bytes('s'), value: bytes('v') });
     const stream = client.open('storage.follow', { clusterId });
-    const view = await eventually(
-      () => stream.items.find((v) => v.members.length === 3 && v.keyCount !== null),
-      'all members are shown',
+    const view = await until('all members are shown', () =>
+      stream.items.find((v) => v.members.length === 3 && v.keyCount !== null),
     );
     expect(view).toMatchObject({ quotaBytes: 2 ** 31, alarms: [], unreachable: [] });
     expect(view.samples.length).toBeGreaterThan(0);
     await client.call('storage.compact', { clusterId, revision: put.revision, physical: true });
-    await eventually(
-      () => stream.items.at(-1)?.compactRevision === put.revision || undefined,
+    await until(
       'the compaction is shown',
+      () => stream.items.at(-1)?.compactRevision === put.revision,
     );
     const again = client.call('storage.compact', {
       clusterId,
@@ -229,7 +229,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
 
   it('streams the logs of every node', async () => {
     const stream = client.open('logs.follow', { clusterId: 'dev', tail: 50 });
-    const lines = await eventually(() => stream.items.find((l) => l.length > 0), 'lines came');
+    const lines = await until('lines came', () => stream.items.find((l) => l.length > 0));
     expect(new Set(lines.map((line) => line.node))).toEqual(new Set(['n1', 'n2', 'n3']));
     stream.close();
   });
@@ -238,7 +238,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     const clusterId = 'dev';
     const before = await client.overviewWhere('dev', hasLeader, 'there is a leader');
     const watch = client.open('watch.open', { clusterId, key: bytes('w/'), rangeEnd: bytes('w0') });
-    await eventually(() => watch.items.find((i) => i.kind === 'opened'), 'the watch is open');
+    await until('the watch is open', () => watch.items.find((i) => i.kind === 'opened'));
     const events = () =>
       watch.items.flatMap((i: WatchItem) => (i.kind === 'events' ? i.events : []));
     await client.call('keys.put', { clusterId, key: bytes('w/1'), value: bytes('v') });
@@ -254,7 +254,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     const kinds = after.events.map((event) => event.kind);
     expect(kinds.slice(0, 3)).toEqual(['leader', 'noLeader', 'killed']);
     await client.call('keys.put', { clusterId, key: bytes('w/2'), value: bytes('v') });
-    await eventually(() => events().length >= 2 || undefined, 'both events came');
+    await until('both events came', () => events().length >= 2);
     expect(events().map((event) => text(event.key))).toEqual(['w/1', 'w/2']);
     await client.call('nodes.start', { clusterId, node: leader });
     await client.overviewWhere('dev', (o) => o.cluster.upCount === 3, 'all are back');
@@ -311,13 +311,11 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     await client.overviewWhere(clusterId, (o) => o.cluster.health === 'healthy', 'it is healthy');
     await client.call('clusters.rename', { clusterId, name: 'Other' });
     await client.call('clusters.stop', { clusterId });
-    await eventually(
-      () =>
-        list.items.at(-1)?.some((c) => c.name === 'Other' && c.health === 'stopped') || undefined,
-      'the list shows it',
+    await until('the list shows it', () =>
+      list.items.at(-1)?.some((c) => c.name === 'Other' && c.health === 'stopped'),
     );
     await client.call('clusters.remove', { clusterId, deleteData: true });
-    await eventually(() => list.items.at(-1)?.length === 1 || undefined, 'it is off the list');
+    await until('it is off the list', () => list.items.at(-1)?.length === 1);
     const gone = client.call('keys.count', { clusterId, key: bytes('a') });
     await expect(gone).rejects.toMatchObject({ code: 'NotFound' });
     const [dev] = await client.call('clusters.list', {});

@@ -3,10 +3,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { LeaseRow } from '../../contract/leases/leases.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { SlowLink } from '../../remote/testing/slow-link.ts';
 import { bytes, hasLeader, openApp, TestClient, text } from '../testing/client.ts';
 import { followedLeases } from '../testing/leases.ts';
@@ -15,12 +17,12 @@ import type { App } from './app.ts';
 let dir: string;
 let app: App;
 let client: TestClient;
-let remote: TestEtcd;
+let remote: TestMember;
 
 describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
-    remote = await TestEtcd.start({ args: ['--quota-backend-bytes', '16777216'] });
+    remote = await startMember('etcd', ['--quota-backend-bytes', '16777216']);
     app = await openApp(join(dir, 'data'));
     client = new TestClient(app);
   });
@@ -74,7 +76,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     const start = client.call('nodes.kill', { clusterId: added.id, node: 'm0' });
     await expect(start).rejects.toMatchObject({ code: 'Unsupported' });
     const logs = client.open('logs.follow', { clusterId: added.id });
-    await eventually(() => logs.ends.length > 0 || undefined, 'the stream ends');
+    await until('the stream ends', () => logs.ends.length > 0);
     expect(logs.ends[0]).toMatchObject({ code: 'Unsupported' });
     await app.close();
     app = await openApp(join(dir, 'data'));
@@ -99,9 +101,8 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       code: 'NoSpace',
       hint: expect.stringContaining('Storage view'),
     });
-    const view = await eventually(
-      () => storage.items.find((v) => v.alarms.length > 0),
-      'the alarm is shown',
+    const view = await until('the alarm is shown', () =>
+      storage.items.find((v) => v.alarms.length > 0),
     );
     expect(view.alarms).toMatchObject([{ name: 'm0', type: 'NOSPACE' }]);
     expect(view.quotaBytes).toBe(16_777_216);
@@ -112,10 +113,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     const memberId = view.alarms[0]?.memberId ?? '';
     await client.call('storage.disarm', { clusterId, memberId, type: 'NOSPACE' });
     await client.call('keys.put', { clusterId, key: bytes('small'), value: bytes('v') });
-    await eventually(
-      () => storage.items.at(-1)?.alarms.length === 0 || undefined,
-      'the alarm is gone',
-    );
+    await until('the alarm is gone', () => storage.items.at(-1)?.alarms.length === 0);
     storage.close();
   });
 
@@ -123,9 +121,8 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     const [cluster] = await client.call('clusters.list', {});
     const clusterId = cluster?.id ?? '';
     const follow = client.open('storage.follow', { clusterId });
-    const known = await eventually(
-      () => follow.items.find((view) => view.compactRevision !== null),
-      'the compacted revision is known',
+    const known = await until('the compacted revision is known', () =>
+      follow.items.find((view) => view.compactRevision !== null),
     );
     for (let i = 0; i < 5; i++) {
       await client.call('keys.put', { clusterId, key: bytes('/app/a'), value: bytes(`v${i}`) });
@@ -136,7 +133,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       value: bytes('v'),
     });
     const space = client.open('storage.space', { clusterId, prefix: bytes('/app/') });
-    await eventually(() => space.ends.length > 0 || undefined, 'the scan ends');
+    await until('the scan ends', () => space.ends.length > 0);
     expect(space.ends).toEqual([undefined]);
     expect(space.items.at(-1)).toMatchObject({
       keys: 2,
@@ -152,13 +149,13 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     expect(hashes).toMatchObject({ revision, verdict: 'unknown', members: [{ error: null }] });
     expect(hashes.members[0]?.hash).toBeTypeOf('number');
     // It is looked at every two seconds, and what came before took less on a fast machine.
-    await eventually(async () => {
+    await until('the timeline knows the revision', async () => {
       const times = await client.call('storage.timeline', { clusterId });
       return times.find((at) => at.revision === revision);
-    }, 'the timeline knows the revision');
+    });
 
     const saved = client.open('storage.snapshot', { clusterId });
-    await eventually(() => saved.ends.length > 0 || undefined, 'the snapshot is there');
+    await until('the snapshot is there', () => saved.ends.length > 0);
     expect(saved.ends).toEqual([undefined]);
     const done = saved.items.at(-1);
     expect(done).toMatchObject({ kind: 'done', isVerified: true });
@@ -202,11 +199,11 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     }
     const stream = client.open('leases.follow', { clusterId });
     const count = client.open('leases.count', { clusterId });
-    const list = await eventually(() => {
+    const list = await until('all are read', () => {
       const followed = followedLeases(stream.items);
       const rows = [...followed.leases.values()].filter((row) => row !== null);
       return followed.total === total && rows.length === total ? rows : undefined;
-    }, 'all are read');
+    });
     expect(stream.items[0]).toMatchObject({ reset: true, total, removed: [] });
     expect(stream.items[0]?.added.split(' ')).toHaveLength(total);
     expect(Math.max(...stream.items.map((item) => item.rows.length))).toBeLessThanOrEqual(500);
@@ -226,24 +223,21 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       lease: other.id,
     });
     const now = (id: string) => followedLeases(stream.items).leases.get(id);
-    await eventually(async () => {
+    await until('its key is seen', async () => {
       await client.call('leases.look', { clusterId, ids: [soonest.id, other.id, 'dead'] });
       return now(other.id)?.keyCount === 1 && now(soonest.id)?.keyCount === 0 ? true : undefined;
-    }, 'its key is seen');
+    });
     expect(text(now(other.id)?.firstKey ?? bytes(''))).toBe('a');
     const check = client.open('leases.orphans', { clusterId });
-    await eventually(() => check.ends.length > 0 || undefined, 'the check is through');
+    await until('the check is through', () => check.ends.length > 0);
     expect(check.items.at(-1)).toEqual({
       checked: total,
       total,
       orphans: total - 1,
       isDone: true,
     });
-    await eventually(
-      () =>
-        [...followedLeases(stream.items).leases.values()].every((row) => row?.keyCount !== null) ||
-        undefined,
-      'all have their number of keys',
+    await until('all have their number of keys', () =>
+      [...followedLeases(stream.items).leases.values()].every((row) => row?.keyCount !== null),
     );
     stream.close();
   });

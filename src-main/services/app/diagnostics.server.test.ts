@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
-import { eventually } from '../../remote/testing/etcd.ts';
+import { until } from '../../base/testing/wait.ts';
 import { TestClient } from '../testing/client.ts';
 import { unzip } from '../testing/unzip.ts';
 import { createApp } from './app.ts';
@@ -46,7 +46,7 @@ it('the zip holds what it lists, and none of the secrets that the app knows', as
   await mkdir(dirname(logFile), { recursive: true });
   await appendFile(logFile, `${JSON.stringify(line)}\n`);
   const logs = client.open('logs.follow', { clusterId: id });
-  await eventually(() => logs.items.flat()[0], 'the line in the log');
+  await until('the line in the log', () => logs.items.flat()[0]);
 
   const { zip, files, fileName, redactions } = await client.call('app.diagnostics', {});
   const texts = unzip(zip);

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inFull } from '../../../test/support/full.ts';
-import { eventually, hasEtcd } from '../../remote/testing/etcd.ts';
+import { until } from '../../base/testing/wait.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 
@@ -43,7 +44,7 @@ describe.skipIf(!hasEtcd)('a clone', () => {
 
     // The file that it began with is gone, and nobody asks for it any more.
     const forgot = async () => (await definitionOf(id)).restoreFrom === undefined || undefined;
-    await eventually(forgot, 'the snapshot is forgotten');
+    await until('the snapshot is forgotten', forgot);
     const [dev, twin] = [await definitionOf('dev'), await definitionOf(id)];
     expect(twin).toMatchObject({ engine: dev.engine, timing: dev.timing });
     expect(twin.token).not.toBe(dev.token);

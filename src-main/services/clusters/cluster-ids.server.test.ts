@@ -3,22 +3,24 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { freeBasePort } from '../../base/testing/free-ports.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { etcdctl } from '../../remote/testing/etcdctl.ts';
 import type { App } from '../app/app.ts';
 import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';
 
 /** Gives a busy machine time to respond to a survey. */
 const timeoutSeconds = 30;
-const ctl = (etcd: TestEtcd, ...args: string[]) => etcdctl('--endpoints', etcd.clientUrl, ...args);
+const ctl = (etcd: TestMember, ...args: string[]) =>
+  etcdctl('--endpoints', etcd.clientUrl, ...args);
 
 describe.runIf(hasEtcd)('the cluster ID of a connection', () => {
   let dir: string;
   let app: App;
   let client: TestClient;
-  let a: TestEtcd;
-  let b: TestEtcd;
+  let a: TestMember;
+  let b: TestMember;
 
   async function open() {
     app = await openApp(dir);
@@ -33,7 +35,7 @@ describe.runIf(hasEtcd)('the cluster ID of a connection', () => {
 
   beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-app-'));
-    [a, b] = await Promise.all([TestEtcd.start(), TestEtcd.start(), open()]);
+    [a, b] = await Promise.all([startMember('etcd'), startMember('etcd'), open()]);
   });
   afterEach(async () => {
     await Promise.all([app.close(), a.dispose(), b.dispose()]);

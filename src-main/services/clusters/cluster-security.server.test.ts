@@ -7,8 +7,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { onPath } from '../../../test/support/chromium.mjs';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { eventually, hasEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { etcdctl } from '../../remote/testing/etcdctl.ts';
 import { certificateFiles } from '../../supervisor/certificates.ts';
 import type { App } from '../app/app.ts';
@@ -43,7 +44,7 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     });
     if (process.platform === 'linux') {
       const programs = () => client.call('clusters.programs', { clusterId });
-      const found = await eventually(async () => (await programs())?.[0], 'a program is connected');
+      const found = await until('a program is connected', async () => (await programs())?.[0]);
       expect(found).toEqual({ pid: watcher.pid, name: 'etcdctl', connections: 1 });
     }
     const clusterDir = join(dir, 'clusters', clusterId);

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { startMember } from '../../../test/support/cluster.ts';
 import { systemClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/wait.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { type WatchReport, WatchSubscription } from '../../remote/watch.ts';
 import { Cable } from '../testing/cable.ts';
 import { Cluster } from './cluster.ts';
@@ -13,7 +15,7 @@ const TRAITS = {
 };
 
 it.skipIf(!hasEtcd)('after a sleep a watch goes on at once, without a gap', async () => {
-  const etcd = await TestEtcd.start();
+  const etcd = await startMember('etcd');
   const cable = new Cable(etcd.clientUrl);
   // A ping would tell after an hour.
   const access = new Access({ keepAliveMs: 3_600_000 });
@@ -29,13 +31,13 @@ it.skipIf(!hasEtcd)('after a sleep a watch goes on at once, without a gap', asyn
     (report) => reports.push(report),
   );
   try {
-    await eventually(() => of('opened').length === 1 || undefined, 'the watch is open');
+    await until('the watch is open', () => of('opened').length === 1);
     cable.forget();
     const meanwhile = new EtcdConnection([etcd.clientUrl]);
     await meanwhile.put({ key, value: key });
     meanwhile.dispose();
     cluster.wake();
-    await eventually(() => of('events').length === 1 || undefined, 'what happened meanwhile came');
+    await until('what happened meanwhile came', () => of('events').length === 1);
   } finally {
     watch.dispose();
     cluster.dispose();
@@ -45,7 +47,7 @@ it.skipIf(!hasEtcd)('after a sleep a watch goes on at once, without a gap', asyn
 });
 
 it.skipIf(!hasEtcd)('new connections are no change of the leader', async () => {
-  const etcd = await TestEtcd.start();
+  const etcd = await startMember('etcd');
   const profile = { id: 'far', endpoints: [etcd.clientUrl], access: new Access() };
   const times = { clock: systemClock, wallClockMs: Date.now };
   const cluster = Cluster.remote(profile, () => TRAITS, etcd.dir, times);

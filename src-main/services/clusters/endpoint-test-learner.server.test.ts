@@ -1,12 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { addLearner, startMember } from '../../../test/support/cluster.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { etcdctl } from '../../remote/testing/etcdctl.ts';
 import { testEndpoints } from './endpoint-test.ts';
 
 it.runIf(hasEtcd)('does not report a correct password as wrong because of a learner', async () => {
-  const voter = await TestEtcd.start({ args: ['--bcrypt-cost=4'] });
+  const voter = await startMember('etcd', ['--bcrypt-cost=4']);
   onTestFinished(() => voter.dispose());
-  const learner = await TestEtcd.addLearner([voter]);
+  const learner = await addLearner([voter]);
   onTestFinished(() => learner.dispose());
   etcdctl('--endpoints', voter.clientUrl, 'user', 'add', 'root:secret');
   etcdctl('--endpoints', voter.clientUrl, 'auth', 'enable');

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { findCredentials, findEtcd } from '../../remote/kubernetes/find.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../remote/testing/etcdctl.ts';
 import { hasKubernetes, TestKubernetes } from '../../remote/testing/kubernetes.ts';
 import { chartEtcd } from '../../remote/testing/kubernetes-pods.ts';
@@ -11,9 +12,9 @@ import { accessSettings } from './profile-access.ts';
 
 describe.skipIf(!hasKubernetes || !hasEtcd)('the etcd of a chart', inFull, () => {
   let kubernetes: TestKubernetes;
-  let etcd: TestEtcd;
+  let etcd: TestMember;
   beforeAll(async () => {
-    [kubernetes, etcd] = await Promise.all([TestKubernetes.start(), TestEtcd.start()]);
+    [kubernetes, etcd] = await Promise.all([TestKubernetes.start(), startMember('etcd')]);
     enableAuth((...args) => etcdctl('--endpoints', etcd.clientUrl, ...args));
     const port = Number(new URL(etcd.clientUrl).port);
     kubernetes.kubelet.ports.set('default/orders-etcd-0:2379', port);

@@ -5,11 +5,13 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember } from '../../../test/support/cluster.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { AccessInput, EndpointTest } from '../../contract/clusters/profiles.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { Authority, hasOpenssl } from '../../remote/testing/certificates.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { SecureEtcd } from '../../remote/testing/secure-etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';
@@ -78,7 +80,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
   });
 
   it('tells names, ports and strangers apart', async () => {
-    const plain = await TestEtcd.start();
+    const plain = await startMember('etcd');
     const greeter: Server = createServer((socket) => {
       socket.on('error', () => {});
       socket.end('220 mail.example ESMTP\r\n');
@@ -134,7 +136,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     });
     await client.overviewWhere(id, lacksKey('locked'), 'the key is said to be locked');
     const lists = client.open('clusters.follow', {});
-    await eventually(() => lists.items.length > 0, 'the list is there');
+    await until('the list is there', () => lists.items.length > 0);
     await client.call('secrets.unlock', { passphrase });
     // The page asks for a login then, if one is still missing.
     expect(lists.items.at(-1)).toMatchObject([{ id }]);
@@ -202,16 +204,14 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
       rangeEnd: bytes('/app0'),
     });
     const seen = (value: string) =>
-      eventually(
-        () => JSON.stringify(watch.items, hexed).includes(Buffer.from(value).toString('hex')),
-        `${value} is seen`,
+      until(`${value} is seen`, () =>
+        JSON.stringify(watch.items, hexed).includes(Buffer.from(value).toString('hex')),
       );
     await put('/app/a', 'before');
     await seen('before');
     await etcd.restart();
-    await eventually(
-      () => put('/app/a', 'after').then(Boolean, () => undefined),
-      'it writes again with a new token',
+    await until('it writes again with a new token', () =>
+      put('/app/a', 'after').then(Boolean, () => undefined),
     );
     await seen('after');
     expect(watch.ends).toEqual([]);

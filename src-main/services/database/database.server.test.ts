@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestCluster } from '../../../test/support/cluster.ts';
 import { hasPostgres, TestPostgres } from '../../../test/support/postgres.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { eventually } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 
@@ -55,13 +55,13 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
       client.call('keys.put', { clusterId, key, value: bytes('v') }).catch(() => {});
     }, 50);
     try {
-      const sample = await eventually(async () => {
+      const sample = await until('commits of both are counted', async () => {
         const samples = await client.call('database.samples', { clusterId, afterMs: 0 });
         return samples.find(
           ({ work }) =>
             work.m0 && work.m1 && Object.values(work).some(({ commits }) => commits > 0),
         );
-      }, 'commits of both are counted');
+      });
       const busy = Object.values(sample.work).find(({ commits }) => commits > 0);
       expect(busy?.changes).toBeGreaterThanOrEqual(busy?.commits ?? 1);
       expect(busy?.commitMs).toBeGreaterThan(busy?.waitMs ?? 0);
@@ -89,11 +89,10 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
 
   it('says that the database is away, and when it is back', async () => {
     const following = client.open('cluster.overview', { clusterId });
-    await eventually(() => following.items.find(isHealthy), 'it is healthy');
+    await until('it is healthy', () => following.items.find(isHealthy));
     await postgres.kill();
-    const away = await eventually(
-      () => following.items.find(({ cluster }) => cluster.health === 'noDatabase'),
-      'the database is missed',
+    const away = await until('the database is missed', () =>
+      following.items.find(({ cluster }) => cluster.health === 'noDatabase'),
     );
     expect(away.cluster.upCount).toBe(2);
     expect(away.nodes.every(({ role }) => role === 'waiting')).toBe(true);
@@ -104,7 +103,7 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     expect(JSON.stringify(failed)).not.toMatch(/leader|quorum/);
     await postgres.start();
     const isBack = (o: ClusterOverview) => o.events[0]?.kind === 'database';
-    const back = await eventually(() => following.items.find(isBack), 'it is back');
+    const back = await until('it is back', () => following.items.find(isBack));
     const told = back.events.filter(({ kind }) => /database/i.test(kind));
     expect(told.slice(0, 2)).toMatchObject([
       { kind: 'database', detail: { awayMs: expect.any(Number) } },

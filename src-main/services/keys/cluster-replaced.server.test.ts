@@ -1,10 +1,11 @@
 /** Work that takes several calls stops when its cluster is replaced, instead of continuing on the new one. */
 import { rm } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import type { BulkProgress } from '../../contract/keys/bulk.ts';
 import type { ImportCheck } from '../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { MAX_BULK_OPS } from './bulk/bulk-change.ts';
@@ -15,7 +16,7 @@ const ALL = { key: Buffer.from([0]), rangeEnd: NO_END };
 const REPLACED = /restored or re-created during this operation/;
 
 describe.runIf(hasEtcd)('when the cluster is re-created', () => {
-  let server: TestEtcd;
+  let server: TestMember;
   let etcd: EtcdConnection;
   const fill = async () => {
     for (const key of ['a', 'b']) await etcd.put({ key: Buffer.from(key) });
@@ -26,7 +27,7 @@ describe.runIf(hasEtcd)('when the cluster is re-created', () => {
     await server.start('--initial-cluster-token', token);
   }
   beforeEach(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterEach(async () => {

@@ -1,13 +1,14 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
+import { startMember } from '../../../test/support/cluster.ts';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
 import { Access } from '../../remote/access.ts';
 import { EndpointChannel } from '../../remote/channel.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
-import { ETCD, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { ETCD, hasEtcd } from '../../remote/testing/etcd.ts';
 import { TestFront } from '../../remote/testing/front.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { replayDeletions } from './deletion-replay.ts';
@@ -24,7 +25,7 @@ it.skipIf(!hasEtcd)(
     await once(silent, 'listening');
     const { port } = silent.address() as AddressInfo;
     const hanging = new EndpointChannel(parseEndpoint(`http://127.0.0.1:${port}`));
-    const server = await TestEtcd.start();
+    const server = await startMember('etcd');
     const etcd = new EtcdConnection([server.clientUrl]);
     try {
       await etcd.put({ key: KEY });
@@ -65,7 +66,7 @@ it.skipIf(!hasEtcd)(
   'finds them through a proxy that answers no question for progress',
   inFull,
   async () => {
-    const server = await TestEtcd.start();
+    const server = await startMember('etcd');
     const proxy = await TestFront.grpcProxy([server.clientUrl]);
     const etcd = new EtcdConnection([proxy.url]);
     try {
@@ -97,7 +98,7 @@ describe.each([
   ['etcd 3.6.17', builtEtcd('3.6.17')],
 ])('%s', (_, binary) => {
   it.skipIf(binary === undefined)('is waited for where it stalls', inFull, async () => {
-    const server = await TestEtcd.start({ command: [binary as string] });
+    const server = await startMember('etcd', [], { command: [binary as string] });
     // A ping that fell into the stall would end the connection.
     const access = new Access({ keepAliveMs: 600_000 });
     const etcd = new EtcdConnection([server.clientUrl], { access });

@@ -1,10 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { PutRequest } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { keyDeletions, keyHistory } from './key-history.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 
 const history = (key: string, limit = 100, before?: number) =>
@@ -30,7 +31,7 @@ const del = async (key: string) => {
 
 describe.skipIf(!hasEtcd)('the history of a key', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

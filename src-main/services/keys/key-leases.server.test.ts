@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '../../contract/keys/bulk.ts';
 import { type RangeRequest, RangeRequest_SortTarget } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
@@ -29,7 +30,7 @@ class NewerEtcd extends EtcdConnection {
 const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 const LEASED = ['a/1', 'a/3', 'b'];
 const clusterId = 'c';
-let server: TestEtcd;
+let server: TestMember;
 let etcd: NewerEtcd;
 let lease: bigint;
 
@@ -43,7 +44,7 @@ const leased = async () =>
 
 describe.skipIf(!hasEtcd)('leases of keys that are read without their values', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new NewerEtcd([server.clientUrl]);
     lease = (await etcd.leaseGrant({ ID: 0n, TTL: 600 })).ID;
   });

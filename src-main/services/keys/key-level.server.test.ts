@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { creations } from '../testing/bulk.ts';
 import { runBulk } from './bulk/bulk-runner.ts';
 import { keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 let requests = 0;
 const counting = {
@@ -60,7 +61,7 @@ async function level(prefix: string | Buffer, ask: Ask = {}): Promise<string[]> 
 
 describe.skipIf(!hasEtcd)('a level of the key space', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import type { ImportCheck } from '../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { creations, newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { runBulk } from './bulk/bulk-runner.ts';
@@ -12,13 +13,13 @@ import { deleteKeys } from './keys.ts';
 const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 const LARGE = 'x'.repeat(3 * 1024 * 1024);
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 
 describe.skipIf(!hasEtcd)('a server with limits of its own', () => {
   beforeAll(async () => {
     const args = ['--max-txn-ops', '20', '--max-request-bytes', '4194304'];
-    server = await TestEtcd.start({ args });
+    server = await startMember('etcd', args);
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

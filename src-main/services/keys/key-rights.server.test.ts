@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import type { BulkCheck, BulkProgress, BulkScope } from '../../contract/keys/bulk.ts';
 import type { ImportCheck } from '../../contract/keys/transfer.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../remote/testing/etcdctl.ts';
 import { newBulk } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
@@ -15,7 +16,7 @@ import { historyBounds } from './history-bounds.ts';
 import { listKeys } from './key-list.ts';
 import { keyTrash } from './key-trash.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 let bulk: BulkOperations;
 
@@ -24,7 +25,7 @@ const put = async (key: string) =>
 
 describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     enableAuth((...args) => etcdctl('--endpoints', server.clientUrl, ...args));
     const access = new Access({ user: { name: 'somebody', password: 'word' } });
     etcd = new EtcdConnection([server.clientUrl], { access });

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { MAX_SEARCH_HITS, type SearchProgress } from '../../contract/keys/search.ts';
 import { PutRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { type KeySearch, openSearch, searchKeys } from './key-search.ts';
 import type { RangeReader } from './paged-scan.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 
 async function puts(count: number, pair: (i: number) => [string, string]): Promise<void> {
@@ -37,7 +38,7 @@ async function search(wanted: KeySearch, reader: RangeReader = etcd) {
 
 describe.skipIf(!hasEtcd)('a search through keys', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
     const kinds = ['alpha', 'Beta', 'gamma'];
     await puts(6_000, (i) => [

@@ -1,14 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { MAX_TRASH } from '../../contract/keys/trash.ts';
 import { PutRequest, type RequestOp, type WatchResponse } from '../../proto/etcd/rpc.ts';
 import type { EndpointChannel } from '../../remote/channel.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { keyTrash } from './key-trash.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 
 const trash = async (prefix: string) => {
@@ -24,7 +25,7 @@ const del = async (key: string, rangeEnd = '') => {
 
 describe.skipIf(!hasEtcd)('keys that were deleted', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -1,17 +1,18 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { getKey, putKey } from './keys.ts';
 
 const clusterId = 'c';
 
 describe.skipIf(!hasEtcd)('an edit that was begun before the cluster was restored', () => {
-  let lives: TestEtcd[];
+  let lives: TestMember[];
   let before: EtcdConnection;
   let after: EtcdConnection;
 
   beforeAll(async () => {
-    lives = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    lives = await Promise.all([startMember('etcd'), startMember('etcd')]);
     [before, after] = lives.map((life) => new EtcdConnection([life.clientUrl])) as [
       EtcdConnection,
       EtcdConnection,

@@ -1,16 +1,17 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { addSampleKeys } from './sample-keys.ts';
 
 const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 
 describe.skipIf(!hasEtcd)('sample keys', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

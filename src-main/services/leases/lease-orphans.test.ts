@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { OrphanCheck } from '../../contract/leases/leases.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { checkOrphans } from './lease-orphans.ts';
@@ -21,7 +22,7 @@ const etcd = {
 } as unknown as EtcdConnection;
 
 it('leases that are gone are neither checked nor without keys', async () => {
-  const clock = { nowMs: () => 10_000, setTimer: () => () => {} };
+  const clock = new FakeClock({ startMs: 10_000 });
   const said: OrphanCheck[] = [];
   await new Promise<void>((resolve, reject) => {
     checkOrphans(

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import { LeaseRegister } from './lease-register.ts';
@@ -17,7 +18,7 @@ const etcd = {
 } as unknown as EtcdConnection;
 
 it('tells the time of a lease whose keys the user may not read', async () => {
-  const clock = { nowMs: () => 10_000, setTimer: () => () => {} };
+  const clock = new FakeClock({ startMs: 10_000 });
   const register = new LeaseRegister(etcd, clock, () => false);
   await register.readIdsAnew();
   await register.read(register.ids(), 'always');
@@ -61,7 +62,7 @@ it('counts what has ended once, and tells again of what is about to end', async 
 });
 
 it('takes what was found at the keys, and reads first which leases have none', async () => {
-  const clock = { nowMs: () => 10_000, setTimer: () => () => {} };
+  const clock = new FakeClock({ startMs: 10_000 });
   const register = new LeaseRegister(etcd, clock, () => false);
   const ids = await register.readIdsAnew();
   const firstKey = Buffer.from('/app/a');

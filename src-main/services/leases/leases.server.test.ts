@@ -1,16 +1,17 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { systemClock } from '../../base/clock.ts';
 import type { OrphanCheck } from '../../contract/leases/leases.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { LeaseInspector } from './leases.ts';
 
 describe.skipIf(!hasEtcd)('many leases', () => {
-  let server: TestEtcd;
+  let server: TestMember;
   let etcd: EtcdConnection;
   let leases: LeaseInspector;
   const left = async () => (await etcd.leases()).leases.length;
@@ -21,7 +22,7 @@ describe.skipIf(!hasEtcd)('many leases', () => {
   };
 
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
     leases = new LeaseInspector(etcd, systemClock);
   });

@@ -1,23 +1,10 @@
 /** What a change of members does when the answer is "not now", or when there is none. */
 import { describe, expect, it } from 'vitest';
-import type { Clock } from '../../base/clock.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { Member } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { type Outcome, RemoteError, withUnknownOutcome } from '../../remote/errors.ts';
 import { MemberChanger } from './member-change.ts';
-
-/** Time passes only when somebody waits. */
-class HastyClock implements Clock {
-  #nowMs = 0;
-  nowMs(): number {
-    return this.#nowMs;
-  }
-  setTimer(delayMs: number, callback: () => void): () => void {
-    this.#nowMs += delayMs;
-    queueMicrotask(callback);
-    return () => {};
-  }
-}
 
 const told = (message: string, outcome: Outcome, code: 'Timeout' | 'Unavailable' = 'Unavailable') =>
   new RemoteError({ code, outcome, elsewhere: true, endpoint: 'a' }, message);
@@ -42,7 +29,7 @@ function changer(...lists: (Member[] | Error)[]) {
   const list = inTurn(...lists);
   const read = async () => ({ members: await list.ask() });
   const etcd = { endpoints: ['a'], memberList: read, memberListAt: read };
-  return new MemberChanger(etcd as unknown as EtcdConnection, new HastyClock());
+  return new MemberChanger(etcd as unknown as EtcdConnection, new FakeClock({ autoAdvance: true }));
 }
 
 const doneBy = (members: readonly Member[]) => members.find(({ ID }) => ID === 7n)?.ID;

@@ -3,10 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { TestCluster, type TestMember } from '../../../test/support/cluster.ts';
 import { idToHex } from '../../base/bytes.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { TestFront } from '../../remote/testing/front.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
@@ -14,14 +15,14 @@ import { addMember } from '../testing/members.ts';
 import { MemberLine } from './member-line.ts';
 
 describe.skipIf(!hasEtcd)('a member among others', () => {
-  let members: TestEtcd[];
+  let members: TestMember[];
   let ids: string[];
   let gateway: TestFront;
   let proxy: TestFront;
   let etcd: EtcdConnection;
 
   beforeAll(async () => {
-    members = await TestEtcd.startCluster(3);
+    members = (await TestCluster.start({ engine: 'etcd', count: 3 })).members;
     const urls = members.map(({ clientUrl }) => clientUrl);
     [gateway, proxy] = await Promise.all([TestFront.gateway(urls), TestFront.grpcProxy(urls)]);
     etcd = new EtcdConnection(urls);

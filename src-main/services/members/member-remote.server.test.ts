@@ -3,10 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { TestCluster, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 import { addMember } from '../testing/members.ts';
@@ -19,12 +20,12 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', () => {
   let app: App;
   let client: TestClient;
   let clusterId: string;
-  let members: TestEtcd[];
+  let members: TestMember[];
   let etcd: EtcdConnection;
 
   beforeAll(async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-remote-members-'));
-    members = await TestEtcd.startCluster(2);
+    members = (await TestCluster.start({ engine: 'etcd', count: 2 })).members;
     const endpoints = members.map(({ clientUrl }) => clientUrl);
     etcd = new EtcdConnection(endpoints);
     app = await openApp(dir);

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
+import { startMember, TestCluster, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { systemClock } from '../../base/clock.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { ClusterTraits } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { Access } from '../../remote/access.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import type { NodeSnapshot } from '../../supervisor/node-state.ts';
-import { FakeClock } from '../../supervisor/testing/fixtures.ts';
 import { ClusterMonitor } from './cluster-monitor.ts';
 import type { MemberAddress } from './member-list.ts';
 
@@ -87,7 +89,7 @@ test('knows since when too few nodes run for a leader, also while nobody looks',
 });
 
 test.skipIf(!hasEtcd)('says since when a leader leads only if somebody saw it win', async () => {
-  const etcd = await TestEtcd.start();
+  const etcd = await startMember('etcd');
   const urls = [etcd.clientUrl];
   const monitor = new ClusterMonitor({
     ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
@@ -104,13 +106,13 @@ test.skipIf(!hasEtcd)('says since when a leader leads only if somebody saw it wi
   });
   const leads = () => (seen?.leader === 'm0' ? seen : undefined);
   try {
-    const atFirst = await eventually(leads, 'the leader is known');
+    const atFirst = await until('the leader is known', leads);
     expect(atFirst.isLeaderSinceExact).toBe(false);
     expect(atFirst.events[0]).toMatchObject({ kind: 'leader', detail: { unseen: 1 } });
     await etcd.kill();
-    await eventually(() => seen?.noLeaderSinceMs ?? undefined, 'the loss of the leader counts');
+    await until('the loss of the leader counts', () => seen?.noLeaderSinceMs ?? undefined);
     await etcd.start();
-    const later = await eventually(leads, 'it leads again');
+    const later = await until('it leads again', leads);
     // The app saw only silence, so it cannot know how long there was no leader.
     const [back, before] = later.events.filter(({ kind }) => /leader/i.test(kind));
     expect(Object.keys(back?.detail ?? {})).toEqual([
@@ -126,7 +128,8 @@ test.skipIf(!hasEtcd)('says since when a leader leads only if somebody saw it wi
 });
 
 test.skipIf(!hasEtcd)('misses nobody whom it has yet to ask', inFull, async () => {
-  const etcds = await TestEtcd.startCluster(3);
+  const etcds = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+    .members;
   const urls = etcds.map(({ clientUrl }) => clientUrl);
   const monitor = new ClusterMonitor({
     ...{ id: 'far', kind: 'remote', traits: () => TRAITS, endpoints: () => urls },
@@ -140,14 +143,14 @@ test.skipIf(!hasEtcd)('misses nobody whom it has yet to ask', inFull, async () =
   const healths: string[] = [];
   const following = monitor.follow(({ cluster }) => healths.push(cluster.health));
   try {
-    await eventually(() => healths.includes('healthy') || undefined, 'all have answered');
+    await until('all have answered', () => healths.includes('healthy'));
     expect(healths[0]).toBe('starting');
     expect(healths).not.toContain('unreachable');
     expect(healths).not.toContain('noQuorum');
     await Promise.all(etcds.slice(1).map((etcd) => etcd.kill()));
-    await eventually(() => healths.at(-1) === 'noQuorum' || undefined, 'the quorum is lost');
+    await until('the quorum is lost', () => healths.at(-1) === 'noQuorum');
     await etcds[0]?.kill();
-    await eventually(() => healths.at(-1) === 'unreachable' || undefined, 'the last one is gone');
+    await until('the last one is gone', () => healths.at(-1) === 'unreachable');
   } finally {
     following.dispose();
     monitor.dispose();
@@ -158,7 +161,8 @@ test.skipIf(!hasEtcd)('misses nobody whom it has yet to ask', inFull, async () =
 test.skipIf(!hasEtcd)(
   'asks mostly the leader of nodes that rest, and sees the next one',
   async () => {
-    const etcds = await TestEtcd.startCluster(3);
+    const etcds = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
+      .members;
     const nodes = etcds.map(({ clientUrl }, i): MemberAddress => {
       const process = {
         ...STOPPED,
@@ -179,20 +183,20 @@ test.skipIf(!hasEtcd)(
       const { leader } = monitor.overview();
       return leader !== null && holds(leader) ? leader : undefined;
     };
-    const timesAsked = async ({ clientUrl }: TestEtcd) => {
+    const timesAsked = async ({ clientUrl }: TestMember) => {
       const metrics = await (await fetch(`${clientUrl}/metrics`)).text();
       return Number(/^grpc_server_started_total\{.*"Status".*\} (\S+)$/m.exec(metrics)?.[1]);
     };
     try {
-      const first = await eventually(() => leaderIs(() => true), 'the leader is known');
+      const first = await until('the leader is known', () => leaderIs(() => true));
       const at = nodes.findIndex(({ name }) => name === first);
-      await eventually(async () => {
+      await until('the leader was asked more often', async () => {
         const asked = await Promise.all(etcds.map(timesAsked));
         const most = Math.max(...asked.filter((_, i) => i !== at));
         return (asked[at] ?? 0) - most >= 4 || undefined;
-      }, 'the leader was asked more often');
+      });
       etcds[at]?.signal('SIGSTOP');
-      await eventually(() => leaderIs((name) => name !== first), 'another one leads');
+      await until('another one leads', () => leaderIs((name) => name !== first));
       etcds[at]?.signal('SIGCONT');
     } finally {
       following.dispose();

@@ -3,13 +3,16 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { TestCluster, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { hasLeader, openApp, TestClient } from '../testing/client.ts';
 
 async function observe(members: number) {
-  const etcds = await TestEtcd.startCluster(members);
+  const etcds = (await TestCluster.start({ engine: 'etcd', count: members, fastElections: true }))
+    .members;
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-leaders-'));
   const app = await openApp(join(dir, 'data'));
   onTestFinished(async () => {
@@ -22,20 +25,20 @@ async function observe(members: number) {
   const endpoints = etcds.map(({ clientUrl }) => clientUrl);
   const { id: clusterId } = await client.call('clusters.addRemote', { name: 'far', endpoints });
   const raft = client.open('raft.follow', { clusterId });
-  const until = (holds: (overview: ClusterOverview) => boolean, what: string) =>
+  const overviewWhen = (holds: (overview: ClusterOverview) => boolean, what: string) =>
     client.overviewWhere(clusterId, holds, what);
-  const first = await until(
+  const first = await overviewWhen(
     ({ leader, cluster }) =>
       cluster.health === 'healthy' && etcds.some(({ name }) => name === leader),
     'the leader is known by its name',
   );
   /** Returns the events of a Raft view that is at least as new as this overview. */
   const raftEvents = async ({ atMs }: ClusterOverview) =>
-    (await eventually(() => raft.items.find((view) => view.atMs > atMs), 'a newer view')).events;
-  return { etcds, client, clusterId, until, first, raftEvents };
+    (await until('a newer view', () => raft.items.find((view) => view.atMs > atMs))).events;
+  return { etcds, client, clusterId, overviewWhen, first, raftEvents };
 }
 
-async function leaderChanges({ clientUrl }: TestEtcd): Promise<number> {
+async function leaderChanges({ clientUrl }: TestMember): Promise<number> {
   const metrics = await (await fetch(`${clientUrl}/metrics`)).text();
   return Number(/^etcd_server_leader_changes_seen_total (\S+)$/m.exec(metrics)?.[1]);
 }
@@ -44,12 +47,15 @@ const leaderEvents = ({ events }: ClusterOverview) =>
   events.filter(({ kind }) => /leader/i.test(kind));
 
 test.skipIf(!hasEtcd)('reports no election for a leader that was only frozen', async () => {
-  const { etcds, until, first, raftEvents } = await observe(1);
-  const etcd = etcds[0] as TestEtcd;
+  const { etcds, overviewWhen, first, raftEvents } = await observe(1);
+  const etcd = etcds[0] as TestMember;
   etcd.signal('SIGSTOP');
-  const silent = await until((o) => o.cluster.health === 'unreachable', 'the member is silent');
+  const silent = await overviewWhen(
+    (o) => o.cluster.health === 'unreachable',
+    'the member is silent',
+  );
   etcd.signal('SIGCONT');
-  const after = await until(hasLeader, 'the member responds again');
+  const after = await overviewWhen(hasLeader, 'the member responds again');
 
   expect(leaderEvents(silent)).toHaveLength(1);
   expect(leaderEvents(after)).toHaveLength(await leaderChanges(etcd));
@@ -59,13 +65,16 @@ test.skipIf(!hasEtcd)('reports no election for a leader that was only frozen', a
 });
 
 test.skipIf(!hasEtcd)('reports a real election in both views alike', inFull, async () => {
-  const { etcds, until, first, raftEvents } = await observe(3);
-  const frozen = etcds.find(({ name }) => name === first.leader) as TestEtcd;
-  const witness = etcds.find((etcd) => etcd !== frozen) as TestEtcd;
+  const { etcds, overviewWhen, first, raftEvents } = await observe(3);
+  const frozen = etcds.find(({ name }) => name === first.leader) as TestMember;
+  const witness = etcds.find((etcd) => etcd !== frozen) as TestMember;
   frozen.signal('SIGSTOP');
-  await until((o) => hasLeader(o) && o.leader !== first.leader, 'another member leads');
+  await overviewWhen((o) => hasLeader(o) && o.leader !== first.leader, 'another member leads');
   frozen.signal('SIGCONT');
-  const after = await until((o) => hasLeader(o) && o.voting.up === 3, 'the old leader follows');
+  const after = await overviewWhen(
+    (o) => hasLeader(o) && o.voting.up === 3,
+    'the old leader follows',
+  );
 
   const elections = after.events.filter(({ kind }) => kind === 'leader');
   expect(elections.length).toBeGreaterThanOrEqual(2);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Clock } from '../../base/clock.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
 import { RollingRestart } from './rolling-restart.ts';
 
@@ -43,15 +43,7 @@ function cluster(options: { down?: string; lost?: string; fails?: string; newest
       if (options.fails !== undefined) gone.add(options.fails);
     },
   };
-  let nowMs = 0;
-  const clock: Clock = {
-    nowMs: () => nowMs,
-    setTimer(delayMs, callback) {
-      nowMs += delayMs;
-      queueMicrotask(callback);
-      return () => {};
-    },
-  };
+  const clock = new FakeClock({ autoAdvance: true });
   const rolling = new RollingRestart({ monitor, supervisor, clock } as never);
   return { rolling, done };
 }

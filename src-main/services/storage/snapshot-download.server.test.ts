@@ -2,13 +2,15 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { systemClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { ClusterTraits } from '../../contract/clusters/summary.ts';
 import type { SnapshotItem } from '../../contract/storage/storage.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { Cluster } from '../clusters/cluster.ts';
 import { openSnapshot } from './snapshot-download.ts';
 
@@ -68,13 +70,13 @@ class StallingLine {
 }
 
 describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
-  let member: TestEtcd;
+  let member: TestMember;
   let direct: EtcdConnection;
   let cluster: Cluster;
   const rest: { dispose(): void }[] = [];
 
   beforeEach(async () => {
-    member = await TestEtcd.start();
+    member = await startMember('etcd');
     direct = new EtcdConnection([member.clientUrl]);
     for (let i = 0; i < 24; i++) {
       await direct.put({ key: Buffer.from(`k${i}`), value: Buffer.alloc(MIB, i) });
@@ -96,7 +98,7 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
       const [node] = cluster.monitor.overview().nodes;
       return (node?.reach === 'answers' && node.clientUrl === endpoint) || undefined;
     };
-    await eventually(isThere, 'the member is known by this address');
+    await until('the member is known by this address', isThere);
   };
   const open = (push: (item: SnapshotItem) => void = () => {}) => {
     const ends: unknown[] = [];
@@ -113,15 +115,15 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
       items.push(item);
       if (items.length === 2) source.pause?.();
     });
-    await eventually(() => items.length === 2 || undefined, 'it has begun');
+    await until('it has begun', () => items.length === 2);
     const memberId = cluster.monitor.overview().nodes[0]?.memberId ?? '';
     const isTaken = () => !cluster.storage.work.isRunning('snapshot', memberId) || undefined;
-    await eventually(isTaken, 'the app has it');
+    await until('the app has it', isTaken);
     const { afterBytes } = await cluster.storage.defragment({ clusterId: 'far', node: 'm0' });
     expect(afterBytes).toBeGreaterThan(24 * MIB);
     await direct.put({ key: Buffer.from('after') });
     source.resume?.();
-    await eventually(() => ends.length > 0 || undefined, 'it ends');
+    await until('it ends', () => ends.length > 0);
     expect(ends).toEqual([undefined]);
     expect(items.at(-1)).toMatchObject({ kind: 'done', isVerified: true });
   });
@@ -131,7 +133,7 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     rest.push(line);
     await look(await line.listen());
     const { ends } = open();
-    await eventually(() => line.isStalled || undefined, 'it stalls');
+    await until('it stalls', () => line.isStalled || undefined);
     const defragment = () => cluster.storage.defragment({ clusterId: 'far', node: 'm0' });
     await expect(defragment()).rejects.toMatchObject({
       code: 'FailedPrecondition',
@@ -139,7 +141,7 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     });
     await direct.put({ key: Buffer.from('meanwhile') });
     line.free();
-    await eventually(() => ends.length > 0 || undefined, 'it ends');
+    await until('it ends', () => ends.length > 0);
     expect(ends).toEqual([undefined]);
     expect((await defragment()).afterBytes).toBeGreaterThan(24 * MIB);
   });

@@ -1,14 +1,16 @@
 /** What the storage view is told, and what is done to a member, on a real etcd. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
 import { idToHex } from '../../base/bytes.ts';
 import { systemClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
 import type { StorageView } from '../../contract/storage/view.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../proto/etcd/rpc.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RemoteMembers } from '../overview/member-list.ts';
 import { alarmsIn } from './alarms.ts';
@@ -43,13 +45,13 @@ it('says why a member tells no size, and blames none that may be well', () => {
 });
 
 describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
-  let member: TestEtcd;
+  let member: TestMember;
   let etcd: EtcdConnection;
   let monitor: ClusterMonitor;
   let storage: StorageInspector;
 
   beforeAll(async () => {
-    member = await TestEtcd.start({ args: ['--quota-backend-bytes', '67108864'] });
+    member = await startMember('etcd', ['--quota-backend-bytes', '67108864']);
     const endpoints = [member.clientUrl];
     etcd = new EtcdConnection(endpoints);
     const [access, clock] = [new Access(), systemClock];
@@ -77,10 +79,10 @@ describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
     const following = storage.follow({ push: (view) => void views.push(view), end: () => {} });
     const alarms = [{ memberId: idToHex(0n), type: 'CORRUPT' }];
     const told = () => views.filter((view) => view.alarms.length > 0);
-    await eventually(() => told()[0], 'the alarm is told');
+    await until('the alarm is told', () => told()[0]);
     expect(told()[0]).toMatchObject({ alarms, quotaBytes: 67_108_864 });
     const { raftIndex } = await etcd.status(member.clientUrl);
-    await eventually(() => told()[2], 'it was looked at twice more');
+    await until('it was looked at twice more', () => told()[2]);
     expect((await etcd.status(member.clientUrl)).raftIndex).toBe(raftIndex);
     following.dispose();
     await etcd.alarm({
@@ -95,7 +97,7 @@ describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
     await etcd.compact({ revision, physical: true });
     const interest = monitor.follow(() => {});
     const isSeen = () => monitor.overview().leader !== null || undefined;
-    await eventually(isSeen, 'the member is seen');
+    await until('the member is seen', isSeen);
     const { signal } = new AbortController();
     const compared = await compareHashes({ monitor, etcd }, { signal });
     interest.dispose();

@@ -1,11 +1,12 @@
 import { silentLogger } from '../../base/logger.ts';
 import { freeBasePort } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/wait.ts';
 import type { CallInput, CallName, CallOutput } from '../../contract/calls.ts';
 import type { ContractError } from '../../contract/errors.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { StreamInput, StreamItem, StreamName } from '../../contract/streams.ts';
 import type { ServerFrame } from '../../contract/wire.ts';
-import { ETCD, eventually } from '../../remote/testing/etcd.ts';
+import { ETCD } from '../../remote/testing/etcd.ts';
 import { type App, createApp } from '../app/app.ts';
 
 /** The app with etcd's own binary as the nodes of new local clusters. */
@@ -69,7 +70,7 @@ export class TestClient {
     what: string,
   ): Promise<ClusterOverview> {
     const stream = this.open('cluster.overview', { clusterId });
-    return eventually(() => stream.items.find(holds), what).finally(stream.close);
+    return until(what, () => stream.items.find(holds)).finally(stream.close);
   }
 
   /**

@@ -3,12 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { Access } from '../../remote/access.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
 import type { App } from '../app/app.ts';
 import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';
 import { enableAccess } from './auth-switch.ts';
@@ -24,14 +25,14 @@ describe.each([
   let dir: string;
   let app: App;
   let client: TestClient;
-  let etcd: TestEtcd | undefined;
+  let etcd: TestMember | undefined;
   let clusterId: string;
   beforeEach(async ({ skip }) => {
     if (isRemote && !hasEtcd) skip();
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-users-'));
     app = await openApp(join(dir, 'data'));
     client = new TestClient(app);
-    etcd = isRemote ? await TestEtcd.start() : undefined;
+    etcd = isRemote ? await startMember('etcd') : undefined;
     const made =
       etcd === undefined
         ? await client.call('clusters.createLocal', { name: 'safe', nodes: 1 })
@@ -125,7 +126,7 @@ it.skipIf(TELLS_ROOT_ALONE === undefined)(
   'somebody without rights is shown where etcd tells root alone that access control is on',
   inFull,
   async () => {
-    const etcd = await TestEtcd.start({ command: [TELLS_ROOT_ALONE as string] });
+    const etcd = await startMember('etcd', [], { command: [TELLS_ROOT_ALONE as string] });
     const access = new Access({ user: { name: 'mia', password: 'word' } });
     const anybody = new EtcdConnection([etcd.clientUrl]);
     const mia = new EtcdConnection([etcd.clientUrl], { access });

@@ -2,48 +2,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Clock } from '../../base/clock.ts';
 
 export async function tempDir(): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-supervisor-'));
   onTestFinished(() => rm(dir, { recursive: true, force: true }));
   return dir;
-}
-
-/** A clock that goes when told. */
-export class FakeClock implements Clock {
-  #nowMs = 0;
-  #timers: { atMs: number; callback: () => void }[] = [];
-
-  nowMs(): number {
-    return this.#nowMs;
-  }
-
-  setTimer(delayMs: number, callback: () => void): () => void {
-    const timer = { atMs: this.#nowMs + delayMs, callback };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
-    };
-  }
-
-  /** How long until each timer, soonest first. */
-  pendingMs(): number[] {
-    return this.#timers.map((timer) => timer.atMs - this.#nowMs).sort((a, b) => a - b);
-  }
-
-  advance(byMs: number): void {
-    const untilMs = this.#nowMs + byMs;
-    for (;;) {
-      const due = this.#timers.filter((timer) => timer.atMs <= untilMs);
-      const next = due.sort((a, b) => a.atMs - b.atMs)[0];
-      if (next === undefined) break;
-      this.#timers = this.#timers.filter((timer) => timer !== next);
-      this.#nowMs = next.atMs;
-      next.callback();
-    }
-    this.#nowMs = untilMs;
-  }
 }
 
 /**
@@ -78,18 +41,4 @@ export async function fakeNode(dir: string, mode: FakeMode): Promise<FakeNode> {
   const setMode = (next: FakeMode) => writeFile(modeFile, next);
   await setMode(mode);
   return { entry, env: { ...process.env, RAFTDECK_TEST_MODE_FILE: modeFile }, setMode };
-}
-
-/** Until `check` holds; what it throws does not count. Ends with its last failure. */
-export async function eventually(check: () => unknown, withinMs = 60_000): Promise<void> {
-  const deadlineMs = performance.now() + withinMs;
-  for (;;) {
-    try {
-      if ((await check()) !== false) return;
-      if (performance.now() > deadlineMs) throw new Error(`not so: ${check}`);
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
 }

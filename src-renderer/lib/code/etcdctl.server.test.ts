@@ -2,7 +2,8 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { hasEtcd, TestEtcd } from '../../../src-main/remote/testing/etcd.ts';
+import { hasEtcd } from '../../../src-main/remote/testing/etcd.ts';
+import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { findShells } from '../../../test/support/shells.mjs';
 import { utf8Encode as bytes } from '../bytes.ts';
 import type { KeyAction } from './actions.ts';
@@ -10,7 +11,7 @@ import type { Shell } from './command.ts';
 import { toEtcdctl } from './etcdctl.ts';
 
 describe.skipIf(!hasEtcd)('etcdctl', () => {
-  let etcd: TestEtcd;
+  let etcd: TestMember;
   const env = { ...process.env, ETCDCTL_API: '3' };
   const command = (action: KeyAction) => {
     const text = toEtcdctl(action, { endpoints: [etcd.clientUrl] })('bash');
@@ -39,7 +40,7 @@ describe.skipIf(!hasEtcd)('etcdctl', () => {
   };
 
   beforeAll(async () => {
-    etcd = await TestEtcd.start();
+    etcd = await startMember('etcd');
     for (const name of ['a\0b', 'a c', '-d', 'z']) put(bytes(name), bytes('end'));
   });
   afterAll(() => etcd?.dispose());

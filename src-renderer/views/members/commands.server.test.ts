@@ -8,13 +8,14 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../src-main/base/testing/free-ports.ts';
 import type { MemberRow, MemberTable } from '../../../src-main/contract/members/members.ts';
 import { EtcdConnection } from '../../../src-main/remote/connection.ts';
-import { ETCD, hasEtcd, TestEtcd } from '../../../src-main/remote/testing/etcd.ts';
+import { ETCD, hasEtcd } from '../../../src-main/remote/testing/etcd.ts';
+import { TestCluster, type TestMember } from '../../../test/support/cluster.ts';
 import { startCommand } from './commands.ts';
 
 const idOf = (id: bigint) => id.toString(16).padStart(16, '0');
 
 describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
-  let members: TestEtcd[] = [];
+  let members: TestMember[] = [];
   let child: ChildProcess | null = null;
   let dir = '';
   let etcd: EtcdConnection | null = null;
@@ -32,7 +33,13 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
 
   it('works where the others share its name, and one of them never ran', async () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-joins-'));
-    members = await TestEtcd.startCluster(3, { args: ['--strict-reconfig-check=false'] });
+    members = (
+      await TestCluster.start({
+        engine: 'etcd',
+        count: 3,
+        flags: ['--strict-reconfig-check=false'],
+      })
+    ).members;
     const ports = await freePorts(3);
     const [client, peer, never] = ports.map((port) => `http://127.0.0.1:${port}`) as [
       string,

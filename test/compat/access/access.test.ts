@@ -3,15 +3,14 @@
  */
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../src-main/base/logger.ts';
+import { FakeClock } from '../../../src-main/base/testing/fake-clock.ts';
 import { createOwnServices } from '../../../src-main/node/api/inspect.ts';
 import { createServices } from '../../../src-main/node/api/services.ts';
 import { TestBackend } from '../../../src-main/node/api/testing/backend.ts';
-import { TestClock } from '../../../src-main/node/api/testing/call.ts';
 import { TEST_SECRETS } from '../../../src-main/node/api/testing/secrets.ts';
 import { KVService, LeaseService, PutRequest } from '../../../src-main/proto/etcd/rpc.ts';
 import { ElectionService } from '../../../src-main/proto/etcd/v3election.ts';
-import { memberSpecs } from '../../../src-main/remote/testing/etcd.ts';
-import { startMember, TestMember } from '../../support/cluster.ts';
+import { startMember, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { AnyCaller } from './caller.ts';
@@ -43,9 +42,7 @@ async function askOurs(rows: readonly Row[]): Promise<Outcomes> {
 }
 
 async function askEtcd(path: string, rows: readonly Row[]): Promise<Outcomes> {
-  const [spec] = await memberSpecs(1, { command: [path], args: CHEAP });
-  const member = new TestMember(spec as NonNullable<typeof spec>, 'etcd');
-  await member.start();
+  const member = await startMember('etcd', CHEAP, { command: [path] });
   return ask(member, rows);
 }
 
@@ -111,7 +108,7 @@ async function hangLeases(caller: AnyCaller, count: number, root?: string): Prom
 it('there is a row for every method that a node serves', () => {
   const deps = {
     logger: silentLogger,
-    clock: new TestClock(),
+    clock: new FakeClock(),
     secrets: TEST_SECRETS,
     watchProgressIntervalMs: 600_000,
   };

@@ -3,6 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../../../src-main/base/testing/wait.ts';
 import { AuthService } from '../../../src-main/proto/etcd/auth.ts';
 import {
   KVService,
@@ -10,14 +11,7 @@ import {
   PutRequest,
   RangeRequest,
 } from '../../../src-main/proto/etcd/rpc.ts';
-import {
-  onPath,
-  removeDir,
-  startMember,
-  type TestMember,
-  tempDir,
-  until,
-} from '../../support/cluster.ts';
+import { onPath, removeDir, startMember, type TestMember, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { etcdctlAlone } from '../support/etcdctl.ts';
 import { startRestored } from '../support/restored.ts';

@@ -3,12 +3,12 @@ import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../../src-main/base/testing/free-ports.ts';
+import { until } from '../../../src-main/base/testing/wait.ts';
 import { AuthService } from '../../../src-main/proto/etcd/auth.ts';
 import { HTTP_ROUTES } from '../../../src-main/proto/etcd/http.ts';
 import { ClusterService, KVService, PutRequest } from '../../../src-main/proto/etcd/rpc.ts';
 import { FaultLabService, FaultSet } from '../../../src-main/proto/raftdeck/inspect.ts';
-import { memberSpecs } from '../../../src-main/remote/testing/etcd.ts';
-import { type ClusterOptions, TestCluster, TestMember, until } from '../../support/cluster.ts';
+import { type ClusterOptions, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
@@ -29,7 +29,7 @@ const DENIED = /user name is empty|invalid auth token|auth store is old|Insuffic
 const RESTARTED: readonly Kind[] = ['probe', 'status', 'stale'];
 
 async function prepare(options: ClusterOptions = {}): Promise<TestCluster> {
-  const cluster = await TestCluster.prepare({ flags: FLAGS, ...options });
+  const cluster = await TestCluster.prepare({ fastElections: true, flags: FLAGS, ...options });
   onTestFinished(() => cluster.dispose());
   return cluster;
 }
@@ -252,13 +252,15 @@ test('a member without users that loses its quorum still gives a snapshot', inFu
 });
 
 test.runIf(NEW_ETCD)('etcd 3.7 without a quorum differs as the manual says', inFull, async () => {
-  const specs = await memberSpecs(2, { command: [NEW_ETCD ?? ''], args: ['--log-level', 'info'] });
-  const [member, other] = specs.map((spec) => new TestMember(spec, 'etcd')) as [
-    TestMember,
-    TestMember,
-  ];
-  for (const one of [member, other]) onTestFinished(() => one.dispose());
-  await Promise.all([member.start(), other.start()]);
+  const command = [NEW_ETCD ?? ''] as const;
+  const cluster = await TestCluster.start({
+    engine: 'etcd',
+    count: 2,
+    command,
+    fastElections: true,
+  });
+  onTestFinished(() => cluster.dispose());
+  const [member, other] = [cluster.at(0), cluster.at(1)];
   await member.client.put('k', 'v');
   await other.kill();
   await until('no leader', async () => (await member.client.status()).leader === 0n);

@@ -1,4 +1,5 @@
 import { type ClientReadableStream, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
+import { until } from '../../../src-main/base/testing/wait.ts';
 import type {
   CampaignResponse,
   LeaderKey,
@@ -8,7 +9,7 @@ import type {
 } from '../../../src-main/proto/etcd/v3election.ts';
 import type { LockResponse, UnlockResponse } from '../../../src-main/proto/etcd/v3lock.ts';
 import { ElectionClient, LockClient } from '../../../src-main/remote/clients.ts';
-import { type TestMember, until } from '../../support/cluster.ts';
+import type { TestMember } from '../../support/cluster.ts';
 import { call, GrpcClients } from './grpc.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);

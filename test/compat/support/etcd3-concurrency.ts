@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { type Etcd3, EtcdLockFailedError, STMConflictError } from 'etcd3';
 import { expect, it } from 'vitest';
-import { ROOT, type TestCluster, until } from '../../support/cluster.ts';
+import { until } from '../../../src-main/base/testing/wait.ts';
+import { ROOT, type TestCluster } from '../../support/cluster.ts';
 
 /** A client of all nodes, or of one. It is closed after the case. */
 export type Connect = (node?: number) => Etcd3;

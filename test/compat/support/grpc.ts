@@ -7,6 +7,7 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
+import { until } from '../../../src-main/base/testing/wait.ts';
 import {
   type CompactionResponse,
   DeleteRangeRequest,
@@ -32,7 +33,6 @@ import {
   WatchClient,
 } from '../../../src-main/remote/clients.ts';
 import type { TestMember } from '../../support/cluster.ts';
-import { until } from '../../support/tools.ts';
 
 const CALL_TIMEOUT_MS = 30_000;
 

@@ -1,7 +1,7 @@
 import { silentLogger } from '../../../src-main/base/logger.ts';
 import type { Random } from '../../../src-main/base/prng.ts';
+import { FakeClock } from '../../../src-main/base/testing/fake-clock.ts';
 import { createServices } from '../../../src-main/node/api/services.ts';
-import { TestClock } from '../../../src-main/node/api/testing/call.ts';
 import { LiveBackend } from '../../../src-main/node/api/testing/live-backend.ts';
 import { TEST_SECRETS } from '../../../src-main/node/api/testing/secrets.ts';
 import type { ApplyResponses, InternalRequestBody } from '../../../src-main/node/apply/types.ts';
@@ -69,7 +69,7 @@ function newBackend(): CodecBackend {
 function methodsOf(backend: CodecBackend): MethodImplementation[] {
   const deps = {
     logger: silentLogger,
-    clock: new TestClock(),
+    clock: new FakeClock(),
     secrets: TEST_SECRETS,
     watchProgressIntervalMs: 600_000,
   };

@@ -1,3 +1,4 @@
+import { until } from '../../../src-main/base/testing/wait.ts';
 import {
   AlarmRequest,
   AlarmRequest_AlarmAction,
@@ -5,7 +6,6 @@ import {
   CompactionRequest,
   DefragmentRequest,
 } from '../../../src-main/proto/etcd/rpc.ts';
-import { until } from '../../support/cluster.ts';
 import { Calls, revisionOf, type Target, unary } from './calls.ts';
 import type { Scene } from './faults.ts';
 import { alarmsIn } from './observer.ts';

@@ -1,10 +1,11 @@
+import { until } from '../../../src-main/base/testing/wait.ts';
 import {
   MemberAddRequest,
   MemberListRequest,
   MemberRemoveRequest,
 } from '../../../src-main/proto/etcd/rpc.ts';
 import type { TestClient } from '../../support/client.ts';
-import { removeDir, until } from '../../support/cluster.ts';
+import { removeDir } from '../../support/cluster.ts';
 import { unary } from './calls.ts';
 import type { Scene } from './faults.ts';
 

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../src-main/base/errors.ts';
 import { seededRandom } from '../../../src-main/base/prng.ts';
+import { until } from '../../../src-main/base/testing/wait.ts';
 import { LeaseLeasesRequest } from '../../../src-main/proto/etcd/rpc.ts';
 import type { History, KvHash, LeaseEvent } from '../../sim/history.ts';
-import { type Engine, TestCluster, until } from '../../support/cluster.ts';
+import { type Engine, TestCluster } from '../../support/cluster.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { Calls, type Target, unary } from './calls.ts';
 import { doHarm, type Scene } from './faults.ts';
@@ -56,6 +57,7 @@ export async function runRealCluster(options: RunOptions): Promise<Run> {
   const network = new Network(engine === 'raftdeck');
   const postgres = engine === 'database' ? await TestPostgres.start() : undefined;
   const cluster = await TestCluster.prepare({
+    fastElections: true,
     count: MEMBERS,
     engine,
     ...(postgres === undefined

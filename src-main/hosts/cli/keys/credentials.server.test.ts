@@ -3,11 +3,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { inFull } from '../../../../test/support/full.ts';
 import type { CallInput } from '../../../contract/calls.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import { hasOpenssl } from '../../../remote/testing/certificates.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
 import { waitForLeader } from '../cluster-state.ts';
@@ -40,7 +41,7 @@ const LIMITED = ['--user', 'somebody:word'];
 describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
   let dir: string;
   let app: RunningApp;
-  let remote: TestEtcd;
+  let remote: TestMember;
   let tls: SecureEtcd;
   let saved: ClusterSummary;
   const run = (args: string[], env?: Variables) => raftdeck(join(dir, 'data'), args, env);
@@ -51,7 +52,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     dir = await mkdtemp(join(tmpdir(), 'raftdeck-credentials-'));
     app = await runningApp(join(dir, 'data'));
     [remote, tls] = await Promise.all([
-      TestEtcd.start({ args: ['--bcrypt-cost', '4'] }),
+      startMember('etcd', ['--bcrypt-cost', '4']),
       SecureEtcd.start(),
     ]);
     const ctl = (...args: string[]) => etcdctl('--endpoints', remote.address, ...args);

@@ -3,21 +3,22 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { seededRandom } from '../../../base/prng.ts';
 import { displayBytes } from '../../../contract/escapes.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { hasOpenssl, openssl } from '../../../remote/testing/certificates.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
 import { DeletionWatch } from '../../../services/keys/deletion-watch.ts';
 import { type Said, said } from '../testing/in-process.ts';
 
 let dir: string;
-let etcd: TestEtcd | undefined;
+let etcd: TestMember | undefined;
 beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'raftdeck-keys-test-'));
-  if (hasEtcd) etcd = await TestEtcd.start();
+  if (hasEtcd) etcd = await startMember('etcd');
 });
 afterAll(async () => {
   await etcd?.dispose();

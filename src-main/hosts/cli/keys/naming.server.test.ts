@@ -12,9 +12,10 @@ import {
   it,
   onTestFinished,
 } from 'vitest';
+import { startMember, TestCluster, type TestMember } from '../../../../test/support/cluster.ts';
 import { inFull } from '../../../../test/support/full.ts';
 import type { CallInput } from '../../../contract/calls.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { httpProxy } from '../../../remote/testing/proxies.ts';
 import { waitForLeader } from '../cluster-state.ts';
@@ -22,13 +23,13 @@ import { type RunningApp, runningApp } from '../testing/running-app.ts';
 import { raftdeck, type Variables } from '../testing/shell.ts';
 
 describe.runIf(hasEtcd)('naming a cluster', () => {
-  let near: TestEtcd;
-  let far: TestEtcd;
+  let near: TestMember;
+  let far: TestMember;
   let dir: string;
   let app: RunningApp;
   let writes = 0;
   beforeAll(async () => {
-    [near, far] = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    [near, far] = await Promise.all([startMember('etcd'), startMember('etcd')]);
   });
   afterAll(() => Promise.all([near.dispose(), far.dispose()]));
   beforeEach(async () => {
@@ -52,7 +53,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
   async function put(
     args: string[],
     env: Variables = {},
-    servers: Record<string, TestEtcd> = { near, far },
+    servers: Record<string, TestMember> = { near, far },
   ) {
     const key = `/k/${++writes}`;
     const { code, stderr } = await raftdeck(dir, ['keys', 'put', key, 'v', ...args], env);
@@ -146,7 +147,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
     await app.client.call('clusters.setReadOnly', { clusterId: made.id, readOnly: true });
     const [url = ''] = made.endpoints;
     expect(await put(['--endpoints', url])).toMatch(/^1 .*dev is stopped/);
-    const [other] = (await TestEtcd.create(1)) as [TestEtcd];
+    const [other] = (await TestCluster.prepare({ engine: 'etcd' })).members as [TestMember];
     onTestFinished(() => other.dispose());
     await other.start('--listen-client-urls', `${other.clientUrl},${url}`);
     expect(await put(['--endpoints', url], {}, { other })).toBe('other');
@@ -154,10 +155,10 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
   });
 
   it('does not undo an operation on another cluster at the same address', inFull, async () => {
-    const [first, second] = [await TestEtcd.start(), ...(await TestEtcd.create(1))] as [
-      TestEtcd,
-      TestEtcd,
-    ];
+    const [first, second] = [
+      await startMember('etcd'),
+      ...(await TestCluster.prepare({ engine: 'etcd' })).members,
+    ] as [TestMember, TestMember];
     onTestFinished(async () => void (await Promise.all([first.dispose(), second.dispose()])));
     const keys = (...args: string[]) =>
       raftdeck(dir, ['keys', ...args, '--endpoints', first.address]);
@@ -171,7 +172,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
   });
 
   it('keeps to the saved cluster ID when a command brings other credentials', async () => {
-    const [own, other] = await Promise.all([TestEtcd.start(), TestEtcd.start()]);
+    const [own, other] = await Promise.all([startMember('etcd'), startMember('etcd')]);
     onTestFinished(async () => void (await Promise.all([own.dispose(), other.dispose()])));
     await other.kill();
     await save('shop', [own.address, other.address]);
@@ -182,7 +183,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
   });
 
   it('reports once that a saved cluster was re-created', async () => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     onTestFinished(() => etcd.dispose());
     await save('shop', [etcd.address]);
     const list = async () => (await raftdeck(dir, ['keys', 'list'])).stderr;
@@ -206,7 +207,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
       await app.client.call('nodes.stop', { clusterId: id, node: 'n1' });
       await waitForLeader(app.client, id, id);
       const [taken = ''] = endpoints;
-      const [other] = (await TestEtcd.create(1)) as [TestEtcd];
+      const [other] = (await TestCluster.prepare({ engine: 'etcd' })).members as [TestMember];
       onTestFinished(() => other.dispose());
       await other.start('--listen-client-urls', `${other.clientUrl},${taken}`);
       await app.close('leave');

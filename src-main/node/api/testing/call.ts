@@ -1,5 +1,5 @@
-import type { Clock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { iterate } from '../../rpc/iterate.ts';
 import type {
   BidiDescriptor,
@@ -19,45 +19,9 @@ interface ClientCodec<Request, Response> {
   responseDeserialize: (bytes: Buffer) => Response;
 }
 
-/** Time that passes only when the test says so. */
-export class TestClock implements Clock {
-  #nowMs = 0;
-  #timers: { atMs: number; callback: () => void }[] = [];
-
-  nowMs(): number {
-    return this.#nowMs;
-  }
-
-  setTimer(delayMs: number, callback: () => void): () => void {
-    const timer = { atMs: this.#nowMs + delayMs, callback };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
-    };
-  }
-
-  get pendingTimers(): number {
-    return this.#timers.length;
-  }
-
-  advance(ms: number): void {
-    const untilMs = this.#nowMs + ms;
-    for (;;) {
-      const due = this.#timers
-        .filter(({ atMs }) => atMs <= untilMs)
-        .sort((a, b) => a.atMs - b.atMs)[0];
-      if (due === undefined) break;
-      this.#timers = this.#timers.filter((other) => other !== due);
-      this.#nowMs = due.atMs;
-      due.callback();
-    }
-    this.#nowMs = untilMs;
-  }
-}
-
 /** Calls the services as a transport does, by encoded messages. */
 export class TestCaller {
-  readonly clock = new TestClock();
+  readonly clock = new FakeClock();
   readonly #methods: Map<string, MethodImplementation>;
 
   constructor(backend: Backend, deps: Partial<ApiDeps> = {}) {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { TestClock } from '../../api/testing/call.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { CommitNotices, NOTICE_DELAY_MS } from './commit-notices.ts';
 
 function setUp() {
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const raft = { holdsCommit: false, lastIndex: 1, told: 0, tellCommit: () => void raft.told++ };
   const notices = new CommitNotices(raft, clock, () => {});
   return { clock, raft, notices };

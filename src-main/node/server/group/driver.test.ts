@@ -5,9 +5,9 @@ import { expect, test } from 'vitest';
 import { AssertionError } from '../../../base/assert.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { seededRandom } from '../../../base/prng.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { PutRequest } from '../../../proto/etcd/rpc.ts';
 import { Message, MessageType } from '../../../proto/raftdeck/raft.ts';
-import { TestClock } from '../../api/testing/call.ts';
 import { createStateMachine } from '../../apply/state-machine.ts';
 import { MemoryStore } from '../../apply/testing/memory-store.ts';
 import { RaftNode } from '../../raft/index.ts';
@@ -65,7 +65,7 @@ async function withDriver(
       store,
       state: createStateMachine(store, { schedule }),
       proposals,
-      clock: new TestClock(),
+      clock: new FakeClock(),
       schedule,
       logger: silentLogger,
       tickMs: 100,

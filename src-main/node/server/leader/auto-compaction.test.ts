@@ -1,47 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Clock } from '../../../base/clock.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import type { AutoCompaction } from '../../config.ts';
 import { AutoCompactor } from './auto-compaction.ts';
-
-/** Time that passes only when told to. */
-class ManualClock implements Clock {
-  #now = 0;
-  #timers: { atMs: number; callback: () => void }[] = [];
-
-  nowMs(): number {
-    return this.#now;
-  }
-
-  setTimer(delayMs: number, callback: () => void): () => void {
-    const timer = { atMs: this.#now + delayMs, callback };
-    this.#timers.push(timer);
-    return () => {
-      this.#timers = this.#timers.filter((one) => one !== timer);
-    };
-  }
-
-  get pending(): number {
-    return this.#timers.length;
-  }
-
-  advance(ms: number): void {
-    const end = this.#now + ms;
-    for (;;) {
-      this.#timers.sort((a, b) => a.atMs - b.atMs);
-      const next = this.#timers[0];
-      if (next === undefined || next.atMs > end) break;
-      this.#timers.shift();
-      this.#now = next.atMs;
-      next.callback();
-    }
-    this.#now = end;
-  }
-}
 
 const MINUTE = 60_000;
 
 function setup(settings: AutoCompaction) {
-  const clock = new ManualClock();
+  const clock = new FakeClock();
   const state = { revision: 1 };
   const compacted: number[] = [];
   const compactor = new AutoCompactor(
@@ -58,7 +23,7 @@ test('without a retention nothing is ever compacted', () => {
     const { clock, state, compacted, compactor } = setup({ mode, retention: 0 });
     compactor.start();
     state.revision = 1_000_000;
-    expect(clock.pending).toBe(0);
+    expect(clock.pendingTimers).toBe(0);
     clock.advance(100 * 60 * MINUTE);
     expect(compacted).toEqual([]);
   }
@@ -108,11 +73,11 @@ test('a member that leads no more stops, and starts anew with nothing noted', ()
   state.revision = 50;
   clock.advance(9 * MINUTE);
   compactor.stop();
-  expect(clock.pending).toBe(0);
+  expect(clock.pendingTimers).toBe(0);
   clock.advance(60 * MINUTE);
   compactor.start();
   compactor.start();
-  expect(clock.pending).toBe(1);
+  expect(clock.pendingTimers).toBe(1);
   clock.advance(9 * MINUTE);
   expect(compacted).toEqual([]);
   clock.advance(3 * MINUTE);

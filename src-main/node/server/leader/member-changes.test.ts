@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { Member } from '../../../proto/etcd/rpc.ts';
 import { MembershipChange } from '../../../proto/raftdeck/internal.ts';
 import { ConfChangeSingle_Type as Change, type ConfChange } from '../../../proto/raftdeck/raft.ts';
-import { TestClock } from '../../api/testing/call.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { NodeErrorCode } from '../../errors.ts';
 import { Proposals } from '../group/proposals.ts';
@@ -15,7 +15,7 @@ const URLS = ['http://127.0.0.1:2390'];
 
 /** Member changes whose proposals the test applies or drops. */
 function setup(before: Member[]) {
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const proposals = new Proposals(1n, 0);
   const members = [Member.fromPartial({ ID: 1n, peerURLs: ['http://127.0.0.1:2380'] }), ...before];
   const proposed: ConfChange[] = [];

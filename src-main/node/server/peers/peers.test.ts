@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { freePorts } from '../../../base/testing/free-ports.ts';
 import { Member } from '../../../proto/etcd/rpc.ts';
-import { TestClock } from '../../api/testing/call.ts';
 import { createStateMachine } from '../../apply/state-machine.ts';
 import { MemoryStore } from '../../apply/testing/memory-store.ts';
 import { parseNodeFlags } from '../../config.ts';
@@ -41,7 +41,7 @@ const newState = () => createStateMachine(new MemoryStore(), systemIo(systemCloc
 
 test('a member that cannot note its removal stops with that failure, and not by surprise', async () => {
   const { network } = systemIo(systemClock);
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const unhandled: unknown[] = [];
   const onUnhandled = (error: unknown) => unhandled.push(error);
   process.on('unhandledRejection', onUnhandled);

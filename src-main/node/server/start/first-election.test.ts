@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TestClock } from '../../api/testing/call.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { FirstElection } from './first-election.ts';
 
 const HEARTBEAT_MS = 100;
@@ -7,7 +7,7 @@ const ELECTION_MS = 1_000;
 
 /** A member among voters 1, 2 and 3 of a cluster without a past, which reaches nobody yet. */
 function member(id: bigint, voters = [1n, 2n, 3n]) {
-  const clock = new TestClock();
+  const clock = new FakeClock();
   const confState = {
     voters,
     votersOutgoing: [],

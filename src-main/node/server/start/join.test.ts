@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Clock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
+import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { Member } from '../../../proto/etcd/rpc.ts';
 import { parseNodeFlags } from '../../config.ts';
 import type { NodeNetwork } from '../../io.ts';
@@ -23,15 +23,7 @@ async function join(answers: Answers) {
     '--initial-cluster-state=existing',
   ]);
   if (config === undefined) throw new Error('only help was asked for');
-  let nowMs = 0;
-  const clock: Clock = {
-    nowMs: () => nowMs,
-    setTimer: (delayMs, callback) => {
-      nowMs += delayMs;
-      queueMicrotask(callback);
-      return () => {};
-    },
-  };
+  const clock = new FakeClock({ autoAdvance: true });
   const asked: string[] = [];
   const network = {
     askMembers: async ({ host }: { host: string }) => {

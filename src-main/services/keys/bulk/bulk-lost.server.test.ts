@@ -1,9 +1,11 @@
 /** Operations on many keys whose connection is cut, or whose history is compacted, on their way. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
+import { until } from '../../../base/testing/wait.ts';
 import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { creations, newBulk } from '../../testing/bulk.ts';
 import { Cable } from '../../testing/cable.ts';
@@ -60,7 +62,7 @@ class ShakyConnection extends EtcdConnection {
   }
 }
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: ShakyConnection;
 let bulk: BulkOperations;
 
@@ -96,7 +98,7 @@ const undo = (id: string, onItem?: (item: BulkProgress) => void) =>
 describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
   let before: Record<string, string>;
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new ShakyConnection([server.clientUrl]);
   });
   afterAll(async () => {
@@ -224,7 +226,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
         if (item.transactions !== 2 || item.ended !== null) return;
         cable.mute();
         const isDone = async () => ((await count()) === left ? true : undefined);
-        void eventually(isDone, 'the last write is done').finally(() => cable.cut());
+        void until('the last write is done', isDone).finally(() => cable.cut());
       };
       const revision = await revisionNow();
       const input = { scope: SCOPE, action: DELETE, revision };
@@ -237,7 +239,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
         const { left, conflicts } = await undo(done.id);
         return left === 0 ? conflicts : undefined;
       };
-      expect(await eventually(goOn, 'all is put back')).toBe(0);
+      expect(await until('all is put back', goOn)).toBe(0);
       expect(await contents()).toEqual(before);
     } finally {
       remote.dispose();

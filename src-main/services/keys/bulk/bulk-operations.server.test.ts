@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import type {
   BulkAction,
   BulkCheck,
@@ -6,14 +7,14 @@ import type {
   BulkScope,
 } from '../../../contract/keys/bulk.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { newBulk } from '../../testing/bulk.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { bulkSteps } from './bulk-plan.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 let bulk: BulkOperations;
 const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
@@ -73,7 +74,7 @@ async function undo(id: string): Promise<BulkProgress> {
 
 describe.skipIf(!hasEtcd)('operations on many keys', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { type BulkChange, type BulkStep, MAX_BULK_BYTES, MAX_BULK_OPS } from './bulk-change.ts';
 import {
@@ -15,7 +16,7 @@ import {
 import { undoSteps } from './bulk-undo.ts';
 import { OperationFile } from './operation-file.ts';
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 let journal: OperationFile;
 let path: string;
@@ -48,7 +49,7 @@ const undo = (): Promise<Standing> => runBulk(etcd, undoSteps(journal));
 
 describe.skipIf(!hasEtcd)('bulk changes', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -2,10 +2,11 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation } from '../../../contract/keys/operations.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
@@ -21,7 +22,7 @@ const COPY: BulkAction = {
   replace: true,
 };
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 let folder: string;
 let bulk: BulkOperations;
@@ -60,7 +61,7 @@ async function recreate(token = 'etcd-cluster'): Promise<void> {
 
 describe.skipIf(!hasEtcd)('the journal of an operation', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start({ args: ['--heartbeat-interval=20', '--election-timeout=100'] });
+    server = await startMember('etcd', ['--heartbeat-interval=20', '--election-timeout=100']);
   });
   afterAll(() => server?.dispose());
   beforeEach(async () => {

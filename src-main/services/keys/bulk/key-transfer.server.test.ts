@@ -2,11 +2,12 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import type { BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { ExportFormat } from '../../../contract/keys/file-formats.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { newBulk, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
 import { keyWriter } from '../files/write-keys.ts';
@@ -66,7 +67,7 @@ it('a file that could not be taken is told, and the next one is taken', async ()
 });
 
 describe.skipIf(!hasEtcd)('keys to a file and back', () => {
-  let server: TestEtcd;
+  let server: TestMember;
   let etcd: EtcdConnection;
   let bulk: BulkOperations;
   const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
@@ -98,7 +99,7 @@ describe.skipIf(!hasEtcd)('keys to a file and back', () => {
   ) => lastItem<BulkProgress>((sink) => bulk.runImport({ id, overwrite, except, revision }, sink));
 
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {

@@ -1,9 +1,11 @@
 /** Operations on many keys that outlive the app, its connection or their cluster. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
+import { until } from '../../../base/testing/wait.ts';
 import type { BulkAction, BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import type { StreamSink } from '../../session/stream.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
@@ -18,7 +20,7 @@ const rename = (kind: 'copy' | 'move'): BulkAction => ({
   ...{ kind, from: Buffer.from('k/'), to: Buffer.from('k/new/'), replace: true },
 });
 
-let server: TestEtcd;
+let server: TestMember;
 let etcd: EtcdConnection;
 let folder: string;
 let bulk: BulkOperations;
@@ -52,7 +54,7 @@ async function killedAfter(transactions: number, action: BulkAction): Promise<Ke
 
 describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
   beforeAll(async () => {
-    server = await TestEtcd.start();
+    server = await startMember('etcd');
     etcd = new EtcdConnection([server.clientUrl]);
   });
   afterAll(async () => {
@@ -135,7 +137,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
     const page = await bulk.run({ ...run, stays: true }, none);
     page.dispose();
     const isDone = async () => (await list())[0]?.progress.ended === 'done' || undefined;
-    await eventually(isDone, 'it has ended');
+    await until('it has ended', isDone);
     expect(await contents()).toEqual({});
   });
 
@@ -190,7 +192,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
 
   it('is put away, and is not done to another cluster behind the same address', async () => {
     const { id } = await killedAfter(1, { kind: 'delete' });
-    const other = await TestEtcd.start();
+    const other = await startMember('etcd');
     const moved = new EtcdConnection([other.clientUrl]);
     const elsewhere = new BulkOperations(moved, folder);
     const goOn = lastItem<BulkProgress>((sink) => elsewhere.goOn({ id }, sink));

@@ -3,11 +3,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startMember } from '../../../../test/support/cluster.ts';
 import { inFull } from '../../../../test/support/full.ts';
 import { systemClock } from '../../../base/clock.ts';
+import { until } from '../../../base/testing/wait.ts';
 import type { ExperimentItem } from '../../../contract/notes/experiments.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { eventually, hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import type { App } from '../../app/app.ts';
 import { bytes, openApp, TestClient } from '../../testing/client.ts';
 import { EXPERIMENT_PREFIX, ExperimentRun } from './experiment-run.ts';
@@ -23,7 +25,7 @@ const prefixed = () =>
 
 async function run(experiment: string, clusterId = 'dev') {
   const stream = client.open('notes.try', { clusterId, experiment });
-  await eventually(() => stream.ends.length > 0 || undefined, `${experiment} ends`, 40_000);
+  await until(`${experiment} ends`, () => stream.ends.length > 0, 40_000);
   return { items: stream.items, error: stream.ends[0] };
 }
 
@@ -63,7 +65,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     expect((await prefixed()).count).toBe(0);
     // The user's own lease is still there, and no lease of the experiment is.
     const stream = client.open('leases.follow', { clusterId: 'dev' });
-    const leases = await eventually(() => stream.items[0]?.added, 'leases');
+    const leases = await until('leases', () => stream.items[0]?.added);
     stream.close();
     expect(leases).toBe(before.id);
     await client.call('leases.revoke', { clusterId: 'dev', ids: [before.id] });
@@ -93,14 +95,11 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
 
   it('cleans up when it is stopped half-way', async () => {
     const stream = client.open('notes.try', { clusterId: 'dev', experiment: 'lease-expiry' });
-    await eventually(
-      () => stream.items.some((item) => item.kind === 'say') || undefined,
-      'it waits for the expiry',
-    );
+    await until('it waits for the expiry', () => stream.items.some((item) => item.kind === 'say'));
     expect((await prefixed()).count).toBeGreaterThan(0);
     stream.close();
     // The lease takes its keys with it by itself, but not the one that has none.
-    await eventually(async () => (await prefixed()).count === 0 || undefined, 'it is clean');
+    await until('it is clean', async () => (await prefixed()).count === 0);
   });
 
   it('runs only so many at once, and others afterwards', async () => {
@@ -108,20 +107,20 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
       client.open('notes.try', { clusterId: 'dev', experiment: 'lease-expiry' }),
     );
     const last = streams.at(-1);
-    await eventually(() => last?.ends.length || undefined, 'the last one is refused');
+    await until('the last one is refused', () => last?.ends.length || undefined);
     expect(last?.ends[0]).toMatchObject({ code: 'FailedPrecondition' });
     for (const stream of streams) stream.close();
-    await eventually(async () => (await prefixed()).count === 0 || undefined, 'all are clean');
+    await until('all are clean', async () => (await prefixed()).count === 0);
     // The last of them may still be giving back its lease.
-    const items = await eventually(async () => {
+    const items = await until('there is room for another', async () => {
       const { items, error } = await run('cas-loses');
       return error === undefined ? items : undefined;
-    }, 'there is room for another');
+    });
     expect(items.at(-1)).toEqual({ kind: 'verdict', held: true });
   });
 
   it('refuses a remote cluster, and one that there is not', async () => {
-    const remote = await TestEtcd.start();
+    const remote = await startMember('etcd');
     try {
       const endpoints = [remote.clientUrl];
       const { id } = await client.call('clusters.addRemote', { name: 'far', endpoints });
@@ -145,7 +144,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
   it('refuses an experiment that there is not, and one without a cluster', async () => {
     expect((await run('no-such')).error).toMatchObject({ code: 'NotFound' });
     const stream = client.open('notes.try', { experiment: 'cas-loses' });
-    await eventually(() => stream.ends.length > 0 || undefined, 'it is refused');
+    await until('it is refused', () => stream.ends.length > 0);
     expect(stream.ends[0]).toMatchObject({ code: 'InvalidArgument' });
   });
 
@@ -170,7 +169,7 @@ describe.skipIf(!hasEtcd)('a claim that does not hold', () => {
     ['cas-loses', casLoses, [/^The second was/, /^In the same step/, /^What is there/]],
     ['lock-fencing', lockFencing, [/^A’s write with its old/, /^The key that is guarded/]],
   ] as const)('%s says so of a store that compares nothing', async (_, experiment, broken) => {
-    const etcd = await TestEtcd.start();
+    const etcd = await startMember('etcd');
     const connection = new Careless([etcd.clientUrl]);
     try {
       const items: ExperimentItem[] = [];

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
+import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { builtEtcd } from '../../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../../test/support/full.ts';
 import { NODE_MAIN } from '../../../../test/support/tools.ts';
@@ -12,7 +13,7 @@ import { AuthService, AuthUserAddRequest } from '../../../proto/etcd/auth.ts';
 import type { Permission_Type } from '../../../proto/etcd/authpb.ts';
 import { Access } from '../../../remote/access.ts';
 import { EtcdConnection } from '../../../remote/connection.ts';
-import { ETCD, hasEtcd, TestEtcd } from '../../../remote/testing/etcd.ts';
+import { ETCD, hasEtcd } from '../../../remote/testing/etcd.ts';
 import type { Command } from '../../../remote/testing/server.ts';
 import type { App } from '../../app/app.ts';
 import { openApp, TestClient } from '../../testing/client.ts';
@@ -42,7 +43,7 @@ export class AuthRig {
   proxy!: FaultyProxy;
   /** The operator's connection, which has the root role. */
   direct!: EtcdConnection;
-  #server!: TestEtcd;
+  #server!: TestMember;
   #client!: TestClient;
   #clusterId = '';
 
@@ -51,7 +52,7 @@ export class AuthRig {
     let dir = '';
     let app: App;
     beforeAll(async () => {
-      this.#server = await TestEtcd.start({ command, args: ['--bcrypt-cost', '4'] });
+      this.#server = await startMember('etcd', ['--bcrypt-cost', '4'], { command });
       this.proxy = await FaultyProxy.open(this.#server.clientUrl);
       this.direct = new EtcdConnection([this.#server.clientUrl], { access, timeoutMs: 60_000 });
       await this.addUser(OPERATOR.name, OPERATOR.password, 'root');

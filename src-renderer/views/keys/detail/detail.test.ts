@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { until } from '../../../../src-main/base/testing/wait.ts';
 import type { CallInput } from '../../../../src-main/contract/calls.ts';
 import type { KeyDetail, KeyHistoryPage } from '../../../../src-main/contract/keys/rows.ts';
 import { ContractCallError } from '../../../api/client.ts';
@@ -14,12 +15,6 @@ import { MergeModel } from './merge.svelte.ts';
 import { linesOf, render } from './render.ts';
 
 const bytes = utf8Encode;
-const settled = () => new Promise((resolve) => setTimeout(resolve, 0));
-
-async function until(what: () => boolean): Promise<void> {
-  for (let i = 0; i < 1_000 && !what(); i++) await settled();
-  expect(what()).toBe(true);
-}
 
 describe('a merge of two edits', () => {
   const base = 'a\nb\nc\nd\ne';
@@ -255,10 +250,13 @@ describe('the history of a key', () => {
     await history.start('text');
     expect(revisions(history)).toEqual([9, 8]);
     expect(history.end).toBe('created');
-    await until(() => history.comparison.kind === 'ready');
+    await until('the model settles', () => history.comparison.kind === 'ready');
     expect(history.comparison).toMatchObject({ from: 8, to: 9, added: 1, removed: 1 });
     history.select(1);
-    await until(() => history.comparison.kind === 'ready' && history.comparison.to === 8);
+    await until(
+      'the model settles',
+      () => history.comparison.kind === 'ready' && history.comparison.to === 8,
+    );
     expect(history.comparison).toMatchObject({ from: null, added: 2, removed: 0 });
   });
 
@@ -282,9 +280,15 @@ describe('the history of a key', () => {
     await history.start('text');
     await history.searchBefore();
     history.pin(4);
-    await until(() => history.comparison.kind === 'ready' && history.comparison.from === 4);
+    await until(
+      'the model settles',
+      () => history.comparison.kind === 'ready' && history.comparison.from === 4,
+    );
     history.select(2);
-    await until(() => history.comparison.kind === 'ready' && history.comparison.to === 5);
+    await until(
+      'the model settles',
+      () => history.comparison.kind === 'ready' && history.comparison.to === 5,
+    );
     expect(history.comparison).toMatchObject({ from: 4, added: 0, removed: 2 });
     history.pin(4);
     expect(history.pinned).toBeNull();
@@ -319,10 +323,16 @@ describe('the history of a key', () => {
     await history.start('text');
     history.select(1);
     history.askRestore(9);
-    await until(() => history.comparison.kind === 'ready' && history.comparison.from === 9);
+    await until(
+      'the model settles',
+      () => history.comparison.kind === 'ready' && history.comparison.from === 9,
+    );
     expect(history.comparison).toMatchObject({ from: 9, to: 8 });
     history.cancelRestore();
-    await until(() => history.comparison.kind === 'ready' && history.comparison.from === 8);
+    await until(
+      'the model settles',
+      () => history.comparison.kind === 'ready' && history.comparison.from === 8,
+    );
   });
 
   it('restores by a swap on the revision that was looked at', async () => {

@@ -21,7 +21,7 @@ interface Props {
   form: CreateForm;
   reach: Reach;
   oncreated: (key: Uint8Array) => void;
-  /** Opens the key that exists already. */
+  /** Opens the existing key of the same name. */
   onopen: (key: Uint8Array) => void;
   onclose: () => void;
 }
@@ -29,7 +29,7 @@ interface Props {
 const { form, reach, oncreated, onopen, onclose }: Props = $props();
 const w = useMessages(keysMessages);
 
-/** A longer value makes a command that nobody would paste. */
+/** Above this size the equivalent command is too long to paste, so it is hidden. */
 const MAX_COMMAND_BYTES = 2_000;
 let element: HTMLFormElement | undefined = $state();
 

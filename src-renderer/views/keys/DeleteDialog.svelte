@@ -18,9 +18,9 @@ import { keysMessages } from './messages.ts';
 interface Props {
   plan: DeletePlan;
   reach: Reach;
-  /** At which revision it was deleted. */
+  /** Receives the revision of the deletion. */
   ondone: (revision: number) => void;
-  /** The key has changed: show what it is now. */
+  /** Reloads the key after a conflict. */
   onreload: () => void;
   onclose: () => void;
 }

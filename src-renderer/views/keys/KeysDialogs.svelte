@@ -19,7 +19,7 @@ interface Props {
   model: KeysModel;
   dialog: KeysDialog;
   cluster: ViewProps['cluster'];
-  /** Takes the focus if what had it before is gone. */
+  /** Moves the focus when the element that had it before the dialog no longer exists. */
   onfocus: () => void;
 }
 
@@ -33,7 +33,7 @@ const place = $derived({
   dataDir: app.info?.isDefaultDataDir === false ? app.info.dataDir : null,
 });
 
-// A dialog that is taken out of the page does not give the focus back by itself.
+// The browser does not restore the focus when an open dialog is removed from the DOM.
 $effect.pre(() => {
   const before = document.activeElement;
   return () => {
@@ -64,7 +64,7 @@ async function deleted({ row }: DeletePlan, revision: number): Promise<void> {
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
   finder.forget(isIt);
   app.toasts.done(w('deleted', { revision }));
-  // The next key is the next that was found, not its neighbour in the list behind.
+  // During a search, open the next match instead of the next row of the hidden list.
   if (finder.isOpen) browser.cursor = -1;
   await browser.deleted(isIt, revision);
   const next = finder.isOpen ? finder.hits[finder.cursor] : undefined;

@@ -14,9 +14,9 @@ import { keysTxnMessages } from './txn/messages.ts';
 interface Props {
   model: KeysModel;
   actions: KeysActions;
-  /** The cluster's revision, as far as it is known. */
+  /** The latest known revision of the cluster. */
   newest: number;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
 }
 
@@ -31,7 +31,7 @@ const txnMessages = useMessages(keysTxnMessages);
 const PREFIX_CHARS = 40;
 const { browser, place } = $derived(model);
 const { pages } = $derived(browser);
-/** Revisions since the list was read. */
+/** The number of revisions since the list was read. */
 const newer = $derived(
   pages.loaded && browser.past === null ? Math.max(0, newest - pages.revision) : 0,
 );
@@ -108,7 +108,7 @@ const said = $derived.by(() => {
       title={txnMessages('open')}
       onclick={actions.txn}
     >{txnMessages('open')}</Button>
-    <!-- The search has a primary action of its own, as the other places have. -->
+    <!-- The search and the other panels have their own primary button. -->
     <Button
       variant={place === 'list' && !model.finder.isOpen ? 'primary' : 'default'}
       icon="plus"
@@ -122,13 +122,13 @@ const said = $derived.by(() => {
 </header>
 
 <style>
-  /* What is listed matters more than the keys of the actions. */
+  /* Hide the shortcut hints before truncating the status line. */
   @container pane (max-width: 900px) {
     .acts :global(.kbd) {
       display: none;
     }
   }
-  /* Their signs say enough; the names stay for who hears the page. */
+  /* Show only the icons. Screen readers still get the labels. */
   @container pane (max-width: 800px) {
     .acts :global(.quiet .label) {
       gap: 0;

@@ -9,12 +9,12 @@ import { formatTtl } from '../../lib/format.ts';
 import { keysMessages } from './messages.ts';
 
 interface Props {
-  /** Its id, in hex; empty: none. */
+  /** The lease ID in hex, or empty for no lease. */
   value: string;
   label: string;
-  /** What no lease means here. */
+  /** The label of the "no lease" option. */
   none: string;
-  /** What is wrong with an id that was typed. */
+  /** The validation error for a typed ID. */
   error: string | null;
   read: () => Promise<{ leases: readonly LeaseChoice[] }>;
   testid: string;
@@ -26,7 +26,7 @@ let { value = $bindable(), label, none, error, read, testid, oninput, onkeydown 
 const app = useApp();
 const w = useMessages(keysMessages);
 
-/** In the place of an id, which is hex. */
+/** The option value for "enter an ID". It is not hex, so it cannot collide with a lease ID. */
 const TYPED = 'typed';
 const KEY_CHARS = 48;
 
@@ -37,14 +37,14 @@ let field: HTMLInputElement | undefined = $state();
 const isListed = $derived(value === '' || leases.some(({ id }) => id === value));
 const options = $derived([
   { value: '', label: none },
-  // One that was chosen elsewhere may be an older one, or not read yet.
+  // A lease preselected by another view may not be in the list, or the list may still be loading.
   ...(isTyped || isListed ? [] : [{ value, label: value }]),
   ...leases.map((lease) => ({ value: lease.id, label: nameOf(lease) })),
   { value: TYPED, label: w('leaseById') },
 ]);
 
 onMount(() => {
-  // Whoever may not list them can still name one.
+  // A user without permission to list leases can still type an ID.
   read().then(
     (found) => {
       leases = found.leases;
@@ -53,7 +53,7 @@ onMount(() => {
   );
 });
 
-/** By the keys on it, which is what people know a lease by. */
+/** Labels a lease by its attached keys, which are easier to recognise than its ID. */
 function nameOf({ id, ttl, keys, keyCount }: LeaseChoice): string {
   const left = formatTtl(ttl, app.i18n.language);
   if (keys.length === 0) {

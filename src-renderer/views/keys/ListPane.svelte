@@ -37,16 +37,16 @@ interface Props {
   mode: ListMode;
   finder: KeyFinder;
   reach: Reach;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   isStopped: boolean;
   oncreate: () => void;
   onbulk: (kind: BulkKind, scope: BulkScope) => void;
   onexport: (scope: BulkScope) => void;
   onimport: () => void;
-  /** Enter on the key that is open. */
+  /** Called when Enter is pressed on the open key. */
   onedit: () => void;
-  /** Looks for a text in the names of all keys. */
+  /** Searches the names of all keys for a text. */
   onfindanywhere: (text: string) => void;
 }
 
@@ -75,13 +75,13 @@ let root: HTMLElement | undefined = $state();
 let toolbar: ListToolbar | undefined = $state();
 let list: FlatList | TreeList | undefined = $state();
 let finding: SearchPane | undefined = $state();
-/** The search was left while the keys were being read. */
+/** True if the search was closed while the list was loading. The list gets the focus once it renders. */
 let isListAwaited = $state(false);
-/** Enter was pressed in the prefix field, which is left once its rows are there. */
+/** Set when Enter is pressed in the prefix field. The focus moves to the list once the rows have loaded. */
 let entering = $state.raw<{ text: string; field: Element | null } | null>(null);
 let menu = $state.raw<{ target: RowTarget; anchor: Anchor } | null>(null);
 
-/** A range has no folders. */
+/** A range has no folders, so it is always shown flat. */
 const kind = $derived<ListKind>(pages.listed.rangeEnd === undefined ? mode.kind : 'flat');
 const withSize = $derived((pages.row(0)?.valueBytes ?? null) !== null);
 const isCompacted = $derived(
@@ -103,7 +103,7 @@ afterLastRow(() => pages.loaded && pages.count > 0, focusSearch, {
   back: focus,
 });
 
-/** Opens the search through keys, or goes to it; marks of the list would be out of sight. */
+/** Opens or focuses the search. Opening it clears the selection, which would otherwise be hidden. */
 export function find(): void {
   if (finder.isOpen) finding?.focus();
   else {
@@ -125,14 +125,14 @@ $effect(() => {
   if (isFocusLost()) list.focus();
 });
 
-/** The rows of the prefix are still to come. */
+/** Whether the rows for the current prefix are still loading. */
 const isReading = $derived.by(() => {
   if (finder.isOpen) return finder.isAwaited(pages.listed);
   if (!pages.loaded) return pages.problem === null;
   return kind === 'tree' && pages.count > 0 && !tree.shows(pages.prefix);
 });
 
-/** Never into the rows of the former prefix: their first key is not the one that is wanted. */
+/** Moves the focus to the list after the new rows load, so that no key of the previous prefix is opened. */
 function enter(): void {
   browser.endPause();
   entering = { text: browser.prefixText, field: document.activeElement };
@@ -159,14 +159,14 @@ function markedCommands(): string {
   return readsInShell(browser.markedScope, reach)(app.shell) ?? '';
 }
 
-/** A row that is selected stands for all that are. */
+/** Returns the keys that an action on a row applies to: the entire selection if the row is part of it. */
 function scopeAt(target: RowTarget): BulkScope {
   const isMarked =
     target.kind === 'key' ? browser.isMarked(target.row) : browser.markOf(target.prefix) === 'all';
   return isMarked && browser.markedCount > 1 ? browser.markedScope : scopeOf(target);
 }
 
-/** A key of the keyboard has no tooltip to say why it does nothing. */
+/** Starts a bulk action. A shortcut has no tooltip, so a toast explains why the action is disabled. */
 function change(action: BulkKind, scope: BulkScope): void {
   if (refusal === null) onbulk(action, scope);
   else app.toasts.failed(refusal);

@@ -2,10 +2,10 @@
 interface Props {
   value: string;
   label: string;
-  /** Shown above; else the label is for screen readers only. */
+  /** Shows the label above the field. Otherwise the label is for screen readers only. */
   withLabel?: boolean;
   invalid?: boolean;
-  /** Rows of text; absent fills the place. */
+  /** The height in lines. Without it the field fills its container. */
   rows?: number;
   testid?: string;
   onkeydown?: (event: KeyboardEvent) => void;

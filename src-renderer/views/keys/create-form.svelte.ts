@@ -12,16 +12,16 @@ export type CreateProblem =
 
 export type CreateOutcome = 'created' | 'exists' | 'failed' | 'refused';
 
-/** The form of a new key. It never writes over one that exists. */
+/** The form for a new key. Submitting it never overwrites an existing key. */
 export class CreateForm {
   key = $state('');
   value = $state('');
   lease = $state('');
   saving = $state(false);
-  /** The key that turned out to exist already. */
+  /** The key, if submitting found that it already exists. */
   existing = $state.raw<Uint8Array | null>(null);
   error = $state.raw<unknown>(null);
-  /** Problems are told once it was tried. */
+  /** Whether the user has tried to submit. The empty-key error is hidden until then. */
   tried = $state(false);
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -38,7 +38,7 @@ export class CreateForm {
     this.key = key;
   }
 
-  /** Somebody has typed something that no key has yet. */
+  /** Whether the form has input that has not been saved. */
   get isUnfinished(): boolean {
     if (this.#isDone) return false;
     return this.key !== this.#firstKey || this.value !== '' || this.lease !== this.#firstLease;
@@ -53,12 +53,12 @@ export class CreateForm {
     return this.problems.find((problem) => problem.field === field) ?? null;
   }
 
-  /** Some that there are, to choose from. */
+  /** Returns a sample of leases to choose from. */
   readLeases(): Promise<{ leases: LeaseChoice[] }> {
     return this.#client.call('leases.choices', { clusterId: this.#clusterId });
   }
 
-  /** Puts the key that exists already on the lease, with the value that it has. */
+  /** Attaches the existing key to the lease and keeps its value. Returns whether that succeeded. */
   async attach(): Promise<boolean> {
     const { existing: key } = this;
     if (key === null || this.saving) return false;
@@ -66,7 +66,7 @@ export class CreateForm {
     this.saving = true;
     try {
       const there = await this.#client.call('keys.get', { clusterId, key });
-      // Deleted meanwhile: it can be created now.
+      // The key has been deleted since, so it can now be created.
       if (there === null) return false;
       const { value, modRevision: expectModRevision } = there;
       const put = { key, value, expectModRevision, expectValue: value, lease: this.leaseHex };

@@ -1,7 +1,7 @@
 import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
 import type { ContractClient } from '../../api/client.ts';
 
-/** The deletion of one key, as it was shown. */
+/** Deletes one key, provided that it has not changed since it was shown. */
 export class DeletePlan {
   readonly row: KeyRow;
   isRunning = $state(false);
@@ -15,7 +15,7 @@ export class DeletePlan {
     this.row = row;
   }
 
-  /** The revision of the deletion; null if it failed, with `error` set. */
+  /** Returns the revision of the deletion. On failure, sets `error` and returns null. */
   async run(): Promise<number | null> {
     if (this.isRunning) return null;
     this.isRunning = true;

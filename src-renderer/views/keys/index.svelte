@@ -47,10 +47,10 @@ function textOf(why: Refusal | null): string | null {
   return why === 'past' ? pastMessages('readOnly') : null;
 }
 
-// The cluster looks for the keys while the view is put up.
+// Request the keys now, so that the cluster works while the view is being mounted.
 let shown = untrack(() => params);
 void model.go(shown);
-// The route may change while the view is shown.
+// The route can change while the view is mounted.
 $effect(() => {
   if (params !== shown) untrack(() => void model.go(params));
   shown = params;
@@ -76,7 +76,7 @@ const actions: KeysActions = {
   txn: () => (place === 'txn' ? leave() : model.openTxn()),
   kind: () => {
     mode.setKind(mode.kind === 'flat' ? 'tree' : 'flat');
-    // The other list is a new one.
+    // Switching the mode replaces the list component, which loses the focus.
     void tick().then(() => {
       if (isFocusLost()) list?.focus();
     });
@@ -89,7 +89,7 @@ const actions: KeysActions = {
 };
 const { shortcuts, palette } = useKeysActions(actions);
 const isAway = $derived(place !== 'list' || model.past !== null);
-/** Wherever the focus is in the view. */
+/** Esc returns to the current key list from anywhere in the view. */
 const back = {
   keys: 'escape',
   label: () => (place === 'list' ? pastMessages('back') : trashMessages('close')),
@@ -101,7 +101,7 @@ const back = {
 $effect(() => registerAll(app.shortcuts, [...shortcuts, back]));
 $effect(() => app.offer(() => palette));
 
-/** As in the dialog of an import, without opening it first. */
+/** Starts an import when a file is dropped on the view. */
 function ondrop(event: DragEvent): void {
   const file = event.dataTransfer?.files[0];
   if (file === undefined) return;

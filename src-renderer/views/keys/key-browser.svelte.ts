@@ -9,44 +9,41 @@ import { KeyPages } from './key-pages.svelte.ts';
 import { oneKey, parseListed } from './list/listed.ts';
 import { isWithin, MarkedFolders } from './list/marked-folders.svelte.ts';
 
-/** A pause in typing after which the prefix is searched. */
+/** The debounce delay before a typed prefix is listed. */
 export const SEARCH_DELAY_MS = 150;
-/** Rows that are passed quicker than this are not read. */
+/** The debounce delay before the key under the cursor is read, so that fast scrolling sends no requests. */
 export const OPEN_DELAY_MS = 70;
-/** Keys that may be marked: what one call deletes. */
+/** The maximum number of selected keys, which is the limit of one delete call. */
 export const MAX_MARKED = 1_000;
 
-/**
- * The key browser: a prefix, its keys, the row the keyboard is on, the key that is open, and what
- * is marked.
- */
+/** The state of the key browser: the prefix, its keys, the cursor, the open key and the selection (`marked`). */
 export class KeyBrowser {
   readonly pages: KeyPages;
   readonly opened: OpenKey;
   readonly editor: Editor;
-  /** For whoever may not read everything. */
+  /** Reads the users and roles, to suggest readable ranges after a permission error. */
   readonly users: () => Promise<UserTable>;
   prefixText = $state('');
-  /** Everything is shown as of this revision; null: as it is now. */
+  /** The past revision being shown, or null for the latest. */
   past = $state<number | null>(null);
-  /** The row the keyboard is on, or -1. */
+  /** The row with the keyboard cursor, or -1. */
   cursor = $state(-1);
-  /** The row that the cursor went to without a key pressed in the list, which shall show it. */
+  /** The row that the cursor moved to without a key press. The list must scroll to it. */
   jumpedTo = $state<number | null>(null);
   marked = $state.raw<ReadonlyMap<string, KeyRow>>(new Map());
-  /** With all keys below them but those that were taken out; these keys are not in `marked`. */
+  /** The selected folders and their exclusions. Keys inside these folders are not in `marked`. */
   readonly folders = new MarkedFolders();
-  /** Revision of the last write made here; a listing older than that is read again by itself. */
+  /** The revision of the last write made from this view. */
   savedRevision = $state(0);
 
   #searchTimer: ReturnType<typeof setTimeout> | undefined;
-  /** undefined: no key is about to be opened. */
+  /** Undefined when no key is waiting to be opened. */
   #openTimer: ReturnType<typeof setTimeout> | undefined;
-  /** What happens at the end of `#openTimer`. */
+  /** The callback of `#openTimer`. */
   #open: () => void = () => {};
-  /** Marks from before the range that is being drawn out. */
+  /** The selection from before the current range selection started. */
   #beforeRange: ReadonlyMap<string, KeyRow> = new Map();
-  /** The row under the cursor is to be opened as soon as it is loaded. */
+  /** Whether to open the row under the cursor as soon as it has loaded. */
   #wantsOpen = false;
 
   constructor(client: ContractClient, clusterId: string) {
@@ -56,13 +53,13 @@ export class KeyBrowser {
     this.editor = new Editor(client, clusterId, (key, revision) => this.wrote(revision, key));
   }
 
-  /** Lists a prefix at once, e.g. when the view opens. */
+  /** Lists a prefix immediately, for example when the view opens. */
   async start(prefixText: string): Promise<void> {
     this.prefixText = prefixText;
     await this.#search();
   }
 
-  /** Takes what is typed; searches after a pause. */
+  /** Sets the typed prefix and lists it after the debounce delay. */
   type(text: string): void {
     if (text === this.prefixText) return;
     this.prefixText = text;
@@ -70,7 +67,7 @@ export class KeyBrowser {
     this.#searchTimer = setTimeout(() => this.endPause(), SEARCH_DELAY_MS);
   }
 
-  /** Searches now for what was typed, if that is still to be done. */
+  /** Runs the pending listing now instead of after the debounce delay. */
   endPause(): void {
     if (this.#searchTimer === undefined) return;
     clearTimeout(this.#searchTimer);
@@ -78,14 +75,14 @@ export class KeyBrowser {
     void this.#search();
   }
 
-  /** Moves the keyboard to a row and opens it, unless it is passed quickly. */
+  /** Moves the cursor to a row and opens its key, debounced unless `openNow` is set. */
   moveTo(index: number, openNow = false): void {
     const last = this.pages.count - 1;
     if (last < 0) return;
     this.cursor = Math.max(0, Math.min(last, index));
     this.jumpedTo = null;
     if (this.pages.isCounting && index >= last) this.#goToLastOnceCounted();
-    // Meanwhile the list may become another: it is this row's key that is wanted.
+    // Capture the row now, because the list may change before the timer fires.
     const row = this.pages.row(this.cursor);
     this.#wantsOpen = row === undefined;
     const open = () => (row === undefined ? this.openCursor() : this.#openRow(row));
@@ -101,7 +98,7 @@ export class KeyBrowser {
     this.#openTimer = setTimeout(open, OPEN_DELAY_MS);
   }
 
-  /** Unless the keyboard goes elsewhere meanwhile. */
+  /** Moves to the last row when the count arrives, unless the cursor has moved by then. */
   #goToLastOnceCounted(): void {
     const { cursor } = this;
     void this.pages.counted.then(() => {
@@ -111,14 +108,12 @@ export class KeyBrowser {
     });
   }
 
-  /**
-   * Rows have arrived: opens the one under the cursor if it was moved there before it was loaded.
-   */
+  /** Opens the row under the cursor if the cursor reached it before it had loaded. */
   rowsArrived(): void {
     if (this.#wantsOpen && this.#openTimer === undefined) this.openCursor();
   }
 
-  /** Opens the key under the cursor, once it is loaded. */
+  /** Opens the key under the cursor, now or as soon as its row has loaded. */
   openCursor(): void {
     this.#openTimer = undefined;
     const row = this.pages.row(this.cursor);
@@ -134,13 +129,13 @@ export class KeyBrowser {
     void this.opened.open(row.key);
   }
 
-  /** Opens a key, unless another is asked for in the next moment. */
+  /** Opens a key after the debounce delay. */
   openSoon(key: Uint8Array): void {
     this.#wantsOpen = false;
     this.#openAfterPause(() => this.openKey(key));
   }
 
-  /** Opens a key that need not be listed, e.g. one just created. */
+  /** Opens a key that need not be in the list, such as a newly created key. */
   openKey(key: Uint8Array): void {
     clearTimeout(this.#openTimer);
     this.#openTimer = undefined;
@@ -149,7 +144,7 @@ export class KeyBrowser {
     void this.opened.open(key);
   }
 
-  /** The newest state of list and open key. */
+  /** Reloads the list and the open key. */
   async refresh(): Promise<void> {
     const reading = this.opened.reload();
     await this.pages.refresh();
@@ -160,7 +155,7 @@ export class KeyBrowser {
     await reading;
   }
 
-  /** Shows everything as of a revision; null: as it is now. */
+  /** Shows the list and the open key at a past revision, or at the latest if it is null. */
   async travel(revision: number | null): Promise<void> {
     this.past = revision;
     this.pages.pinned = revision;
@@ -169,7 +164,7 @@ export class KeyBrowser {
     await this.refresh();
   }
 
-  /** After a write made here. */
+  /** Refreshes after a write made from this view. */
   wrote(revision: number, key?: Uint8Array): void {
     this.savedRevision = Math.max(this.savedRevision, revision);
     if (key !== undefined && this.opened.key !== null && !equalBytes(this.opened.key, key)) {
@@ -179,10 +174,7 @@ export class KeyBrowser {
     }
   }
 
-  /**
-   * After keys were deleted here: the open key may be one of them, then the row in its place is
-   * opened.
-   */
+  /** Refreshes after a deletion made from this view. If the open key was deleted, opens the row that replaces it. */
   async deleted(keys: (key: Uint8Array) => boolean, revision: number): Promise<void> {
     this.savedRevision = Math.max(this.savedRevision, revision);
     this.clearMarks();
@@ -195,7 +187,7 @@ export class KeyBrowser {
     else this.cursor = -1;
   }
 
-  /** A key as it is listed, marked or open. */
+  /** Returns the row for a key that is open, selected or loaded in the list. */
   rowOf(key: Uint8Array): KeyRow | undefined {
     const { detail } = this.opened;
     if (detail !== null && equalBytes(detail.key, key)) return detail;
@@ -208,7 +200,7 @@ export class KeyBrowser {
     return this.marked.size > 0 && this.marked.has(toHex(row.key));
   }
 
-  /** How much of a folder is marked. */
+  /** Returns how much of a folder is selected. */
   markOf(prefix: Uint8Array): 'all' | 'some' | 'none' {
     if (this.folders.isMixed(prefix)) return 'some';
     if (this.folders.hasFolder(prefix)) return 'all';
@@ -216,12 +208,12 @@ export class KeyBrowser {
     return 'none';
   }
 
-  /** Keys and folders that are marked. */
+  /** The number of selected keys and folders. */
   get markedCount(): number {
     return this.marked.size + this.folders.count;
   }
 
-  /** What is marked, for an operation on it. */
+  /** The selection as the scope of a bulk operation. */
   get markedScope(): BulkScope {
     const keys = [...this.marked.values()].map((row) => row.key);
     const { ranges } = this.folders;
@@ -231,10 +223,7 @@ export class KeyBrowser {
     return { kind: 'several', ranges, keys };
   }
 
-  /**
-   * Marks a folder with all that is below it, or unmarks it if all is marked; false if no more can
-   * be marked.
-   */
+  /** Selects a folder with its contents, or deselects a fully selected one. Returns false at the selection limit. */
   toggleFolder(prefix: Uint8Array): boolean {
     if (!this.folders.setFolder(prefix, this.markOf(prefix) !== 'all')) return false;
     const beside = [...this.marked].filter(([, row]) => !isWithin(row.key, prefix));
@@ -242,18 +231,18 @@ export class KeyBrowser {
     return true;
   }
 
-  /** Of what there are too many marks, if a mark was refused. */
+  /** The limit that was reached when a selection was rejected. */
   get limitOf(): 'keys' | 'folders' {
     return this.marked.size >= MAX_MARKED ? 'keys' : 'folders';
   }
 
-  /** Marks or unmarks a row, once it is loaded; false if no more can be marked. */
+  /** Toggles the selection of a row if it has loaded. Returns false at the selection limit. */
   toggleMark(index: number): boolean {
     const row = this.pages.row(index);
     return row === undefined || this.toggleRow(row);
   }
 
-  /** Marks or unmarks a key, wherever it is listed; false if no more can be marked. */
+  /** Toggles the selection of a key from the list, tree or search. Returns false at the selection limit. */
   toggleRow(row: KeyRow): boolean {
     const marked = new Map(this.marked);
     const name = toHex(row.key);
@@ -268,8 +257,8 @@ export class KeyBrowser {
   }
 
   /**
-   * Marks the rows of a range, instead of those of the last one unless this is a new one; false if
-   * not all could be: there are too many, or some are not loaded.
+   * Selects a range of rows, replacing the previous range unless `isNew` is set. Returns false if the limit was reached
+   * or some rows have not loaded.
    */
   markRange(rows: Iterable<KeyRow | undefined>, isNew: boolean): boolean {
     if (isNew) this.#beforeRange = this.marked;
@@ -298,14 +287,14 @@ export class KeyBrowser {
   }
 
   async #search(): Promise<void> {
-    // A row that was clicked in the pause after typing is opened, although the rows go.
+    // Open a row that was clicked during the debounce delay, even though the rows are about to be replaced.
     if (this.#openTimer !== undefined) {
       clearTimeout(this.#openTimer);
       this.#open();
     }
     this.#wantsOpen = false;
     this.cursor = -1;
-    // Marks that are out of sight would be deleted unseen.
+    // Clear the selection, so that the user cannot delete keys that are no longer visible.
     this.clearMarks();
     let listed = parseListed(this.prefixText);
     await this.pages.open(listed);
@@ -313,7 +302,7 @@ export class KeyBrowser {
     const isDenied = problem !== null && asCallError(problem).code === 'PermissionDenied';
     const isPrefix = listed.prefix.length > 0 && listed.rangeEnd === undefined;
     if (this.pages.listed === listed && isDenied && isPrefix) {
-      // Somebody who may read this key alone is refused all that begin with it.
+      // A user with permission for only this exact key cannot list it as a prefix.
       listed = oneKey(listed.prefix);
       await this.pages.open(listed);
     }
@@ -323,7 +312,7 @@ export class KeyBrowser {
     if (isSame && this.cursor >= 0 && !isMoving && key !== null) this.#follow(key);
   }
 
-  /** The cursor went to a row of the former list while this one was read: its key has another place here. */
+  /** Moves the cursor to a key that was chosen in the previous listing and may be in a different row now. */
   #follow(key: Uint8Array): void {
     const at = this.pages.row(this.cursor);
     if (at !== undefined && equalBytes(at.key, key)) return;

@@ -3,55 +3,57 @@ import { asCallError, type ContractClient } from '../../api/client.ts';
 import { prefixRangeEnd } from '../../lib/bytes.ts';
 import { EVERY_KEY, type Listed } from './list/listed.ts';
 
-/** A listing of the present is begun anew so often, if its revision is compacted before the first page is whole. */
+/**
+ * How often a listing of the latest revision restarts if that revision is compacted before the first page is complete.
+ */
 const RESTARTS = 2;
 /** Rows in one cached page. */
 export const PAGE_ROWS = 500;
-/** As many as are seen at first: they need not wait for the others of their page. */
+/** The size of the first request: about one screen, which is shown before the rest of the page arrives. */
 export const FIRST_ROWS = 60;
-/** Pages kept; those farthest from what is in view go first. */
+/** The page cache size. The pages farthest from the viewport are evicted first. */
 export const MAX_CACHED_PAGES = 120;
 
 /**
- * The keys under a prefix at one revision, as a list that can be entered anywhere. Where a page
- * starts is remembered once it is known, the rows of most are not; main finds the start of others.
+ * The keys under a prefix at one revision, as a random-access list. Page start keys are remembered even after their
+ * rows are evicted. The main process finds the start of a page that has not been visited.
  */
 export class KeyPages {
-  /** Before the first answer `count` is 0 and `loaded` is false. */
+  /** False until the first response arrives. */
   loaded = $state(false);
   loading = $state(false);
-  /** While `isCounting`: those that are known so far. */
+  /** The number of keys. While `isCounting` is true, this is only a lower bound. */
   count = $state(0);
-  /** The first rows are there, and the cluster still counts the others. */
+  /** Whether the first rows have arrived but the total is still being counted. */
   isCounting = $state(false);
-  /** Revision of the listing; 0 before the first answer. */
+  /** The revision of the listing, or 0 before the first response. */
   revision = $state(0);
-  /** What failed last, until an answer comes; the rows already read stay. */
+  /** The last error, cleared by the next successful response. Loaded rows are kept. */
   problem = $state.raw<unknown>(null);
-  /** The first row of a far page that is being looked for; null when what is in view is there. */
+  /** The first row of a distant page that is being located, or null. */
   seekingTo = $state<number | null>(null);
   #version = $state(0);
 
-  /** The listing is as of this revision; null: as of the newest one. */
+  /** The revision to list, or null for the latest. */
   pinned: number | null = null;
 
-  /** Settled once `count` is of all keys. */
+  /** Resolves when `count` is the full total. */
   counted: Promise<void> = Promise.resolve();
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
   #listed = $state.raw<Listed>(EVERY_KEY);
   #pages = new Map<number, readonly KeyRow[]>();
-  /** Rows of the listing before, which are shown until the new ones are there. */
+  /** The rows of the previous listing, shown until the new rows arrive. */
   #stale = new Map<number, readonly KeyRow[]>();
-  /** The key after which a page begins, where it is known. */
+  /** The key that precedes each page, where known. */
   #starts = new Map<number, Uint8Array>();
-  /** Settled once the page that is being read is there, or failed. */
+  /** Resolves when the current page request succeeds or fails. */
   #reading: Promise<void> = Promise.resolve();
   #first = 0;
   #last = 0;
   #abort: AbortController | null = null;
-  /** The listing begins anew with its first page, at whatever revision is the newest then. */
+  /** Whether the listing must restart from its first page, at the pinned or latest revision. */
   #wantsNewest = true;
 
   constructor(client: ContractClient, clusterId: string) {
@@ -67,7 +69,7 @@ export class KeyPages {
     return this.#listed.prefix;
   }
 
-  /** The row at an index, or undefined while it is not loaded. */
+  /** Returns the row at an index, or undefined if it has not loaded. */
   row(index: number): KeyRow | undefined {
     void this.#version;
     const page = Math.floor(index / PAGE_ROWS);
@@ -75,7 +77,7 @@ export class KeyPages {
     return rows?.[index - page * PAGE_ROWS];
   }
 
-  /** Where a key stands among the rows at hand, or -1. */
+  /** Returns the index of the first matching key among the loaded rows, or -1. */
   indexOf(matches: (key: Uint8Array) => boolean): number {
     for (const [page, rows] of this.#pages) {
       const index = rows.findIndex((row) => matches(row.key));
@@ -84,7 +86,7 @@ export class KeyPages {
     return -1;
   }
 
-  /** Lists other keys, from the first row. What was under way is cancelled. */
+  /** Lists another prefix or range from its first row, and cancels requests in flight. */
   open(listed: Listed): Promise<void> {
     this.#listed = listed;
     this.#first = 0;
@@ -94,17 +96,17 @@ export class KeyPages {
     return this.#restart();
   }
 
-  /** Reads the same keys again, at the newest revision unless it is pinned; the rows stay until then. */
+  /** Reloads the listing at the pinned or latest revision. The old rows stay until the new rows arrive. */
   refresh(): Promise<void> {
     return this.#restart();
   }
 
-  /** Goes on after a failure, at the same revision if the listing had begun. */
+  /** Retries after an error, at the same revision if the listing has started. */
   retry(): Promise<void> {
     return this.loaded ? this.#pump() : this.#restart();
   }
 
-  /** Tells which rows are in view; loads them and the page after. */
+  /** Sets the visible rows, and loads their pages and the following page. */
   show(firstIndex: number, lastIndex: number): void {
     this.#first = Math.max(0, Math.floor(firstIndex / PAGE_ROWS));
     this.#last = Math.max(this.#first, Math.floor(lastIndex / PAGE_ROWS));
@@ -127,9 +129,7 @@ export class KeyPages {
     return this.#pump(restarts);
   }
 
-  /**
-   * Loads until all that is wanted is there; one request at a time, the newest wish decides which.
-   */
+  /** Loads missing pages one at a time, choosing each from the current viewport. */
   async #pump(restarts = 0): Promise<void> {
     const abort = this.#abort;
     if (abort === null || this.loading) return;
@@ -157,7 +157,7 @@ export class KeyPages {
     this.seekingTo = null;
   }
 
-  /** The first page in view (or just after) that is not loaded. */
+  /** Returns the first unloaded page in or just after the viewport, or null. */
   #missing(): number | null {
     if (this.#wantsNewest) return 0;
     const end = Math.ceil(this.count / PAGE_ROWS);
@@ -176,7 +176,7 @@ export class KeyPages {
     let after = start;
     let ended = false;
     const hasFirst = this.loaded || page > 0;
-    // A server may cut a page short (by bytes); a page here is always full, or the last.
+    // A response can be cut short by its size limit, so repeat until the page is full or the listing ends.
     while (!ended && rows.length < PAGE_ROWS) {
       const answer: KeyPage = await this.#client.call(
         'keys.list',
@@ -192,7 +192,7 @@ export class KeyPages {
         { signal },
       );
       if (signal.aborted) return;
-      // Only the first answer of a listing tells how many there are in all.
+      // Only the first response of a listing contains the total.
       if (page === 0 && rows.length === 0) this.#takeCount(answer, signal);
       for (const row of answer.rows) rows.push(row);
       revision = answer.revision;
@@ -200,7 +200,7 @@ export class KeyPages {
       after = answer.next ?? undefined;
       if (!hasFirst) this.#showFirst(rows, revision);
     }
-    // The listing ends here: the count is what was read, whatever was told before.
+    // At the end of the listing, the rows read override any earlier count.
     if (ended) {
       this.count = page * PAGE_ROWS + rows.length;
       this.isCounting = false;
@@ -213,7 +213,7 @@ export class KeyPages {
   }
 
   #showFirst(rows: readonly KeyRow[], revision: number): void {
-    // They are of other keys.
+    // The stale rows belong to a different prefix.
     this.#stale = new Map();
     this.#pages.set(0, rows);
     this.revision = revision;
@@ -221,7 +221,10 @@ export class KeyPages {
     this.#version++;
   }
 
-  /** A refresh keeps the old count until the new one is there, or the list would jump. */
+  /**
+   * Sets or requests the total. A refresh keeps the old count until the new one arrives, so that the list does not
+   * jump.
+   */
   #takeCount({ count, rows, revision }: KeyPage, signal: AbortSignal): void {
     this.isCounting = count === null;
     if (count !== null) {
@@ -232,7 +235,7 @@ export class KeyPages {
     const { prefix, rangeEnd = prefixRangeEnd(prefix) } = this.#listed;
     const range = { clusterId: this.#clusterId, key: prefix, rangeEnd, revision };
     const countRest = () => this.#client.call('keys.count', range, { signal });
-    // To count very many keys keeps a cluster busy: the rows come first.
+    // Counting many keys is expensive for the cluster, so load the rows first.
     this.counted = this.#reading.then(countRest).then(
       (counted) => {
         if (signal.aborted) return;

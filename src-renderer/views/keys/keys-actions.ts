@@ -10,7 +10,7 @@ import { keysTransferMessages } from './transfer/messages.ts';
 import { keysTrashMessages } from './trash/messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
 
-/** All that can be done in the view, however it is asked for. */
+/** The actions of the Keys view, shared by its buttons, shortcuts and palette entries. */
 export interface KeysActions {
   focusSearch(): void;
   create(): void;
@@ -28,10 +28,10 @@ export interface KeysActions {
   importKeys(): void;
 }
 
-/** By a shortcut if it has `keys`, in the palette if it has an `id`. */
+/** An entry becomes a shortcut if it has `keys`, and a palette item if it has an `id`. */
 type Way = Pick<PaletteAction, 'label' | 'run' | 'icon' | 'keys'> & { id?: string };
 
-/** The ways to ask for an action. Call while a component initialises. */
+/** Returns the shortcuts and palette items of the view. Must be called during component initialisation. */
 export function useKeysActions(actions: KeysActions): {
   shortcuts: Shortcut[];
   palette: PaletteAction[];

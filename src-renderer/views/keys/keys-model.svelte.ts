@@ -24,10 +24,10 @@ import { TrashModel } from './trash/trash-model.svelte.ts';
 import { TxnDraft } from './txn/txn-draft.svelte.ts';
 import { RecentTxns } from './txn/txn-recent.svelte.ts';
 
-/** After a failure that may pass by itself the list is read again this much later. */
+/** The delay before the list is reloaded after a transient error. */
 export const RETRY_MS = 3_000;
 
-/** What is open over the list and the value; one at a time. */
+/** The dialogs of the Keys view. Only one is open at a time. */
 export type KeysDialog =
   | { kind: 'create'; form: CreateForm }
   | { kind: 'delete'; plan: DeletePlan }
@@ -40,10 +40,10 @@ function mayPass(error: unknown): boolean {
   return error !== null && ['Unavailable', 'NoLeader', 'Timeout'].includes(asCallError(error).code);
 }
 
-/** What keeps keys from being written. */
+/** The reasons that writes can be disabled. */
 export type Refusal = 'stopped' | 'readOnly' | 'noQuorum' | 'noDatabase' | 'unreachable' | 'past';
 
-/** The keys of one cluster: which are looked at, what stands beside them, and what is open over them. */
+/** The state of the Keys view for one cluster: the browser, the other panels and the open dialog. */
 export class KeysModel {
   readonly browser: KeyBrowser;
   readonly tree: KeyTree;
@@ -53,16 +53,16 @@ export class KeysModel {
   readonly txnDraft = new TxnDraft();
   readonly recentTxns: RecentTxns;
   dialog = $state.raw<KeysDialog | null>(null);
-  /** What stands in place of the list and the value. */
+  /** The visible panel. */
   place = $state<'list' | 'txn' | 'trash' | 'operations'>('list');
   trash = $state.raw<TrashModel | null>(null);
-  /** Everything is looked at as it was; null: as it is. */
+  /** The revision picker, or null while the latest revision is shown. */
   past = $state.raw<PastModel | null>(null);
-  /** Where the keys are: all that is made here reads from it. */
+  /** The first constructor arguments of every model created here. */
   readonly #source: readonly [client: ContractClient, clusterId: string];
   readonly #cluster: () => ViewProps['cluster'];
   #newKey: CreateForm | null = null;
-  /** As it was followed last. */
+  /** The value from the previous call to `follow`. */
   #trouble: KeysModel['trouble'] | undefined;
 
   constructor(client: ContractClient, cluster: () => ViewProps['cluster']) {
@@ -77,7 +77,7 @@ export class KeysModel {
     this.recentTxns = new RecentTxns(browserStorage(), id);
   }
 
-  /** Why not all is as it should be; stale: one member tells what it has, which is more than nothing. */
+  /** The cluster's outage state. `stale` means that there is no quorum, but a member can still serve its local data. */
   readonly trouble: 'stopped' | 'stale' | 'gone' | null = $derived.by(() => {
     const { health, upCount } = this.#cluster();
     if (health === 'stopped') return 'stopped';
@@ -85,7 +85,7 @@ export class KeysModel {
     return health === 'unreachable' || health === 'noDatabase' ? 'gone' : null;
   });
 
-  /** Why nothing could be written if the present were shown. */
+  /** The reason that writes are disabled, ignoring whether a past revision is shown. */
   readonly presentRefusal: Refusal | null = $derived.by(() => {
     const { health, readOnly } = this.#cluster();
     if (health === 'stopped') return 'stopped';
@@ -98,7 +98,7 @@ export class KeysModel {
     this.browser.past === null ? this.presentRefusal : 'past',
   );
 
-  /** Goes where the route says: to a prefix, and perhaps to a key, or to a new one on a lease; or to what is found. */
+  /** Applies route parameters: lists a prefix, opens a key, creates a key on a lease, or starts a search. */
   async go({ prefix, key, lease, find }: ViewParams): Promise<void> {
     const { browser } = this;
     if (find !== undefined) {
@@ -110,7 +110,7 @@ export class KeysModel {
     if (lease !== undefined) this.create(lease);
   }
 
-  /** Looks for a text in the names of all keys, whatever is listed now. */
+  /** Searches the names of all keys for a text, regardless of the listed prefix. */
   async findAnywhere(text: string): Promise<void> {
     const { browser, finder } = this;
     this.place = 'list';
@@ -122,14 +122,14 @@ export class KeysModel {
     await listing;
   }
 
-  /** Many keys have changed: also those that were found are not what they were. */
+  /** Reloads the list and repeats the search after a bulk change. */
   async readAnew(): Promise<void> {
     const { browser, finder } = this;
     if (finder.ran !== null) finder.run(browser.pages.listed, browser.past);
     await browser.refresh();
   }
 
-  /** A cluster that is back is read again without being asked, and so is one member where no quorum answered. */
+  /** Reloads when the cluster recovers, or when an empty view can at least get stale data from one member. */
   follow(trouble: KeysModel['trouble']): void {
     const isChanged = this.#trouble !== undefined && this.#trouble !== trouble;
     const isReadable = trouble === null || (trouble === 'stale' && !this.browser.pages.loaded);
@@ -137,7 +137,7 @@ export class KeysModel {
     this.#trouble = trouble;
   }
 
-  /** A start or an election may take an attempt: reads again after a while. Returns how to stop that. */
+  /** Schedules a reload after a transient error, such as during startup or an election. Returns a cancel function. */
   retryLater(): (() => void) | undefined {
     const { pages, opened } = this.browser;
     const failed = opened.state.kind === 'failed' ? opened.state.error : null;
@@ -147,10 +147,10 @@ export class KeysModel {
     return () => clearTimeout(timer);
   }
 
-  /** Asks for a new key, which may be meant for a lease. */
+  /** Opens the New key dialog, optionally with a lease preselected. */
   create(lease?: string): void {
     if (this.refusal !== null) return;
-    // What was typed before the dialog was closed is there again.
+    // Reuse the form if the dialog was closed with unsaved input.
     if (this.#newKey?.isUnfinished !== true) {
       const prefix = displayBytes(this.browser.pages.prefix);
       this.#newKey = new CreateForm(...this.#source, prefix, lease);
@@ -163,7 +163,7 @@ export class KeysModel {
     this.dialog = { kind: 'delete', plan: new DeletePlan(...this.#source, row) };
   }
 
-  /** Asks what becomes of many keys; a single one is deleted by itself. */
+  /** Opens the bulk dialog. Deleting a single key uses the simpler delete dialog. */
   change(kind: BulkKind, scope: BulkScope): void {
     if (this.refusal !== null) return;
     const [only, ...others] = scope.kind === 'keys' ? scope.keys : [];
@@ -180,13 +180,13 @@ export class KeysModel {
     this.dialog = { kind: 'bulk', model: new BulkModel(...this.#source, { scope, kind, from }) };
   }
 
-  /** Asks what becomes of all that is marked, or listed if nothing is. */
+  /** Opens the bulk dialog for the selection, or for all listed keys if nothing is selected. */
   changeMany(): void {
     const { browser } = this;
     this.change('move', browser.markedCount > 0 ? browser.markedScope : this.listedScope);
   }
 
-  /** Asks to write a value of the past again; it is shown as `view`. */
+  /** Opens the dialog that restores a past value, with the diff formatted as `view`. */
   restore(detail: KeyDetail, view: ViewKind): void {
     const plan = new RestorePlan(...this.#source, detail, this.browser.past ?? 0, view);
     this.dialog = { kind: 'restore', plan };
@@ -196,7 +196,7 @@ export class KeysModel {
     this.dialog = { kind: 'export', run: new ExportRun(...this.#source), scope };
   }
 
-  /** Without a file the dialog asks for one. */
+  /** Opens the import dialog, which prompts for a file if none is given. */
   import(file?: File): void {
     if (this.refusal !== null) return;
     const run = new ImportRun(...this.#source);
@@ -208,7 +208,7 @@ export class KeysModel {
     return scopeOfListed(this.browser.pages.listed);
   }
 
-  /** With what is open as its first comparison, if nothing is built yet. */
+  /** Opens the transaction builder. An empty draft is prefilled with the open key. */
   openTxn(): void {
     this.#leavePast();
     this.place = 'txn';
@@ -231,7 +231,7 @@ export class KeysModel {
     this.place = 'operations';
   }
 
-  /** Looks at everything as it was. */
+  /** Opens the revision picker at the revision of the current listing. */
   openPast(): void {
     const { pages } = this.browser;
     if (!pages.loaded || pages.revision === 0) return;
@@ -242,7 +242,7 @@ export class KeysModel {
     travel(pages.revision);
   }
 
-  /** Back to the list as it is now. */
+  /** Returns to the key list at the latest revision. */
   leave(): void {
     this.place = 'list';
     if (this.past === null) void this.browser.refresh();

@@ -28,7 +28,7 @@ const leases = $derived.by(() => {
   if (kind === 'copy') return w('leasesCopy', { n });
   return kind === 'move' ? w('leasesMove', { n }) : w('leasesLease', { n });
 });
-/** A few names tell which keys are meant; more of them push the buttons out of sight. */
+/** A few keys are enough to identify the scope. More would push the buttons off screen. */
 const SHOWN = 5;
 const sample = $derived(check.sample.slice(0, SHOWN));
 const others = $derived(check.changes + check.occupied - sample.length);

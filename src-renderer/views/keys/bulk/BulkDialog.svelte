@@ -54,11 +54,11 @@ const runLabel = $derived.by(() => {
   if (model.kind === 'copy') return w('runCopy', { n });
   return model.kind === 'move' ? w('runMove', { n }) : w('runLease', { n });
 });
-/** Nothing is wrong before something was typed. */
+/** Whether the user has edited the target name. Validation errors are hidden until then. */
 let isNamed = $state(false);
 const problem = $derived(model.problem === null ? null : w(model.problem));
 
-// A deletion needs nothing filled in, so that it is checked at once.
+// A deletion has no form fields, so its preview starts immediately.
 $effect(() => {
   if (model.kind === 'delete' && model.phase === 'form' && model.error === null) model.startCheck();
 });

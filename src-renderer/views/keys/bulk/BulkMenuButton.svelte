@@ -11,11 +11,11 @@ interface Props {
   label: string;
   size?: 'md' | 'sm';
   disabled?: boolean;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   testid: string;
   onbulk: (kind: BulkKind) => void;
-  /** Absent: no files here. */
+  /** The export and import items appear only if their handlers are given. */
   onexport?: () => void;
   onimport?: () => void;
 }

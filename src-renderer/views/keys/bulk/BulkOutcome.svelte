@@ -25,7 +25,7 @@ const said = $derived.by(() => {
   return isUndone ? w('undone', { n }) : w('done', { n, revision });
 });
 const left = $derived((progress.left ?? 0) / writesPerKey);
-/** To read their names takes long after a large operation. */
+/** Whether any keys may have been skipped. Listing them is slow after a large operation, so it is avoided otherwise. */
 const hasLeft = $derived(
   progress.conflicts + progress.leaseEnded > 0 || progress.ended === 'failed',
 );

@@ -15,20 +15,20 @@ import { keysBulkMessages } from './messages.ts';
 
 interface Props {
   run: ChangeRun<ChangeCheck>;
-  /** Begins the test ids. */
+  /** The prefix of the test IDs. */
   name: string;
   title: string;
   intro: string;
-  /** What is going on, until something is put back. */
+  /** The progress text for every phase except undo. */
   going: string;
   checkFailed: (error: string) => string;
-  /** Enter in the form does what was checked, too. */
+  /** If true, Enter also runs the change after its preview. */
   isSmall?: boolean;
   place: CommandPlace;
   onclose: () => void;
-  /** The form, and what was checked. */
+  /** The form and the preview. */
   children: Snippet;
-  /** Buttons beside Cancel. */
+  /** The buttons next to Cancel. */
   actions: Snippet;
 }
 

@@ -14,7 +14,7 @@ import { keysBulkMessages } from './messages.ts';
 interface Props {
   client: ContractClient;
   clusterId: string;
-  /** Of the operation; another one wants another list. */
+  /** The operation ID. It is read once, so create a new list for another operation. */
   id: string;
 }
 
@@ -70,7 +70,7 @@ function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {
     display: flex;
     margin-top: 2px;
     border: 1px solid var(--line-1);
-    /* Each row has a line below it. */
+    /* Each row has a bottom border. */
     border-bottom: 0;
   }
   .row {

@@ -5,7 +5,7 @@ import { ChangeRun } from './change-run.svelte.ts';
 
 export type BulkKind = BulkAction['kind'];
 
-/** One operation on many keys, as its form says. */
+/** The form and the progress of a bulk delete, copy, move or lease change. */
 export class BulkModel extends ChangeRun<BulkCheck> {
   readonly scope: BulkScope;
   kind = $state<BulkKind>('delete');
@@ -26,13 +26,13 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     this.to = options.from;
   }
 
-  /** The key, where there is just one: it gets another name, not another prefix. */
+  /** The only key in the scope, if there is exactly one. A single key gets a new name instead of a new prefix. */
   get only(): Uint8Array | undefined {
     const { scope } = this;
     return scope.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
   }
 
-  /** The new name of that key, once it has it. */
+  /** The new name of the single key, once it has been moved. */
   get renamedTo(): Uint8Array | null {
     const isMoved =
       this.kind === 'move' && this.phase === 'ended' && this.progress?.ended === 'done';
@@ -41,7 +41,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
       : null;
   }
 
-  /** What is wrong with the form, or null. */
+  /** The validation error of the form, or null. */
   readonly problem: 'sameName' | 'leaseNotHex' | null = $derived.by(() => {
     if (this.kind === 'copy' || this.kind === 'move') {
       return this.from === this.to ? 'sameName' : null;

@@ -2,12 +2,12 @@ import type { BulkProgress } from '../../../../src-main/contract/keys/bulk.ts';
 import type { ContractClient, StreamHandle } from '../../../api/client.ts';
 
 /**
- * form: something is to be filled in or chosen. checked: what it comes to is known. ended: it has
- * run, wholly or in part; undone: and was put back.
+ * `form` waits for input, and `checked` shows the preview. `ended` and `undone` mean that the change or its undo has
+ * stopped, whether or not it completed.
  */
 export type ChangePhase =
   | 'form'
-  /** A file is being handed over. */
+  /** A file is being uploaded to the main process. */
   | 'reading'
   | 'checking'
   | 'checked'
@@ -16,7 +16,7 @@ export type ChangePhase =
   | 'undoing'
   | 'undone';
 
-/** What every check tells. */
+/** The fields common to all previews. */
 export interface ChangeCheck {
   looked: number;
   total: number;
@@ -30,22 +30,22 @@ interface Handlers<T> {
 }
 
 /**
- * A change of many keys: what it would do, what it does, and the way back. What has begun to write
- * goes on without the page.
+ * Previews, runs and undoes a change to many keys. Once writing has started, the main process continues even if the UI
+ * is closed.
  */
 export abstract class ChangeRun<Check extends ChangeCheck> {
   phase = $state<ChangePhase>('form');
   check = $state.raw<Check | null>(null);
   progress = $state.raw<BulkProgress | null>(null);
   error = $state.raw<unknown>(null);
-  /** `error` kept it from beginning: it may be tried again. */
+  /** Whether `error` prevented the change from starting, so that it can be retried. */
   isRefused = $state(false);
-  /** Keys were changed, here or back. */
+  /** Whether the change or its undo has written any keys. */
   hasWritten = $state(false);
   readonly client: ContractClient;
   readonly clusterId: string;
   #stream: StreamHandle | null = null;
-  /** The operation that is put back, in one go or several. */
+  /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
 
   constructor(client: ContractClient, clusterId: string) {
@@ -55,10 +55,10 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
 
   protected abstract openCheck(handlers: Handlers<Check>): StreamHandle;
   protected abstract openRun(revision: number, handlers: Handlers<BulkProgress>): StreamHandle;
-  /** Writes that what was checked comes to; 0: it cannot be run. */
+  /** The number of writes in the preview, or 0 if the change cannot run. */
   protected abstract get writes(): number;
 
-  /** 2 where each key is written at its old and at its new place. */
+  /** A move takes two writes per key: a put and a delete. */
   get writesPerKey(): number {
     return 1;
   }
@@ -71,7 +71,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     return this.phase === 'ended' || this.phase === 'undone';
   }
 
-  /** The connection to main was lost: what was begun goes on, and nobody tells of it here. */
+  /** Whether the connection to the main process was lost. The operation continues there without progress updates. */
   get isLost(): boolean {
     return this.isOver && this.progress?.ended === null;
   }
@@ -80,7 +80,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     return this.phase === 'checked' && this.writes > 0;
   }
 
-  /** What can be put back now: what was done, or what an undoing has left. */
+  /** The undo action on offer: undo the change, or resume an incomplete undo. */
   get back(): 'undo' | 'undoRest' | null {
     const { phase, progress } = this;
     if (progress === null || this.isLost) return null;
@@ -88,7 +88,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     return phase === 'undone' && progress.ended !== 'done' ? 'undoRest' : null;
   }
 
-  /** 0 to 1, of what is going on. */
+  /** The progress of the current phase, from 0 to 1. */
   get share(): number {
     const { check, progress, writes } = this;
     if (check === null) return 0;
@@ -96,7 +96,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     return progress === null || writes === 0 ? 0 : (progress.changed + progress.conflicts) / writes;
   }
 
-  /** Finds out what it would do. */
+  /** Starts the preview, which writes nothing. */
   startCheck(): void {
     if (this.isWriting || this.phase === 'checking') return;
     this.begin('checking');
@@ -112,14 +112,14 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     });
   }
 
-  /** Does what was checked. */
+  /** Runs the previewed change. */
   run(): void {
     const { check } = this;
     if (!this.canRun || check === null) return;
     this.#follow('running', 'ended', (handlers) => this.openRun(check.revision, handlers));
   }
 
-  /** Puts back what was changed, or goes on with what is left of that. */
+  /** Undoes the change, or resumes an incomplete undo. */
   undo(): void {
     if (this.back === 'undo') this.#undoId = this.progress?.id ?? null;
     if (this.back === null || this.#undoId === null) return;
@@ -129,12 +129,14 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     );
   }
 
-  /** Something else is asked for: what was checked does not hold for it. */
+  /** Discards the preview because the form has changed. */
   edited(): void {
     if (!this.isWriting && !this.isOver) this.begin('form');
   }
 
-  /** Stops a check, or a change between two transactions: its end tells how far it came. */
+  /**
+   * Cancels the preview, or stops the change after its current transaction. The final progress shows how far it got.
+   */
   cancel(): void {
     if (!this.isWriting) this.edited();
     else if (this.progress !== null) {
@@ -148,7 +150,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     this.#stream = null;
   }
 
-  /** Leaves what is going on, and what was checked, for another phase. */
+  /** Closes the current stream, discards the preview and enters `phase`. */
   protected begin(phase: ChangePhase): void {
     this.#stream?.close();
     this.#stream = null;

@@ -1,6 +1,6 @@
 import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 
-/** The longest beginning that all keys share, up to and with its last separator. */
+/** Returns the longest common prefix of the keys that ends with a separator. */
 export function commonFolder(keys: readonly Uint8Array[], separator: Uint8Array): Uint8Array {
   const [first, ...others] = keys;
   if (first === undefined) return new Uint8Array();
@@ -13,7 +13,7 @@ export function commonFolder(keys: readonly Uint8Array[], separator: Uint8Array)
   return first.subarray(0, lastEnd(first, separator, length));
 }
 
-/** Where the last separator within the first bytes ends; 0: there is none. */
+/** Returns the offset after the last separator in the first `within` bytes, or 0 if there is none. */
 function lastEnd(key: Uint8Array, separator: Uint8Array, within: number): number {
   if (separator.length === 0) return 0;
   for (let end = within; end >= separator.length; end--) {
@@ -23,7 +23,7 @@ function lastEnd(key: Uint8Array, separator: Uint8Array, within: number): number
   return 0;
 }
 
-/** What all keys of a scope begin with, as far as it is whole folders. */
+/** Returns the prefix shared by all keys in a scope: its own prefix, or else their common folder. */
 export function folderAround(scope: BulkScope, separator: Uint8Array): Uint8Array {
   if (scope.kind === 'keys') return commonFolder(scope.keys, separator);
   if (scope.kind === 'several') {

@@ -2,9 +2,9 @@ import type { LeftKey } from '../../../../src-main/contract/keys/operations.ts';
 import type { ContractClient, StreamHandle } from '../../../api/client.ts';
 import { displayBytes, plainText } from '../../../lib/bytes.ts';
 
-/** Every key that an operation left alone, as the pages come in. */
+/** Streams the list of keys that an operation skipped. */
 export class LeftKeys {
-  /** As many as there are in `at` by now. */
+  /** The number of keys received so far. */
   count = $state(0);
   error = $state.raw<unknown>(null);
   readonly #keys: LeftKey[] = [];
@@ -27,7 +27,7 @@ export class LeftKeys {
     return this.#keys[index];
   }
 
-  /** A line for each, as it is; one that would break its line has escapes. */
+  /** Returns one key per line. Only keys that contain a line break are escaped. */
   toText(): string {
     const lineOf = ({ key }: LeftKey) => {
       const text = plainText(key);

@@ -13,13 +13,13 @@ interface Props {
   testid: string;
   readOnly?: boolean;
   wrap?: boolean;
-  /** Lines that differ from it are marked. */
+  /** Lines that differ from this text are highlighted. */
   baseline?: string | null;
   issue?: Issue | null;
   marks?: readonly Mark[];
-  /** Where one passes through on the way to something else, Tab must not write. */
+  /** Makes Tab move the focus instead of indenting, for an editor in the middle of a tab sequence. */
   tabLeaves?: boolean;
-  /** Takes the focus as soon as it is there. */
+  /** Focuses the editor as soon as it has loaded. */
   autofocus?: boolean;
   onedit?: (text: string, edits: readonly Edit[]) => void;
   onescape?: () => void;
@@ -74,7 +74,7 @@ onMount(() => {
   };
 });
 
-// The editor keeps its own state: it is told what changed outside of it.
+// CodeMirror keeps its own state, so these effects push prop changes into it.
 $effect(() => {
   const next = text;
   untrack(() => view)?.setText(next);
@@ -103,13 +103,16 @@ export function reveal(at: number): void {
   view?.reveal(at);
 }
 
-/** Single keys that are typed are no shortcuts; from outside, the target is only this element. */
+/**
+ * Stops typed characters from triggering shortcuts. Outside the shadow root the event target is this div, which does
+ * not look like a text field.
+ */
 function onkeydown(event: KeyboardEvent): void {
   if (!event.ctrlKey && !event.metaKey && !event.altKey) event.stopPropagation();
 }
 </script>
 
-<!-- svelte-ignore a11y_no_static_element_interactions (the editor inside is what takes the keys) -->
+<!-- svelte-ignore a11y_no_static_element_interactions (the nested editor handles the keyboard) -->
 <div class="code" bind:this={host} bind:clientHeight={heightPx} {onkeydown} data-ready={view !== null}></div>
 {#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
 

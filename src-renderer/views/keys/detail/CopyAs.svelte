@@ -13,7 +13,7 @@ import { keyDetailMessages } from './messages.ts';
 type Verb = 'Read' | 'Save' | 'Watch' | 'Delete' | 'Restore';
 
 interface Props {
-  /** What can be said as a command now. */
+  /** The actions that can be copied as commands. */
   actions: readonly { verb: Verb; action: () => KeyAction }[];
   reach: Reach;
   testid?: string;

@@ -19,12 +19,14 @@ import { TextIssue } from './text-issue.svelte.ts';
 
 interface Props {
   draft: Draft;
-  /** The edit begins now: its text takes the focus. One that is only met again leaves it to the list. */
+  /**
+   * Whether the user has just started this draft. A new draft takes the focus; a revisited one leaves it in the list.
+   */
   isBegun: boolean;
   reach: Reach;
-  /** Why nothing can be saved now. */
+  /** The reason that saving is disabled, or null. */
   refusal: string | null;
-  /** The mod revision that was read last, if it is not the one that the edit began with. */
+  /** The latest known mod revision of the key, if it differs from the base revision of the draft. */
   newerRevision: number | null;
   wrap: boolean;
   reviewFirst: boolean;
@@ -89,7 +91,7 @@ const changedCount = $derived.by(() => {
   return Math.max(change.added, change.removed);
 });
 
-// The editor is gone then, and the focus with it: the next thing to do is to save.
+// The review replaces the editor, which had the focus, so focus the Save button.
 $effect(() => {
   if (!isReview) return;
   wasReviewed = true;
@@ -99,7 +101,7 @@ $effect(() => {
 $effect(() =>
   registerAll(app.shortcuts, [
     {
-      // The editor does it itself, and is listed here.
+      // CodeMirror handles this shortcut. It is registered only so that the shortcut list shows it.
       keys: 'shift+alt+m',
       label: () => w('tabLeaves'),
       group: () => viewMessages('title'),

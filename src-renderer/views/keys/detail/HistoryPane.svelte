@@ -21,11 +21,11 @@ interface Props {
   key: Uint8Array;
   client: ContractClient;
   clusterId: string;
-  /** The mod revision the key is at; 0 if it is not there. */
+  /** The current mod revision of the key, or 0 if the key does not exist. */
   modRevision: number;
   view: ViewKind;
   reach: Reach;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onrestored: (revision: number) => void;
   onback: () => void;
@@ -58,7 +58,7 @@ const comparedText = $derived.by(() => {
 
 onMount(() => {
   void history.start(view).then(() => {
-    // It may come late, or anew with another version of the key.
+    // The history can load late, or reload when the key changes, so do not take the focus from a text field.
     if (!isTextField(document.activeElement)) list?.focus();
   });
   return () => history.dispose();
@@ -105,7 +105,7 @@ async function restore(): Promise<void> {
   }
 }
 
-/** The button goes as the search begins. */
+/** Focuses the list first, because the button disappears when the search starts. */
 function searchBefore(): void {
   list?.focus();
   void history.searchBefore();
@@ -289,7 +289,7 @@ function onkey(event: KeyboardEvent): void {
   .difference {
     border-left: 1px solid var(--line-1);
   }
-  /* What a version changed needs the width. */
+  /* Give the diff the full width. */
   @container key (max-width: 520px) {
     .history {
       grid-template: minmax(0, 2fr) minmax(0, 3fr) / minmax(0, 1fr);

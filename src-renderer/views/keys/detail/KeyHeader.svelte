@@ -18,23 +18,23 @@ import { keyDetailMessages } from './messages.ts';
 
 interface Props {
   key: Uint8Array;
-  /** The key as it is shown. */
+  /** The key in display form. */
   text: string;
   detail: KeyDetail | null;
   isEditing: boolean;
-  /** It is shown as it was: its lease may have ended since. */
+  /** Whether the key is shown at a past revision. Its lease may have expired since. */
   isPast: boolean;
-  /** Why a value of the past cannot be written again now. */
+  /** The reason that restoring a past value is disabled, or null. */
   restoreRefusal: string | null;
   reach: Reach;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   client: ContractClient;
   clusterId: string;
   onedit: () => void;
   onrestore: () => void;
   ondelete: () => void;
-  /** The lease has ended, and the key with it most likely. */
+  /** Called when the lease has expired, which has probably deleted the key. */
   onexpired: () => void;
 }
 
@@ -59,11 +59,11 @@ const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 const pastMessages = useMessages(keysPastMessages);
 
-/** A longer folder is cut, so that the name at its end is in sight; the tooltip has it whole. */
+/** Longer folders are truncated so that the last segment stays visible. The tooltip has the full key. */
 const LONG_FOLDER_CHARS = 160;
-/** Below this the time left is shown as about to end. */
+/** Below this, the remaining time is highlighted as about to expire. */
 const EXPIRING_SECONDS = 5;
-/** Servers end a lease a little after its time. */
+/** Servers revoke an expired lease after a short delay. */
 const GRACE_MS = 700;
 
 const slash = $derived(text.lastIndexOf('/', text.length - 2) + 1);
@@ -72,7 +72,7 @@ let clock = $state.raw<LeaseClock | null>(null);
 const left = $derived(clock?.secondsLeft(app.nowMs) ?? null);
 const isOver = $derived(clock !== null && (clock.hasEnded || left === 0));
 
-// The lease is read again from time to time while its key is shown: anyone may renew it.
+// Poll the lease while its key is shown, because any client can renew it.
 $effect(() => {
   if (lease === null || isPast) {
     clock = null;
@@ -205,7 +205,7 @@ const leaseText = $derived.by(() => {
     display: flex;
     align-items: center;
     flex: none;
-    /* A long key takes the width, and the actions go under it. */
+    /* A long key takes the full width and the actions wrap below it. */
     flex-wrap: wrap;
     gap: var(--s-1);
     min-height: var(--h-bar);
@@ -250,7 +250,7 @@ const leaseText = $derived.by(() => {
     line-height: var(--lh-xs);
     color: var(--fg-3);
   }
-  /* In a low window the value needs the place: the name has one line, which ends with what tells keys apart. */
+  /* In a short window the value needs the space, so the name gets one line that keeps the end of the key visible. */
   @media (max-height: 560px) {
     header {
       flex-wrap: nowrap;

@@ -36,14 +36,14 @@ interface Props {
   client: ContractClient;
   clusterId: string;
   reach: Reach;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  /** Why a value of the past cannot be written again now. */
+  /** The reason that restoring a past value is disabled, or null. */
   restoreRefusal: string | null;
   ondelete: (detail: KeyDetail) => void;
-  /** Back to the list. */
+  /** Returns the focus to the list. */
   onback: () => void;
-  /** Asks to write the value of the past again; it is shown as `view`. */
+  /** Opens the dialog that restores a past value, with the diff formatted as `view`. */
   onrestore: (detail: KeyDetail, view: ViewKind) => void;
 }
 
@@ -69,13 +69,13 @@ const { opened, editor } = $derived(browser);
 const { tab, key, detail, draft, text, content, kind, isGone, merge } = $derived(model);
 let draftPane: DraftPane | undefined = $state();
 let mergePane: MergePane | undefined = $state();
-/** The edit that was asked for last. */
+/** The draft that the user started most recently. */
 let begun = $state.raw<Draft | null>(null);
 
 $effect(() => {
   if (detail !== null && model.isAwaited(detail)) untrack(edit);
 });
-// Another key begins at its value.
+// A newly opened key starts on the Value tab.
 $effect(() => {
   void key;
   model.tab = 'value';
@@ -144,7 +144,7 @@ export function edit(): void {
   else if (outcome === 'begun') begun = model.draft;
 }
 
-/** Back to the list; an edit that changed nothing is over. */
+/** Returns to the list, and discards the draft if it has no changes. */
 function leaveDraft(of: Draft): void {
   begun = null;
   if (!of.isChanged) editor.discard(of);
@@ -161,11 +161,11 @@ async function said(outcome: SaveOutcome): Promise<void> {
   if (outcome !== 'saved') return;
   app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }));
   await tick();
-  // What had the focus went with the edit.
+  // The focused element may have been removed with the editor.
   if (isFocusLost()) onback();
 }
 
-/** In a low window the pane is scrolled to: an edit needs all of it, with its warning and its buttons. */
+/** Scrolls the entire editor into view in a short window, including its warning and buttons. */
 function showEdit(panel: HTMLElement): void {
   if (draft !== null && draft === begun) reveal(panel);
 }
@@ -178,7 +178,7 @@ function choose(next: ViewKind | 'auto'): void {
 }
 </script>
 
-<!-- Another tab may have changed it while this one was not looked at. -->
+<!-- Another tab may have changed the key while this tab was hidden. -->
 <svelte:document
   onvisibilitychange={() => {
     if (!document.hidden && detail !== null) void opened.reload();

@@ -18,7 +18,7 @@ interface Props {
   theirs: KeyDetail;
   base: string;
   theirText: string;
-  /** Why nothing can be saved now. */
+  /** The reason that saving is disabled, or null. */
   refusal: string | null;
   onsave: (text: string) => void;
   ondiscard: () => void;
@@ -30,9 +30,9 @@ const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
-/** Differences that are drawn as blocks; more are in the result alone. */
+/** The maximum number of differences shown as blocks. The rest appear only in the result. */
 const MAX_BLOCKS = 200;
-/** Lines of one side of a block. */
+/** The maximum number of lines shown for each side of a block. */
 const MAX_LINES = 60;
 
 const model = untrack(() => new MergeModel(base, theirText, draft.text));
@@ -77,7 +77,10 @@ function nextConflict(): void {
   if (block) reveal(block);
 }
 
-/** Who chooses has to see the texts. A click must not have its button move away. */
+/**
+ * Scrolls a block into view on keyboard focus. A click does not scroll, because the button would move under the
+ * pointer.
+ */
 function showBlock({ currentTarget, target }: FocusEvent & { currentTarget: HTMLElement }): void {
   if (target instanceof Element && target.matches(':focus-visible')) reveal(currentTarget);
 }
@@ -201,7 +204,7 @@ function choose(index: number, choice: Choice): void {
     flex-direction: column;
     flex: 1;
     min-height: 0;
-    /* In a low window, rather than texts without any height. */
+    /* In a short window, scroll instead of collapsing the texts to zero height. */
     overflow-y: auto;
   }
   .foot-bar {

@@ -1,7 +1,7 @@
 /**
- * The CodeMirror editor of values. Loaded when the first value is shown, so that nothing of it is
- * in the first paint. It lives in a shadow root: the page's policy forbids inline style elements,
- * and there CodeMirror puts its rules into constructed style sheets instead.
+ * The CodeMirror editor for values. It is loaded lazily to keep it out of the first paint. It lives in a shadow root
+ * because the content security policy forbids inline style elements, and inside a shadow root CodeMirror uses
+ * constructed style sheets instead.
  */
 import {
   defaultKeymap,
@@ -45,7 +45,7 @@ import { oddCharacters } from './code-odd.ts';
 import { codeTheme } from './code-theme.ts';
 import type { Issue, Language } from './languages.ts';
 
-/** A line diff against the stored value is drawn in texts of up to so many lines. */
+/** Changed lines are not highlighted in longer texts, because the diff runs on every keystroke. */
 const MAX_MARKED_LINES = 5_000;
 
 export interface EditorSettings {
@@ -55,11 +55,11 @@ export interface EditorSettings {
   /** Accessible name. */
   label: string;
   testid: string;
-  /** Words of the search panel, by their English. */
+  /** Translations for CodeMirror's own UI, keyed by the English phrase. */
   phrases: Readonly<Record<string, string>>;
-  /** Lines that differ from this text are marked; null marks none. */
+  /** Lines that differ from this text are highlighted. Null disables the highlighting. */
   baseline: string | null;
-  /** Tab goes on to the next control instead of indenting. */
+  /** Makes Tab move to the next control instead of indenting. */
   tabLeaves: boolean;
 }
 
@@ -70,12 +70,12 @@ export interface Edit {
 }
 
 export interface EditorEvents {
-  /** Someone typed: the new text, and what changed in terms of the text before, in order. */
+  /** Called after a user edit with the new text and the changes, in order, as offsets into the previous text. */
   onedit: (text: string, edits: readonly Edit[]) => void;
   onescape: () => void;
 }
 
-/** Marks lines that are to be decided on; see `setMarks`. */
+/** A range of lines highlighted during a merge; see `setMarks`. */
 export interface Mark {
   from: number;
   to: number;
@@ -102,7 +102,7 @@ export class CodeEditorView {
       events.onedit(update.state.doc.toString(), edits);
     });
     const keys = keymap.of([
-      // Esc closes the search panel first, and leaves the editor only then.
+      // The search keymap comes first, so Esc closes the search panel before it leaves the editor.
       ...searchKeymap,
       { key: 'Escape', run: () => escaped(events) },
       ...historyKeymap,
@@ -142,7 +142,7 @@ export class CodeEditorView {
     if (settings.tabLeaves) this.#view.setTabFocusMode(true);
   }
 
-  /** Replaces what differs, so that the cursor and the undo history stay. */
+  /** Replaces only the part that differs, to preserve the cursor and the undo history. */
   setText(text: string): void {
     const now = this.#view.state.doc.toString();
     if (now === text) return;
@@ -192,13 +192,13 @@ export class CodeEditorView {
     this.#view.dispatch({ effects: setMarksEffect.of(list) });
   }
 
-  /** Brings a place of the text into view. */
+  /** Scrolls an offset into view. */
   reveal(at: number): void {
     const place = Math.min(at, this.#view.state.doc.length);
     this.#view.dispatch({ effects: EditorView.scrollIntoView(place, { y: 'center' }) });
   }
 
-  /** For one who types while the editor gets lower. */
+  /** Keeps the cursor visible when the editor shrinks while the user is typing. */
   keepCursorInSight(): void {
     if (this.#view.hasFocus) this.#view.dispatch({ scrollIntoView: true });
   }
@@ -216,7 +216,7 @@ function extensionsOf(settings: EditorSettings): Extension[] {
   const { language, readOnly, wrap, label, testid, phrases } = settings;
   return [
     languageOf(language),
-    // Only these have a structure to fold; else the gutter would be an empty stripe.
+    // Plain text has nothing to fold, so its gutter would be an empty stripe.
     language === 'text' ? [] : foldGutter({ markerDOM: foldMarker }),
     EditorState.readOnly.of(readOnly),
     readOnly ? [] : highlightActiveLine(),
@@ -245,7 +245,7 @@ function foldMarker(open: boolean): HTMLElement {
 
 const changedLine = Decoration.line({ class: 'cm-changed' });
 
-/** Lines that differ from the baseline, as the editor's text stands now. */
+/** Highlights the lines that differ from the baseline. */
 const changedLines = StateField.define<{ baseline: readonly string[] | null; set: DecorationSet }>({
   create: () => ({ baseline: null, set: Decoration.none }),
   update(value, transaction) {
@@ -277,7 +277,7 @@ function changedSet(baseline: readonly string[] | null, state: EditorState): Dec
   return builder.finish();
 }
 
-/** Marks move with the text until they are set anew. */
+/** Marks move with the text until they are replaced. */
 const marks = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(value, transaction) {
@@ -293,7 +293,7 @@ const marks = StateField.define<DecorationSet>({
 function markSet(list: readonly Mark[], state: EditorState): DecorationSet {
   const builder = new RangeSetBuilder<Decoration>();
   for (const mark of list) {
-    // A mark over no text, which is a place where lines went away, has no line of its own.
+    // An empty range, which represents deleted lines, has no line to highlight.
     if (mark.to <= mark.from) continue;
     const line = Decoration.line({ class: `cm-mark-${mark.tone}` });
     let at = mark.from;
@@ -312,8 +312,8 @@ function escaped(events: EditorEvents): boolean {
 }
 
 /**
- * Text that is typed over a selection is put in here: left to itself the browser would keep the
- * selection's look by inline styles, which the page's policy forbids, and complain.
+ * Handles typing over a selection. The browser's default would copy the selection's styling as inline styles, which
+ * violates the content security policy.
  */
 const typedOver = EditorView.domEventHandlers({
   beforeinput(event, view) {
@@ -335,12 +335,12 @@ const typedOver = EditorView.domEventHandlers({
 });
 
 /**
- * What typing takes the place of now. The editor hears of a selection that it has not made itself
- * (an input method, a screen reader) only later, and may still have an older one.
+ * Returns the range that typing will replace. CodeMirror learns late about selections made by an input method or a
+ * screen reader, so its own selection can be stale.
  */
 function selectedNow(view: EditorView): { from: number; to: number } {
   const { contentDOM, root } = view;
-  // Only Chromium's shadow roots have a selection of their own; elsewhere the document's tells it.
+  // Only Chromium has a selection per shadow root. Other browsers use the document's selection.
   const { getSelection } = root as { getSelection?: () => Selection | null };
   const selection = getSelection?.call(root) ?? document.getSelection();
   const { anchorNode, anchorOffset = 0, focusNode, focusOffset = 0 } = selection ?? {};

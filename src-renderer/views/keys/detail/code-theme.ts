@@ -3,7 +3,7 @@ import type { Extension } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 
-/** Every colour is a token of the app, which reach into the shadow root and change with the theme. */
+/** All colours are CSS variables of the app, which are inherited by the shadow root and follow the theme. */
 const theme = EditorView.theme({
   '&': {
     height: '100%',

@@ -6,7 +6,7 @@ import { messagePackText } from './message-pack.ts';
 import { type Packing, packingOf } from './unpack.ts';
 import { looksLikeMessage } from './wire.ts';
 
-/** The ways to show a value. */
+/** The formats in which a value can be shown. */
 export type ViewKind =
   | 'json'
   | 'yaml'
@@ -24,22 +24,22 @@ export type ViewKind =
 export type LineEnding = 'lf' | 'crlf' | 'mixed';
 
 export interface Content {
-  /** The value as text, null where the bytes are not text. */
+  /** The value as text, or null if it is binary. */
   text: string | null;
   lineEnding: LineEnding;
   packing: Packing | null;
-  /** The way that suits the content best. */
+  /** The format that best suits the content. */
   best: ViewKind;
-  /** All that can show it, the best ones first. */
+  /** All formats that can show the value, best first. */
   kinds: readonly ViewKind[];
 }
 
-/** A text shorter than this is taken at its word, not for base64 of something else. */
+/** Shorter texts are never treated as base64. */
 const MIN_BASE64_CHARS = 16;
-/** Lines that are looked at to tell whether a text is YAML. */
+/** The number of lines inspected to detect YAML. */
 const MAX_YAML_LINES = 400;
 
-/** What a value is, from its content alone. */
+/** Detects the format of a value from its content. */
 export function inspectContent(value: Uint8Array): Content {
   const text = isPlainText(value) ? utf8Decode(value) : null;
   const packing = text === null ? packingOf(value) : null;
@@ -50,7 +50,7 @@ export function inspectContent(value: Uint8Array): Content {
 function textKinds(text: string): ViewKind[] {
   const kinds: ViewKind[] = [];
   const isJson = text !== '' && checkJson(text).ok;
-  // Only objects and arrays open as JSON: a bare 42 reads best as text.
+  // Only objects and arrays open as JSON. A bare 42 reads best as text.
   if (isJson && /^\s*[[{]/.test(text)) kinds.push('json');
   else if (looksLikeXml(text)) kinds.push('xml');
   else if (looksLikeYaml(text)) kinds.push('yaml');
@@ -86,8 +86,8 @@ function looksLikeXml(text: string): boolean {
 }
 
 /**
- * Every line at the margin is a name with a colon, a list item or a comment, and there are at
- * least two of them: "Error: no such file" alone is a sentence.
+ * Returns whether every unindented line is a mapping key, a list item or a comment. One such line is not enough without
+ * a document marker or a nested block, because "Error: no such file" is a sentence.
  */
 export function looksLikeYaml(text: string): boolean {
   let names = 0;
@@ -115,7 +115,7 @@ export function looksLikeYaml(text: string): boolean {
 function isBase64(text: string): boolean {
   const trimmed = text.trim();
   if (trimmed.length < MIN_BASE64_CHARS || trimmed.length % 4 !== 0) return false;
-  // A long word or a path of hex digits is more likely itself.
+  // A long word or a string of hex digits is probably not base64.
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(trimmed) || /^[0-9a-f]+$/i.test(trimmed)) return false;
   return /\d/.test(trimmed) && /[A-Z]/.test(trimmed) && fromBase64(trimmed) !== null;
 }

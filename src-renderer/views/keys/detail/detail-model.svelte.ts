@@ -10,16 +10,16 @@ import type { SaveOutcome } from './editor.svelte.ts';
 import { browserStorage, Preferences } from './preferences.svelte.ts';
 import { type TextStore, ViewerMemory } from './viewer-memory.ts';
 
-/** The key that is open: how its value is shown, and the edit of it. */
+/** The state of the detail pane: the viewer and the draft of the open key. */
 export class DetailModel {
   tab = $state<'value' | 'history'>('value');
   readonly preferences: Preferences;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
   readonly #keeper: DraftKeeper;
-  /** Goes up when a viewer is chosen: the memory is a plain object. */
+  /** Incremented when a viewer is chosen, because `ViewerMemory` is not reactive. */
   #choices = $state(0);
-  /** It is to be edited as soon as its value is there. */
+  /** The key to edit as soon as its value has loaded. */
   #awaited: Uint8Array | null = null;
 
   constructor(
@@ -39,11 +39,11 @@ export class DetailModel {
 
   readonly key: Uint8Array | null = $derived.by(() => this.#browser.opened.key);
   readonly detail: KeyDetail | null = $derived.by(() => this.#browser.opened.detail);
-  /** The key as it is shown. */
+  /** The key in display form. */
   readonly text: string = $derived(this.key === null ? '' : displayBytes(this.key));
   readonly isGone: boolean = $derived.by(() => this.#browser.opened.state.kind === 'gone');
 
-  /** What is edited now has no place in the past. */
+  /** The draft of the open key. Drafts are hidden while a past revision is shown. */
   readonly draft: Draft | null = $derived.by(() => {
     const { editor, past } = this.#browser;
     return this.key === null || past !== null ? null : editor.of(this.key);
@@ -52,7 +52,7 @@ export class DetailModel {
   readonly content: Content | null = $derived(
     this.detail === null ? null : inspectContent(this.detail.value),
   );
-  /** The viewer that was chosen, if it can show the value. */
+  /** The viewer that the user chose, if it can show the value. */
   readonly chosen: ViewKind | null = $derived.by(() => {
     void this.#choices;
     const kind = this.key === null ? null : this.#memory.kindFor(this.key);
@@ -60,14 +60,14 @@ export class DetailModel {
   });
   readonly kind: ViewKind = $derived(this.chosen ?? this.content?.best ?? 'text');
 
-  /** The mod revision that was read last, if it is not the one that the edit began with. */
+  /** The latest known mod revision of the key, if it differs from the base revision of the draft. */
   readonly newerRevision: number | null = $derived.by(() => {
     const { draft, detail } = this;
     if (draft === null || detail === null) return null;
     return detail.modRevision === draft.baseModRevision ? null : detail.modRevision;
   });
 
-  /** After a conflict: both texts in the notation of the edit, where a merge by lines is possible. */
+  /** The inputs for a line merge after a conflict, in the draft's notation. Null if a line merge is not possible. */
   readonly merge: { theirs: KeyDetail; theirText: string; base: string } | null = $derived.by(
     () => {
       const { draft } = this;
@@ -80,8 +80,8 @@ export class DetailModel {
   );
 
   /**
-   * Begins an edit, or as soon as the value has come, which someone who is quick does not wait for.
-   * open: there is one already; full: there are too many.
+   * Starts a draft. Returns `open` if the key already has one, `full` if there are too many drafts, and `awaited` if
+   * the value is still loading (see `isAwaited`).
    */
   edit(): 'begun' | 'open' | 'full' | 'awaited' {
     const { detail, draft } = this;
@@ -92,14 +92,14 @@ export class DetailModel {
     return this.#browser.editor.begin(detail, this.kind) === null ? 'full' : 'begun';
   }
 
-  /** Whether the value that has come is the one to be edited. */
+  /** Returns whether the user asked to edit this key while it was loading, and clears that request. */
   isAwaited({ key }: KeyDetail): boolean {
     const isThis = this.#awaited !== null && equalBytes(this.#awaited, key);
     this.#awaited = null;
     return isThis;
   }
 
-  /** Saves the edit, or shows what that changes first. */
+  /** Saves the draft, or shows the review first if that preference is on. */
   async save(): Promise<SaveOutcome> {
     const { draft } = this;
     if (draft === null || !draft.isChanged || !draft.bytes.ok) return 'refused';
@@ -111,7 +111,7 @@ export class DetailModel {
     return this.#browser.editor.save(draft);
   }
 
-  /** Compares the edit with what the key is now, before it is saved. */
+  /** Compares the draft with the current value, without attempting to save. */
   compare(): void {
     const { draft, detail } = this;
     if (draft !== null && detail !== null) draft.save = { kind: 'conflict', theirs: detail };
@@ -121,29 +121,29 @@ export class DetailModel {
     if (this.key !== null) this.tab = this.tab === 'history' ? 'value' : 'history';
   }
 
-  /** How values of the key's folder are shown from now on; null: by their content. */
+  /** Sets the viewer for the open key's folder. Null restores automatic detection. */
   choose(kind: ViewKind | null): void {
     if (this.key === null) return;
     this.#memory.choose(this.key, kind);
     this.#choices++;
   }
 
-  /** Takes up the edits that outlived the last page; tells how many. */
+  /** Restores the drafts stored before the last reload and returns their number. */
   async restoreDrafts(): Promise<number> {
-    // Without the browser's database edits last as long as the page.
+    // Without IndexedDB, drafts last only until the next reload.
     const records = await this.#keeper.load().catch(() => []);
     this.#browser.editor.restore(records);
     return records.length;
   }
 
-  /** Writes what is being edited to the browser's database. */
+  /** Schedules a write of the changed drafts to IndexedDB. */
   keepDrafts(): void {
     const changed = this.#browser.editor.drafts.filter((draft) => draft.isChanged);
     const tooLarge = this.#keeper.sync(changed.map((draft) => draft.record()));
     for (const draft of changed) draft.isTooLargeToKeep = tooLarge.has(toHex(draft.key));
   }
 
-  /** The page goes away. */
+  /** Stores the drafts before the view is closed or unloaded. */
   leave(): void {
     this.#keeper.leave();
   }

@@ -1,12 +1,12 @@
-/** Edits that are open in some tab. Another tab leaves them there, and brings back only those that nobody has open. */
+/** Tracks which drafts are open in which tab, so that a new tab restores only the drafts that no other tab has open. */
 export interface DraftClaims {
-  /** These, by their keys in hex, are open here; others no longer are. */
+  /** Claims these drafts, named by their keys in hex, and releases all others. */
   hold(names: ReadonlySet<string>): void;
-  /** What other tabs have open. */
+  /** Returns the drafts that only other tabs have open. */
   elsewhere(): Promise<ReadonlySet<string>>;
 }
 
-/** By locks of the browser, which end with their page however that ends. */
+/** Uses Web Locks, which the browser releases even if the tab crashes. */
 export class BrowserDraftClaims implements DraftClaims {
   readonly #prefix: string;
   readonly #releases = new Map<string, () => void>();
@@ -32,14 +32,14 @@ export class BrowserDraftClaims implements DraftClaims {
     return new Set(names.filter((name) => !this.#releases.has(name)));
   }
 
-  /** Absent where the page is served without TLS from another machine. */
+  /** Undefined in an insecure context, such as plain HTTP from another machine. */
   get #locks(): LockManager | undefined {
     return globalThis.navigator?.locks;
   }
 
   #claim(name: string): void {
     const isOver = new Promise<void>((resolve) => this.#releases.set(name, resolve));
-    // Two tabs may edit one key.
+    // The lock is shared because two tabs may edit the same key.
     this.#locks?.request(this.#prefix + name, { mode: 'shared' }, () => isOver).catch(() => {});
   }
 }

@@ -1,12 +1,12 @@
 /**
- * The edits of the last moments of a page. Its database writes in the background, and a page that goes away takes along
- * what is not committed; the page's text store is written before the call returns.
+ * Saves the last draft changes before a tab unloads. IndexedDB writes are asynchronous and are lost if they have not
+ * committed by then, whereas Web Storage writes are synchronous.
  */
 import { fromBase64, toBase64 } from '../../../lib/bytes.ts';
 import type { DraftMode, DraftRecord } from './draft.svelte.ts';
 import type { TextStore } from './viewer-memory.ts';
 
-/** Characters: browsers refuse more than 5 MiB for a whole origin. */
+/** Browsers limit Web Storage to 5 MiB per origin. */
 export const MAX_JOURNAL_CHARS = 1024 * 1024;
 
 const MODES: readonly string[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base64'];
@@ -22,7 +22,7 @@ export class DraftJournal {
     this.#name = `raftdeck.drafts.${clusterId}`;
   }
 
-  /** What was written last and is not in the database, by key in hex. Null where an edit ended. */
+  /** Returns the changes that may not have reached IndexedDB, by key in hex. Null marks a removed draft. */
   read(): DraftChanges {
     const changes: DraftChanges = new Map();
     try {
@@ -32,7 +32,7 @@ export class DraftJournal {
         if (record !== undefined) changes.set(name, record);
       }
     } catch {
-      // Someone else's text, or no store: edits are as the database has them.
+      // The entry is malformed or storage is unavailable, so only IndexedDB is used.
     }
     return changes;
   }
@@ -43,7 +43,7 @@ export class DraftJournal {
     try {
       if (text.length <= MAX_JOURNAL_CHARS) this.#store?.setItem(this.#name, text);
     } catch {
-      // A full or forbidden store: the database may still have made it.
+      // Storage is full or unavailable. The IndexedDB write may still succeed.
     }
   }
 

@@ -1,12 +1,12 @@
-/** Edits that outlive the page, in the browser's own database: values may be large and binary. */
+/** Persists drafts across reloads. It uses IndexedDB because values can be large and binary. */
 import { toHex } from '../../../lib/bytes.ts';
 import type { DraftRecord } from './draft.svelte.ts';
 import type { DraftClaims } from './draft-claims.ts';
 import { type DraftChanges, DraftJournal } from './draft-journal.ts';
 
-/** Bytes of values and texts that are kept for one cluster. */
+/** The maximum total size of the stored drafts of one cluster. */
 export const MAX_KEPT_BYTES = 16 * 1024 * 1024;
-/** A pause in typing after which the edit is written. */
+/** The debounce delay before drafts are written. */
 export const KEEP_DELAY_MS = 250;
 
 const DATABASE = 'raftdeck-drafts';
@@ -14,15 +14,15 @@ const STORE = 'drafts';
 
 export interface DraftStore {
   load(clusterId: string): Promise<DraftRecord[]>;
-  /** Replaces what is kept of a cluster's keys: null removes one. */
+  /** Writes the given drafts of a cluster. A null record deletes the draft. */
   write(clusterId: string, changes: ReadonlyMap<string, DraftRecord | null>): Promise<void>;
 }
 
-/** Compares what is being edited with what is kept, and writes the difference after a pause. */
+/** Compares the open drafts with the stored ones and writes the difference, debounced. */
 export class DraftKeeper {
   readonly #store: DraftStore;
   readonly #journal: DraftJournal;
-  /** All edits of this tab: others may edit the same keys, and the database has the last one's text. */
+  /** This tab's own copy of its drafts. Other tabs may edit the same keys, and IndexedDB has only the last write. */
   readonly #own: DraftJournal;
   readonly #claims: DraftClaims | null;
   readonly #clusterId: string;
@@ -65,13 +65,13 @@ export class DraftKeeper {
     return [...all.values()];
   }
 
-  /** What is being edited now. Returns the keys, in hex, of those that are too large to keep. */
+  /** Sets the drafts to store. Returns the keys, in hex, of the drafts that exceed the size limit. */
   sync(records: readonly DraftRecord[]): Set<string> {
     const tooLarge = new Set<string>();
     let room = MAX_KEPT_BYTES;
     this.#claims?.hold(new Set(records.map((record) => toHex(record.key))));
     this.#wanted = records.filter((record) => {
-      // A character takes two bytes in memory and about one on disk.
+      // A character takes about one byte on disk.
       const size = record.text.length + record.baseValue.length;
       if (size > room) tooLarge.add(toHex(record.key));
       else room -= size;
@@ -84,7 +84,7 @@ export class DraftKeeper {
     return tooLarge;
   }
 
-  /** Writes at once what has changed since. Failures are passed over: an edit goes on in memory. */
+  /** Writes pending changes immediately. Errors are ignored, because the drafts are still in memory. */
   async flush(): Promise<void> {
     clearTimeout(this.#timer);
     if (!this.#isLoaded) return;
@@ -100,7 +100,7 @@ export class DraftKeeper {
     );
   }
 
-  /** The page goes away: what has changed is noted before this returns, and written if there is time. */
+  /** Handles unloading: journals the pending changes synchronously, then starts a write that may not finish. */
   leave(): void {
     if (!this.#isLoaded) return;
     this.#own.write(new Map(this.#wanted.map((record) => [toHex(record.key), record])));
@@ -131,7 +131,7 @@ function sameRecord(a: DraftRecord, b: DraftRecord | undefined): boolean {
   );
 }
 
-/** IndexedDB: one object for each edit, under cluster and key. */
+/** Stores each draft as one IndexedDB object, keyed by cluster and key. */
 export class BrowserDraftStore implements DraftStore {
   #opening: Promise<IDBDatabase> | null = null;
 
@@ -150,7 +150,7 @@ export class BrowserDraftStore implements DraftStore {
       if (record === null) store.delete([clusterId, name]);
       else store.put(compact(record), [clusterId, name]);
     }
-    // Said aloud, for a page that goes away takes along what is not committed.
+    // Commit explicitly, because an unloading tab may not live until the automatic commit.
     transaction.commit();
     await new Promise<void>((resolve, reject) => {
       transaction.oncomplete = () => resolve();
@@ -168,7 +168,7 @@ export class BrowserDraftStore implements DraftStore {
   }
 }
 
-/** Bytes of their own: a view into an answer would take the whole answer along. */
+/** Copies the bytes, because storing a view into a response would store the response's entire buffer. */
 function compact(record: DraftRecord): DraftRecord {
   return { ...record, key: record.key.slice(), baseValue: record.baseValue.slice() };
 }

@@ -7,7 +7,7 @@ import { parseHexText, toHexText } from './hex.ts';
 import { checkJson, formatJson, minifyJson } from './json-text.ts';
 import { format, type Language } from './languages.ts';
 
-/** What a value can be edited as. */
+/** The notations in which a value can be edited. */
 export type DraftMode = Language | 'hex' | 'base64';
 
 export type DraftProblem =
@@ -19,13 +19,13 @@ export type DraftProblem =
 export type SaveState =
   | { kind: 'idle' }
   | { kind: 'saving' }
-  /** Someone else wrote first: what is stored now, null if the key is gone. */
+  /** Another client wrote first. `theirs` is the current value, or null if the key was deleted. */
   | { kind: 'conflict'; theirs: KeyDetail | null }
   | { kind: 'failed'; error: unknown };
 
 export type DraftBytes = { ok: true; bytes: Uint8Array } | { ok: false; problem: DraftProblem };
 
-/** A draft as it is kept over a reload. */
+/** The stored form of a draft. */
 export interface DraftRecord {
   key: Uint8Array;
   baseValue: Uint8Array;
@@ -35,35 +35,35 @@ export interface DraftRecord {
   oneLine: boolean;
 }
 
-/** Shorter JSON on one line is edited as it stands. */
+/** Shorter single-line JSON is edited without indenting it. */
 const MIN_ONE_LINE_CHARS = 60;
-/** Longer JSON takes too long to bring back onto one line with every key. */
+/** Longer JSON is too slow to minify on every keystroke. */
 const MAX_ONE_LINE_CHARS = 256 * 1024;
 
 const MAX_COUNTED_LINES = 5_000;
 
-/** A value that is being edited, over the value and revision it started from. */
+/** An unsaved edit of a value, with the value and revision that it is based on. */
 export class Draft {
   readonly key: Uint8Array;
-  /** The editor knows line feeds only; others are put back on saving. Mixed ones keep to hex. */
+  /** The editor uses LF only, so CRLF is restored on save. Values with mixed line endings are edited as hex. */
   readonly lineEnding: LineEnding;
   readonly #wasJson: boolean;
-  /** The value the edit began with, and the revision a save expects. */
+  /** The value that the draft is based on. */
   baseValue = $state.raw<Uint8Array>(new Uint8Array());
-  /** 0: the key is not there, and a save creates it. */
+  /** The mod revision that a save expects. 0 means that the key does not exist and the save creates it. */
   baseModRevision = $state(0);
   save = $state.raw<SaveState>({ kind: 'idle' });
   mode = $state<DraftMode>('text');
   text = $state('');
-  /** JSON that is stored on one line is edited in its usual form, and saved on one line again. */
+  /** Whether JSON is indented for editing and minified again on save. */
   oneLine = $state(false);
-  /** It can be: the choice is there. */
+  /** Whether the `oneLine` option is offered. */
   canBeOneLine = $state(false);
-  /** What is shown: the text, or what a save would change. */
+  /** Whether the editor or the diff is shown. */
   stage = $state<'edit' | 'review'>('edit');
-  /** What could not be done last; typing on takes it away. */
+  /** The last action that failed. Typing clears it. */
   note = $state<'cannotShow' | 'formatRefused' | null>(null);
-  /** It is too large to be kept over a reload. */
+  /** Whether the draft is too large to survive a reload. */
   isTooLargeToKeep = $state(false);
 
   constructor(detail: Pick<KeyDetail, 'key' | 'value' | 'modRevision'>, view?: ViewKind) {
@@ -99,18 +99,18 @@ export class Draft {
   readonly isChanged: boolean = $derived(
     !this.bytes.ok || !equalBytes(this.bytes.bytes, this.baseValue),
   );
-  /** The language that the text is checked, coloured and formatted in. */
+  /** The language used for validation, highlighting and formatting. */
   readonly language: Language = $derived(
     this.mode === 'hex' || this.mode === 'base64' ? 'text' : this.mode,
   );
-  /** A text that opened as JSON is checked as such, whatever it is edited as. */
+  /** A value that was JSON is still validated as JSON when it is edited as text. */
   readonly checkedAs: Language = $derived.by(() =>
     this.mode === 'text' && this.#wasJson ? 'json' : this.language,
   );
-  /** The stored value in the notation of the edit, to compare with; null if it cannot be. */
+  /** The base value in the draft's notation, or null if that notation cannot represent it. */
   readonly baseText: string | null = $derived.by(() => this.shownAs(this.baseValue));
 
-  /** Lines that a save changes; null where there are too many lines to compare as one types. */
+  /** The number of changed lines, or null if the text is too long to compare on every keystroke. */
   readonly changedLines: number | null = $derived.by(() => {
     if (this.baseText === null) return null;
     const from = splitLines(this.baseText);
@@ -120,7 +120,7 @@ export class Draft {
     return Math.max(added, removed);
   });
 
-  /** Bytes in the notation of this edit; null if they cannot be shown in it. */
+  /** Returns bytes in the draft's notation, or null if that notation cannot represent them. */
   shownAs(bytes: Uint8Array): string | null {
     return decode(bytes, this.mode, this.oneLine);
   }
@@ -135,7 +135,7 @@ export class Draft {
     this.note = null;
   }
 
-  /** Brings the text into its language's usual form, if it says the same after that. */
+  /** Formats the text, unless formatting would change its meaning. */
   async reformat(): Promise<void> {
     const { language, text } = this;
     if (language === 'text') return;
@@ -145,7 +145,7 @@ export class Draft {
     if (formatted !== null) this.text = formatted;
   }
 
-  /** Shows the same bytes in another notation; refused while they cannot be shown in it. */
+  /** Switches to another notation. Returns false if that notation cannot represent the current bytes. */
   setMode(mode: DraftMode): boolean {
     const done = this.#setMode(mode);
     this.note = done ? null : 'cannotShow';
@@ -156,7 +156,7 @@ export class Draft {
     if (mode === this.mode) return true;
     const current = this.bytes;
     if (isLanguage(mode) && isLanguage(this.mode)) {
-      // Text stays as it was typed, valid or not; only what one line would be is no longer known.
+      // Keep the text even if it is invalid, but apply and drop the single-line option.
       if (this.oneLine && current.ok) this.text = decode(current.bytes, 'text', false) ?? this.text;
       this.oneLine = false;
       this.canBeOneLine = false;
@@ -180,7 +180,7 @@ function isLanguage(mode: DraftMode): mode is Language {
   return mode !== 'hex' && mode !== 'base64';
 }
 
-/** The notation an edit begins in: the one that is looked at, if it can be edited. */
+/** Returns the initial notation of a draft: the current viewer's, if that is editable. */
 function editMode(
   text: string | null,
   lineEnding: LineEnding,
@@ -199,7 +199,7 @@ function isOneLine(text: string): boolean {
   return minifyJson(text) === text && checkJson(text).ok;
 }
 
-/** The editor gives line feeds only. */
+/** Converts bytes to editor text with LF line endings, or returns null if a text mode gets binary data. */
 function decode(bytes: Uint8Array, mode: DraftMode, oneLine: boolean): string | null {
   if (mode === 'hex') return toHexText(bytes);
   if (mode === 'base64') return toBase64(bytes);

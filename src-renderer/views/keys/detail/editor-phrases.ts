@@ -1,7 +1,7 @@
 import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
 import type { keyDetailMessages } from './messages.ts';
 
-/** CodeMirror's words, by their English. */
+/** Returns the translations for CodeMirror's own UI, keyed by the English phrase. */
 export function editorPhrases(
   w: MessageLookup<(typeof keyDetailMessages)['en']>,
 ): Readonly<Record<string, string>> {

@@ -4,15 +4,12 @@ import { equalBytes } from '../../../lib/bytes.ts';
 import type { ViewKind } from './content.ts';
 import { Draft, type DraftRecord } from './draft.svelte.ts';
 
-/** Edits that may be open at once; each holds its value twice. */
+/** The maximum number of open drafts. Each draft holds its value twice. */
 export const MAX_DRAFTS = 50;
 
 export type SaveOutcome = 'saved' | 'conflict' | 'failed' | 'refused';
 
-/**
- * The edits of one cluster's keys: an edit lives until it is saved or discarded, whatever key is
- * looked at.
- */
+/** The drafts of one cluster. A draft lasts until it is saved or discarded, even while another key is open. */
 export class Editor {
   drafts = $state.raw<readonly Draft[]>([]);
   readonly #client: ContractClient;
@@ -33,7 +30,7 @@ export class Editor {
     return this.drafts.find((draft) => equalBytes(draft.key, key)) ?? null;
   }
 
-  /** Takes up edits that were kept; what is being edited already is newer and stays. */
+  /** Adds stored drafts. An open draft of the same key is newer and takes precedence. */
   restore(records: readonly DraftRecord[]): void {
     const kept = records.filter((record) => this.of(record.key) === null);
     const room = MAX_DRAFTS - this.drafts.length;
@@ -41,13 +38,13 @@ export class Editor {
   }
 
   /**
-   * The edit of a key, begun if there is none; null if there are too many. It begins in the view
-   * that is looked at, where that can be edited.
+   * Returns the key's draft, creating it if necessary, or null if there are too many drafts. A new draft uses the
+   * notation of `view` if that is editable.
    */
   begin(detail: KeyDetail, view?: ViewKind): Draft | null {
     const open = this.of(detail.key);
     if (open !== null) return open;
-    // An edit that changed nothing is not worth keeping.
+    // Drop drafts that have no changes.
     const kept = this.drafts.filter((draft) => draft.isChanged);
     if (kept.length >= MAX_DRAFTS) return null;
     const draft = new Draft(detail, view);
@@ -63,7 +60,7 @@ export class Editor {
     return this.#put(draft, draft.baseModRevision);
   }
 
-  /** After a conflict: writes over what was shown, and over nothing newer. */
+  /** Resolves a conflict by overwriting the version that was shown. A newer version causes another conflict. */
   overwrite(draft: Draft): Promise<SaveOutcome> {
     if (draft.save.kind !== 'conflict') return Promise.resolve('refused');
     const { theirs } = draft.save;
@@ -72,14 +69,14 @@ export class Editor {
     return this.#put(draft, draft.baseModRevision);
   }
 
-  /** After a conflict: saves what was made of both edits, over what was shown and nothing newer. */
+  /** Resolves a conflict by saving the merged text. A newer version causes another conflict. */
   saveMerged(draft: Draft, text: string): Promise<SaveOutcome> {
     if (draft.save.kind !== 'conflict') return Promise.resolve('refused');
     draft.text = text;
     return this.overwrite(draft);
   }
 
-  /** After a conflict: back to the edit, which a later save checks again. */
+  /** Returns from a conflict to the editor. The next save checks the revision again. */
   keepEditing(draft: Draft): void {
     draft.save = { kind: 'idle' };
   }
@@ -107,7 +104,7 @@ export class Editor {
   #saved(draft: Draft, value: Uint8Array, revision: number): SaveOutcome {
     const now = draft.bytes;
     if (now.ok && !equalBytes(now.bytes, value)) {
-      // It was edited further while the save ran: the edit goes on over the saved value.
+      // The user kept typing during the save, so rebase the draft on the saved value.
       draft.baseValue = value;
       draft.baseModRevision = revision;
       draft.save = { kind: 'idle' };
@@ -124,7 +121,7 @@ export class Editor {
       const input = { clusterId: this.#clusterId, key: draft.key };
       const theirs = await this.#client.call('keys.get', input);
       if (theirs !== null && equalBytes(theirs.value, value)) {
-        // An earlier save whose answer was lost has arrived, or someone wrote the very same.
+        // An earlier save succeeded although its response was lost, or another client wrote the same value.
         return this.#saved(draft, value, theirs.modRevision);
       }
       draft.save = { kind: 'conflict', theirs };

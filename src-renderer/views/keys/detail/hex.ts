@@ -13,16 +13,14 @@ export interface HexRow {
 export type HexParse =
   | { ok: true; bytes: Uint8Array }
   | { ok: false; reason: 'digit'; at: number; found: string }
-  /** The first line that has half a byte, from 1. */
+  /** `line` is the first line with an odd number of digits, 1-based. */
   | { ok: false; reason: 'odd'; line: number };
 
 export function hexRowCount(length: number): number {
   return Math.ceil(length / HEX_ROW_BYTES);
 }
 
-/**
- * One row of the dump: rows are made as they scroll into view, so that a large value costs nothing.
- */
+/** Returns one row of the dump. Rows are built as they scroll into view, so large values are cheap. */
 export function hexRow(bytes: Uint8Array, row: number): HexRow {
   const start = row * HEX_ROW_BYTES;
   let hex = '';
@@ -36,7 +34,7 @@ export function hexRow(bytes: Uint8Array, row: number): HexRow {
   return { offset: start.toString(16).padStart(8, '0'), hex, ascii };
 }
 
-/** The bytes as editable text: sixteen to a line. */
+/** Returns the bytes as editable text, sixteen per line. */
 export function toHexText(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let start = 0; start < bytes.length; start += HEX_ROW_BYTES) {
@@ -48,7 +46,7 @@ export function toHexText(bytes: Uint8Array): string {
   return lines.join('\n');
 }
 
-/** Reads what a person typed or pasted: hex digits, white space between them as they like. */
+/** Parses hex digits separated by any amount of whitespace. */
 export function parseHexText(text: string): HexParse {
   const bytes = fromHex(text);
   if (bytes !== null) return { ok: true, bytes };

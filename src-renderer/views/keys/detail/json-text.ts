@@ -1,14 +1,13 @@
 /**
- * JSON as text. Formatting moves white space only and keeps every number and string as it was
- * written: going through JSON.parse would round 64-bit ids and drop duplicate names, and a viewer
- * must not show what is not stored.
+ * Validates and formats JSON as text. Formatting changes only whitespace, because a round trip through JSON.parse would
+ * round 64-bit IDs and drop duplicate names, and a viewer must show what is stored.
  */
 export type JsonCheck = { ok: true } | { ok: false; message: string; line: number | null };
 
 const INDENT = '  ';
 const LEXEME = /\s+|"(?:[^"\\]|\\.)*"?|-?\d[\d.eE+-]*|[A-Za-z]+|[\s\S]/g;
 
-/** Whether it is JSON, and if not, why and in which line. */
+/** Validates JSON. A failure has the parser's message and, if known, the line. */
 export function checkJson(text: string): JsonCheck {
   try {
     JSON.parse(text);
@@ -27,7 +26,7 @@ function errorLine(message: string, text: string): number | null {
   return text.slice(0, Number(position)).split('\n').length;
 }
 
-/** Indents valid JSON by two spaces. Text that is not JSON comes back as it is. */
+/** Indents valid JSON by two spaces. Invalid JSON is returned unchanged. */
 export function formatJson(text: string): string {
   if (!checkJson(text).ok) return text;
   const lexemes = (text.match(LEXEME) ?? []).filter((lexeme) => !/^\s/.test(lexeme));
@@ -60,7 +59,7 @@ export function formatJson(text: string): string {
   return out.join('');
 }
 
-/** Valid JSON without the white space between its parts; other text comes back as it is. */
+/** Removes the whitespace between tokens. Invalid JSON is returned unchanged. */
 export function minifyJson(text: string): string {
   if (!checkJson(text).ok) return text;
   return (text.match(LEXEME) ?? []).filter((lexeme) => !/^\s/.test(lexeme)).join('');

@@ -10,9 +10,9 @@ import {
 import type { ViewKind } from './content.ts';
 import { linesOf } from './render.ts';
 
-/** Versions that are read at a time: each costs a request to the cluster. */
+/** The number of versions per page. Each version costs one request to the cluster. */
 export const HISTORY_PAGE = 30;
-/** Values that are held; each may be as large as a request. */
+/** The number of cached values. Each can be as large as the request size limit. */
 const MAX_VALUES = 12;
 
 export type HistoryEntry =
@@ -20,15 +20,15 @@ export type HistoryEntry =
   | { kind: 'delete'; revision: number };
 
 export type HistoryEnd =
-  /** There is more: `loadMore`. */
+  /** `loadMore` can load older entries. */
   | 'more'
-  /** The key was created here; it may have lived before: `searchBefore`. */
+  /** The key was created here. `searchBefore` finds versions from before an earlier deletion. */
   | 'created'
   | 'searching'
-  /** What is older is compacted, or there was nothing. */
+  /** Older versions are compacted, or (`nothing`) there were none. */
   | 'compacted'
   | 'nothing'
-  /** The search for deletions could not look at everything. */
+  /** The search for deletions did not cover the entire history. */
   | 'incomplete';
 
 export type Comparison =
@@ -39,13 +39,13 @@ export type Comparison =
       rows: readonly (DiffRow | DiffGap)[];
       added: number;
       removed: number;
-      /** The one that is compared with; null: there was no key before. */
+      /** The revision compared against, or null if there is no earlier version. */
       from: number | null;
       to: number;
     }
   | { kind: 'failed'; error: unknown };
 
-/** The versions of one key back to the compaction, and what differs between two of them. */
+/** The versions of one key back to the last compaction, and the diff between two of them. */
 export class KeyHistory {
   readonly key: Uint8Array;
   entries = $state.raw<readonly HistoryEntry[]>([]);
@@ -53,13 +53,13 @@ export class KeyHistory {
   loading = $state(false);
   error = $state.raw<unknown>(null);
   compactedAt = $state(0);
-  /** Index of the entry that is shown. */
+  /** The index of the selected entry. */
   selected = $state(-1);
-  /** Revision of the one to compare with; null is the one before. */
+  /** The revision to compare against, or null for the previous version. */
   pinned = $state<number | null>(null);
   comparison = $state.raw<Comparison>({ kind: 'none' });
   restoring = $state(false);
-  /** It is asked whether the selected version is to be restored. */
+  /** Whether restoring the selected version is waiting for confirmation. */
   asksRestore = $state(false);
 
   readonly #client: ContractClient;
@@ -67,10 +67,10 @@ export class KeyHistory {
   readonly #abort = new AbortController();
   readonly #values = new Map<number, Uint8Array>();
   #next: number | undefined;
-  /** Deletions below the oldest version that is listed, newest first; null: not asked yet. */
+  /** The revisions at which the key was deleted, newest first, or null until they are requested. */
   #deletions: number[] | null = null;
   #isComplete = true;
-  /** The oldest version that is listed was the first since a creation, or there is none. */
+  /** Whether the list reaches back to a creation of the key, or is empty because the key does not exist. */
   #isLifeOver = false;
   #comparing: AbortController | null = null;
   #view: ViewKind = 'text';
@@ -83,7 +83,7 @@ export class KeyHistory {
 
   readonly entry: HistoryEntry | null = $derived(this.entries[this.selected] ?? null);
 
-  /** The first page; a key that is not there any more is looked for behind its deletion. */
+  /** Loads the first page. For a deleted key, loads the versions before the deletion. */
   async start(view: ViewKind): Promise<void> {
     this.#view = view;
     await this.loadMore();
@@ -95,7 +95,7 @@ export class KeyHistory {
     await this.#run(() => (this.#isLifeOver ? this.#nextLife() : this.#page(this.#next)));
   }
 
-  /** Looks behind the creation for earlier lives: the server replays its whole history for it. */
+  /** Searches for versions before the key's creation. This is expensive, because the server replays its history. */
   async searchBefore(): Promise<void> {
     if (this.loading || this.end !== 'created') return;
     await this.#run(() => this.#nextLife());
@@ -116,14 +116,14 @@ export class KeyHistory {
     if (!this.#isLifeOver) {
       this.end = page.end === 'compacted' ? 'compacted' : 'more';
     } else if (this.entries.length === 0) {
-      // The key is deleted now: there is nothing to show but what was before.
+      // The key is currently deleted, so only earlier versions can be shown.
       await this.#nextLife();
     } else {
       this.end = this.#endOfLife();
     }
   }
 
-  /** Goes on at the deletion that ended the life before the oldest version. */
+  /** Continues with the deletion that precedes the oldest listed version. */
   async #nextLife(): Promise<void> {
     if (this.#deletions === null) {
       const before = this.end;
@@ -152,7 +152,7 @@ export class KeyHistory {
     return this.#deletions?.find((revision) => revision < oldest);
   }
 
-  /** What there is before the first version of a life, as far as it is known. */
+  /** Returns what is known to precede the creation of the oldest listed version. */
   #endOfLife(): HistoryEnd {
     if (this.#deletions === null) return 'created';
     if (this.#olderDeletion() !== undefined) return 'more';
@@ -178,7 +178,7 @@ export class KeyHistory {
     void this.#compare();
   }
 
-  /** Shows what a restore would change in the value that there is now; 0: none. */
+  /** Asks for confirmation and diffs against the current value. `modRevision` is 0 if the key does not exist. */
   askRestore(modRevision: number): void {
     this.asksRestore = true;
     if (modRevision > 0) this.pinned = modRevision;
@@ -190,7 +190,7 @@ export class KeyHistory {
     void this.#compare();
   }
 
-  /** Compares with this revision from now on; again: with the one before. */
+  /** Pins a revision to compare against, or unpins it if it is already pinned. */
   pin(revision: number): void {
     this.pinned = this.pinned === revision ? null : revision;
     void this.#compare();
@@ -203,15 +203,15 @@ export class KeyHistory {
   }
 
   /**
-   * Writes the value of a version again, if the key is still where it was when this was decided.
-   * Throws what the put throws, Conflict among it.
+   * Writes the value at `revision` again if the key is still at `expectModRevision`, and returns the new revision.
+   * Throws the error of the put, including Conflict.
    */
   async restore(revision: number, expectModRevision: number): Promise<number> {
     this.restoring = true;
     try {
       const value = await this.#valueAt(revision, this.#abort.signal);
       if (value === null) throw new Error('the version is gone');
-      // As it was shown beside the version, if it was: another may have its revision by now.
+      // Compare the value too, because a restored cluster can reuse a revision number for a different value.
       const now =
         expectModRevision === 0
           ? null
@@ -234,7 +234,7 @@ export class KeyHistory {
     this.#comparing?.abort();
   }
 
-  /** The entry that the selected one is compared with; undefined while it is not read. */
+  /** Returns the entry to compare against, null if there is none, or undefined if it is not loaded yet. */
   #other(): HistoryEntry | null | undefined {
     if (this.pinned !== null && this.pinned !== this.entry?.revision) {
       return this.entries.find((entry) => entry.revision === this.pinned);
@@ -252,7 +252,7 @@ export class KeyHistory {
     if (entry === null) return;
     if (this.#other() === undefined && this.end === 'more') await this.loadMore();
     if (abort.signal.aborted) return;
-    // From the older to the newer one, whichever was chosen first; a restore goes the other way.
+    // Diff from older to newer regardless of selection order. A restore diffs from current to restored.
     const chosen = this.#other() ?? null;
     const isNewer = chosen !== null && chosen.revision > entry.revision;
     const isBackwards = isNewer && !this.asksRestore;

@@ -1,8 +1,7 @@
 /**
- * Objects as the Kubernetes API server stores them: four magic bytes, then a runtime.Unknown
- * message around the object (k8s.io/apimachinery, pkg/runtime/serializer/protobuf). The envelope
- * names kind and version; of the object itself ObjectMeta is known, which nearly every kind has as
- * field 1. The rest is shown by field numbers.
+ * Decodes objects as the Kubernetes API server stores them: four magic bytes, then a runtime.Unknown message that wraps
+ * the object (k8s.io/apimachinery, pkg/runtime/serializer/protobuf). The envelope gives the kind and version. Only
+ * ObjectMeta, which is field 1 of nearly every kind, is decoded by name. Other fields are shown by number.
  */
 import { utf8Decode } from '../../../lib/bytes.ts';
 import { decodeWire, guessOf, printBytes, printScalar, type WireField } from './wire.ts';
@@ -13,9 +12,9 @@ export interface KubernetesObject {
   apiVersion: string;
   kind: string;
   name: string;
-  /** Empty for kinds that have none. */
+  /** Empty for cluster-scoped kinds. */
   namespace: string;
-  /** The whole as YAML-like text. */
+  /** The entire object as YAML-like text. */
   text: string;
 }
 
@@ -52,7 +51,7 @@ export function isKubernetes(value: Uint8Array): boolean {
   return value.length > MAGIC.length && MAGIC.every((byte, i) => value[i] === byte);
 }
 
-/** Null if what follows the magic is not the envelope. */
+/** Returns null if the value is not a valid Kubernetes envelope. */
 export function decodeKubernetes(value: Uint8Array): KubernetesObject | null {
   if (!isKubernetes(value)) return null;
   const envelope = decodeWire(value.subarray(MAGIC.length));
@@ -80,13 +79,13 @@ export function decodeKubernetes(value: Uint8Array): KubernetesObject | null {
   };
 }
 
-/** Field 1 if it can be an ObjectMeta: text for a name or none, and no field that it lacks. */
+/** Returns field 1 if its field numbers and wire types match ObjectMeta. */
 function metaOf(object: readonly WireField[]): WireField[] | null {
   const meta = messageOf(object, 1);
   if (meta === null || meta.length === 0) return null;
   const fits = meta.every((field) => {
     const known = META[field.number];
-    // 15 and 16 were used by fields that are gone.
+    // Fields 15 and 16 existed in older Kubernetes versions.
     if (known === undefined) return field.number === 15 || field.number === 16;
     return (field.kind === 'varint') === (known[1] === 'number');
   });
@@ -97,7 +96,7 @@ function metaLines(field: WireField, index: number, all: readonly WireField[]): 
   const known = META[field.number];
   if (known === undefined) return [];
   const [name, kind] = known;
-  // Repeated fields are told at their first one.
+  // A repeated field is printed in full at its first occurrence.
   if (all.findIndex((other) => other.number === field.number) !== index) return [];
   const same = all.filter((other) => other.number === field.number);
   if (field.kind === 'varint') return [`  ${name}: ${BigInt.asIntN(64, field.value)}`];
@@ -114,7 +113,7 @@ function metaLines(field: WireField, index: number, all: readonly WireField[]): 
     case 'count':
       return [`  ${name}: []  # ${same.length}`];
     default: {
-      // Empty strings are how protobuf writes "not set" here.
+      // Kubernetes encodes an unset string as an empty one.
       const text = ownText(field);
       return text === '' ? [] : [`  ${name}: ${scalar(text)}`];
     }
@@ -144,7 +143,7 @@ function timeOf(bytes: Uint8Array): string {
   return Number.isNaN(date.getTime()) ? '' : date.toISOString().replace('.000Z', 'Z');
 }
 
-/** Fields by number; a number that comes several times is a list. */
+/** Prints fields by number. A repeated number becomes a list. */
 function fieldLines(fields: readonly WireField[], depth: number): string[] {
   const indent = '  '.repeat(depth);
   const numbers = [...new Set(fields.map((field) => field.number))];
@@ -186,7 +185,7 @@ function ownText(field: WireField): string {
   return field.kind === 'length' ? (utf8Decode(field.bytes) ?? printBytes(field.bytes)) : '';
 }
 
-/** A YAML scalar: bare where that says the same, else quoted as JSON, which YAML reads too. */
+/** Returns a YAML scalar: unquoted if that is unambiguous, otherwise a JSON string, which is also valid YAML. */
 function scalar(text: string): string {
   const isBare = /^[A-Za-z_/][\w./@+-]*$/.test(text);
   return isBare && !/^(true|false|yes|no|on|off|null|y|n)$/i.test(text)

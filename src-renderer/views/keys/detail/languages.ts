@@ -1,4 +1,4 @@
-/** What is known of each language a value is edited in: whether it is valid, and its usual form. */
+/** Validation and formatting for the languages in which values are edited. */
 import { checkJson, formatJson } from './json-text.ts';
 
 export type Language = 'json' | 'yaml' | 'xml' | 'text';
@@ -11,10 +11,10 @@ export interface Issue {
   at: number;
 }
 
-/** YAML and XML beyond this are neither checked nor formatted: it would stop the window. */
+/** Longer texts are neither validated nor formatted, because that would freeze the UI. */
 export const MAX_CHECKED_CHARS = 512 * 1024;
 
-/** What is wrong with a text first, or null. */
+/** Returns the first syntax error in a text, or null. */
 export async function check(language: Language, text: string): Promise<Issue | null> {
   if (language === 'text' || text.length > MAX_CHECKED_CHARS) return null;
   if (language === 'json') return checkJsonText(text);
@@ -22,7 +22,7 @@ export async function check(language: Language, text: string): Promise<Issue | n
   return language === 'yaml' ? checkYaml(text) : checkXml(text);
 }
 
-/** V8 quotes the text in its message, and names the place only now and then. */
+/** Strips the source excerpt from V8's message, and locates the error when V8 gives no position. */
 async function checkJsonText(text: string): Promise<Issue | null> {
   const result = checkJson(text);
   if (result.ok) return null;
@@ -37,7 +37,7 @@ async function checkJsonText(text: string): Promise<Issue | null> {
   return { message, line: lineOfOffset(text, at), at };
 }
 
-/** The text in its usual form, or null if it has none or would say something else. */
+/** Returns the formatted text, or null if the text is invalid, is too long or would change its meaning. */
 export async function format(language: Language, text: string): Promise<string | null> {
   if (language === 'text' || text.length > MAX_CHECKED_CHARS) return null;
   if (language === 'json') return checkJson(text).ok ? formatJson(text) : null;

@@ -1,15 +1,15 @@
 import type { ContractClient } from '../../../api/client.ts';
 
-/** Someone may renew the lease at any time, so it is read again this often while it is shown. */
+/** The polling interval. Any client can renew the lease at any time. */
 export const READ_EVERY_MS = 5_000;
-/** Servers tell whole seconds: a reading that differs by less changes nothing. */
+/** Servers report whole seconds, so smaller differences are ignored. */
 const READING_ERROR_MS = 1_000;
 
-/** The time that is left on the lease of the key that is looked at. */
+/** Tracks the remaining time of the open key's lease. */
 export class LeaseClock {
   readonly id: string;
   grantedTtl = $state<number | null>(null);
-  /** On this machine's clock; null until it is known. */
+  /** The expiry time on the local clock, or null until it is known. */
   endsAtMs = $state<number | null>(null);
   hasEnded = $state(false);
   readonly #client: ContractClient;
@@ -24,12 +24,12 @@ export class LeaseClock {
     this.#now = now;
   }
 
-  /** What came with the key itself, shown until the first reading; null: it tells nothing. */
+  /** Starts from the TTL that came with the key, if any, until the first poll. */
   begin(ttl: number | null): void {
     if (ttl !== null) this.endsAtMs = this.#now() + ttl * 1_000;
   }
 
-  /** Reads the lease, unless nobody can see it; a failure leaves what is known, which goes on counting down. */
+  /** Polls the lease unless the tab is hidden. After a failure the countdown continues from the last known value. */
   async read(): Promise<void> {
     if (globalThis.document?.hidden) return;
     try {
@@ -43,11 +43,11 @@ export class LeaseClock {
       const known = this.endsAtMs;
       if (known === null || Math.abs(known - endsAtMs) > READING_ERROR_MS) this.endsAtMs = endsAtMs;
     } catch {
-      // The cluster may be away; the key's own reading says so.
+      // The cluster may be unreachable. Reading the key reports that error.
     }
   }
 
-  /** Whole seconds as people count down: 4.2 s left reads 5. Null: not known, or ended. */
+  /** Returns the remaining seconds, rounded up, or null if they are unknown or the lease has ended. */
   secondsLeft(nowMs: number): number | null {
     if (this.hasEnded || this.endsAtMs === null) return null;
     return Math.max(0, Math.ceil((this.endsAtMs - nowMs) / 1_000));

@@ -1,13 +1,13 @@
-/** Text of before UTF-8, told by its bytes alone. */
+/** Detects text in GBK and Latin-1 from its bytes. */
 export type LegacyEncoding = 'gbk' | 'latin1';
 
-/** Fewer bytes are no text that could be told from numbers. */
+/** Shorter values cannot be distinguished from binary numbers. */
 const MIN_BYTES = 4;
 const PLAIN_CONTROLS: ReadonlySet<number> = new Set([0x09, 0x0a, 0x0d]);
 
 /**
- * null: it is rather something else. Almost any text in Latin-1 can be read as GBK, too, so that Chinese is only taken
- * for such where all its signs are of the common ones, which have two high bytes.
+ * Returns the likely encoding, or null. Almost any Latin-1 text is also valid GBK, so GBK is chosen only if all
+ * non-ASCII characters are in the common range, where both bytes are high.
  */
 export function legacyEncodingOf(value: Uint8Array): LegacyEncoding | null {
   if (value.length < MIN_BYTES) return null;

@@ -4,25 +4,24 @@ import { type Chunk, merge3 } from './merge3.ts';
 
 export type Choice = 'theirs' | 'mine' | 'both' | 'base';
 
-/** A place where the three texts differ, and what the result takes of it. */
+/** A chunk in which the three texts differ, and the side chosen for the result. */
 export interface Decision {
   chunk: Chunk;
-  /** Null: a conflict that nobody has decided yet; `edited`: by hand, in the result. */
+  /** Null for an unresolved conflict, and `edited` if the user changed these lines in the result. */
   choice: Choice | 'edited' | null;
-  /** Where it stands in the result, as offsets. */
+  /** The offsets of the chunk in the result. */
   from: number;
   to: number;
 }
 
 /**
- * Three versions of a text brought together. What only one side changed is taken by itself, a
- * conflict waits for a decision; the result can be edited on top. Until a conflict is decided the
- * result holds my lines there.
+ * An interactive three-way merge. Changes from only one side are applied automatically, conflicts wait for a choice,
+ * and the result is editable. An unresolved conflict shows the user's own lines.
  */
 export class MergeModel {
   text = $state('');
   decisions = $state.raw<readonly Decision[]>([]);
-  /** No line at all, which as a text looks like one empty line. */
+  /** Whether the result has zero lines. As a string, that is indistinguishable from one empty line. */
   #isEmpty = false;
 
   constructor(base: string, theirs: string, mine: string) {
@@ -60,7 +59,7 @@ export class MergeModel {
     });
   }
 
-  /** The result was edited by hand: places move along, and one that was touched counts as decided. */
+  /** Applies manual edits to the result: shifts the offsets and marks each touched chunk as resolved. */
   edit(text: string, edits: readonly Edit[]): void {
     this.text = text;
     this.#isEmpty = false;
@@ -72,7 +71,7 @@ export class MergeModel {
     });
   }
 
-  /** Lines that all end with a break, the last one too. */
+  /** Sets the result from a text in which every line, including the last, ends with a line feed. */
   #setLines(lines: string): void {
     this.#isEmpty = lines === '';
     this.text = lines.slice(0, -1);
@@ -92,7 +91,7 @@ function block(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** Where an offset is after edits; within replaced text it goes to its start, or to its end. */
+/** Maps an offset through edits. An offset inside replaced text moves to the start, or with `toEnd` to the end. */
 function moved(at: number, edits: readonly Edit[], toEnd: boolean): number {
   let shift = 0;
   for (const edit of edits) {

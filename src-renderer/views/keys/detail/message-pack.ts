@@ -1,27 +1,27 @@
 import { decode } from '@msgpack/msgpack';
 import { toBase64 } from '../../../lib/bytes.ts';
 
-/** A larger one is not looked into before its bytes are shown. */
+/** Larger values are not decoded, because that would delay showing them. */
 const MAX_BYTES = 1024 * 1024;
 
-/** A map or a list in MessagePack as JSON; null where the bytes are none, or may be anything. */
+/** Returns a MessagePack map or array as JSON, or null if the bytes are invalid or may match by accident. */
 export function messagePackText(value: Uint8Array): string | null {
   if (!isOpening(value[0] ?? 0) || value.length > MAX_BYTES) return null;
   try {
     const text = JSON.stringify(decode(value, { useBigInt64: true }), jsonOf, 2);
-    // Without any text in it a few numbers would do as well.
+    // Arbitrary bytes often decode as a few numbers, so require at least one string.
     return text.includes('"') ? text : null;
   } catch {
     return null;
   }
 }
 
-/** The first byte of a map or a list. */
+/** Returns whether a byte starts a map or an array. */
 function isOpening(byte: number): boolean {
   return (byte >= 0x80 && byte <= 0x9f) || (byte >= 0xdc && byte <= 0xdf);
 }
 
-/** Large whole numbers keep their digits, as text. */
+/** Converts unsafe integers to strings so that no digit is lost, and binary data to base64. */
 function jsonOf(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') {
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);

@@ -5,17 +5,17 @@ export type OpenState =
   | { kind: 'none' }
   | { kind: 'loading' }
   | { kind: 'ready'; detail: KeyDetail }
-  /** The key was listed but is not there any more. */
+  /** The key was listed but no longer exists. */
   | { kind: 'gone' }
   | { kind: 'failed'; error: unknown };
 
-/** The key that is looked at. Opening another cancels the read under way. */
+/** The key shown in the detail pane. Opening another key cancels the read in progress. */
 export class OpenKey {
   key = $state.raw<Uint8Array | null>(null);
   state = $state.raw<OpenState>({ kind: 'none' });
-  /** A read is under way over data that is shown. */
+  /** Whether a read is in progress. The previous data may still be shown. */
   reloading = $state(false);
-  /** It is read as of this revision; null: as it is now. */
+  /** The revision to read at, or null for the latest. */
   pinned: number | null = null;
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -34,7 +34,7 @@ export class OpenKey {
     return this.#read(key);
   }
 
-  /** Reads the same key again; what is shown stays until the answer is there. */
+  /** Reads the key again, and keeps showing the old data until the response arrives. */
   reload(): Promise<void> {
     return this.key === null ? Promise.resolve() : this.#read(this.key);
   }

@@ -1,14 +1,14 @@
-/** Parsers of JSON, YAML and XML; loaded when a value of theirs is edited or formatted. */
+/** The JSON, YAML and XML parsers. They are loaded lazily, when a value is validated or formatted. */
 import { jsonLanguage } from '@codemirror/lang-json';
 import { xmlLanguage } from '@codemirror/lang-xml';
 import formatXmlText from 'xml-formatter';
 import { parseAllDocuments } from 'yaml';
 import { type Issue, lineOfOffset } from './languages.ts';
 
-/** Aliases that YAML may expand: more is a "billion laughs". */
+/** Limits alias expansion, to guard against "billion laughs" documents. */
 const MAX_ALIASES = 100;
 
-/** Where the editor's parser stumbles first. */
+/** Returns the offset of the first syntax error that CodeMirror's parser finds. */
 export function jsonErrorAt(text: string): number {
   let at = -1;
   jsonLanguage.parser.parse(text).iterate({
@@ -30,8 +30,8 @@ export function checkYaml(text: string): Issue | null {
 }
 
 /**
- * Re-indents, keeping comments, order and the way scalars are written. Null if that would change
- * what the text says, which is asked of the parser and not believed.
+ * Re-indents YAML and keeps comments, order and scalar styles. Parses the result again, and returns null if its meaning
+ * has changed.
  */
 export function formatYaml(text: string): string | null {
   const documents = parseAllDocuments(text, { intAsBigInt: true, logLevel: 'silent' });
@@ -61,7 +61,7 @@ function meaning(text: string): string {
     .join('\n');
 }
 
-/** Well-formedness as far as the editor's own parser tells: tags that do not match, broken markup. */
+/** Returns the first mismatched tag or broken markup that CodeMirror's parser finds. */
 export function checkXml(text: string): Issue | null {
   let issue: Issue | null = null;
   xmlLanguage.parser.parse(text).iterate({

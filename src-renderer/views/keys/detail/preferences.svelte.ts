@@ -2,11 +2,11 @@ import type { TextStore } from './viewer-memory.ts';
 
 const NAME = 'raftdeck.value-view';
 
-/** How someone likes to look at values, on this machine. */
+/** The user's viewer preferences, stored on this machine. */
 export class Preferences {
-  /** Long lines are wrapped. */
+  /** Whether long lines are wrapped. */
   wrap = $state(true);
-  /** A save shows what it changes first. */
+  /** Whether a diff is shown before each save. */
   reviewFirst = $state(true);
   readonly #store: TextStore | null;
 
@@ -18,7 +18,7 @@ export class Preferences {
       if ('wrap' in stored) this.wrap = stored.wrap !== false;
       if ('reviewFirst' in stored) this.reviewFirst = stored.reviewFirst !== false;
     } catch {
-      // Broken by someone else: the defaults hold.
+      // The stored entry is malformed, so use the defaults.
     }
   }
 
@@ -37,12 +37,12 @@ export class Preferences {
     try {
       this.#store?.setItem(NAME, JSON.stringify({ wrap, reviewFirst }));
     } catch {
-      // A full or forbidden store: the choice holds until the page is left.
+      // Storage is full or unavailable, so the choice is kept in memory only.
     }
   }
 }
 
-/** The page's own store, or null where it may not be used. */
+/** Returns localStorage, or null if the browser denies access to it. */
 export function browserStorage(): TextStore | null {
   try {
     return localStorage;

@@ -1,4 +1,4 @@
-/** A value in one of its views: as text of some language, as bytes, or why it cannot be shown so. */
+/** Renders a value for a viewer as text, as bytes, or as the reason that the viewer cannot show it. */
 import { fromBase64, toBase64, utf8Decode } from '../../../lib/bytes.ts';
 import { inspectContent, type ViewKind } from './content.ts';
 import { toHexText } from './hex.ts';
@@ -16,16 +16,16 @@ export type Shown =
   | { kind: 'problem'; reason: 'tooLarge'; maxBytes: number }
   | { kind: 'problem'; reason: 'broken' | 'notMessage' | 'notKubernetes' };
 
-/** What is said of a value besides its text. */
+/** Extra information shown above a value. */
 export type Fact =
   | { kind: 'unpacked'; from: 'gzip' | 'zlib' | 'base64'; bytes: number; as: ViewKind }
   | { kind: 'object'; apiVersion: string; object: string; name: string; namespace: string };
 
-/** Compressed in base64 in base64 …: this many layers are taken off. */
+/** The maximum number of nested compression and base64 layers to decode. */
 const MAX_LAYERS = 3;
 const BASE64_LINE_CHARS = 76;
 
-/** What can be shown at once; null where it takes work in the background. */
+/** Renders a value synchronously, or returns null if the viewer needs asynchronous work. */
 export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
   switch (kind) {
     case 'hex':
@@ -76,7 +76,7 @@ export async function render(value: Uint8Array, kind: ViewKind, layer = 0): Prom
     : { kind: 'problem', reason: 'tooLarge', maxBytes: MAX_UNPACKED_BYTES };
 }
 
-/** What was inside, in the view that suits it. */
+/** Renders decoded or decompressed bytes in their best viewer. */
 async function layered(
   bytes: Uint8Array,
   from: 'gzip' | 'zlib' | 'base64',
@@ -99,7 +99,7 @@ function renderKubernetes(value: Uint8Array): Shown {
   return { kind: 'text', text, language: 'yaml', facts: [fact] };
 }
 
-/** Lines to compare: as in the view if that is text, else a dump of the bytes. */
+/** Returns the lines to diff: the viewer's text if it has any, otherwise a hex dump. */
 export async function linesOf(value: Uint8Array, kind: ViewKind): Promise<string[]> {
   const usable = inspectContent(value).kinds.includes(kind) ? kind : inspectContent(value).best;
   const shown = await render(value, usable);

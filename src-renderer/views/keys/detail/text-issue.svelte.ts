@@ -1,14 +1,14 @@
 import { localize } from '../../../api/client.ts';
 import { check, type Issue, type Language } from './languages.ts';
 
-/** A pause in typing after which the text is checked. */
+/** The debounce delay before the text is validated. */
 const CHECK_DELAY_MS = 200;
 
-/** What is wrong with a text, as its language has it. Checking takes a while, and is not needed while someone types. */
+/** The first syntax error in a text. Validation is slow, so it waits for a pause in typing. */
 export class TextIssue {
   found = $state.raw<Issue | null>(null);
 
-  /** Only while a component begins. */
+  /** Must be called during component initialisation. */
   constructor(read: () => { language: Language; text: string }) {
     $effect(() => {
       const { language, text } = read();

@@ -1,6 +1,5 @@
-/** Compressed values, unpacked to a limit: a few bytes may unpack to gigabytes. */
+/** Decompresses values up to a size limit, because a few bytes can expand to gigabytes. */
 
-/** More is refused, whatever it would be. */
 export const MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
 
 export type Packing = 'gzip' | 'zlib';
@@ -10,7 +9,7 @@ export type Unpacked =
   | { ok: false; reason: 'tooLarge' }
   | { ok: false; reason: 'broken' };
 
-/** By the magic of RFC 1952, or the header of RFC 1950 with the usual 32 KiB window. */
+/** Detects gzip by its magic bytes (RFC 1952), and zlib by a header with the usual 32 KiB window (RFC 1950). */
 export function packingOf(value: Uint8Array): Packing | null {
   const [first = 0, second = 0, third = 0] = value;
   if (value.length >= 18 && first === 0x1f && second === 0x8b && third === 8) return 'gzip';
@@ -18,7 +17,7 @@ export function packingOf(value: Uint8Array): Packing | null {
   return value.length >= 8 && isZlib ? 'zlib' : null;
 }
 
-/** Stops reading at the limit, so that a bomb costs no more than that. */
+/** Decompresses a value. It stops at `maxBytes`, which bounds the cost of a decompression bomb. */
 export async function unpack(
   value: Uint8Array,
   packing: Packing,

@@ -1,25 +1,25 @@
 import { toHex } from '../../../lib/bytes.ts';
 import type { ViewKind } from './content.ts';
 
-/** Prefixes that are remembered for one cluster; the one that was used longest ago goes first. */
+/** The number of prefixes remembered per cluster. The oldest choice is evicted first. */
 export const MAX_REMEMBERED = 200;
 
 const SLASH = 0x2f;
 
-/** The part of localStorage that is used, so that tests can do without a browser. */
+/** The subset of localStorage that is used, so that tests need no browser. */
 export interface TextStore {
   getItem(name: string): string | null;
   setItem(name: string, text: string): void;
 }
 
 /**
- * The viewer that someone chose for the keys under a prefix. Keys in one folder hold the same kind
- * of value, mostly, so a choice holds for the folder and what is below it.
+ * Remembers the viewer chosen for each folder. Keys in a folder usually hold the same type of value, so a choice
+ * applies to the folder and its subfolders.
  */
 export class ViewerMemory {
   readonly #store: TextStore | null;
   readonly #name: string;
-  /** auto: by its content, whatever was chosen for a folder above. */
+  /** `auto` overrides the choice of a parent folder with automatic detection. */
   #kinds: Map<string, ViewKind | 'auto'>;
 
   constructor(store: TextStore | null, clusterId: string) {
@@ -28,7 +28,7 @@ export class ViewerMemory {
     this.#kinds = this.#load();
   }
 
-  /** What was chosen for the nearest folder above a key; null if nothing was. */
+  /** Returns the choice for the nearest enclosing folder, or null for automatic detection. */
   kindFor(key: Uint8Array): ViewKind | null {
     if (this.#kinds.size === 0) return null;
     for (let end = key.length; end >= 0; end--) {
@@ -39,7 +39,7 @@ export class ViewerMemory {
     return null;
   }
 
-  /** Null: by their content. */
+  /** Sets the viewer for the key's folder. Null selects automatic detection. */
   choose(key: Uint8Array, kind: ViewKind | null): void {
     const folder = toHex(folderOf(key));
     this.#kinds.delete(folder);
@@ -71,12 +71,12 @@ export class ViewerMemory {
     try {
       this.#store?.setItem(this.#name, JSON.stringify([...this.#kinds]));
     } catch {
-      // A full or forbidden store: the choice holds until the page is left.
+      // Storage is full or unavailable, so the choice is kept in memory only.
     }
   }
 }
 
-/** The key up to its last slash, that one included; a slash at the very end names the key itself. */
+/** Returns the key up to and including its last slash. A trailing slash counts as part of the key's name. */
 export function folderOf(key: Uint8Array): Uint8Array {
   const last = key.subarray(0, Math.max(0, key.length - 1)).lastIndexOf(SLASH);
   return key.subarray(0, last + 1);

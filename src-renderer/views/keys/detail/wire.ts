@@ -1,7 +1,6 @@
 /**
- * Protocol buffers without a schema: what the wire format alone tells (protobuf.dev, "Encoding").
- * A length-delimited field may be text, a message or bytes; what it is here is a guess from its
- * content, and `bytes` always holds what is really there.
+ * Decodes protocol buffers without a schema, from the wire format (protobuf.dev, "Encoding"). A length-delimited field
+ * can be text, a message or bytes. Its type is guessed from the content, and `bytes` always holds the raw data.
  */
 import { isPlainText, toHex, utf8Decode } from '../../../lib/bytes.ts';
 
@@ -15,16 +14,16 @@ export type Guess =
   | { kind: 'text'; text: string }
   | { kind: 'bytes' };
 
-/** Fields of one message, and lines of one printed value: more is not for reading. */
+/** The maximum number of fields in a message, and of lines in a printed value. */
 export const MAX_FIELDS = 50_000;
 export const MAX_DEPTH = 32;
-/** Bytes that are shown of a field that is neither text nor a message. */
+/** The number of bytes printed for a field that is neither text nor a message. */
 const MAX_SHOWN_BYTES = 64;
 const MAX_FIELD_NUMBER = 2 ** 29 - 1;
 const MAX_VARINT_BYTES = 10;
 const LINE_FEED = 0x0a;
 
-/** The fields of a message, or null if the bytes are none. */
+/** Returns the fields of a message, or null if the bytes are not a valid message. */
 export function decodeWire(bytes: Uint8Array): WireField[] | null {
   const fields: WireField[] = [];
   let at = 0;
@@ -59,7 +58,7 @@ function readField(
     const kind = wireType === 1 ? 'fixed64' : 'fixed32';
     return { field: { number, kind, bytes: bytes.subarray(at, end) }, end };
   }
-  // Groups (3 and 4) went out of use before there were values like these.
+  // Groups (wire types 3 and 4) are long deprecated and are not supported.
   if (wireType !== 2) return null;
   const length = readVarint(bytes, at);
   if (length === null || length.value > BigInt(bytes.length - length.end)) return null;
@@ -78,12 +77,12 @@ function readVarint(bytes: Uint8Array, start: number): { value: bigint; end: num
   return null;
 }
 
-/** What a length-delimited field most likely is. */
+/** Guesses the type of a length-delimited field. */
 export function guessOf(bytes: Uint8Array, depth = 0): Guess {
   if (bytes.length === 0) return { kind: 'text', text: '' };
   const isText = isPlainText(bytes);
-  // Tags of low fields are control characters, so a message is hardly ever plain text; one that
-  // begins with field 1 begins with a line feed, which a text seldom does.
+  // The tags of low field numbers are control characters, so a message is rarely plain text. The exception is field 1,
+  // whose tag is a line feed, but text seldom starts with a line feed.
   if (!isText || bytes[0] === LINE_FEED) {
     const fields = depth < MAX_DEPTH ? decodeWire(bytes) : null;
     if (fields !== null) return { kind: 'message', fields };
@@ -91,15 +90,15 @@ export function guessOf(bytes: Uint8Array, depth = 0): Guess {
   return isText ? { kind: 'text', text: utf8Decode(bytes) ?? '' } : { kind: 'bytes' };
 }
 
-/** Whether a whole value is to be taken for a message when nobody says what it is. */
+/** Returns whether a value of unknown type is probably a protobuf message. */
 export function looksLikeMessage(bytes: Uint8Array): boolean {
   const fields = decodeWire(bytes);
   if (fields === null || fields.length === 0) return false;
-  // Random bytes now and then form a field or two, but with numbers that no one would choose.
+  // Random bytes sometimes parse as a field or two, but with implausibly large field numbers.
   return fields.every((field) => field.number <= 4_096);
 }
 
-/** The message as lines in the manner of `protoc --decode_raw`. */
+/** Prints a message in the style of `protoc --decode_raw`. */
 export function printWire(fields: readonly WireField[]): string {
   const lines: string[] = [];
   printFields(fields, 0, lines);
@@ -129,7 +128,7 @@ function printFields(fields: readonly WireField[], depth: number, lines: string[
   }
 }
 
-/** A number as it may have been meant: unsigned first, then what else the same bits can be. */
+/** Prints a scalar as an unsigned number, followed by its signed or floating-point interpretation. */
 export function printScalar(field: WireField): string {
   if (field.kind === 'varint') {
     const signed = BigInt.asIntN(64, field.value);
@@ -147,7 +146,7 @@ function hexBigEndian(bytes: Uint8Array): string {
   return toHex(bytes.toReversed());
 }
 
-/** Up to 64 bytes in hex, and how many there are. */
+/** Prints up to 64 bytes in hex, followed by the total length. */
 export function printBytes(bytes: Uint8Array): string {
   const shown = toHex(bytes.subarray(0, MAX_SHOWN_BYTES));
   const rest = bytes.length > MAX_SHOWN_BYTES ? '…' : '';

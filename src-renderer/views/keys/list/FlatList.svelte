@@ -23,7 +23,7 @@ const viewMessages = useMessages(keysMessages);
 const { pages, opened, editor } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
-/** A click moves the cursor and opens in one go; Enter only opens. */
+/** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
 const click = lastWas();
 
 const selected = $derived.by(() => {
@@ -33,12 +33,12 @@ const selected = $derived.by(() => {
   return row !== undefined && equalBytes(row.key, key) ? browser.cursor : -1;
 });
 
-// A row that was still being read as the cursor came to it is opened when it arrives.
+// Open a row when it arrives, if the cursor reached it while it was loading.
 $effect(() => {
   if (pages.row(browser.cursor) !== undefined) untrack(() => browser.rowsArrived());
 });
 
-// The list scrolls by itself only for keys that are pressed in it.
+// The list scrolls automatically only for its own key presses.
 $effect(() => {
   const { jumpedTo } = browser;
   if (jumpedTo !== null) untrack(() => list?.reveal(jumpedTo));
@@ -48,7 +48,7 @@ export function focus(): void {
   list?.focus();
 }
 
-/** From the prefix field to the first row, or to the one that was left. */
+/** Moves the focus from the prefix field to the cursor row, or to the first row. */
 export function enter(): void {
   focus();
   browser.moveTo(Math.max(0, browser.cursor), true);
@@ -74,7 +74,7 @@ function onopen(index: number): void {
 }
 
 function onkey(event: KeyboardEvent, index: number): void {
-  // A key that was just made may not be listed.
+  // A newly created key may not be in the list.
   onRowKey(event, targetOf(pages.row(index) ?? opened.detail ?? undefined), browser, commands);
 }
 </script>

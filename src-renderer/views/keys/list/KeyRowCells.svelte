@@ -10,7 +10,7 @@ import { keysMessages } from '../messages.ts';
 
 interface Props {
   item: KeyRow;
-  /** As the list shows it; dimmed at the start of each key. */
+  /** The listed prefix in display form. It is dimmed at the start of each key. */
   prefix: string;
   marked: boolean;
   edited: boolean;
@@ -21,7 +21,7 @@ interface Props {
 const { item, prefix, marked, edited, withSize, onmark }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 
-/** Long keys differ at their end, mostly: that stays in sight, and what is before it is cut. */
+/** Long keys usually differ at the end, so this many characters stay visible when a key is truncated. */
 const TAIL_CHARS = 12;
 const LONG_CHARS = 28;
 
@@ -30,7 +30,7 @@ const head = $derived(text.startsWith(prefix) && text.length > prefix.length ? p
 const cut = $derived.by(() => {
   if (text.length <= LONG_CHARS) return text.length;
   const at = Math.max(head.length, text.length - TAIL_CHARS);
-  // Not between the two halves of a character.
+  // Do not split a surrogate pair.
   return /[\uDC00-\uDFFF]/.test(text.charAt(at)) ? at - 1 : at;
 });
 </script>

@@ -17,14 +17,14 @@ import { keysListMessages } from './messages.ts';
 interface Props {
   browser: KeyBrowser;
   reach: Reach;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   isStopped: boolean;
   oncreate: () => void;
   onfindanywhere: (text: string) => void;
 }
 
-/** What stands in place of rows: they are being read, cannot be, or there are none. */
+/** Shows the loading, error or empty state in place of the rows. */
 const { browser, reach, refusal, isStopped, oncreate, onfindanywhere }: Props = $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);

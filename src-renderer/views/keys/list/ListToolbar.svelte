@@ -16,11 +16,11 @@ interface Props {
   browser: KeyBrowser;
   kind: ListKind;
   isFinding: boolean;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  /** From the search field into the list. */
+  /** Moves the focus from the prefix field to the list. */
   onenter: () => void;
-  /** Esc in the empty search field. */
+  /** Called when Esc is pressed in the empty prefix field. */
   onleave: () => void;
   onkind: (kind: ListKind) => void;
   onfind: () => void;
@@ -54,7 +54,7 @@ export function focus(): void {
 
 function onkeydown(event: KeyboardEvent): void {
   if (event.key === 'Escape') {
-    // Single letters are shortcuts again. What else Esc ends in the view ends, too.
+    // Leaving the field enables single-letter shortcuts again. The event still reaches the view's own Esc handler.
     if (browser.prefixText === '') onleave();
     else {
       event.preventDefault();

@@ -21,7 +21,7 @@ interface Props {
   target: RowTarget | null;
   anchor: Anchor | undefined;
   reach: Reach;
-  /** Why nothing can be written now. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onbulk: (target: RowTarget, kind: BulkKind) => void;
   onexport: (target: RowTarget) => void;

@@ -32,7 +32,7 @@ const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 
 let list: VirtualList | undefined = $state();
-/** A click moves the cursor and opens in one go; Enter only opens. */
+/** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
 const click = lastWas();
 
 const selected = $derived.by(() => {
@@ -40,7 +40,7 @@ const selected = $derived.by(() => {
   return row?.kind === 'key' && isOpenKey(row.row.key) ? tree.cursor : -1;
 });
 
-// The tree is that of the listing's prefix, at the listing's revision.
+// The tree follows the prefix and revision of the flat listing.
 $effect(() => {
   const { loaded, prefix, revision } = browser.pages;
   const bytes = typedBytes(separator);
@@ -52,7 +52,7 @@ export function focus(): void {
   list?.focus();
 }
 
-/** From the prefix field to the first row, or to the one that was left. */
+/** Moves the focus from the prefix field to the cursor row, or to the first row. */
 export function enter(): void {
   focus();
   tree.cursor = Math.max(0, tree.cursor);
@@ -64,7 +64,7 @@ function isOpenKey(key: Uint8Array): boolean {
   return browser.opened.key !== null && equalBytes(browser.opened.key, key);
 }
 
-/** What a row adds to the folder it is in. */
+/** Returns the name of a row relative to its folder. */
 function nameOf(row: TreeRow): string {
   if (row.kind === 'more') return '';
   const bytes = row.kind === 'key' ? row.row.key : row.folder.prefix;

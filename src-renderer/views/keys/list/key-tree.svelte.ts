@@ -3,28 +3,28 @@ import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
 import type { ContractClient } from '../../../api/client.ts';
 import { equalBytes, toHex } from '../../../lib/bytes.ts';
 
-/** Entries read at once; the next ones as the end of what is there comes into view. */
+/** The number of entries per request. More are loaded when the last one scrolls into view. */
 export const LEVEL_ENTRIES = 200;
-/** Folders that are opened again after a refresh; each costs requests. */
+/** The maximum number of folders reopened after a refresh, because each costs requests. */
 export const MAX_REOPENED = 50;
-/** Levels of a single folder each that are opened by themselves. */
+/** The maximum depth to which a chain of single folders is expanded automatically. */
 const MAX_OPENED_LEVELS = 5;
-/** Folders whose keys are counted in one request. */
+/** The number of folders counted per request. */
 const COUNTED_AT_ONCE = 32;
 
 export interface Folder {
   prefix: Uint8Array;
-  /** Of its entries; 0 at the top. */
+  /** The depth of the folder's entries, 0 at the top level. */
   depth: number;
   isOpen: boolean;
   entries: Entry[];
-  /** Where the rest begins; undefined: nothing was read yet; null: all is here. */
+  /** The start of the next page: undefined before the first read, and null when all entries are loaded. */
   next: Uint8Array | null | undefined;
   isLoading: boolean;
   problem: unknown;
-  /** Its first key, if known: where reading begins. */
+  /** The folder's first key, if known. Reading starts there. */
   first: Uint8Array | undefined;
-  /** Keys below it; null: not counted yet. */
+  /** The number of keys in the folder and its subfolders, or null until they are counted. */
   count: number | null;
 }
 
@@ -33,16 +33,16 @@ type Entry = { kind: 'key'; row: KeyRow } | { kind: 'folder'; folder: Folder };
 export type TreeRow =
   | { kind: 'key'; row: KeyRow; parent: Folder }
   | { kind: 'folder'; folder: Folder; parent: Folder }
-  /** More of the parent is being read, or will be when this is in view, or could not be. */
+  /** A placeholder for entries of `parent` that are loading, are not requested yet, or failed to load. */
   | { kind: 'more'; parent: Folder };
 
 /**
- * The keys below a prefix as a tree, at one revision. Only folders that were opened are read, each
- * in pages; `rows` is what is on show, from top to bottom.
+ * The keys under a prefix as a tree, at one revision. Only expanded folders are read, in pages. `rows` is the flattened
+ * tree in display order.
  */
 export class KeyTree {
   rows = $state.raw<readonly TreeRow[]>([]);
-  /** The row that the keyboard is on, or -1. */
+  /** The row with the keyboard cursor, or -1. */
   cursor = $state(-1);
 
   readonly #client: ContractClient;
@@ -60,8 +60,8 @@ export class KeyTree {
   }
 
   /**
-   * Shows a prefix at a revision. If it is the one on show, at another revision, the rows stay
-   * until the new ones are there, and open folders are opened again.
+   * Shows a prefix at a revision. If only the revision changes, the old rows stay until the new ones arrive, and
+   * expanded folders are reopened.
    */
   async show(
     prefix: Uint8Array,
@@ -104,12 +104,12 @@ export class KeyTree {
     return this.#revision;
   }
 
-  /** Whether the rows are there, and those of this prefix. */
+  /** Returns whether the rows have loaded for this prefix. */
   shows(prefix: Uint8Array): boolean {
     return this.rows.length > 0 && equalBytes(this.#root.prefix, prefix);
   }
 
-  /** Opens a folder, or closes it. */
+  /** Expands or collapses a folder. */
   async toggle(index: number): Promise<void> {
     const row = this.rows[index];
     if (row?.kind !== 'folder') return;
@@ -119,7 +119,7 @@ export class KeyTree {
     else this.#draw();
   }
 
-  /** As trees do: opens the folder under the cursor, then goes to its first entry. */
+  /** Handles Right Arrow: expands the folder under the cursor, or moves to its first entry. */
   async right(): Promise<void> {
     const row = this.rows[this.cursor];
     if (row?.kind !== 'folder') return;
@@ -127,7 +127,7 @@ export class KeyTree {
     else if (row.folder.entries.length > 0) this.cursor++;
   }
 
-  /** As trees do: closes the folder under the cursor, or goes to the one that it is in. */
+  /** Handles Left Arrow: collapses the folder under the cursor, or moves to the parent folder. */
   async left(): Promise<void> {
     const row = this.rows[this.cursor];
     if (row === undefined) return;
@@ -136,13 +136,13 @@ export class KeyTree {
     if (parent >= 0) this.cursor = parent;
   }
 
-  /** Tells which rows are in view: what goes on there is read on, and folders are counted. */
+  /** Sets the visible rows, loads the placeholders among them and counts their folders. */
   async inView(from: number, to: number): Promise<void> {
     this.#inView = [from, to];
     await this.#attend();
   }
 
-  /** After a failure. */
+  /** Loads a folder again after an error. */
   async retry(folder: Folder): Promise<void> {
     folder.problem = null;
     await this.#load(folder);
@@ -160,7 +160,7 @@ export class KeyTree {
     }
   }
 
-  /** The folders in view, some at a time; the view may have moved on meanwhile. */
+  /** Counts the visible folders in batches, checking the viewport again for each batch. */
   async #countFolders(): Promise<void> {
     if (this.#isCounting) return;
     this.#isCounting = true;
@@ -177,7 +177,7 @@ export class KeyTree {
         );
       }
     } catch {
-      // A tree without counts is a tree; the next folders in view are counted again.
+      // The tree is usable without counts. The next viewport change retries.
     } finally {
       this.#isCounting = false;
     }
@@ -228,7 +228,7 @@ export class KeyTree {
     }
   }
 
-  /** Where a level is nothing but one folder, it is opened at once, and so on. */
+  /** Expands each level that contains only one folder. */
   async #descend(root: Folder, signal: AbortSignal): Promise<void> {
     let level = root;
     for (let depth = 0; depth < MAX_OPENED_LEVELS && !signal.aborted; depth++) {
@@ -240,7 +240,7 @@ export class KeyTree {
     }
   }
 
-  /** A page may be short: goes on until there are as many entries as before. */
+  /** Reads until the folder has at least `entries` entries, because a page can be short. */
   async #readAsFar(folder: Folder, entries: number, signal: AbortSignal): Promise<void> {
     do await this.#read(folder, signal);
     while (
@@ -290,7 +290,7 @@ export class KeyTree {
     };
     walk(this.#root);
     this.rows = rows;
-    // Rows above may have come or gone: the cursor stays on its entry.
+    // Keep the cursor on the same entry when rows above it are added or removed.
     if (at !== null && nameOf(rows[this.cursor]) !== at) {
       this.cursor = rows.findIndex((row) => nameOf(row) === at);
     }
@@ -317,7 +317,7 @@ function toEntry(entry: KeyLevelEntry, depth: number): Entry {
   return { kind: 'folder', folder: newFolder(entry.prefix, depth, entry.first) };
 }
 
-/** A name for a row, the same after a refresh. */
+/** Returns an identifier for a row that is stable across refreshes. */
 function nameOf(row: TreeRow | undefined): string {
   if (row === undefined) return '';
   if (row.kind === 'key') return `key ${toHex(row.row.key)}`;
@@ -325,7 +325,7 @@ function nameOf(row: TreeRow | undefined): string {
   return `more ${toHex(row.parent.prefix)}`;
 }
 
-/** How many entries were read of each folder that is open. */
+/** Returns the number of loaded entries for each expanded folder. */
 function openFolders(root: Folder): Map<string, number> {
   const open = new Map<string, number>();
   const walk = (folder: Folder): void => {

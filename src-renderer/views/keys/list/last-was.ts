@@ -1,4 +1,4 @@
-/** Whether something was noted in this very turn: what a list tells in two steps is one act. */
+/** Returns a flag that resets in the next microtask, to detect two list callbacks caused by the same event. */
 export function lastWas(): { note(): void; isNow(): boolean } {
   let isNow = false;
   return {

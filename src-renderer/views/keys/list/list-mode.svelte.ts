@@ -4,10 +4,10 @@ export const DEFAULT_SEPARATOR = '/';
 export type ListKind = 'flat' | 'tree';
 type TextStore = Pick<Storage, 'getItem' | 'setItem'>;
 
-/** How someone likes to browse one cluster's keys, on this machine. */
+/** The list preferences for one cluster, stored on this machine. */
 export class ListMode {
   kind = $state<ListKind>('flat');
-  /** What ends the name of a folder; never empty. */
+  /** The folder separator. It is never empty. */
   separator = $state(DEFAULT_SEPARATOR);
   readonly #store: TextStore | null;
   readonly #name: string;
@@ -23,7 +23,7 @@ export class ListMode {
         this.separator = stored.separator || DEFAULT_SEPARATOR;
       }
     } catch {
-      // Broken by someone else: the defaults hold.
+      // The stored entry is malformed, so use the defaults.
     }
   }
 
@@ -32,7 +32,7 @@ export class ListMode {
     this.#save();
   }
 
-  /** An empty one is not taken. */
+  /** Sets the separator, ignoring an empty one. */
   setSeparator(separator: string): void {
     if (separator === '') return;
     this.separator = separator;
@@ -44,7 +44,7 @@ export class ListMode {
     try {
       this.#store?.setItem(this.#name, JSON.stringify({ kind, separator }));
     } catch {
-      // A full or forbidden store: the choice holds until the page is left.
+      // Storage is full or unavailable, so the choice is kept in memory only.
     }
   }
 }

@@ -1,19 +1,19 @@
 import { displayBytes, displayShort, equalBytes, typedBytes } from '../../../lib/bytes.ts';
 
-/** What is listed: the keys that begin with `prefix`, or a half-open range that begins there. */
+/** The scope of a listing: the keys that start with `prefix`, or the half-open range from `prefix` to `rangeEnd`. */
 export interface Listed {
   prefix: Uint8Array;
-  /** One zero byte: to the end of all keys. */
+  /** A single zero byte means the end of the key space. */
   rangeEnd?: Uint8Array | undefined;
 }
 
 export const EVERY_KEY: Listed = { prefix: new Uint8Array() };
 const END_OF_KEYS = Uint8Array.of(0);
 
-/** Between two keys it makes a range; with spaces around, for keys may well have dots. */
+/** Matches "from .. to". The spaces are required because keys can contain dots. */
 const RANGE = /^(.*?)\s+(?:\.\.|…)(?:\s+(.*))?$/s;
 
-/** "/config/" is a prefix; "/a .. /m" is a range without its end, "/a .." has none. */
+/** Parses a prefix ("/config/"), a range that excludes its end ("/a .. /m"), or an open-ended range ("/a .."). */
 export function parseListed(text: string): Listed {
   const range = RANGE.exec(text);
   if (range === null) return { prefix: typedBytes(text) };
@@ -21,7 +21,7 @@ export function parseListed(text: string): Listed {
   return { prefix: typedBytes(from), rangeEnd: to === '' ? END_OF_KEYS : typedBytes(to) };
 }
 
-/** The key alone, without those that begin with it. */
+/** Returns the range that contains exactly one key. */
 export function oneKey(key: Uint8Array): Listed {
   return { prefix: key, rangeEnd: Uint8Array.of(...key, 0) };
 }
@@ -40,7 +40,7 @@ export function isEveryKey({ prefix, rangeEnd }: Listed): boolean {
   return prefix.length === 0 && (rangeEnd === undefined || equalBytes(rangeEnd, END_OF_KEYS));
 }
 
-/** For a sentence: "/config/", "/a .. /m". */
+/** Formats a scope for use in a message: "/config/" or "/a .. /m". */
 export function listedText({ prefix, rangeEnd }: Listed, maxChars = 1_000): string {
   const text = (bytes: Uint8Array) =>
     maxChars < 1_000 ? displayShort(bytes, maxChars) : displayBytes(bytes);

@@ -4,7 +4,7 @@ import { keysMessages } from '../messages.ts';
 import { MAX_MARKED_FOLDERS } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
-/** Says of what no more can be marked. To be called while a component is made. */
+/** Returns a function that shows a toast about a selection limit. Must be called during component initialisation. */
 export function useMarkLimit(): (of: 'keys' | 'folders') => void {
   const app = useApp();
   const w = useMessages(keysMessages);

@@ -1,19 +1,19 @@
 import type { BulkRange } from '../../../../src-main/contract/keys/bulk.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from '../../../lib/bytes.ts';
 
-/** What one operation takes: folders, and what is taken out of them. */
+/** The maximum number of selected folders plus exclusions that one operation accepts. */
 export const MAX_MARKED_FOLDERS = 100;
 
-/** Of all that is said of a key the narrowest holds. */
+/** Includes or excludes a folder or a key. The most specific mark for a key takes precedence. */
 interface Mark {
-  /** A folder with all below it, or a key. */
+  /** The folder's prefix, or the key. */
   at: Uint8Array;
   isFolder: boolean;
-  /** false: it is taken out of the marked folder around it. */
+  /** False for an exclusion from the enclosing selected folder. */
   isIn: boolean;
 }
 
-/** Folders of the tree that are marked with all that is below them, but for what was taken out. */
+/** The folders selected in the tree, with all their contents except for explicit exclusions. */
 export class MarkedFolders {
   #marks = $state.raw<readonly Mark[]>([]);
 
@@ -21,12 +21,12 @@ export class MarkedFolders {
     return this.#marks.filter(({ isIn }) => isIn).length;
   }
 
-  /** Folders and keys that were taken out of marked ones. */
+  /** The number of excluded folders and keys. */
   get outCount(): number {
     return this.#marks.length - this.count;
   }
 
-  /** What is marked, in ranges that do not overlap. */
+  /** The selection as non-overlapping ranges. */
   get ranges(): BulkRange[] {
     return this.#marks.filter(({ isIn }) => isIn).flatMap((mark) => this.#rangesOf(mark));
   }
@@ -39,24 +39,24 @@ export class MarkedFolders {
     return this.#marks.length > 0 && isInside(this.#marks, { at: prefix, isFolder: true });
   }
 
-  /** Something below it is marked and it is not, or the other way round. */
+  /** Returns whether a folder is partly selected. */
   isMixed(prefix: Uint8Array): boolean {
     const itself = { at: prefix, isFolder: true };
     return this.#marks.some((mark) => !isSame(mark, itself) && isWithin(mark.at, prefix));
   }
 
-  /** Marks a folder with all below it, or nothing of it; false if there are too many marks. */
+  /** Selects or deselects a folder with all its contents. Returns false at the selection limit. */
   setFolder(prefix: Uint8Array, isIn: boolean): boolean {
     const others = this.#marks.filter(({ at }) => !isWithin(at, prefix));
     return this.#set(others, { at: prefix, isFolder: true, isIn });
   }
 
-  /** Takes a key out of the marked folder it is in; false if there are too many marks. */
+  /** Excludes a key from its selected folder. Returns false at the selection limit. */
   takeOut(key: Uint8Array): boolean {
     return this.#set(this.#marks, { at: key, isFolder: false, isIn: false });
   }
 
-  /** false: it was not taken out by itself. */
+  /** Removes the exclusion of a key. Returns false if the key had no exclusion of its own. */
   putBack(key: Uint8Array): boolean {
     const others = this.#marks.filter((mark) => !isSame(mark, { at: key, isFolder: false }));
     const wasOut = others.length < this.#marks.length;
@@ -102,7 +102,7 @@ function isInside(marks: readonly Mark[], place: Place): boolean {
   return (marks.find((mark) => isSame(mark, place)) ?? around(marks, place))?.isIn ?? false;
 }
 
-/** The narrowest folder around a place that something is said of. */
+/** Returns the mark of the innermost enclosing folder that has one. */
 function around(marks: readonly Mark[], place: Place): Mark | undefined {
   let found: Mark | undefined;
   for (const mark of marks) {

@@ -3,11 +3,11 @@ import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import type { RowTarget } from './row-target.ts';
 
-/** What can be asked for at a row: the same in the list, in the tree and among the results of a search. */
+/** The row actions shared by the list, the tree and the search results. */
 export interface RowCommands {
   deleteMarked(): void;
   change(target: RowTarget, kind: BulkKind): void;
-  /** Enter on the key that is open. */
+  /** Called when Enter is pressed on the open key. */
   edit(): void;
   menu(target: RowTarget, at: DOMRect): void;
 }
@@ -16,7 +16,7 @@ export function targetOf(row: KeyRow | undefined): RowTarget | null {
   return row === undefined ? null : { kind: 'key', row };
 }
 
-/** Whether it was a key for the selection, or for the row with the cursor. */
+/** Handles Delete, F2 and Esc for the selection or the cursor row. Returns whether the event was handled. */
 export function onRowKey(
   event: KeyboardEvent,
   target: RowTarget | null,

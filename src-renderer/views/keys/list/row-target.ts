@@ -2,10 +2,10 @@ import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
 import type { Listed } from './listed.ts';
 
-/** What a row of the list stands for. */
+/** The key or folder that a row represents. */
 export type RowTarget = { kind: 'key'; row: KeyRow } | { kind: 'folder'; prefix: Uint8Array };
 
-/** The keys that an operation on the row concerns. */
+/** Returns the scope of a bulk operation on a row. */
 export function scopeOf(target: RowTarget): BulkScope {
   if (target.kind === 'key') return { kind: 'keys', keys: [target.row.key] };
   return { kind: 'prefix', prefix: target.prefix };

@@ -23,7 +23,7 @@ interface Props {
 const { model, operation, refusal }: Props = $props();
 const w = useMessages(keysOperationsMessages);
 
-/** Their whole names stand below. */
+/** Keys are truncated in the title. Their full names appear below it. */
 const TITLE_CHARS = 32;
 const { id, action, places, placeCount, progress, isRunning } = $derived(operation);
 const { looked, total } = $derived(model.wayOf(operation));
@@ -111,7 +111,7 @@ const isAllOfFrom = $derived(
           clusterId={model.clusterId}
         />
       {/if}
-      <!-- An undoing that is to go on needs what it undoes. -->
+      <!-- Resuming an incomplete undo needs the journal of this operation, so do not offer to remove it. -->
       <footer hidden={state === 'undoneInPart'}>
         <Button testid="operation-put-away" onclick={() => void model.putAway(id)}>
           {w('putAway')}

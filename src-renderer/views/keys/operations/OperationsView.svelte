@@ -14,7 +14,7 @@ import type { OperationsModel } from './operations-model.svelte.ts';
 
 interface Props {
   model: OperationsModel;
-  /** Why nothing can be written now; null: it can. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onclose: () => void;
 }
@@ -30,12 +30,12 @@ const chosenAt = $derived(model.chosen === null ? -1 : all.indexOf(model.chosen)
 let list: VirtualList | undefined = $state();
 
 onMount(() => {
-  // Another one that begins does not take its place.
+  // Pin the selection, so that a newly started operation does not replace it.
   model.choose(untrack(() => model.chosen?.id ?? null));
   list?.focus();
 });
 
-// The button that was pressed may be gone by now, and with it the focus.
+// The focused button may have been removed.
 $effect(() => {
   void model.chosen?.isRunning;
   void model.chosen?.id;
@@ -47,7 +47,7 @@ function choose(index: number): void {
 }
 </script>
 
-<!-- svelte-ignore a11y_no_noninteractive_element_interactions (its keys are those of its list) -->
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions (the nested list handles the keyboard) -->
 <div class="split beside" role="group" aria-label={w('open')} data-testid="operations-view">
   <div class="side">
     {#if all.length > 0}

@@ -5,7 +5,7 @@ import type { keysOperationsMessages } from './messages.ts';
 
 type W = MessageLookup<typeof keysOperationsMessages.en>;
 
-/** What an operation is about, in a few words: "Delete 5,000 keys below /a/". */
+/** Returns a short title for an operation, such as "Delete 5,000 keys under /a/". */
 export function operationTitle(
   w: W,
   operation: KeyOperation,

@@ -3,7 +3,7 @@ import type { KeyOperation } from '../../../../src-main/contract/keys/operations
 import { asCallError, type ContractClient, type StreamHandle } from '../../../api/client.ts';
 import { followNewest } from '../../../api/follow.ts';
 
-/** What has become of an operation; cutOff: it ended with the app, or by an error. */
+/** The state of an operation. `cutOff` means that it was interrupted by an error or by the app exiting. */
 export type OperationState =
   | 'running'
   | 'done'
@@ -13,11 +13,11 @@ export type OperationState =
   | 'undoneInPart'
   | 'unreadable';
 
-/** The operations on many keys of one cluster, and what can be done to each. */
+/** The bulk operations of one cluster, and the actions on them. */
 export class OperationsModel {
-  /** The newest first; null: main has not told yet. */
+  /** The operations, newest first, or null until the list has loaded. */
   all = $state.raw<readonly KeyOperation[] | null>(null);
-  /** Why the last thing that was asked for was not begun. */
+  /** The error from the last action. */
   refusal = $state.raw<unknown>(null);
   readonly client: ContractClient;
   readonly clusterId: string;
@@ -25,7 +25,7 @@ export class OperationsModel {
   readonly #begun = new Set<StreamHandle>();
   #chosenId = $state<string | null>(null);
 
-  /** `onended`: one that ran does no longer, and keys are not what they were. */
+  /** `onended` is called when the last running operation stops, so that the caller can reload the keys. */
   constructor(client: ContractClient, clusterId: string, onended: () => void) {
     this.client = client;
     this.clusterId = clusterId;
@@ -37,7 +37,9 @@ export class OperationsModel {
     this.#list = followNewest(client, 'keys.operations', { clusterId }, { onState });
   }
 
-  /** What somebody who opens the view should know of at once: what runs, or is done in part. */
+  /**
+   * The operation to announce in the Keys view: a running one, or else one that was interrupted after changing keys.
+   */
   readonly pressing: KeyOperation | null = $derived.by(() => {
     const all = this.all ?? [];
     const isInPart = (one: KeyOperation) => one.progress.canUndo && this.stateOf(one) === 'cutOff';
@@ -57,9 +59,9 @@ export class OperationsModel {
     return ended === 'done' || ended === 'cancelled' ? ended : 'cutOff';
   }
 
-  /** How far it has come, in keys. */
+  /** Returns the progress of an operation in keys. */
   wayOf({ looked, total, undoes, writesPerKey }: KeyOperation): { looked: number; total: number } {
-    // An undoing counts what was written.
+    // An undo counts writes instead of keys.
     const each = undoes === null ? 1 : writesPerKey;
     return { looked: looked / each, total: total / each };
   }
@@ -90,7 +92,7 @@ export class OperationsModel {
     for (const stream of this.#begun) stream.close();
   }
 
-  /** The list tells how far it comes. */
+  /** Starts a resume or an undo. Progress arrives through the operations list. */
   #begin(name: 'keys.goOn' | 'keys.bulkUndo', id: string): void {
     this.choose(id);
     let hasBegun = false;
@@ -99,7 +101,7 @@ export class OperationsModel {
       { clusterId: this.clusterId, id, stays: true },
       {
         onItems: ([first]: BulkProgress[]) => {
-          // An undoing is an operation of its own.
+          // An undo is a separate operation with its own ID.
           if (!hasBegun && first !== undefined) this.choose(first.id);
           hasBegun = true;
         },
@@ -121,7 +123,7 @@ export class OperationsModel {
     }
   }
 
-  /** Whoever did not type the name of a guarded cluster knows that nothing was done. */
+  /** Records an error, unless the user cancelled the confirmation prompt of a guarded cluster. */
   #refused(error: unknown): void {
     if (error !== null && asCallError(error).code !== 'Cancelled') this.refusal = error;
   }

@@ -18,12 +18,12 @@ interface Props {
 }
 
 const { model: given, browser, onback }: Props = $props();
-// As the bar goes, its field still tells what was typed last.
+// Capture the model, because the field still fires a change event while the bar is being removed.
 const model = untrack(() => given);
 const app = useApp();
 const w = useMessages(keysPastMessages);
 
-/** A pause in dragging or typing after which the list follows. */
+/** The debounce delays before the list follows the slider or the field. */
 const DRAG_MS = 120;
 const TYPE_MS = 400;
 
@@ -35,7 +35,7 @@ const isCompacted = $derived(
   browser.pages.problem !== null && asCallError(browser.pages.problem).code === 'Compacted',
 );
 
-// What was the oldest readable revision is not any more.
+// A compaction has moved the oldest readable revision.
 $effect(() => {
   if (isCompacted) untrack(() => void model.readBounds());
 });

@@ -1,7 +1,7 @@
 import type { RevisionAt } from '../../../../src-main/contract/storage/storage.ts';
 import type { ContractClient } from '../../../api/client.ts';
 
-/** How long ago a revision may be asked for by time, in ms. */
+/** The ages offered in the "Go back by" menu. */
 const AGES_MS = [60_000, 300_000, 900_000, 3_600_000, 14_400_000, 86_400_000, 604_800_000];
 
 export interface PastTime {
@@ -9,13 +9,13 @@ export interface PastTime {
   revision: number;
 }
 
-/** How far back the whole space can be looked at, and which revision it is looked at. */
+/** The revision picker: the readable range of revisions and the chosen revision. */
 export class PastModel {
-  /** Lowest and highest revision that can be read, as far as known. */
+  /** The oldest and newest revisions known to be readable. */
   oldest = $state(1);
   newest = $state(1);
   timeline = $state.raw<readonly RevisionAt[]>([]);
-  /** What is typed or dragged; what is shown follows after a pause. */
+  /** The typed or dragged revision. The list follows after a debounce delay. */
   wanted = $state(0);
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -23,7 +23,7 @@ export class PastModel {
   readonly #travel: (revision: number) => void;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** How far back can be read is told by the keys below a prefix: others may be forbidden. */
+  /** The readable range is probed with `prefix`, because the user may lack permission for other keys. */
   constructor(
     client: ContractClient,
     clusterId: string,
@@ -36,7 +36,7 @@ export class PastModel {
     this.#travel = travel;
   }
 
-  /** Begins at a revision, which must be readable. */
+  /** Starts at a revision, which must be readable. */
   async begin(revision: number): Promise<void> {
     this.wanted = revision;
     this.newest = revision;
@@ -45,11 +45,11 @@ export class PastModel {
       const input = { clusterId: this.#clusterId };
       this.timeline = await this.#client.call('storage.timeline', input);
     } catch {
-      // Then there are no times to choose from, only revisions.
+      // Without a timeline the user can choose only by revision, not by time.
     }
   }
 
-  /** Reads anew how far back the history reaches. */
+  /** Reloads the range of readable revisions. */
   async readBounds(): Promise<void> {
     try {
       const input = { clusterId: this.#clusterId, prefix: this.#prefix() };
@@ -57,11 +57,11 @@ export class PastModel {
       this.oldest = Math.max(1, compactedAt);
       this.newest = Math.max(newest, this.newest);
     } catch {
-      // The list says what cannot be read.
+      // The key list reports read errors.
     }
   }
 
-  /** Goes to a revision after a pause, within what can be read. */
+  /** Shows a revision after `pauseMs`, clamped to the readable range. */
   go(revision: number, pauseMs: number): void {
     if (!Number.isFinite(revision)) return;
     const within = Math.max(this.oldest, Math.min(this.newest, Math.trunc(revision)));
@@ -70,7 +70,7 @@ export class PastModel {
     this.#timer = setTimeout(() => this.#travel(within), pauseMs);
   }
 
-  /** When a revision became current, in Unix ms; null: the app did not look then. */
+  /** Returns the time of the last sample at or before a revision, in Unix ms, or null if there is none. */
   timeOf(revision: number): number | null {
     let found: number | null = null;
     for (const entry of this.timeline) {
@@ -80,7 +80,7 @@ export class PastModel {
     return found;
   }
 
-  /** Revisions that were current so long ago, where that is recorded and still readable. */
+  /** Returns the revision that was current at each age, where it is recorded and still readable. */
   times(nowMs: number): PastTime[] {
     const first = this.timeline[0];
     if (first === undefined) return [];
@@ -89,7 +89,7 @@ export class PastModel {
       const atMs = nowMs - ageMs;
       if (atMs < first.atMs) break;
       const entry = this.timeline.findLast((one) => one.atMs <= atMs);
-      // While nothing was written, longer ago is the same revision.
+      // Without writes in between, several ages map to the same revision.
       if (entry?.revision === times.at(-1)?.revision) continue;
       if (entry !== undefined && entry.revision >= this.oldest) {
         times.push({ ageMs, revision: entry.revision });

@@ -7,17 +7,17 @@ import { linesOf } from '../detail/render.ts';
 
 export type Present =
   | { kind: 'reading' }
-  /** rows: what the restore changes; empty: nothing. */
+  /** `rows` is the diff that the restore would apply. */
   | { kind: 'ready'; detail: KeyDetail | null; rows: readonly (DiffRow | DiffGap)[] }
   | { kind: 'failed'; error: unknown };
 
-/** One key's value of the past, and what is to be replaced by it. */
+/** Restores the past value of one key, with a diff against its current value. */
 export class RestorePlan {
   readonly old: KeyDetail;
   readonly revision: number;
   present = $state.raw<Present>({ kind: 'reading' });
   isRunning = $state(false);
-  /** The key changed between the look at it and the write. */
+  /** Whether the key changed between the preview and the write. */
   hasConflict = $state(false);
   error = $state.raw<unknown>(null);
   readonly #view: ViewKind;
@@ -46,7 +46,7 @@ export class RestorePlan {
 
   readonly canRun: boolean = $derived(this.present.kind === 'ready' && !this.isSame);
 
-  /** Reads what the key is now. */
+  /** Reads the current value and computes the diff. */
   async read(): Promise<void> {
     this.present = { kind: 'reading' };
     try {
@@ -60,7 +60,7 @@ export class RestorePlan {
     }
   }
 
-  /** True if it was written. */
+  /** Writes the past value and returns whether that succeeded. */
   async run(): Promise<boolean> {
     const { present } = this;
     if (present.kind !== 'ready' || !this.canRun || this.isRunning) return false;

@@ -39,7 +39,7 @@ const w = useMessages(keysSearchMessages);
 
 let field: HTMLInputElement | undefined = $state();
 let list: VirtualList | undefined = $state();
-/** A click moves the cursor and opens in one go; Enter only opens. */
+/** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
 const click = lastWas();
 
 const scope = $derived(browser.pages.listed);
@@ -72,13 +72,13 @@ export function focus(): void {
   field?.select();
 }
 
-/** Back from the key that is open. */
+/** Focuses the results, or the search field if there are none. */
 export function focusFound(): void {
   if (list) list.focus();
   else focus();
 }
 
-/** From a field to the first hit, or to the one that was left. */
+/** Moves the focus from a field to the current match, or to the first match. */
 export function enter(): void {
   focusFound();
   if (hits.length > 0) go(Math.max(0, finder.cursor));
@@ -89,7 +89,7 @@ function find(event?: SubmitEvent): void {
   finder.run(scope, browser.past);
 }
 
-/** So little of what comes before a match that the match shows in a narrow column. */
+/** Shortens the text before a match, so that the match stays visible in a narrow column. */
 function endOf(before: string): string {
   const chars = [...before];
   return chars.length > 10 ? `…${chars.slice(-9).join('')}` : before;

@@ -12,11 +12,11 @@ export interface FindQuery extends Listed {
   text: string;
   foldCase: boolean;
   inValues: boolean;
-  /** Absent: as it is now. */
+  /** Undefined for the latest revision. */
   revision?: number | undefined;
 }
 
-/** A search through keys, and values if asked: what is looked for and what was found. */
+/** A search in key names and, optionally, values: the query and its results. */
 export class KeyFinder {
   isOpen = $state(false);
   text = $state('');
@@ -25,10 +25,10 @@ export class KeyFinder {
   inValues = $state(false);
   state = $state<FindState>('idle');
   hits = $state.raw<readonly SearchHit[]>([]);
-  /** The newest report; null before the first one of a run. */
+  /** The latest progress report, or null before the first one. */
   progress = $state.raw<Omit<SearchProgress, 'hits'> | null>(null);
   error = $state.raw<unknown>(null);
-  /** What the hits are of; null: nothing was looked for yet. */
+  /** The query that produced `hits`, or null before the first search. */
   ran = $state.raw<FindQuery | null>(null);
   cursor = $state(-1);
   readonly #client: ContractClient;
@@ -40,13 +40,13 @@ export class KeyFinder {
     this.#clusterId = clusterId;
   }
 
-  /** 0 to 1. */
+  /** The progress, from 0 to 1. */
   readonly share: number = $derived.by(() => {
     const { progress } = this;
     return progress === null || progress.total === 0 ? 0 : progress.looked / progress.total;
   });
 
-  /** Looks through what is listed, from the beginning; as of a revision if given. */
+  /** Starts a new search in the listed scope, at `revision` if it is given. */
   run(listed: Listed, revision: number | null = null): void {
     const { text, mode, foldCase, inValues } = this;
     this.#stop();
@@ -73,14 +73,14 @@ export class KeyFinder {
     });
   }
 
-  /** Looks again where the list looks now, if it looks elsewhere than the last search did. */
+  /** Repeats the search if the listed scope or revision has changed. */
   follow(listed: Listed, revision: number | null = null): void {
     if (this.ran === null) return;
     const isSame = sameListed(this.ran, listed) && (this.ran.revision ?? null) === revision;
     if (!isSame) this.run(listed, revision);
   }
 
-  /** Whether the first hit there may still come. */
+  /** Returns whether the first match in this scope may still arrive. */
   isAwaited(listed: Listed): boolean {
     if (this.ran === null) return false;
     return !sameListed(this.ran, listed) || (this.state === 'running' && this.hits.length === 0);
@@ -96,13 +96,13 @@ export class KeyFinder {
     return this.hits.find(({ row }) => equalBytes(row.key, key))?.row;
   }
 
-  /** Keys that were deleted here are not shown any more. */
+  /** Removes deleted keys from the results. */
   forget(isGone: (key: Uint8Array) => boolean): void {
     this.hits = this.hits.filter((hit) => !isGone(hit.row.key));
     this.cursor = Math.min(this.cursor, this.hits.length - 1);
   }
 
-  /** A key that was found was read again, perhaps after an edit. */
+  /** Updates the metadata of a match after its key was read again, for example after an edit. */
   renew(row: KeyRow): void {
     const at = this.hits.findIndex((hit) => equalBytes(hit.row.key, row.key));
     const hit = this.hits[at];
@@ -132,7 +132,7 @@ export class KeyFinder {
   }
 }
 
-/** A text in three parts: the match stands out. Where it is not found all of it comes first. */
+/** Splits a text into the parts before, in and after a match. Without a match, the first part is the entire text. */
 export function splitAt(
   text: string,
   found: { before: string; match: string } | null,

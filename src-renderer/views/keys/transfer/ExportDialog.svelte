@@ -19,7 +19,7 @@ import { keysTransferMessages } from './messages.ts';
 interface Props {
   run: ExportRun;
   scope: BulkScope;
-  /** null: as it is now. */
+  /** The revision to export, or null for the latest. */
   past: number | null;
   place: CommandPlace;
   onclose: () => void;
@@ -35,7 +35,7 @@ const title = $derived.by(() => {
   if (isEveryKey(scope)) return w('exportTitleAll');
   return w('exportTitle', { prefix: listedText(scope, 60) });
 });
-/** Names the file. */
+/** Part of the suggested file name. */
 const folder = $derived(scope.kind === 'prefix' ? listedText(scope, 40) : 'marked');
 
 onDestroy(() => run.cancel());

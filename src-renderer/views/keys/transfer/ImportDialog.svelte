@@ -62,7 +62,7 @@ function ondrop(event: DragEvent): void {
     data-testid="import-file"
     onchange={(event) => {
       take(event.currentTarget.files);
-      // The same file may be chosen again after it was mended.
+      // Reset the input, so that the same file can be chosen again after the user fixes it.
       event.currentTarget.value = '';
     }}
   />

@@ -64,7 +64,7 @@ const untold = $derived(check.changes + check.kept - present.length);
   </dl>
   {#if isDone}<p>{w('nothing')}</p>{/if}
   {#if check.sample.length > 0}
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, and may have nothing else to focus) -->
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex (the list scrolls and may contain nothing focusable) -->
     <ul class="list" tabindex="0" data-testid="import-sample">
       {#each present as one, index (index)}
         {@const text = displayBytes(one.key)}
@@ -142,7 +142,7 @@ const untold = $derived(check.changes + check.kept - present.length);
     align-items: baseline;
     column-gap: var(--s-2);
   }
-  /* What will not be there afterwards is told by a line through it, not by its colour alone. */
+  /* Strike through the losing value, so that the choice does not depend on colour. */
   .takes .here,
   .values:not(.takes) .file {
     color: var(--fg-3);

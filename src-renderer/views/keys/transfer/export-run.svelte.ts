@@ -6,15 +6,15 @@ import { fileName, saveBlob } from '../../../lib/save-file.ts';
 
 export type ExportState = 'idle' | 'running' | 'done' | 'failed';
 
-/** Keys on their way into a file of the user's; saved only when it is whole. */
+/** Exports keys to a file. The file is saved only when the export is complete. */
 export class ExportRun {
   format = $state<ExportFormat>('jsonl');
   state = $state<ExportState>('idle');
   keys = $state(0);
   total = $state(0);
-  /** As of which the keys are. */
+  /** The revision of the exported keys. */
   revision = $state(0);
-  /** Of the file, in bytes. */
+  /** The size of the file so far. */
   bytes = $state(0);
   fileName = $state('');
   error = $state.raw<unknown>(null);
@@ -34,7 +34,7 @@ export class ExportRun {
     this.#save = save;
   }
 
-  /** `revision` null: the newest. `words` name the file. */
+  /** Starts the export at `revision`, or at the latest if it is null. `words` form the file name. */
   start(scope: BulkScope, revision: number | null, words: readonly string[], nowMs: number): void {
     if (this.state === 'running') return;
     this.#reset('running');
@@ -68,7 +68,7 @@ export class ExportRun {
         this.total = item.total;
         this.revision = item.revision;
       } else if (item.kind === 'chunk') {
-        // In a Blob at once: the browser may keep those outside of the page's memory.
+        // Wrap each chunk in a Blob immediately, so that the browser can move it out of the JavaScript heap.
         const part = new Blob([item.text]);
         this.#parts.push(part);
         this.bytes += part.size;

@@ -5,29 +5,29 @@ import { equalBytes, typedBytes } from '../../../lib/bytes.ts';
 import { MAX_IMPORT_CHUNK_BYTES } from '../../../lib/limits.ts';
 import { type ChangePhase, ChangeRun } from '../bulk/change-run.svelte.ts';
 
-/** One file of keys on its way into a cluster. */
+/** Imports one file of keys into a cluster. */
 export class ImportRun extends ChangeRun<ImportCheck> {
   fileName = $state('');
-  /** Of the file, and how much of it was handed over, in bytes. */
+  /** The file size and the amount uploaded, in bytes. */
   size = $state(0);
   sent = $state(0);
-  /** Keys that exist get the value of the file; for those in `except` the other holds. */
+  /** Whether existing keys are overwritten. The keys in `except` get the opposite treatment. */
   overwrite = $state(false);
   except = $state.raw<readonly Uint8Array[]>([]);
-  /** null: the content of the file tells. */
+  /** The format that the user chose, or null to detect it. */
   format = $state<ImportFormat | null>(null);
-  /** What the file was taken for when it was read last. */
+  /** The result of the last format detection. */
   found = $state.raw<ImportedFile | null>(null);
-  /** Is put before each key, as it is typed. */
+  /** The prefix added to every key, as typed. */
   prefix = $state('');
-  /** Leaves out what has faults; without it nothing of such a file is written. */
+  /** Whether invalid entries are skipped. Otherwise a file with errors cannot be imported. */
   skipFaults = $state(false);
-  /** '': main has no file yet. */
+  /** The ID of the upload in the main process, or empty before a file is opened. */
   #id = '';
-  /** Goes up when another file is chosen: what is under way for the last one is left. */
+  /** Incremented on each phase change and on dispose, to abandon an upload in progress. */
   #turn = 0;
 
-  /** Keys that are written by the choices that are made now; the check knows but of one for all. */
+  /** The number of existing keys that will be overwritten. The preview does not account for `except`. */
   readonly changes: number = $derived.by(() => {
     const others = this.except.length;
     return (this.check?.changes ?? 0) + (this.overwrite ? -others : others);
@@ -42,12 +42,12 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     return this.isInDoubt ? 0 : check.adds + this.changes;
   }
 
-  /** The file can be read in several ways, and nobody has chosen one. */
+  /** Whether the format is ambiguous and the user has not chosen one yet. */
   get isInDoubt(): boolean {
     return (this.found?.choices.length ?? 0) > 0;
   }
 
-  /** It is handed over, or read. */
+  /** Whether the file is being uploaded or parsed. */
   get isReading(): boolean {
     return this.phase === 'reading' || (this.phase === 'checking' && !this.check?.file);
   }
@@ -58,7 +58,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     return check?.read ?? (size === 0 ? 0 : sent / size);
   }
 
-  /** Hands a file over and checks it. */
+  /** Uploads a file to the main process and starts the preview. */
   async take(file: Blob & { name: string }): Promise<void> {
     this.begin('reading');
     const turn = this.#turn;
@@ -87,19 +87,19 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     }
   }
 
-  /** Whether a key that exists gets the value of the file. */
+  /** Returns whether an existing key will get the value from the file. */
   takes(key: Uint8Array): boolean {
     return this.overwrite !== this.except.some((other) => equalBytes(other, key));
   }
 
-  /** Decides for one key that exists. */
+  /** Sets whether one existing key is overwritten. */
   choose(key: Uint8Array, takesFile: boolean): void {
     if (this.takes(key) === takesFile) return;
     const others = this.except.filter((other) => !equalBytes(other, key));
     this.except = takesFile === this.overwrite ? others : [...others, key];
   }
 
-  /** What the file would change, now or with another choice for all. */
+  /** Starts the preview again and resets the per-key choices. */
   override startCheck(): void {
     if (this.#id === '') return;
     this.except = [];

@@ -24,10 +24,10 @@ import type { TrashModel } from './trash-model.svelte.ts';
 interface Props {
   model: TrashModel;
   users: () => Promise<UserTable>;
-  /** Where it begins: the prefix of the list. */
+  /** The initial prefix, taken from the key list. */
   prefix: string;
   reach: Reach;
-  /** Why nothing can be written now; null: it can. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onclose: () => void;
 }
@@ -38,7 +38,7 @@ const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysTrashMessages);
 
 const SHOWN_CHARS = 20_000;
-// svelte-ignore state_referenced_locally (a beginning)
+// svelte-ignore state_referenced_locally (initial value only)
 let below = $state(prefix);
 
 const { last } = $derived(model);
@@ -53,7 +53,7 @@ onMount(() => {
   root?.focus();
   void model.read(typedBytes(below));
 });
-// The list comes later, and a key that was restored takes its button away, and with it the focus.
+// Focus the list when it loads, and again when a restore removes the focused button.
 $effect(() => {
   void model.chosen;
   if (document.activeElement === root || isFocusLost()) list?.focus();
@@ -76,7 +76,7 @@ async function restore(): Promise<void> {
 }
 </script>
 
-<!-- svelte-ignore a11y_no_noninteractive_element_interactions (its keys are those of its list) -->
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions (the nested list handles the keyboard) -->
 <div bind:this={root} class="split beside" role="group" tabindex="-1" aria-label={w('open')} data-testid="trash-view">
   <div class="side">
     <form class="bar" onsubmit={read}>

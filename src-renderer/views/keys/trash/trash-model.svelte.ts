@@ -8,7 +8,7 @@ export type Last =
   | { kind: 'ready'; detail: KeyDetail }
   | { kind: 'failed'; error: unknown };
 
-/** Keys that were deleted: what they last held, and the way back. */
+/** Lists deleted keys, shows their last values and restores them. */
 export class TrashModel {
   found = $state.raw<KeyTrash | null>(null);
   error = $state.raw<unknown>(null);
@@ -28,7 +28,7 @@ export class TrashModel {
     this.#clusterId = clusterId;
   }
 
-  /** Reads anew, below a prefix; what was chosen stays chosen if it is still there. */
+  /** Loads the deleted keys under a prefix. */
   async read(prefix: Uint8Array): Promise<void> {
     this.#abort.abort();
     this.#abort = new AbortController();
@@ -52,7 +52,7 @@ export class TrashModel {
     this.isReading = false;
   }
 
-  /** Shows what a key held right before it was deleted. */
+  /** Selects a key and loads its value from just before the deletion. */
   async choose(one: DeletedKey): Promise<void> {
     this.#valueAbort.abort();
     this.#valueAbort = new AbortController();
@@ -74,7 +74,7 @@ export class TrashModel {
     }
   }
 
-  /** True if it is back; never over a key that somebody else made meanwhile. */
+  /** Restores the selected key and returns whether that succeeded. It never overwrites a key that exists again. */
   async restore(): Promise<boolean> {
     const { chosen, last } = this;
     if (chosen === null || last.kind !== 'ready' || this.isRestoring) return false;

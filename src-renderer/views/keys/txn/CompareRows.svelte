@@ -8,7 +8,7 @@ import type { Operator, Target, TxnDraft } from './txn-draft.svelte.ts';
 
 interface Props {
   draft: TxnDraft;
-  /** What is wrong is said once somebody tried to run it. */
+  /** Whether the user has tried to run the transaction. The empty-key error is hidden until then. */
   tried: boolean;
 }
 

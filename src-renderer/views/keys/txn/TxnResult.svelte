@@ -15,7 +15,7 @@ const { run }: { run: TxnRun } = $props();
 const w = useMessages(keysTxnMessages);
 
 const VALUE_CHARS = 400;
-/** After these nobody knows whether the cluster has done it. */
+/** After these errors it is unknown whether the transaction was applied. */
 const UNCERTAIN = ['Unavailable', 'Timeout', 'Internal'];
 
 const isUncertain = $derived(run.error !== null && UNCERTAIN.includes(asCallError(run.error).code));

@@ -23,19 +23,19 @@ interface Props {
   recent: RecentTxns;
   draft: TxnDraft;
   reach: Reach;
-  /** Why nothing can be written now; null: it can. */
+  /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onclose: () => void;
 }
 
 const { client, clusterId, recent, draft, reach, refusal, onclose }: Props = $props();
 const w = useMessages(keysTxnMessages);
-// svelte-ignore state_referenced_locally (both live as long as the view)
+// svelte-ignore state_referenced_locally (these props never change)
 const run = new TxnRun(client, clusterId, recent);
 let tried = $state(false);
 let form: HTMLFormElement | undefined = $state();
 
-/** A longer one makes a command that nobody would paste. */
+/** Above this length the equivalent command is too long to paste, so it is hidden. */
 const MAX_CODE_CHARS = 4_000;
 const command = $derived.by(() => {
   const { transaction } = draft;
@@ -53,7 +53,7 @@ const kinds: readonly { kind: Kind; word: 'addPut' | 'addGet' | 'addDelete' }[] 
 onMount(() => (form?.querySelector('input') ?? form?.querySelector('button'))?.focus());
 onDestroy(() => run.dispose());
 
-/** The new row is the last of its section, and is filled in next. */
+/** Adds a row at the end of the button's section and focuses it. */
 function add({ currentTarget: button }: MouseEvent, make: () => void): void {
   const section = button instanceof Element ? button.closest('section') : null;
   make();
@@ -75,7 +75,7 @@ function onkeydown(event: KeyboardEvent): void {
 }
 </script>
 
-<!-- svelte-ignore a11y_no_noninteractive_element_interactions (its keys are those of its fields) -->
+<!-- svelte-ignore a11y_no_noninteractive_element_interactions (key events bubble up from the fields) -->
 <div class="split beside" role="group" aria-label={w('title')} {onkeydown} data-testid="txn-view">
   <form bind:this={form} onsubmit={submit}>
     <div class="rows">
@@ -197,7 +197,7 @@ function onkeydown(event: KeyboardEvent): void {
     min-height: 0;
     overflow: auto;
   }
-  /* In a narrow window what was decided, and the revision, take a line each. */
+  /* In a narrow window the outcome and the revision wrap onto separate lines. */
   .side :global(.section-head) {
     flex-wrap: wrap;
   }

@@ -6,7 +6,7 @@ export type Operator = Comparison['operator'];
 export type Kind = KeyOperation['kind'];
 export type Branch = 'success' | 'failure';
 
-/** A comparison as it is typed. */
+/** A comparison as typed in the form. */
 export interface CompareRow {
   id: number;
   target: Target;
@@ -15,20 +15,20 @@ export interface CompareRow {
   value: string;
 }
 
-/** An operation as it is typed. */
+/** An operation as typed in the form. */
 export interface OpRow {
   id: number;
   kind: Kind;
   key: string;
-  /** Of get and delete: all keys that start with it. */
+  /** For get and delete: whether `key` is a prefix. */
   isPrefix: boolean;
-  /** Of put. */
+  /** For put only. */
   value: string;
-  /** Of put: an id in hex; '' is none. */
+  /** For put only: the lease ID in hex, or empty for no lease. */
   lease: string;
 }
 
-/** Why a row cannot be run as it stands. */
+/** The validation errors of a row. */
 export type RowProblem = 'noKey' | 'notNumber' | 'notHex';
 
 export interface TxnText {
@@ -37,7 +37,7 @@ export interface TxnText {
   failure: Omit<OpRow, 'id'>[];
 }
 
-/** What a transaction is typed as; `transaction` is what it means. */
+/** The transaction form. `transaction` is its parsed value. */
 export class TxnDraft {
   compare = $state<CompareRow[]>([]);
   success = $state<OpRow[]>([]);
@@ -55,7 +55,7 @@ export class TxnDraft {
     this.compare.length + this.success.length + this.failure.length === 0,
   );
 
-  /** Null while a row cannot be read, or there is none. */
+  /** Null if the form is empty or any row is invalid. */
   readonly transaction = $derived.by((): Transaction | null => {
     if (this.isEmpty || this.problems.size > 0) return null;
     return {

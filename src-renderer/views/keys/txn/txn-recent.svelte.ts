@@ -2,7 +2,7 @@ import type { TextStore } from '../detail/viewer-memory.ts';
 import type { TxnText } from './txn-draft.svelte.ts';
 
 export const MAX_RECENT = 20;
-/** A transaction of more text is not kept: the page's store holds a few megabytes in all. */
+/** Larger transactions are not stored, because localStorage holds only a few megabytes in total. */
 const MAX_CHARS = 32 * 1024;
 
 export interface RecentTxn {
@@ -25,7 +25,7 @@ export class RecentTxns {
       const stored: unknown = JSON.parse(store?.getItem(this.#name) ?? '[]');
       if (Array.isArray(stored)) this.list = stored.filter(isRecent).slice(0, MAX_RECENT);
     } catch {
-      // Broken by someone else: it starts anew.
+      // The stored entry is malformed, so start with an empty list.
     }
   }
 
@@ -37,7 +37,7 @@ export class RecentTxns {
     try {
       this.#store?.setItem(this.#name, JSON.stringify(this.list));
     } catch {
-      // A full or forbidden store: they hold until the page is left.
+      // Storage is full or unavailable, so the list is kept in memory only.
     }
   }
 }

@@ -4,14 +4,14 @@ import type { KeyOperation } from '../../../lib/code/actions.ts';
 import type { TxnDraft } from './txn-draft.svelte.ts';
 import type { RecentTxns } from './txn-recent.svelte.ts';
 
-/** What a transaction did, beside the operations that were run. */
+/** The outcome of a transaction, with the operations of the branch that ran. */
 export interface TxnDone {
   outcome: TxnOutcome;
   operations: readonly KeyOperation[];
   tookMs: number;
 }
 
-/** Runs what the draft means, one at a time. */
+/** Runs the drafted transaction, one request at a time. */
 export class TxnRun {
   done = $state.raw<TxnDone | null>(null);
   error = $state.raw<unknown>(null);

@@ -23,7 +23,7 @@ interface Props {
   id: string;
   item: LeaseItem | null;
   reach: Reach;
-  /** Why nothing can be written now; empty: it can. */
+  /** The reason that writes are disabled, or empty. */
   refusal: string;
   onrevoke: () => void;
   onclose: () => void;

@@ -132,7 +132,7 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
       grid-template-columns: 14px minmax(0, 1.8fr) minmax(130px, 1fr) 76px 124px;
     }
   }
-  /* Beside an open lease, which tells its id and how long it was granted for. */
+  /* Hide columns next to the open drawer, which shows the lease's ID and granted TTL. */
   @container leases (max-width: 600px) {
     :global(.lease-columns) {
       grid-template-columns: 14px minmax(0, 1fr) 124px;

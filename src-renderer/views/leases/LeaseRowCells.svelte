@@ -12,7 +12,7 @@ import { leasesMessages } from './messages.ts';
 
 interface Props {
   item: LeaseItem;
-  /** The key by which the search has found it. */
+  /** The attached key that matched the search. */
   found: Uint8Array | undefined;
   leftMs: number;
   marked: boolean;
@@ -27,14 +27,14 @@ const language = $derived(app.i18n.language);
 const isGone = $derived(item.goneAtMs !== null);
 const isKnown = $derived(item.isRead && !item.isStale);
 const isExpiring = $derived(leftMs < EXPIRING_MS && !item.isStale);
-/** Stands where something was not read yet. */
+/** The placeholder for values that have not loaded. */
 const UNKNOWN = '…';
 const left = $derived.by(() => {
   if (isGone) return w('expired');
   return isKnown ? formatTtl(wholeSeconds(leftMs), language) : UNKNOWN;
 });
 const ttl = $derived.by(() => {
-  // The TTL of a lease that ended can no longer be read.
+  // The TTL of an expired lease cannot be read.
   if (isGone) return '';
   return item.isRead ? formatTtl(item.row.grantedTtl, language) : UNKNOWN;
 });

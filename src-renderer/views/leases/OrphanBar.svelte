@@ -9,7 +9,7 @@ import type { OrphanSearch } from './orphan-search.svelte.ts';
 
 interface Props {
   search: OrphanSearch;
-  /** Leases whose keys were not read. */
+  /** The number of leases whose keys have not been read. */
   unknown: number;
   disabled: boolean;
 }
@@ -18,7 +18,7 @@ const { search, unknown, disabled }: Props = $props();
 const w = useMessages(leasesMessages);
 
 const progress = $derived(search.progress);
-/** Of the keys, while these are looked at, and then of the leases. */
+/** The progress of the key scan while it runs, and then of the lease check. */
 const share = $derived.by(() => {
   if (progress === null) return 0;
   const [done, all] = progress.keys

@@ -25,7 +25,7 @@ interface Props {
 const { plan, reach, ondone, onclose }: Props = $props();
 const w = useMessages(leasesMessages);
 
-/** Commands that are written out; a longer list is a script of its own. */
+/** The maximum number of equivalent commands shown. */
 const MAX_COMMANDS = 20;
 
 const n = $derived(plan.ids.length);

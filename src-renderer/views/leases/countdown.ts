@@ -1,19 +1,18 @@
-/** Below this a lease is about to expire: its meter turns red. */
+/** Below this remaining time a lease counts as expiring, and its meter turns red. */
 export const EXPIRING_MS = 5_000;
 /**
- * A reading of one that is about to expire counts for so long. They are read every second, unless they are too many:
- * then they may have been renewed since.
+ * How long a reading of an expiring lease is trusted. Expiring leases are polled every second unless there are too
+ * many, in which case they may have been renewed since the last poll.
  */
 export const RECENT_MS = 3_000;
-/** A lease that had more than this left may well have been renewed meanwhile. */
+/** A lease that had more time left at its last reading may have been renewed since. */
 export const NEAR_END_MS = EXPIRING_MS + 1_500;
-/** Servers tell whole seconds, so a reading is right to within one second either way. */
+/** Servers report whole seconds, so a reading is accurate to one second. */
 const READING_ERROR_MS = 1_000;
 
 /**
- * When a lease ends, on this machine's clock. Readings come once a second and in whole seconds;
- * following each of them would make the countdown stutter, so an estimate that a reading does not
- * contradict is kept.
+ * Returns the expiry time of a lease on the local clock. Readings are in whole seconds and following each one would
+ * make the countdown stutter, so the previous estimate is kept unless a reading contradicts it.
  */
 export function estimateEnd(
   previousEndMs: number | null,
@@ -25,18 +24,18 @@ export function estimateEnd(
   return Math.abs(previousEndMs - readEndMs) <= READING_ERROR_MS ? previousEndMs : readEndMs;
 }
 
-/** Time left, never negative. */
+/** Returns the remaining time, which is never negative. */
 export function remainingMs(endMs: number, nowMs: number): number {
   return Math.max(0, endMs - nowMs);
 }
 
-/** Share of the granted TTL that is left, 0 to 1. */
+/** Returns the remaining fraction of the granted TTL, from 0 to 1. */
 export function remainingShare(leftMs: number, grantedTtlSeconds: number): number {
   if (grantedTtlSeconds <= 0) return 0;
   return Math.min(1, Math.max(0, leftMs / (grantedTtlSeconds * 1_000)));
 }
 
-/** Seconds as people count down: 4.2 s left reads 5 until it is under 4. */
+/** Rounds up to whole seconds, as a countdown does: 4.2 s is shown as 5. */
 export function wholeSeconds(leftMs: number): number {
   return Math.ceil(leftMs / 1_000);
 }

@@ -1,6 +1,6 @@
 import { parseWhole } from '../../lib/whole-number.ts';
 
-/** The contract's bounds for a TTL, in seconds. */
+/** The largest TTL that the contract accepts. */
 export const MAX_TTL_SECONDS = 9_000_000_000;
 
 export type TtlProblem = 'empty' | 'notWhole' | 'range';
@@ -23,7 +23,7 @@ export class GrantForm {
     if (text === '') return null;
     if (!/^[0-9a-f]{1,16}$/.test(text)) return 'notHex';
     if (/^0+$/.test(text)) return 'zero';
-    // Lease ids are signed 64-bit integers, and etcd's own tools take positive ones only.
+    // Lease IDs are signed 64-bit integers, and etcd's tools accept only positive ones.
     return text.padStart(16, '0') > '7fffffffffffffff' ? 'tooLarge' : null;
   });
 
@@ -33,7 +33,7 @@ export class GrantForm {
     return parseWhole(this.ttl);
   }
 
-  /** Lower case, without 0x; empty lets the cluster choose. */
+  /** The ID in lower case without 0x. If it is empty, the cluster chooses one. */
   get idHex(): string {
     return this.id.trim().toLowerCase().replace(/^0x/, '');
   }

@@ -31,7 +31,7 @@ const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
 const { table, lookup } = model;
 
-/** The countdown moves on this often: smooth enough for a meter of a hundred pixels. */
+/** The countdown interval, which is smooth enough for a meter 100 pixels wide. */
 const TICK_MS = 200;
 
 let granting = $state(false);
@@ -42,7 +42,7 @@ let list: LeaseList | undefined = $state();
 const isStopped = $derived(cluster.health === 'stopped');
 const hasNoQuorum = $derived(cluster.health === 'noQuorum');
 const hasNoDatabase = $derived(cluster.health === 'noDatabase');
-/** Why none can be granted now; empty: it can. */
+/** The reason that granting is disabled, or empty. */
 const refusal = $derived.by(() => {
   if (isStopped) return w('stoppedNotice');
   if (hasNoDatabase) return app.i18n.t('cluster.noDatabase');
@@ -81,7 +81,7 @@ const sentence = $derived.by(() => {
 });
 
 $effect(() => {
-  // Opened anew when the order or the filter needs leases that are not on the screen.
+  // Reopen the stream when the sort order or the filter needs leases that are off screen.
   void table.read;
   untrack(() => model.follow());
 });
@@ -96,7 +96,7 @@ onMount(() => {
   };
 });
 
-// Another view may ask for a lease by its id, also while this one is shown.
+// Another view can link to a lease by ID, even while this view is mounted.
 $effect(() => {
   const { id } = params;
   if (id !== undefined) untrack(() => model.open(id));
@@ -107,7 +107,7 @@ afterLastRow(
   () => search?.focus(),
 );
 
-// A dialog that is taken out of the page does not give the focus back by itself.
+// The browser does not restore the focus when an open dialog is removed from the DOM.
 const hasDialog = $derived(granting || revoking !== null);
 $effect.pre(() => {
   if (!hasDialog) return;
@@ -121,7 +121,6 @@ $effect.pre(() => {
   };
 });
 
-// Shortcuts and palette actions live as long as the view.
 $effect(() =>
   registerAll(app.shortcuts, [
     {
@@ -292,7 +291,7 @@ function keysText(count: number): string {
     grant={(ttl, id) => model.grant(ttl, id)}
     ondone={(id, ttl) => {
       granting = false;
-      // Its id is what one wants of it, and it is there to be copied.
+      // Open the new lease, so that the user can copy its ID.
       model.open(id);
       app.toasts.done(w('granted1', { id, ttl: formatTtl(ttl, app.i18n.language) }));
     }}

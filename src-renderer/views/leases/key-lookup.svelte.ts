@@ -1,16 +1,16 @@
 import type { ContractClient } from '../../api/client.ts';
 import { typedBytes } from '../../lib/bytes.ts';
 
-/** Keys that one search looks at. */
+/** The maximum number of keys read per search. */
 export const MAX_LOOKED_UP = 5_000;
-/** Typing has paused. */
+/** The debounce delay before a search. */
 const DELAY_MS = 150;
 
-/** Finds the leases of keys that begin with a text: the table knows only the first key of each. */
+/** Finds the leases of the keys with a given prefix, because the table knows only the first key of each lease. */
 export class KeyLookup {
-  /** Each lease with the first of its keys that begins so. */
+  /** The first matching key of each lease, by lease ID. */
   found = $state.raw<ReadonlyMap<string, Uint8Array>>(new Map());
-  /** More keys begin so than were looked at. */
+  /** Whether more than `MAX_LOOKED_UP` keys have the prefix. */
   isCut = $state(false);
   isLooking = $state(false);
   readonly #client: Pick<ContractClient, 'call'>;
@@ -21,7 +21,7 @@ export class KeyLookup {
     this.#clusterId = clusterId;
   }
 
-  /** Returns how to give it up. */
+  /** Starts a debounced search and returns a function that cancels it. */
   look(text: string): () => void {
     const abort = new AbortController();
     this.found = new Map();
@@ -36,7 +36,7 @@ export class KeyLookup {
 
   async #read(text: string, signal: AbortSignal): Promise<void> {
     const input = { prefix: typedBytes(text), limit: MAX_LOOKED_UP, mayCountLater: true };
-    // Who may not read these keys still finds leases by what the table has.
+    // A user without permission to read these keys can still search the data in the table.
     const page = await this.#client
       .call('keys.list', { clusterId: this.#clusterId, ...input }, { signal })
       .catch(() => null);

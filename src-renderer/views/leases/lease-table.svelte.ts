@@ -6,55 +6,55 @@ import { EXPIRING_MS, estimateEnd, NEAR_END_MS, RECENT_MS, remainingMs } from '.
 export type SortColumn = 'ttl' | 'granted' | 'id' | 'keys';
 export type Filter = 'all' | 'expiring' | 'noKeys';
 
-/** A lease that ended stays this long, faded, so that one sees which it was. */
+/** How long an expired lease stays in the list, faded, so that the user can see which one it was. */
 export const FADE_MS = 1_500;
 const FINE_MS = 60_000;
-/** Leases that one call can revoke: the contract's limit. */
+/** The maximum number of selected leases, which is the limit of one revoke call. */
 export const MAX_MARKED = 1_000;
 
 export interface LeaseItem {
   row: LeaseRow;
-  /** False: only its id is known yet. */
+  /** False while only the ID is known. */
   isRead: boolean;
-  /** When it expires, on this machine's clock; infinite while that is not known. */
+  /** The expiry time on the local clock, or infinity if it is unknown. */
   endMs: number;
   readAtMs: number;
-  /** It would be about to expire if nobody had renewed it since it was read. */
+  /** Whether an old reading says that the lease is expiring, although it may have been renewed since. */
   isStale: boolean;
-  /** When it was seen to be gone; null while it lives. */
+  /** When the lease was found to be gone, or null while it exists. */
   goneAtMs: number | null;
 }
 
 /**
- * The leases of a cluster as a table: sorted, searched, marked, and counting down between two
- * readings. An item is replaced when it changes, never changed.
+ * The leases of a cluster as a table with sorting, search, selection and a countdown between readings. Items are
+ * immutable: a change replaces the item.
  */
 export class LeaseTable {
   items = $state.raw<readonly LeaseItem[]>([]);
-  /** Leases in the cluster; more than `items` if the list was cut. */
+  /** The number of leases in the cluster. It exceeds the length of `items` if the list was truncated. */
   total = $state(0);
   loaded = $state(false);
   nowMs = $state(0);
   query = $state('');
   filter = $state<Filter>('all');
-  /** By time, unless that would have thousands of leases read first. */
+  /** The default is remaining time, or ID if sorting by time would require reading thousands of leases. */
   readonly sort = $derived.by(() => this.#chosenSort ?? (this.#areMany ? 'id' : 'ttl'));
   descending = $state(false);
   marked = $state.raw<ReadonlySet<string>>(new Set());
   openId = $state<string | null>(null);
 
-  /** Leases that have a key which begins with the query, first or not. */
+  /** The leases that have any key starting with the query. */
   readonly #found: () => ReadonlyMap<string, unknown>;
   #chosenSort = $state<SortColumn | null>(null);
   #areMany = $state(false);
-  /** Of many leases only those on the screen are read, until the order or the filter needs the others. */
+  /** In a large cluster only the visible leases are read, until the sort order or the filter needs all of them. */
   readonly read = $derived.by((): 'all' | 'seen' =>
     this.#areMany && (this.sort !== 'id' || this.filter !== 'all') ? 'all' : 'seen',
   );
-  /** Nothing can be said of all of them. */
+  /** Whether only the visible leases are read, so that totals are unknown. */
   readonly isPart = $derived(this.#areMany && this.read === 'seen');
 
-  /** Leases that a search by a part of the first key has left out, since theirs were not read. */
+  /** The number of leases that a substring search on the first key misses, because their keys have not been read. */
   readonly unsearchedCount = $derived.by(() =>
     /^(0x)?[0-9a-f]*$/i.test(this.query.trim()) ? 0 : this.livingCount - this.keysReadCount,
   );
@@ -62,11 +62,11 @@ export class LeaseTable {
   readonly #counts = $derived(countAll(this.items));
   readonly keyCount = $derived(this.#counts.keys);
   readonly noKeysCount = $derived(this.#counts.noKeys);
-  /** Leases that live, and among them those of which more, and their keys, were read. */
+  /** The number of live leases, of those whose TTL has been read, and of those whose keys have been read. */
   readonly livingCount = $derived(this.#counts.living);
   readonly readCount = $derived(this.#counts.read);
   readonly keysReadCount = $derived(this.#counts.keysRead);
-  /** Those of which it is known. Of the stale ones it is not: they may have been renewed. */
+  /** Counts expiring leases. Stale leases are counted separately because they may have been renewed. */
   readonly #ending = $derived(this.#countEnding());
   readonly expiringCount = $derived(this.#ending.expiring);
   readonly staleCount = $derived(this.#ending.stale);
@@ -77,11 +77,11 @@ export class LeaseTable {
   );
 
   readonly #byId = new Map<string, LeaseItem>();
-  /** Those that fade. */
+  /** The IDs of the leases that are fading out. */
   readonly #gone = new Set<string>();
-  /** As they were sorted last, and by what. */
+  /** The last sort result and its sort key. */
   #sorted: { by: string; items: readonly LeaseItem[] } = { by: '', items: [] };
-  /** Items that are no longer, and the ids of those that are new, since then. */
+  /** The items replaced or removed since the last sort, and the IDs added or updated. */
   readonly #stale = new Set<LeaseItem>();
   readonly #fresh = new Set<string>();
 
@@ -89,12 +89,12 @@ export class LeaseTable {
     this.#found = found;
   }
 
-  /** Takes what changed: rows keep their countdown, those that are missing fade. */
+  /** Applies a change. Existing rows keep their countdown, and removed rows fade out. */
   take(change: LeaseChange, nowMs: number): void {
     this.takeAll([change], nowMs);
   }
 
-  /** Takes several changes at once, which is sorted and drawn once. */
+  /** Applies several changes with a single sort and render. */
   takeAll(changes: readonly LeaseChange[], nowMs: number): void {
     let differs = !this.loaded;
     for (const change of changes) differs = this.#take(change, nowMs) || differs;
@@ -105,7 +105,7 @@ export class LeaseTable {
     if (differs) this.#publish();
   }
 
-  /** Moves the countdown on. */
+  /** Advances the countdown. */
   tick(nowMs: number): void {
     this.nowMs = nowMs;
     const hasFaded = this.#dropFaded(nowMs);
@@ -116,7 +116,10 @@ export class LeaseTable {
     return this.#byId.get(id)?.row.keyCount ?? null;
   }
 
-  /** Above a minute in whole seconds: rows are drawn anew only when they show something else. */
+  /**
+   * Returns the remaining time. Above a minute it is rounded to seconds, so that rows re-render only when their text
+   * changes.
+   */
   leftMs(item: LeaseItem): number {
     if (item.goneAtMs !== null) return 0;
     const leftMs = remainingMs(item.endMs, this.nowMs);
@@ -128,7 +131,7 @@ export class LeaseTable {
     this.#chosenSort = column;
   }
 
-  /** Marks or unmarks one; false if there are as many as one call can revoke. */
+  /** Toggles the selection of a lease. Returns false at the selection limit. */
   toggle(id: string): boolean {
     const marked = new Set(this.marked);
     if (!marked.delete(id)) {
@@ -139,7 +142,7 @@ export class LeaseTable {
     return true;
   }
 
-  /** Marks every row that is shown, up to the limit; unmarks all if they all were. */
+  /** Selects every listed row up to the limit, or clears the selection if they are all selected. */
   toggleAll(): void {
     const ids = this.visible.filter((item) => item.goneAtMs === null).map((item) => item.row.id);
     const all = ids.slice(0, MAX_MARKED);
@@ -151,11 +154,11 @@ export class LeaseTable {
   }
 
   #find(id: string | null): LeaseItem | null {
-    // Read so that who asks is told when the items change.
+    // Reading `items` makes the caller reactive, because `#byId` is not.
     return this.items.length === 0 || id === null ? null : (this.#byId.get(id) ?? null);
   }
 
-  /** Whether any item has become stale. It is asked often, of ten thousand. */
+  /** Marks items as stale and returns whether any changed. This runs on every tick, for up to 10,000 items. */
   #age(nowMs: number): boolean {
     let hasAged = false;
     for (const item of this.items) {
@@ -183,7 +186,7 @@ export class LeaseTable {
     return ending;
   }
 
-  /** Whether anything is different now. */
+  /** Applies one change and returns whether any item changed. */
   #take(change: LeaseChange, nowMs: number): boolean {
     let differs = false;
     if (change.reset) this.#areMany = change.total > MANY_LEASES;
@@ -194,7 +197,7 @@ export class LeaseTable {
       for (const item of this.#byId.values()) {
         if (ids.has(item.row.id)) continue;
         differs = true;
-        // It may also be missing because the list is cut.
+        // The lease may be missing only because the list is truncated.
         const mayLive = item.goneAtMs === null && remainingMs(item.endMs, nowMs) > FADE_MS;
         if (isCut && mayLive) this.#delete(item.row.id);
         else this.#fade(item, nowMs);
@@ -234,7 +237,7 @@ export class LeaseTable {
     const { id } = item.row;
     if (item.goneAtMs !== null) return;
     this.#gone.add(id);
-    // It keeps its place in the list while it fades.
+    // Keep the row's sort position while it fades.
     const endMs = item.isRead ? item.endMs : nowMs;
     this.#set({ ...item, isRead: true, endMs, goneAtMs: nowMs });
   }
@@ -256,7 +259,7 @@ export class LeaseTable {
     this.#dropLost();
   }
 
-  /** A mark on a lease that is gone would be counted and then fail. */
+  /** Deselects leases that are gone, because they would be counted and then fail to revoke. */
   #dropLost(): void {
     if (this.marked.size === 0) return;
     const marked = [...this.marked].filter((id) => this.#byId.get(id)?.goneAtMs === null);
@@ -279,7 +282,7 @@ export class LeaseTable {
     });
   }
 
-  /** All items in order. What changed is sorted and merged into the rest, which is in order. */
+  /** Returns all items in order. Only changed items are sorted, and then merged into the previous result. */
   #sort(): readonly LeaseItem[] {
     const { items, sort, descending } = this;
     const sign = descending ? -1 : 1;
@@ -352,7 +355,7 @@ function countAll(items: readonly LeaseItem[]) {
   return counts;
 }
 
-/** Ids are hex without leading zeros: the longer one is the larger. */
+/** IDs are hex without leading zeros, so a longer ID is larger. */
 function compareIds(a: string, b: string): number {
   return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
 }
@@ -361,7 +364,7 @@ function knownEnd({ endMs, isStale }: LeaseItem): number {
   return isStale ? Number.POSITIVE_INFINITY : endMs;
 }
 
-/** Those that are not read stay as the server listed them, below the others. */
+/** Unread leases sort last and keep the server's order. */
 function compareTies(a: LeaseItem, b: LeaseItem): number {
   if (a.isRead && b.isRead) return compareIds(a.row.id, b.row.id);
   return Number(b.isRead) - Number(a.isRead);
@@ -370,7 +373,7 @@ function compareTies(a: LeaseItem, b: LeaseItem): number {
 function compare(a: LeaseItem, b: LeaseItem, column: SortColumn): number {
   switch (column) {
     case 'ttl':
-      // Two that are not known would give NaN.
+      // Subtracting two infinite values would give NaN.
       return knownEnd(a) === knownEnd(b) ? 0 : knownEnd(a) - knownEnd(b);
     case 'granted':
       return a.row.grantedTtl - b.row.grantedTtl;

@@ -7,11 +7,10 @@ import { LeaseTable } from './lease-table.svelte.ts';
 import { OrphanSearch } from './orphan-search.svelte.ts';
 import { RevokePlan } from './revoke-plan.svelte.ts';
 
-/** Rows that are shown are read this often. */
+/** The polling interval for visible rows. */
 export const LOOK_EVERY_MS = 1_000;
-/** Rows are read only once scrolling has stopped for this long. */
+/** Polling starts only after scrolling has stopped for this long. */
 export const SETTLE_MS = 120;
-/** Leases that are renewed at the same time. */
 const CONCURRENT_RENEWALS = 16;
 
 export type KeysState =
@@ -19,18 +18,18 @@ export type KeysState =
   | { kind: 'ready'; keys: readonly Uint8Array[] }
   | { kind: 'failed'; error: unknown };
 
-/** The leases of one cluster: the table, its stream, and what can be done to a lease. */
+/** The leases of one cluster: the table, the stream that updates it, and the actions on leases. */
 export class LeasesModel {
   readonly table = new LeaseTable(() => this.lookup.found);
   readonly lookup: KeyLookup;
   readonly check: OrphanSearch;
-  /** When the newest reading arrived, Unix milliseconds on this machine's clock. */
+  /** When the latest update arrived, in Unix milliseconds on the local clock. */
   readAtMs = $state(0);
-  /** Why there are no new readings. */
+  /** The error that stopped the updates. */
   problem = $state.raw<unknown>(null);
-  /** Keys of the lease that is open. */
+  /** The keys attached to the open lease. */
   keys = $state.raw<KeysState>({ kind: 'loading' });
-  /** Ids on which an action is under way. */
+  /** The IDs of the leases with an action in progress. */
   busy = $state.raw<ReadonlySet<string>>(new Set());
 
   readonly #client: ContractClient;
@@ -41,7 +40,7 @@ export class LeasesModel {
   #shown = { from: 0, to: 0 };
   #disposed = false;
   #keysAbort: AbortController | null = null;
-  /** The lease and number of keys that `keys` was read for. */
+  /** The lease and key count that `keys` was read for. */
   #keysOf: { id: string; count: number } | null = null;
 
   constructor(client: ContractClient, clusterId: string, nowMs: () => number = Date.now) {
@@ -52,7 +51,7 @@ export class LeasesModel {
     this.check = new OrphanSearch(client, clusterId, nowMs);
   }
 
-  /** Follows the cluster until `dispose`; again after a failure, and when more of the leases is to be read. */
+  /** Streams updates until `dispose`. Call it again after an error, or when `table.read` changes. */
   follow(): void {
     const before = this.#stream;
     const input = { clusterId: this.#clusterId, read: this.table.read };
@@ -67,11 +66,11 @@ export class LeasesModel {
         this.problem = error ?? new Error('the stream ended');
       },
     });
-    // Closed last: main forgets what it has read when nobody follows.
+    // Close the old stream last, because the main process drops its cache when it has no subscribers.
     before?.close();
   }
 
-  /** These rows are drawn: they are read over and over, from now on. */
+  /** Sets the visible rows, which are polled from now on. */
   show(from: number, to: number): void {
     this.#shown = { from, to };
     clearTimeout(this.#lookTimer);
@@ -104,7 +103,7 @@ export class LeasesModel {
     });
   }
 
-  /** Renews once; the TTL in seconds. */
+  /** Renews a lease once and returns its TTL in seconds. */
   async renew(id: string): Promise<number> {
     return this.#while([id], async () => {
       const { ttl } = await this.#client.call('leases.renew', { clusterId: this.#clusterId, id });
@@ -112,7 +111,7 @@ export class LeasesModel {
     });
   }
 
-  /** Renews several once. Throws the first failure after all were tried. */
+  /** Renews several leases once. Tries all of them, then throws the first error. */
   async renewAll(ids: readonly string[]): Promise<void> {
     await this.#while(ids, async () => {
       const waiting = [...ids];
@@ -154,7 +153,7 @@ export class LeasesModel {
     this.#keysAbort?.abort();
   }
 
-  /** Has main read what is shown, and comes again. */
+  /** Asks the main process to read the visible leases, then schedules the next poll. */
   async #look(): Promise<void> {
     clearTimeout(this.#lookTimer);
     const shown = this.table.visible.slice(this.#shown.from, this.#shown.to);
@@ -166,7 +165,7 @@ export class LeasesModel {
         await this.#client.call('leases.look', { clusterId: this.#clusterId, ids });
       }
     } catch {
-      // The stream tells what is wrong with the cluster; the countdown goes on without readings.
+      // The stream reports cluster errors, and the countdown continues without new readings.
     }
     await whenSeen();
     if (this.#disposed) return;
@@ -183,7 +182,7 @@ export class LeasesModel {
     }
   }
 
-  /** A reading with another number of keys: the list in the drawer is out of date. */
+  /** Reloads the keys in the drawer if the lease's key count has changed. */
   #refreshKeys(): void {
     const item = this.table.open;
     if (item === null || item.goneAtMs !== null || this.#keysOf === null) return;

@@ -1,11 +1,11 @@
 import type { OrphanCheck } from '../../../src-main/contract/leases/leases.ts';
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 
-/** The check of all leases for keys: how far it is, and what it found. */
+/** Checks all leases to find those without keys. */
 export class OrphanSearch {
   progress = $state.raw<OrphanCheck | null>(null);
   running = $state(false);
-  /** When it was through last, Unix milliseconds; null: it never was. */
+  /** When the last check completed, in Unix milliseconds, or null if none has. */
   doneAtMs = $state<number | null>(null);
   problem = $state.raw<unknown>(null);
 
@@ -42,7 +42,7 @@ export class OrphanSearch {
     );
   }
 
-  /** What was read by now stays. */
+  /** Stops the check and keeps the results so far. */
   stop(): void {
     this.#stream?.close();
     this.#stream = null;

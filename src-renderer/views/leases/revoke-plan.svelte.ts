@@ -1,12 +1,11 @@
 import { asCallError } from '../../api/client.ts';
 
-/** Keys named in the dialog; the rest is a number. */
+/** The number of keys listed in the dialog. The rest are only counted. */
 export const SAMPLE_KEYS = 8;
-/** Leases that are asked for their keys at the same time. */
 const CONCURRENT_READS = 8;
 
 export interface RevokePort {
-  /** Keys on a lease; throws NotFound if it is gone. */
+  /** Returns the keys attached to a lease. Throws NotFound if the lease is gone. */
   keys(id: string): Promise<{ keys: Uint8Array[] }>;
   revoke(ids: string[]): Promise<{ revoked: number }>;
 }
@@ -18,17 +17,17 @@ export interface DoomedKey {
   lease: string;
 }
 
-/** What revoking leases would delete, read just before it is decided. */
+/** Previews the keys that revoking leases would delete, then revokes the leases. */
 export class RevokePlan {
-  /** Leases that are to be revoked; those found to be gone are left out. */
+  /** The leases to revoke, excluding those that are already gone. */
   ids = $state.raw<readonly string[]>([]);
   phase = $state<RevokePhase>('checking');
   keyCount = $state(0);
   sample = $state.raw<readonly DoomedKey[]>([]);
-  /** Leases that ended before they could be revoked. */
+  /** The number of leases that were gone before they could be revoked. */
   goneCount = $state(0);
   error = $state.raw<unknown>(null);
-  /** The failure came while revoking, not while checking. */
+  /** Whether a revoke request has failed, as opposed to the preview. */
   ranOnce = $state(false);
   readonly #port: RevokePort;
 
@@ -56,8 +55,8 @@ export class RevokePlan {
   }
 
   /**
-   * Revokes; false if that failed. Some may then be revoked already, so that a retry checks again
-   * first.
+   * Revokes the leases and returns whether that succeeded. A failure can leave some revoked, so call `check` before
+   * retrying.
    */
   async run(): Promise<boolean> {
     if (this.phase !== 'ready' || this.ids.length === 0) return false;
@@ -66,7 +65,7 @@ export class RevokePlan {
       await this.#port.revoke([...this.ids]);
       return true;
     } catch (error) {
-      // Between check and revoke a lease may run out: then it is as was wanted.
+      // A lease can expire between the preview and the revoke. That is not an error, so revoke the rest.
       if (asCallError(error).code === 'NotFound') return this.#runRest();
       this.ranOnce = true;
       this.error = error;

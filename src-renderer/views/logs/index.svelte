@@ -36,7 +36,7 @@ let search: HTMLInputElement | undefined = $state();
 let active = $state(-1);
 let open = $state.raw<LogLine | null>(null);
 
-/** Copying more than this freezes whatever it is pasted into. */
+/** Pasting more lines than this would freeze most editors. */
 const MAX_COPIED = 5_000;
 
 const nodes = $derived(overview?.nodes.map((node) => node.name) ?? []);
@@ -58,7 +58,7 @@ onMount(() => {
   return () => stream?.dispose();
 });
 
-// Another view may ask for one node's lines, also while this one is shown.
+// Another view can link to one node's logs, even while this view is mounted.
 $effect(() => {
   book.node = params.node ?? '';
 });
@@ -99,7 +99,7 @@ function follow(): void {
 }
 
 async function loadOlder(): Promise<void> {
-  // The list would go on to its end.
+  // Pause first, or the list would scroll to its end.
   book.pause(Date.now());
   const [first] = book.shown;
   await stream?.older().catch((error: unknown) => app.toasts.failed(errorText(error)));
@@ -110,7 +110,7 @@ async function loadOlder(): Promise<void> {
 function openLine(index: number): void {
   const line = book.shown[index];
   if (line === undefined) return;
-  // The list must not move while somebody reads.
+  // Pause, so that the list does not move while the user is reading.
   book.pause(Date.now());
   open = line;
 }
@@ -280,7 +280,7 @@ const nodeOptions = $derived([
 </div>
 
 <style>
-  /* Where it is narrow the choice of a node gives way. */
+  /* In a narrow window the node selector shrinks. */
   .search {
     flex: 1 1 150px;
     min-width: 0;

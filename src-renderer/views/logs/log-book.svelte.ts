@@ -1,27 +1,27 @@
 import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
 
-/** Lines kept; beyond that the oldest go. */
+/** The buffer size. The oldest lines are dropped beyond it. */
 export const MAX_LINES = 20_000;
-/** How many go at once, so that not every new line moves all others. */
+/** Lines are dropped in batches, so that each new line does not shift the entire array. */
 export const DROP_LINES = 2_000;
-/** Lines held back while paused. */
+/** The maximum number of lines buffered while paused. */
 export const MAX_HELD = 20_000;
 
 export type MinLevel = 'debug' | 'info' | 'warn' | 'error';
 const RANK: Readonly<Record<LogLine['level'], number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
-/** The first line that is known of a node. */
+/** The earliest loaded line of a node. */
 export interface Begin {
   node: string;
   seq: number;
   atMs: number;
-  /** Older ones cannot be read here. */
+  /** Whether no older lines can be loaded. */
   isEnd: boolean;
 }
 
-/** The lines of all nodes by time, filtered, and held back while someone reads. */
+/** The log lines of all nodes, merged by time and filtered. New lines are held back while paused. */
 export class LogBook {
-  /** '' is every node. */
+  /** The node filter, or empty for all nodes. */
   node = $state('');
   minLevel = $state<MinLevel>('debug');
   query = $state('');
@@ -34,14 +34,14 @@ export class LogBook {
   #lines: LogLine[] = [];
   #held: LogLine[] = [];
   #version = $state(0);
-  /** Where each line stands in time. */
+  /** The sort time of each line. */
   readonly #times = new WeakMap<LogLine, number>();
   readonly #lastTimes = new Map<string, number>();
   readonly #begins = new Map<string, Begin>();
 
   /**
-   * Where the list begins: where the last of the nodes does that have older lines. Before it their
-   * silence would be none. null: nothing older is there.
+   * The start of the list: the latest first line among the nodes that have older lines. Showing anything earlier would
+   * make that node look silent. Null if no node has older lines.
    */
   readonly begin: Begin | null = $derived.by(() => {
     void this.#version;
@@ -55,7 +55,7 @@ export class LogBook {
     const fromMs = this.begin?.atMs ?? 0;
     return this.#lines.filter((line) => this.#timeOf(line) >= fromMs);
   });
-  /** Lines from before that, read or not. */
+  /** The number of lines before the start of the list, loaded or not. */
   readonly older = $derived.by(() => {
     void this.#version;
     let count = this.node === '' ? this.#lines.length - this.#listed.length : 0;
@@ -72,7 +72,7 @@ export class LogBook {
     return this.#listed.length;
   }
 
-  /** There is room for older lines: those that are let go are the oldest. */
+  /** Whether the buffer has space for older lines, which would otherwise be dropped immediately. */
   get mayGrow(): boolean {
     void this.#version;
     return this.#lines.length < MAX_LINES - DROP_LINES;
@@ -113,7 +113,7 @@ export class LogBook {
     if (held.length > 0) this.#merge(held);
   }
 
-  /** Older lines of a node, which follow one another and end where it begins. */
+  /** Prepends consecutive lines that end just before the node's earliest loaded line. */
   takeOlder(node: string, lines: readonly LogLine[]): void {
     const begin = this.#begins.get(node);
     if (begin === undefined) return;
@@ -130,13 +130,13 @@ export class LogBook {
     this.#version++;
   }
 
-  /** Everything comes again, from the tail. */
+  /** Resets the buffer before the stream sends the tail again. */
   restart(): void {
     this.clear();
     this.#begins.clear();
   }
 
-  /** Only what is new from now on. */
+  /** Clears the list, so that only new lines are shown. */
   clear(): void {
     for (const begin of this.#begins.values()) this.#begins.set(begin.node, { ...begin, seq: 1 });
     this.#lines = [];
@@ -175,9 +175,8 @@ export class LogBook {
   }
 
   /**
-   * By time. Nodes are read one after another, so what arrives may belong before what is there;
-   * within a node the order of its own lines stays, because the sort is stable and times of one
-   * node never go back here.
+   * Merges lines by time. Nodes are read in sequence, so new lines can belong before existing ones. Each node's lines
+   * keep their order, because the sort is stable and `#place` makes their times monotonic.
    */
   #merge(lines: readonly LogLine[]): void {
     for (const line of lines) this.#place(line);
@@ -199,8 +198,8 @@ export class LogBook {
   }
 
   /**
-   * A line without a time, or from a clock that went back, stands where its node's last line
-   * stands.
+   * Assigns a sort time. A line without a timestamp, or with one that goes backwards, gets the time of the node's
+   * previous line.
    */
   #place(line: LogLine): void {
     const last = this.#lastTimes.get(line.node) ?? 0;
@@ -221,7 +220,7 @@ function searchText(line: LogLine): string {
   return `${line.node} ${line.message} ${fieldsText(line)}`.toLowerCase();
 }
 
-/** "key=value key=value", as the row shows it behind the message. */
+/** Returns the fields as "key=value key=value", as shown after the message. */
 export function fieldsText(line: LogLine): string {
   return Object.entries(line.fields)
     .filter(([key, value]) => key !== 'node' || value !== line.node)
@@ -233,7 +232,7 @@ export function fieldText(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** The line as one object of JSON, as a log file would have it. */
+/** Returns a line as one JSON object, like a line in a log file. */
 export function lineJson(line: LogLine): string {
   const { node, level, message, fields, atMs } = line;
   const time = atMs === null ? null : new Date(atMs).toISOString();

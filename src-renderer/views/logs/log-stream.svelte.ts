@@ -3,13 +3,13 @@ import { type ContractClient, errorText, type StreamHandle } from '../../api/cli
 import { follow } from '../../api/follow.ts';
 import type { LogBook } from './log-book.svelte.ts';
 
-/** The last lines of each node that are read when the view opens. */
+/** The number of lines read per node when the view opens. */
 const TAIL_LINES = 1_000;
 
-/** Older lines that are read at a time. */
+/** The number of older lines per request. */
 const OLDER_LINES = 2_000;
 
-/** Keeps the book filled; opens the stream again after it broke, from the tail. */
+/** Streams log lines into the buffer. After an error it reconnects and starts again from the tail. */
 export class LogStream {
   error = $state<string | null>(null);
   isReadingOlder = $state(false);
@@ -26,7 +26,7 @@ export class LogStream {
     const input = { clusterId, tail: TAIL_LINES };
     this.#stream = follow(client, 'logs.follow', input, {
       onItems: (items) => {
-        // The tail has again what was there before.
+        // A new stream repeats the tail, so drop the lines already received.
         if (isFirst) book.restart();
         isFirst = false;
         this.error = null;
@@ -39,7 +39,7 @@ export class LogStream {
     });
   }
 
-  /** More of the node whose lines begin last. */
+  /** Loads older lines for the node that limits the start of the list. */
   async older(): Promise<void> {
     const begin = this.#book.begin;
     if (begin === null || this.isReadingOlder) return;

@@ -17,7 +17,7 @@ import { databaseMessages } from './messages.ts';
 interface Props {
   view: DatabaseView;
   model: DatabaseModel;
-  /** The app runs the nodes. */
+  /** Whether Raftdeck runs the nodes, and so can add and remove them. */
   isLocal: boolean;
   isStopped: boolean;
 }

@@ -9,7 +9,7 @@ import { databaseMessages } from './messages.ts';
 
 interface Props {
   samples: readonly DatabaseSample[];
-  /** null: all of them together. */
+  /** The node to plot, or null for the total of all nodes. */
   node: string | null;
 }
 

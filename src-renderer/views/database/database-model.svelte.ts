@@ -6,19 +6,19 @@ import type {
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { followNewest } from '../../api/follow.ts';
 
-/** As many as the app remembers. */
+/** Matches the number of samples that the main process keeps. */
 const MAX_SAMPLES = 600;
 
-/** What the nodes of one cluster do with their database, now and lately. */
+/** Current and recent activity of a cluster whose nodes store their keys in a database. */
 export class DatabaseModel {
   view = $state.raw<DatabaseView | null>(null);
   samples = $state.raw<readonly DatabaseSample[]>([]);
-  /** Why there are no new readings. */
+  /** The error that stopped the updates. */
   problem = $state.raw<unknown>(null);
-  /** A node that is to be removed once that was confirmed. */
+  /** The node whose removal is waiting for confirmation. */
   asked = $state.raw<DatabaseNodeView | null>(null);
   busy = $state<'add' | 'remove' | null>(null);
-  /** Why a node was not added or removed. */
+  /** The error from the last attempt to add or remove a node. */
   refusal = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -44,7 +44,7 @@ export class DatabaseModel {
     });
   }
 
-  /** Of a local cluster: the app starts another one. */
+  /** Starts another node. Only local clusters support this. */
   addNode(): Promise<void> {
     return this.#change('add', () =>
       this.#client.call('members.add', { clusterId: this.#clusterId }),
@@ -77,17 +77,17 @@ export class DatabaseModel {
     }
   }
 
-  /** Reads what is new. */
+  /** Appends the samples taken since the last read. */
   async #readSamples(): Promise<void> {
     const afterMs = this.samples.at(-1)?.atMs ?? 0;
     const input = { clusterId: this.#clusterId, afterMs };
     try {
       const newer = await this.#client.call('database.samples', input);
-      // Another reading may have been faster.
+      // A concurrent read may already have appended some of these samples.
       const fresh = newer.filter(({ atMs }) => atMs > (this.samples.at(-1)?.atMs ?? 0));
       if (fresh.length > 0) this.samples = [...this.samples, ...fresh].slice(-MAX_SAMPLES);
     } catch {
-      // The plots end where nothing is known; the stream tells why.
+      // The plots end at the last known sample. The stream reports the error.
     }
   }
 }

@@ -1,8 +1,8 @@
-/** What the samples of nodes on a database say, of one node or of all together. */
+/** Computes commit rates and latencies from database samples, for one node or for all nodes. */
 import type { DatabaseSample, DatabaseWork } from '../../../src-main/contract/database/database.ts';
 import type { Figure } from '../../components/samples.ts';
 
-/** Figures of "now" are of so much time: with less they jump. */
+/** The window for current rates. A shorter window makes the numbers jump. */
 const RECENT_MS = 10_000;
 const MS_PER_S = 1_000;
 
@@ -21,7 +21,7 @@ function sum(all: readonly DatabaseWork[]): DatabaseWork {
   );
 }
 
-/** `node`: null for all of them. Answers null where nobody told. */
+/** Returns the work of `node` (null: all nodes) in a sample, or null if no node reported any. */
 function workOf({ work }: DatabaseSample, node: string | null): DatabaseWork | null {
   const told = node === null ? Object.values(work) : [work[node] ?? []].flat();
   return told.length === 0 ? null : sum(told);
@@ -29,7 +29,7 @@ function workOf({ work }: DatabaseSample, node: string | null): DatabaseWork | n
 
 export interface Rates {
   commitsPerS: number;
-  /** These are means of the commits, and null without any. */
+  /** This field and the next two are means per commit. They are null if there were no commits. */
   changes: number | null;
   commitMs: number | null;
   waitMs: number | null;
@@ -46,7 +46,7 @@ function ratesOf(work: DatabaseWork, forMs: number): Rates {
   };
 }
 
-/** One of the rates over time. */
+/** Returns a plot accessor for one rate. */
 export function rate(of: keyof Rates, node: string | null): Figure<DatabaseSample> {
   return (sample) => {
     const work = workOf(sample, node);
@@ -54,7 +54,7 @@ export function rate(of: keyof Rates, node: string | null): Figure<DatabaseSampl
   };
 }
 
-/** Of the last seconds; null where nothing is known of them. */
+/** Returns the rates over the last `RECENT_MS`, or null if there is no data for that window. */
 export function ratesNow(samples: readonly DatabaseSample[], node: string | null): Rates | null {
   const lastMs = samples.at(-1)?.atMs ?? 0;
   const recent = samples.filter(({ atMs }) => atMs > lastMs - RECENT_MS);

@@ -23,7 +23,7 @@ const t = useT();
 const w = useMessages(databaseMessages);
 const model = untrack(() => new DatabaseModel(client, cluster.id));
 
-/** Whose work the plots show; empty: that of all. */
+/** The name of the plotted node, or empty for all nodes. */
 let shown = $state('');
 
 const view = $derived(model.view);

@@ -1,7 +1,7 @@
-/** What the tables of the nodes hold, and what to do when one grows. */
+/** The SQL tables that the nodes use, and a check for autovacuum falling behind. */
 import type { DatabaseTable } from '../../../src-main/contract/database/database.ts';
 
-/** Names of words: `holds_…` and `grows_…`. */
+/** Tables that have a `holds_<name>` message. */
 export const KNOWN = [
   'live',
   'past',
@@ -19,16 +19,16 @@ export function isKnown(name: string): name is KnownTable {
   return (KNOWN as readonly string[]).includes(name);
 }
 
-/** Autovacuum begins at a fifth of the rows. With twice as many it does not keep up, or something holds it back. */
+/** Autovacuum starts at 20% dead rows. Twice that share means that it is too slow or is blocked. */
 const DEAD_SHARE = 0.4;
-/** Autovacuum comes once a minute, and busy nodes leave many in one. */
+/** Autovacuum runs once a minute, and busy nodes leave many dead rows in that time. */
 const MIN_DEAD_ROWS = 1_000_000;
 
 export function isVacuumBehind({ rows, deadRows }: DatabaseTable): boolean {
   return deadRows >= MIN_DEAD_ROWS && deadRows > (rows ?? 0) * DEAD_SHARE;
 }
 
-/** For psql. The names are ours, so nothing has to be quoted. */
+/** Returns a command for psql. The table names are our own, so they need no quoting. */
 export function vacuumCommand(tables: readonly DatabaseTable[]): string {
   const behind = tables.filter(isVacuumBehind).map(({ name }) => name);
   return behind.length === 0 ? '' : `VACUUM (VERBOSE, ANALYZE) ${behind.join(', ')};`;

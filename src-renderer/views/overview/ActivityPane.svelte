@@ -8,9 +8,9 @@ import { overviewMessages } from './messages.ts';
 
 interface Props {
   samples: readonly ClusterSample[];
-  /** All nodes have the same size then: that of their database. */
+  /** The nodes share one SQL database, so they all report its size. */
   isOnDatabase: boolean;
-  /** Side by side over the whole width, of the one member that there is. */
+  /** Lays the plots out side by side at full width, for a single-member cluster. */
   isAcross?: boolean;
 }
 
@@ -27,7 +27,7 @@ interface Row {
 }
 
 const last = $derived(samples.at(-1));
-/** The first sample has none: it would be that of the connection being made. */
+/** Null for the first sample, whose latency would include connection setup. */
 const newestLatencyMs = $derived(last?.latencyMs ?? null);
 const rows = $derived<Row[]>([
   {
@@ -113,7 +113,7 @@ const rows = $derived<Row[]>([
   .section-head {
     margin-bottom: 0;
   }
-  /* What has no room for all of it is left out. */
+  /* Hides content that does not fit completely. */
   @container activity (max-height: 470px) {
     section:nth-child(3) {
       display: none;

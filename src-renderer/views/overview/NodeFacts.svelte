@@ -9,14 +9,14 @@ interface Props {
   node: NodeView;
 }
 
-/** What a table of many nodes has no room for. */
+/** Details of a single node that the node table has no columns for. */
 const { overview, node }: Props = $props();
 const w = useMessages(overviewMessages);
 
 const figure = (value: number | null) => (value === null ? null : formatInteger(value));
 const facts = $derived(
   [
-    // Of a remote one the table has it.
+    // The node table already shows the version of a remote member.
     { id: 'version', label: w('factVersion'), value: node.process && node.version },
     { id: 'pid', label: w('factProcess'), value: node.process?.pid?.toString() ?? null },
     { id: 'revision', label: w('factRevision'), value: figure(overview.revision) },

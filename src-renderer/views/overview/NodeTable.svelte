@@ -39,7 +39,7 @@ const busyWords = {
   resume: 'busyResume',
 } as const;
 
-/** Of a member that is not ours nobody knows here that it is down, or what it is if it is not seen. */
+/** Returns no role for a remote member that is unreachable, because it may still be running in any role. */
 function roleText({ role, process }: NodeView): string {
   if (isOnDatabase) {
     if (role === 'serving') return w('dbReached');
@@ -133,7 +133,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
               label="{w(action)} {node.name}"
               testid="start-{node.name}"
               onclick={({ currentTarget }) => {
-                // This button goes with its reason; the menu beside it stays.
+                // This button disappears once the node is up, so focus moves to the menu button next to it.
                 if (currentTarget instanceof HTMLElement && currentTarget.nextElementSibling instanceof HTMLElement) {
                   currentTarget.nextElementSibling.focus();
                 }
@@ -250,7 +250,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
   .role.unknown {
     color: var(--fg-3);
   }
-  /* Beside another cluster: how a node does comes before how large it is. */
+  /* In a split pane, the state of a node matters more than its size. */
   @container pane (max-width: 620px) {
     .nodes:not(.shared) .tr > :nth-child(4) {
       display: none;

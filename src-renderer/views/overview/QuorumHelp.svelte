@@ -92,7 +92,7 @@ function startAll(nodes: readonly string[]): void {
     padding: 0 var(--gutter);
   }
   .works {
-    /* A subgrid counts its padding into its first and last columns: they are auto. */
+    /* A subgrid adds its padding to its first and last columns, so those are sized `auto`. */
     grid-template-columns: auto minmax(120px, auto) minmax(0, 1fr);
   }
   .works .tr {

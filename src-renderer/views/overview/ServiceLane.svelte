@@ -16,7 +16,7 @@ const isOnDatabase = $derived(overview.cluster.store === 'database');
 const service = $derived(serviceOf(overview));
 const lengthOf = ({ fromMs, toMs }: Stretch) => toMs - fromMs;
 const note = $derived.by(() => {
-  // What is stopped has no leader now, whatever the lane shows of before.
+  // A stopped cluster has no leader, even if the lane still shows an earlier one.
   if (overview.cluster.health === 'stopped') return '';
   const { served, breaks } = service;
   if (served.length === 0 && breaks.length === 0)

@@ -14,10 +14,10 @@ const WIDTH = 224;
 const HEIGHT = 224;
 const CENTRE = { x: 112, y: 112 };
 
-/** Names beyond this many characters lose their start: members of a cluster differ at the end. */
+/** Longer names are truncated at the start, because member names usually differ at the end. */
 const MAX_NAME_CHARS = 9;
 
-/** The database in the middle, drawn larger than the icon that it is. */
+/** Position and size of the database icon in the centre. */
 const HUB = { ...CENTRE, scale: 2, radius: 20 };
 
 const isOnDatabase = $derived(overview.cluster.store === 'database');
@@ -43,7 +43,7 @@ const links = $derived.by(() => {
     return places.map((place) => link(place, HUB, place.node.role === 'serving', HUB.radius));
   }
   if (leader === null) {
-    // Nobody leads: who could vote for whom.
+    // Without a leader, the links show which nodes could vote for each other.
     return places.flatMap((a, i) =>
       places
         .slice(i + 1)
@@ -74,9 +74,7 @@ function link(a: Place, b: Place, live: boolean, toRadius = radius) {
   };
 }
 
-/**
- * Where a node's name stands: below it, above the topmost, and beside it where many share the ring.
- */
+/** Positions a node's name: above the top node, to the side in a crowded ring, and otherwise below. */
 function labelOf(node: NodeView, ux: number, uy: number) {
   const isSide = isCrowded && Math.abs(ux) > 0.35;
   if (isSide) {
@@ -96,7 +94,7 @@ function labelOf(node: NodeView, ux: number, uy: number) {
   return { anchor: 'middle' as const, x: 0, nameY: radius + 15, noteY: radius + 28 };
 }
 
-/** The leader is plain to see; among many only what is out of step is worth a line. */
+/** The leader needs no caption. In a crowded ring, only lagging followers get one. */
 function showsNote(node: NodeView): boolean {
   if (node.role === 'leader' || node.role === 'serving') return false;
   return !isCrowded || (node.role === 'follower' && isLagging(node, overview));

@@ -2,10 +2,10 @@ import { untrack } from 'svelte';
 import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
 import type { ContractClient } from '../../api/client.ts';
 
-/** As many as the app remembers. */
+/** Matches the number of samples that the main process keeps. */
 const MAX_SAMPLES = 600;
 
-/** What the app has seen of a cluster lately, also before this view was opened. */
+/** Recent metric samples of a cluster, including those collected before this view was opened. */
 export class Activity {
   samples = $state.raw<readonly ClusterSample[]>([]);
   readonly #client: ContractClient;
@@ -17,18 +17,18 @@ export class Activity {
     this.#clusterId = clusterId;
   }
 
-  /** Reads what is new. */
+  /** Fetches the samples that are newer than the last one. */
   async read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    // Whoever reads in an effect must not read again because of what came.
+    // Untracked, so that new samples do not rerun the effect that called this method.
     const afterMs = untrack(() => this.samples.at(-1)?.atMs ?? 0);
     const input = { clusterId: this.#clusterId, afterMs };
     try {
       const newer = await this.#client.call('storage.samples', input);
       if (newer.length > 0) this.samples = [...this.samples, ...newer].slice(-MAX_SAMPLES);
     } catch {
-      // The plots end where nothing is known; the view tells failures of the cluster itself.
+      // The plots simply end at the last sample. The view reports cluster failures separately.
     } finally {
       this.#isReading = false;
     }

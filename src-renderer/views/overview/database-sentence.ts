@@ -1,10 +1,10 @@
-/** How a cluster does whose nodes keep their keys in one database. */
+/** The health sentence for a cluster whose nodes store their keys in one SQL database. */
 import { asSentence } from '../../api/errors.ts';
 import { joinSentences } from '../../lib/format.ts';
 import { isAlive, upNodes } from './overview-model.ts';
 import { refusalOf, type Saying, type Sentence, sinceWhen } from './saying.ts';
 
-/** null where there is nothing particular to say. */
+/** Returns null if the general health sentence applies. */
 export function databaseSentence(saying: Saying): Sentence | null {
   const { cluster, overview, w } = saying;
   switch (cluster.health) {
@@ -52,7 +52,7 @@ function silent(saying: Saying, tone: Sentence['tone']): Sentence {
   return { tone, lead: w('dbLeadSilent'), rest: joinSentences(since, up) };
 }
 
-/** Nodes end by themselves where the database refuses them. */
+/** Nodes exit when the database rejects them, so this sentence shows the exit reason. */
 function ended({ overview, w }: Saying): Sentence {
   const last = overview.nodes.find((node) => !isAlive(node) && node.process?.lastExit != null);
   const exit = last?.process?.lastExit ?? '';

@@ -49,12 +49,12 @@ const sentence = $derived.by((): Sentence | null => {
 });
 const isLocal = $derived(cluster.kind === 'local');
 const isStopped = $derived(cluster.health === 'stopped');
-/** It answers, and tells this user neither who leads nor how its members do. */
+/** The cluster serves reads, but this user may not see its leader or member status. */
 const isUntold = $derived(
   cluster.health === 'healthy' && (overview === null || !isServed(overview)),
 );
 const isOnDatabase = $derived(cluster.store === 'database');
-/** Of what was asked for here, or of the start that the app tried by itself. */
+/** The failure of the last user action, or of the automatic start at app launch. */
 const failure = $derived(
   actions.failure ?? (actions.clusterBusy === null ? startFailureOf(cluster) : null),
 );
@@ -75,7 +75,7 @@ const confirmation = $derived.by(() => {
       button: w('doStopCluster', { n: runningNodes }),
     };
   }
-  // Nodes come and go while the question stands.
+  // Recomputed, because nodes can start or stop while the confirmation is open.
   const { node } = pending;
   const left = votersWithout(node, overview);
   const had = overview.voting.up >= overview.quorum;
@@ -89,14 +89,14 @@ const confirmation = $derived.by(() => {
   };
 });
 
-/** What etcd's clients print while there is no leader. */
+/** The output of etcdctl while the cluster has no leader. */
 const CLIENT_ERROR = [
   '{"level":"warn","msg":"retrying of unary invoker failed",',
   ' "error":"rpc error: code = DeadlineExceeded desc = context deadline exceeded"}',
   'Error: context deadline exceeded',
 ].join('\n');
 
-// The app has looked at the cluster again.
+// Each new overview comes with a new sample.
 $effect(() => {
   if (overview !== null) void activity.read();
 });
@@ -130,7 +130,7 @@ function onkeydown(event: KeyboardEvent): void {
       {#if sentence === null}
         {w('loading')}
       {:else}
-        <!-- The rest has a clock in it, and would be spoken each second. -->
+        <!-- Only the headline is a live region: the detail has a timer that would be announced every second. -->
         <b role="status" class:t-danger={sentence.tone === 'danger'} class:t-warn={sentence.tone === 'warn'}
           >{sentence.lead}</b>
         {sentence.rest}
@@ -291,14 +291,14 @@ function onkeydown(event: KeyboardEvent): void {
     flex: none;
     border-bottom: 1px solid var(--line-1);
   }
-  /* One node has nobody to be drawn with. */
+  /* A single node has no topology diagram. */
   .top.alone.alone {
     grid-template-columns: minmax(0, 1fr);
     border-bottom: 0;
   }
   .bottom {
     display: grid;
-    /* In a low window it is scrolled to. */
+    /* Scrolls in a short window. */
     flex: 1 0 180px;
     min-height: 0;
     grid-template-rows: minmax(0, 1fr);
@@ -324,7 +324,7 @@ function onkeydown(event: KeyboardEvent): void {
     padding: var(--s-4) var(--gutter);
     border-top: 1px solid var(--line-1);
   }
-  /* Without the room for both the events are more telling. */
+  /* If both do not fit, the events take priority over the plots. */
   .bottom > :global(aside) {
     display: none;
   }
@@ -341,7 +341,7 @@ function onkeydown(event: KeyboardEvent): void {
       grid-template-columns: 232px minmax(0, 1fr);
     }
   }
-  /* Enlarged twice: the sentence goes below many actions, and what helps stands above what happened. */
+  /* At 200% zoom, the sentence wraps below the actions and the recovery steps come before the events. */
   @container pane (max-width: 620px) {
     .view-head:has(:global(.acts > :nth-child(3))) {
       flex-wrap: wrap;
@@ -365,7 +365,7 @@ function onkeydown(event: KeyboardEvent): void {
       max-height: 240px;
     }
   }
-  /* The table says all that the picture does. */
+  /* The table has all the information that the diagram has. */
   @container pane (max-width: 800px) {
     .top {
       grid-template-columns: minmax(0, 1fr);

@@ -7,15 +7,15 @@ import {
   isPortTaken,
 } from '../../api/client.ts';
 
-/** These give a node back; the others take it away. */
+/** Actions that bring a node online. All other actions take it offline. */
 type Giving = 'start' | 'resume';
 type Taking = 'stop' | 'kill' | 'restart' | 'pause';
 export type NodeAction = Giving | Taking;
 
-/** An action that must be confirmed: it ends the quorum or stops the cluster, or may be a slip. */
+/** An action awaiting confirmation: it would lose quorum, stops the cluster, or may have been chosen by mistake. */
 export type Pending = { kind: 'node'; action: Taking; node: string } | { kind: 'cluster' };
 
-/** An action that was refused. */
+/** A failed action. */
 export interface Failure {
   action: NodeAction;
   text: string;
@@ -26,25 +26,25 @@ function failureOf(action: NodeAction, error: unknown): Failure {
   return { action, text: errorText(error), isPortTaken: isPortTaken(error) };
 }
 
-/** Why a cluster that is stopped did not start with the app. */
+/** Returns the reason why a stopped cluster failed to start at app launch, if any. */
 export function startFailureOf({ health, startFailure }: ClusterSummary): Failure | null {
   if (health !== 'stopped' || startFailure === undefined) return null;
   return failureOf('start', ContractCallError.from(startFailure));
 }
 
-/** How many members could vote if this one were away. */
+/** Returns the number of voters that would remain online without this node. */
 export function votersWithout(node: string, { nodes, voting }: ClusterOverview): number {
   const role = nodes.find(({ name }) => name === node)?.role;
   return voting.up - (role === 'leader' || role === 'follower' || role === 'serving' ? 1 : 0);
 }
 
-/** Starts and stops nodes; asks first where that breaks the quorum. */
+/** Starts and stops nodes, and requires confirmation if an action would lose quorum. */
 export class NodeActions {
   pending = $state.raw<Pending | null>(null);
-  /** node -> what runs on it. */
+  /** The action in progress, by node name. */
   running = $state.raw<ReadonlyMap<string, NodeAction>>(new Map());
   clusterBusy = $state<'start' | 'stop' | null>(null);
-  /** The last action that was refused, until the next one or until it is closed. */
+  /** The last failure. It is cleared by the next action or when the user dismisses it. */
   failure = $state.raw<Failure | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #clusterId: string;
@@ -55,8 +55,8 @@ export class NodeActions {
   }
 
   /**
-   * Runs it, or leaves it pending if fewer nodes than a quorum would be up; with `isTyped` also
-   * where the others go on, since a name is soon mistyped.
+   * Runs the action, or leaves it pending if it would lose quorum. With `isTyped` (the command palette), any action
+   * that takes a node offline needs confirmation, because a name is easily mistyped.
    */
   ask(action: NodeAction, node: string, overview: ClusterOverview, isTyped = false): void {
     if (this.running.has(node)) return;
@@ -101,7 +101,7 @@ export class NodeActions {
     }
   }
 
-  /** `otherPorts`: where another program has a node's, it gets free ones. */
+  /** Starts or stops the cluster. With `otherPorts`, a node whose ports are in use moves to free ones. */
   async power(on: boolean, otherPorts = false): Promise<void> {
     if (this.clusterBusy !== null) return;
     this.failure = null;

@@ -1,4 +1,4 @@
-/** What can be done with a node, and what comes of it. */
+/** The actions available for a node, and their effect on the cluster. */
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import type { IconName } from '../../components/icons.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
@@ -32,7 +32,7 @@ function possibleActions(node: NodeView): readonly NodeAction[] {
   return back === 'start' ? ['start'] : ['pause', 'restart', 'stop', 'kill'];
 }
 
-/** Each action with its whole name, as the palette offers it. */
+/** Returns the command palette entries for all nodes. */
 export function nodeActions(overview: ClusterOverview, actions: NodeActions, w: OverviewLookup) {
   return overview.nodes.flatMap((node) =>
     possibleActions(node).map((action) => ({
@@ -73,7 +73,7 @@ export function nodeMenu(
   ];
 }
 
-/** Whether the others go on without it. */
+/** Describes whether the cluster stays available without this node. Returns null if the node is not running. */
 export function goesOnWithout(
   name: string,
   overview: ClusterOverview,

@@ -1,11 +1,11 @@
-/** How a node does, in words. */
+/** Formats the state of a node for the node table. */
 import type { NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { localize } from '../../api/client.ts';
 import type { AppContext } from '../../lib/context.ts';
 import { formatDuration } from '../../lib/format.ts';
 import { isAlive, type OverviewLookup } from './overview-model.ts';
 
-/** The exit of a node that was asked to stop, which is not shown. */
+/** The exit reason after a requested stop, which is not shown. */
 const CLEAN_EXIT = 'exited with code 0';
 
 const STATE_WORDS = {
@@ -24,7 +24,7 @@ const REACH_WORDS = {
   refuses: 'tellsNothing',
 } as const;
 
-/** It should answer here, and does not: it hangs, or nothing leads there any more. */
+/** Returns whether a node that should respond does not: its process hangs, or the network path is down. */
 function isSilent({ process, reach, error }: NodeView): boolean {
   return reach === 'silent' && error !== null && (process === null || process.state === 'running');
 }
@@ -48,7 +48,7 @@ export function stateText(
   return w(STATE_WORDS[process.state]);
 }
 
-/** What was wrong with it, or the version of one whose process is not ours. */
+/** Returns the second line of the state: warnings, restarts, the last error, and a remote member's version. */
 export function whyText(node: NodeView, w: OverviewLookup): string {
   const { process, version } = node;
   const parts: string[] = [...node.warnings];
@@ -69,7 +69,7 @@ export function isBad(node: NodeView): boolean {
   return hasEnded || warnings.length > 0 || isSilent(node);
 }
 
-/** What brings a node of ours back; null for one that runs. */
+/** Returns the action that brings a local node back online, or null if it is running or remote. */
 export function wayBack(node: NodeView): 'start' | 'resume' | null {
   if (node.process === null || isAlive(node)) return null;
   return node.process.state === 'paused' ? 'resume' : 'start';

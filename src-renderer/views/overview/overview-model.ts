@@ -11,12 +11,12 @@ import type { overviewMessages } from './messages.ts';
 export type OverviewLookup = MessageLookup<(typeof overviewMessages)['en']>;
 
 /**
- * Entries behind the highest commit index from which a node is marked. Members are asked one after
- * another, so under load each is a few entries off without being slow.
+ * A node is marked as lagging when it is this many entries behind the highest commit index. Members are polled one
+ * after another, so under load even a healthy member appears a few entries behind.
  */
 export const LAG_ENTRIES = 100;
 
-/** It answers, also if it refuses this user. */
+/** Returns whether the node responds, even if it denies this user access. */
 export function isUp({ reach }: NodeView): boolean {
   return reach === 'answers' || reach === 'refuses';
 }
@@ -31,7 +31,7 @@ export function upNodes(overview: ClusterOverview): NodeView[] {
   return overview.nodes.filter(isUp);
 }
 
-/** Entries that a node's applied index is behind the highest commit index seen; 0 if unknown. */
+/** Returns how far a node's applied index is behind the highest known commit index, or 0 if that is unknown. */
 export function lagOf(node: NodeView, overview: ClusterOverview): number {
   if (node.appliedIndex === null) return 0;
   const commits = overview.nodes.map((other) => other.commitIndex ?? 0);
@@ -42,10 +42,7 @@ export function isLagging(node: NodeView, overview: ClusterOverview): boolean {
   return lagOf(node, overview) >= LAG_ENTRIES;
 }
 
-/**
- * An event in words of the present language; main's own English line where it is of an unknown
- * shape.
- */
+/** Translates an event. Falls back to the main process's English text for an unknown kind. */
 export function eventText(event: ClusterEvent, w: OverviewLookup, language: Language): string {
   const { kind, detail } = event;
   const text = (key: string) => String(detail[key] ?? '');
@@ -55,7 +52,7 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
       const named = { node, term: text('term') };
       const { noLeaderMs, withinMs, electedWithinMs } = detail;
       if (detail.replaced === 1) return w('evLeaderReplaced', named);
-      // The time is when the app first looked, not when it won.
+      // The timestamp is that of the first poll, not of the election.
       if (detail.unseen === 1) return w('evLeaderAlready', named);
       if (typeof noLeaderMs === 'number') {
         return w('evLeaderAfter', { ...named, for: formatGap(noLeaderMs, language) });
@@ -114,7 +111,7 @@ export function eventText(event: ClusterEvent, w: OverviewLookup, language: Lang
   }
 }
 
-/** "http://127.0.0.1:2379" as ":2379" where it is this machine, else host and port. */
+/** Shortens a URL to host and port, or to the port alone (":2379") for a loopback address. */
 export function shortAddress(url: string): string {
   const address = url.replace(/^https?:\/\//, '');
   const local = /^(?:127\.0\.0\.1|localhost|\[::1\])(:\d+)$/.exec(address);

@@ -15,13 +15,13 @@ export interface Capability {
 export interface RecoveryStep {
   title: string;
   text: string;
-  /** Nodes that its button starts. */
+  /** The nodes that the step's button starts. */
   start: readonly string[];
-  /** Offer the logs beside it. */
+  /** Whether the step links to the logs. */
   logs: boolean;
 }
 
-/** What a cluster without quorum still does (etcd API guarantees; the node follows them), or one without its database. */
+/** Lists which operations still work without quorum (per etcd's API guarantees) or without the SQL database. */
 export function capabilities(overview: ClusterOverview, w: OverviewLookup): Capability[] {
   if (overview.cluster.store === 'database') {
     return [
@@ -46,7 +46,7 @@ export function capabilities(overview: ClusterOverview, w: OverviewLookup): Capa
   ];
 }
 
-/** Nodes to start first: those that ended in good order before those that crashed. */
+/** Returns the nodes that are not running, with cleanly stopped nodes before crashed ones. */
 export function startOrder(overview: ClusterOverview): NodeView[] {
   const rank = (node: NodeView) => (node.process?.state === 'stopped' ? 0 : 1);
   return overview.nodes
@@ -68,7 +68,7 @@ const step = (title: string, text: string): RecoveryStep => ({
   ...{ start: [], logs: false },
 });
 
-/** How to get back to a quorum, in order. */
+/** Returns the steps that restore service, in order. */
 export function recoverySteps(
   cluster: ClusterSummary,
   overview: ClusterOverview,
@@ -88,7 +88,7 @@ export function recoverySteps(
     : remoteSteps(cluster, overview.nodes, w);
 }
 
-/** Nodes that keep nothing wait for nobody: each serves as soon as the database lets it in. */
+/** Stateless nodes need no quorum: each serves requests as soon as it connects to the database. */
 function databaseSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[] {
   const order = startOrder(overview);
   const exits = order.map(({ process }) => process?.lastExit ?? '');
@@ -139,7 +139,7 @@ function localSteps(overview: ClusterOverview, w: OverviewLookup): RecoveryStep[
   return steps;
 }
 
-/** No step assumes that a member's data is lost: that can only be seen on its machine. */
+/** No step assumes that a member's data is lost, because that can only be verified on its host. */
 function remoteSteps(
   { health, missingKey }: ClusterSummary,
   nodes: readonly NodeView[],
@@ -158,7 +158,7 @@ function names(nodes: readonly NodeView[]): string {
   return nodes.map((node) => node.name).join(', ');
 }
 
-/** The diagnosis as text, to be sent to somebody who helps. */
+/** Returns a plain-text diagnostic report to paste into a support request. */
 export function diagnosis(
   cluster: ClusterSummary,
   overview: ClusterOverview,

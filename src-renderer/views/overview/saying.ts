@@ -1,4 +1,4 @@
-/** What the sentences about a cluster are made of. */
+/** Types and helpers shared by the health sentences. */
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import { asSentence } from '../../api/errors.ts';
@@ -19,7 +19,7 @@ export interface Saying {
   language: Language;
 }
 
-/** Why no member lets this user in; null if none refused. */
+/** Returns the error with which the members reject this user, or null if none does. */
 export function refusalOf({ nodes }: ClusterOverview): string | null {
   const error = nodes.find(({ reach }) => reach === 'refuses')?.error ?? null;
   return error && asSentence(error);

@@ -1,4 +1,4 @@
-/** The sentence in the header that tells the state of a cluster, as far as the app can know it. */
+/** The health sentence in the overview header. It states only what the app has observed. */
 
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import { formatDuration, joinSentences } from '../../lib/format.ts';
@@ -72,7 +72,9 @@ function lost(saying: Saying): Sentence {
   return { tone: 'danger', lead: w('leadNoQuorum'), rest: joinSentences(why, since) };
 }
 
-/** Whether a remote cluster lost its quorum, or the members seen from here lost the others. */
+/**
+ * From here, a remote cluster that lost quorum looks the same as visible members that are partitioned from the rest.
+ */
 function unanswered(saying: Saying, tone: Sentence['tone']): Sentence {
   const { overview, w } = saying;
   const since = overview.noLeaderSinceMs === null ? '' : w('sayUnanswered', sinceWhen(saying));
@@ -110,7 +112,7 @@ function leads({ overview, w, nowMs, language }: Saying): string {
   return w('sayLeadsFor', { ...named, for: formatDuration(nowMs - leaderSinceMs, language) });
 }
 
-/** How much of the cluster is seen; empty if all of it is. */
+/** Describes how many members are visible from here. Returns an empty string if all of them are. */
 function sight({ cluster, overview: { nodes, voting }, w }: Saying): string {
   if (!cluster.isMemberListKnown) return w('sayUnlisted');
   const up = nodes.filter(isUp).length;

@@ -1,14 +1,15 @@
+// Derives the availability timeline of a cluster from its events.
 import type {
   ClusterEvent,
   ClusterOverview,
 } from '../../../src-main/contract/overview/overview.ts';
 import { isServed } from '../../../src-main/contract/overview/served.ts';
 
-/** What the lane shows at most. */
+/** The longest period that the lane shows. */
 export const MAX_SPAN_MS = 3_600_000;
-/** A cluster that was just opened does not begin with a lane of a second. */
+/** The shortest period, so that a newly opened cluster does not get a one-second lane. */
 export const MIN_SPAN_MS = 60_000;
-/** Whoever stops a cluster for no longer than this restarts it, and its programs wait. */
+/** A stop no longer than this counts as a restart, which clients experience as an outage. */
 const RESTART_MS = 15_000;
 
 export interface Stretch {
@@ -23,13 +24,13 @@ export interface Break extends Stretch {
 
 export interface Service {
   spanMs: number;
-  /** There was a leader, or the database answered; oldest first. */
+  /** Periods with a leader or a responding database, oldest first. */
   served: Stretch[];
-  /** Neither was so. A cluster that stays stopped, or has yet to elect its first one, has no break. */
+  /** Outages. A longer stop, or the time before the first election, does not count as one. */
   breaks: Break[];
 }
 
-/** How long there was none before this event; undefined if there was one. */
+/** Returns the length of the outage that this event ended, or undefined if none was measured. */
 function gapOf({ detail }: ClusterEvent): number | undefined {
   const forMs = detail.noLeaderMs ?? detail.awayMs;
   return typeof forMs === 'number' ? forMs : undefined;
@@ -40,7 +41,7 @@ function unobservedMs({ detail }: ClusterEvent): number {
   return Number(detail.withinMs ?? detail.electedWithinMs ?? 0);
 }
 
-/** From when the leader was last heard: that it is gone is noticed later. */
+/** Dates an outage from the last contact with the leader, because the loss is only detected later. */
 function breakOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Break {
   const { atMs } = event;
   const forMs = gapOf(event) ?? unobservedMs(event);
@@ -49,7 +50,7 @@ function breakOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Brea
   return { fromMs, toMs: atMs, isMeasured: gapOf(event) !== undefined };
 }
 
-/** Whether there was a leader, or a database, without whom nobody is served, from what the cluster's events tell. */
+/** Splits the recent past into periods of availability and outages. */
 export function serviceOf(overview: ClusterOverview): Service {
   const { atMs, cluster, leaderSinceMs } = overview;
   const served: Stretch[] = [];
@@ -79,7 +80,7 @@ export function serviceOf(overview: ClusterOverview): Service {
       ledFromMs = null;
     }
     if (lostAtMs !== null) breaks.push(breakOf(lostAtMs, event, served.at(-1)));
-    // No event of a lost leader: the cluster was stopped meanwhile.
+    // No event reported the loss of the leader, so the cluster was stopped in between.
     const wasStopped = ledFromMs !== null && (gapOf(event) !== undefined || hasLeaderEnded);
     if (wasStopped) {
       served.push({ fromMs: ledFromMs ?? nowMs, toMs: endedAtMs ?? nowMs });

@@ -47,7 +47,7 @@ const label = $derived(member === null ? '' : member.name || member.id);
 const wantsUrls = $derived(kind === 'update' || (kind === 'add' && !isLocal));
 const urls = $derived(wantsUrls ? parseUrls(urlText) : []);
 const isSame = $derived(kind === 'update' && urls?.join() === member?.peerUrls.join());
-// The leader stays as it is while others watch: a change of leader changes no quorum.
+// A leadership transfer does not affect quorum.
 const effect = $derived(
   kind === 'move' || isSame ? null : quorumEffect(table.members, kind, member?.id ?? null),
 );
@@ -112,7 +112,7 @@ async function submit(): Promise<void> {
   if (!canRun || running || urls === null) return;
   running = true;
   problem = '';
-  // Of this change, whatever the view shows by then.
+  // Captured now, because the view may show another dialog by the time the change completes.
   const finish = ondone;
   try {
     await run({ peerUrls: urls, insist, deleteData });

@@ -12,7 +12,7 @@ import { membersMessages } from './messages.ts';
 interface Props {
   table: MemberTable;
   isLocal: boolean;
-  /** Why no member may be changed. */
+  /** The reason why membership changes are disabled, if they are. */
   refusal: string | null;
   onchange: (kind: ChangeKind, member: MemberRow) => void;
 }
@@ -48,7 +48,7 @@ function isUrlFixed(member: MemberRow): boolean {
   return member.isLearner && table.isLearnerUrlFixed === true;
 }
 
-/** What it is, nobody knows of one that is not seen, or that tells this user nothing. */
+/** The role is unknown for a member that is not visible or that denies this user access. */
 function roleText({ isLearner, role }: MemberRow): string {
   if (isLearner) return t('role.learner');
   return role === 'unknown' ? '' : t(`role.${role}`);
@@ -153,7 +153,7 @@ function openMenu(event: MouseEvent, member: MemberRow): void {
   .tr > :nth-child(8) {
     padding-left: var(--s-2);
   }
-  /* A row is read more easily where nothing in it stands far from the rest. */
+  /* Limits the width, because a row is hard to read when its cells are far apart. */
   @container pane (min-width: 1400px) {
     .members {
       grid-template-columns:
@@ -162,7 +162,7 @@ function openMenu(event: MouseEvent, member: MemberRow): void {
         calc(var(--h-control-sm) + var(--gutter) + var(--s-2));
     }
   }
-  /* What tells members apart and what can be done with them stays. */
+  /* A narrow table keeps the columns that identify a member, and its actions. */
   @container pane (max-width: 960px) {
     .members {
       grid-template-columns:

@@ -1,4 +1,4 @@
-/** The commands that do outside of the app what a change of members does. */
+/** The etcdctl and etcd commands that are equivalent to a membership change. */
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '../../../src-main/contract/members/members.ts';
 import { inShell, type ShellText } from '../../lib/code/command.ts';
@@ -7,7 +7,7 @@ import type { ChangeKind } from './members-model.svelte.ts';
 
 const PEER_URL = /^https?:\/\/(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
 
-/** null if one of them is no URL that etcd would take. */
+/** Parses comma-separated peer URLs. Returns null if etcd would reject any of them. */
 export function parseUrls(text: string): string[] | null {
   const urls = text.split(',').map((url) => url.trim());
   return urls.every((url) => PEER_URL.test(url)) ? urls : null;
@@ -16,7 +16,7 @@ export function parseUrls(text: string): string[] | null {
 export interface Change {
   kind: ChangeKind;
   member: MemberRow | null;
-  /** Of a member that is added. */
+  /** The name of the member to add. */
   name: string;
   urls: readonly string[];
 }
@@ -34,7 +34,7 @@ export function changeCommand(reach: Reach, table: MemberTable, change: Change):
     case 'remove':
       return etcdctl(reach, 'member', 'remove', id);
     case 'move': {
-      // Only the leader takes it.
+      // Only the leader accepts this request.
       const leader = table.members.find((member) => member.id === table.leaderId);
       const endpoints = leader?.clientUrls.length ? leader.clientUrls : reach.endpoints;
       return etcdctl({ ...reach, endpoints }, 'move-leader', id);
@@ -43,8 +43,8 @@ export function changeCommand(reach: Reach, table: MemberTable, change: Change):
 }
 
 /**
- * How the new member is started on its machine. etcd finds the others by their peer URLs and wants
- * all of them, also those that never ran; their names need only differ.
+ * Returns the command that starts the new member on its host. etcd matches members by peer URL and requires all of
+ * them, including those that never started. The names only have to be unique.
  */
 export function startCommand(table: MemberTable, name: string, urls: readonly string[]): ShellText {
   const isClear = (other: string) => other !== '' && other !== name && !/[=,]/.test(other);

@@ -24,14 +24,14 @@ const model = untrack(() => new MembersModel(client, cluster.id));
 
 const rootRights = useRootRights(() => ({ client, cluster }));
 const refusal = $derived.by(() => {
-  // Nobody else may change the members.
+  // Only root may change the membership.
   if (rootRights.areMissing) return t('common.rootOnly', { user: cluster.user ?? '' });
   return cluster.health === 'noQuorum' ? w('refuseNoQuorum') : null;
 });
 
 let dialog = $state.raw<{ kind: ChangeKind; member: MemberRow | null } | null>(null);
 
-/** What was known before says nothing of members that nobody reaches now. */
+/** The last member list is hidden while the cluster is unreachable, because it may be out of date. */
 const isLost = $derived(cluster.health === 'unreachable' && model.problem !== null);
 const table = $derived(isLost ? null : model.table);
 const isLocal = $derived(cluster.kind === 'local');
@@ -49,7 +49,7 @@ onMount(() => {
   return () => model.dispose();
 });
 
-/** What follows a change: by then its dialog may be closed, and another one open. */
+/** Returns the completion callback of a change. By the time it runs, another dialog may be open. */
 function doneWith(kind: ChangeKind, member: MemberRow | null): () => void {
   return () => {
     const name = member?.name || (member?.id ?? '');

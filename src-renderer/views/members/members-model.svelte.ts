@@ -2,22 +2,22 @@ import type { MemberRow, MemberTable } from '../../../src-main/contract/members/
 import type { ContractClient } from '../../api/client.ts';
 import { whenSeen } from '../../lib/seen.ts';
 
-/** Between two readings of the list. */
+/** The polling interval of the member list. */
 export const READ_EVERY_MS = 1_000;
 
 export type ChangeKind = 'add' | 'promote' | 'update' | 'remove' | 'move';
 
-/** What the user chose in the dialog. */
+/** The options that the user chose in the dialog. */
 export interface ChangeInput {
   peerUrls: string[];
   insist: boolean;
   deleteData: boolean;
 }
 
-/** The members of one cluster: the newest reading, and the changes. */
+/** Polls the member list of a cluster and applies membership changes. */
 export class MembersModel {
   table = $state.raw<MemberTable | null>(null);
-  /** Why there is no new reading. */
+  /** The error of the last poll, if it failed. */
   problem = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -29,7 +29,7 @@ export class MembersModel {
     this.#clusterId = clusterId;
   }
 
-  /** Reads again and again until `dispose`. */
+  /** Polls until `dispose` is called. */
   async follow(): Promise<void> {
     await whenSeen();
     if (this.#disposed) return;
@@ -48,7 +48,7 @@ export class MembersModel {
     }
   }
 
-  /** The error is the caller's to show. */
+  /** Applies a change and reloads the list. The caller displays any error. */
   async change(kind: ChangeKind, member: MemberRow | null, input: ChangeInput): Promise<void> {
     const { insist, peerUrls, deleteData } = input;
     const id = member?.id ?? '';

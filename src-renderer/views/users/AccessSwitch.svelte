@@ -15,7 +15,7 @@ interface Props {
   onclose: () => void;
 }
 
-/** Access control, on or off: what will happen is said first. */
+/** Explains the effect of enabling or disabling authentication, and applies it after confirmation. */
 const { model, table, ondone, onclose }: Props = $props();
 const w = useMessages(usersMessages);
 let password = $state('');

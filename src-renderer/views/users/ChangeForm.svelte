@@ -10,13 +10,13 @@ import { usersMessages } from './messages.ts';
 interface Props {
   title: string;
   intro?: string | undefined;
-  /** On the button that does it. */
+  /** The label of the submit button. */
   action: string;
   danger?: boolean;
   width?: string | undefined;
-  /** False: something is still wrong, and is told. */
+  /** Validates the form. If it returns false, the form shows its errors and is not submitted. */
   isRight?: () => boolean;
-  /** There is nothing to do. */
+  /** Disables the submit button because nothing was edited. */
   unchanged?: boolean;
   run: () => Promise<void>;
   /** Restarts the form from the current state. It is offered after a conflict. */
@@ -25,7 +25,7 @@ interface Props {
   children?: Snippet | undefined;
 }
 
-/** A dialog that does one thing, and says why if it fails. */
+/** A dialog that submits one change and shows the error if the change fails. */
 const {
   title,
   intro,
@@ -71,7 +71,7 @@ async function submit(event?: Event): Promise<void> {
         <div><Button size="sm" testid="users-reload" onclick={onreload}>{w('reload')}</Button></div>
       {/if}
     {/if}
-    <!-- Enter in a field does what the button does. -->
+    <!-- Lets Enter in a field submit the form. -->
     <input type="submit" hidden />
   </form>
   {#snippet footer()}

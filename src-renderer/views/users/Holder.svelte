@@ -21,7 +21,7 @@ interface Props {
   onremove: () => void;
 }
 
-/** What the chosen user or role may see and change. */
+/** Shows the permissions of the selected user or role. */
 const { table, chosen, mayChange, map, onedit, onpassword, onremove }: Props = $props();
 const w = useMessages(usersMessages);
 const isUser = $derived(chosen.kind === 'user');

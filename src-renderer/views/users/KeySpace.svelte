@@ -9,7 +9,7 @@ interface Props {
   name: string;
   map: KeyMap;
   granted: readonly Granted[];
-  /** Root may do everything. */
+  /** True for root, which has all permissions. */
   isAll: boolean;
 }
 
@@ -89,7 +89,7 @@ const legend = $derived(LEGEND.filter((cover) => shown.some((folder) => folder.c
     outline: 1px solid var(--plot-1);
     outline-offset: -1px;
   }
-  /* The same fill, in the middle alone. */
+  /* Partial access uses the same fill, but only in the middle. */
   .part_both,
   .part_write,
   .part_read {

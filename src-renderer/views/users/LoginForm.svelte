@@ -10,9 +10,9 @@ import type { UsersModel } from './users-model.svelte.ts';
 
 interface Props {
   model: UsersModel;
-  /** Who it was so far, or is likely to be. */
+  /** The initial user name: the previous user, or the most likely one. */
   user?: string | undefined;
-  /** Who can be named, as far as that is known. */
+  /** Known user names, offered as suggestions. */
   others?: readonly string[];
   onclose?: () => void;
 }

@@ -7,7 +7,7 @@ import { usersMessages } from './messages.ts';
 
 interface Props {
   granted: readonly Granted[];
-  /** Beside each the role that it comes from. */
+  /** Shows the role that grants each permission. */
   withRole?: boolean;
 }
 

@@ -18,7 +18,7 @@ interface Props {
   model: UsersModel;
   /** The table that the form starts from. Only the user's changes to it are saved. */
   table: UserTable;
-  /** null: a new one. */
+  /** The role to edit, or null to create one. */
   role: string | null;
   ondone: (name: string) => void;
   onreload?: (() => void) | undefined;

@@ -15,7 +15,7 @@ interface Props {
   model: UsersModel;
   /** The table that the form starts from. Only the user's changes to it are saved. */
   table: UserTable;
-  /** Whose roles are changed; null: a new user. */
+  /** The user whose roles are edited, or null to create a user. */
   user: string | null;
   ondone: (name: string) => void;
   onclose: () => void;
@@ -25,7 +25,7 @@ const { model, table, user, ondone, onclose }: Props = $props();
 const w = useMessages(usersMessages);
 const before = untrack(() => table.users.find(({ name }) => name === user)?.roles ?? []);
 
-/** Root's can be granted without being there. */
+/** The root role can be granted before it exists. */
 const choices = untrack(() => [...new Set([ROOT, ...table.roles.map((role) => role.name)])]);
 
 let name = $state('');

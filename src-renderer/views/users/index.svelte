@@ -30,7 +30,7 @@ const map = untrack(() => new KeyMap(client, cluster.id));
 
 type Open = 'switch' | 'newUser' | 'newRole' | 'edit' | 'password' | 'remove' | 'logIn' | null;
 let open = $state<Open>(null);
-/** Whom the open dialog is about, also if the list changes meanwhile. */
+/** The user or role that the open dialog acts on, even if the list changes meanwhile. */
 let subject = $state.raw<Chosen | null>(null);
 /** The table as it was when the dialog opened. A refresh must not change what a dialog does. */
 let seen = $state.raw<UserTable | null>(null);
@@ -43,14 +43,14 @@ const all = $derived<Chosen[]>([
   ...(table?.roles ?? []).map(({ name }) => ({ kind: 'role' as const, name })),
 ]);
 const isSame = (a: Chosen, b: Chosen | null) => a.kind === b?.kind && a.name === b.name;
-/** Then nothing of it can be read: there is no answer to wait for. */
+/** Users cannot be read without quorum, so the view shows an error instead of waiting. */
 const hasNoQuorum = $derived(cluster.health === 'noQuorum');
 const hasNoDatabase = $derived(cluster.health === 'noDatabase');
 const mayChange = $derived(table !== null && !table.isPartial && !cluster.readOnly);
 const others = $derived(
   (table?.users ?? []).map(({ name }) => name).filter((name) => name !== table?.me),
 );
-/** The first one, until somebody is chosen, and when that one is gone. */
+/** Falls back to the first entry if nothing is selected or the selection was deleted. */
 const chosen = $derived(all.find((one) => isSame(one, wanted)) ?? all[0] ?? null);
 
 $effect(() => {
@@ -317,7 +317,7 @@ function saved(kind: Chosen['kind'], name: string): void {
   b {
     font-weight: var(--weight-medium);
   }
-  /* Who may do what is to be read whole: it has a line of its own below the actions. */
+  /* The authentication status must not be truncated, so it gets its own line below the actions. */
   @container pane (max-width: 620px) {
     .view-head {
       flex-wrap: wrap;

@@ -2,31 +2,31 @@ import type { KeyLevel } from '../../../src-main/contract/keys/level.ts';
 import type { ContractClient } from '../../api/client.ts';
 import { compareBytes } from '../../lib/bytes.ts';
 
-/** More could not be told apart. */
+/** More folders would be too narrow to distinguish. */
 const MAX_FOLDERS = 12;
-/** A page may be short, or have single keys: so many are looked through. */
+/** Limits the search for folders, since a page may be short or hold only keys. */
 const MAX_PAGES = 12;
 const SLASH = Uint8Array.of(0x2f);
-/** Changes are looked at so often. */
+/** The minimum interval between reads. */
 export const READ_MS = 1_000;
-/** Where there are very many keys etcd visits each to count them: that may take this share of the time. */
+/** etcd visits every key to count it. Above this many keys, counting may take only `READ_SHARE` of the time. */
 const MANY_KEYS = 100_000;
 const READ_SHARE = 0.05;
 
 export interface Folder {
   prefix: Uint8Array;
-  /** null: not counted yet, or not to be seen. */
+  /** Null if the keys are not counted yet or the user may not read them. */
   keys: number | null;
 }
 
-/** The first folders of the key space that stand beside each other. */
+/** The first sibling folders of the key space with their key counts, for the permission diagram. */
 export class KeyMap {
   folders = $state.raw<readonly Folder[]>([]);
-  /** There are more of them. */
+  /** True if there are more folders than are shown. */
   isCut = $state(false);
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  /** Of the cluster now, and when it was read. */
+  /** The current revision of the cluster, and its revision at the last read. */
   #revision = 0;
   #readRevision = 0;
   #isResting = false;
@@ -38,13 +38,13 @@ export class KeyMap {
     this.#clusterId = clusterId;
   }
 
-  /** Reads again soon if the cluster has gone on since the last time. */
+  /** Schedules a read if the revision has changed since the last one. */
   follow(revision: number): void {
     this.#revision = revision;
     if (!this.#isResting && revision !== this.#readRevision) void this.read();
   }
 
-  /** The picture is an extra: whoever may not see the keys goes without. */
+  /** Reads the folders. The diagram is optional, so an error such as a missing permission leaves it empty. */
   async read(): Promise<void> {
     clearTimeout(this.#timer);
     const reading = ++this.#newest;
@@ -81,7 +81,7 @@ export class KeyMap {
     for (;;) {
       const { entries, isWhole, revision } = await this.#firstEntries(prefix);
       const [only] = entries;
-      // One folder that holds everything, such as "/", says nothing.
+      // Descends into a folder that holds all keys, such as "/".
       if (only?.kind === 'folder' && entries.length === 1 && isWhole) {
         prefix = only.prefix;
         continue;

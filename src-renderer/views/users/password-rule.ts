@@ -1,6 +1,6 @@
 import { utf8Encode } from '../../lib/bytes.ts';
 
-/** bcrypt looks at no more, and etcd takes none that is longer. */
+/** bcrypt uses only the first 72 bytes, and etcd rejects longer passwords. */
 const MAX_BYTES = 72;
 
 export function isPassword(text: string): boolean {

@@ -21,31 +21,31 @@ export type UserChange =
   | 'users.enable'
   | 'users.disable';
 
-/** Whose rights are shown. */
+/** The user or role whose permissions are shown. */
 export interface Chosen {
   kind: 'user' | 'role';
   name: string;
 }
 
-/** In a cluster with certificates of its own, which name root, the app has logged in as another, or tried to. */
+/** Returns whether the app has a root certificate for this cluster but has logged in, or tried to, as another user. */
 export function isAnother({ certificates, user, refusedUser }: ClusterSummary): boolean {
   return certificates !== undefined && (user ?? refusedUser) !== undefined;
 }
 
-/** Users and roles of one cluster: the newest reading, and the changes. */
+/** Polls the users and roles of a cluster and applies changes to them. */
 export class UsersModel {
   table = $state.raw<UserTable | null>(null);
-  /** Why there is none. */
+  /** The error of the last read, if it failed. */
   problem = $state.raw<unknown>(null);
   isStopped = $state(false);
-  /** Access control is on, and the app is nobody there, not anybody any more, or a certificate's user without rights. */
+  /** Authentication is enabled, and the app's credentials are missing, no longer valid, or lack permission. */
   readonly wantsLogin = $derived(
     this.problem !== null &&
       ['Unauthenticated', 'PermissionDenied'].includes(asCallError(this.problem).code),
   );
   readonly #client: ContractClient;
   readonly #clusterId: string;
-  /** Of the cluster, when it was read last. */
+  /** A fingerprint of the cluster state at the last read. */
   #state = '';
   #newest = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -56,13 +56,13 @@ export class UsersModel {
     this.#clusterId = clusterId;
   }
 
-  /** Reads again if the users, or what the app may see of them, may be others now. True: it does. */
+  /** Reloads if the cluster's health or the app's credentials have changed. Returns whether a reload started. */
   follow({ health, certificates, securing, user, refusedUser }: ClusterSummary): boolean {
     const state = JSON.stringify([health, certificates, securing, user, refusedUser]);
     if (state === this.#state) return false;
     this.#state = state;
     this.isStopped = health === 'stopped';
-    // Another program may have its ports by now.
+    // A stopped cluster is not queried, because another process may be using its ports.
     if (this.isStopped) this.#show(++this.#newest, null, null);
     else void this.read();
     return !this.isStopped;
@@ -89,7 +89,7 @@ export class UsersModel {
     clearTimeout(this.#timer);
   }
 
-  /** An answer may come after that to a later question. */
+  /** Ignores a response that arrives after a newer read has started. */
   #show(reading: number, table: UserTable | null, problem: unknown): void {
     if (reading !== this.#newest) return;
     this.table = table;
@@ -100,7 +100,7 @@ export class UsersModel {
     this.#timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
   }
 
-  /** The error is the caller's to show. Some of a change may be done before it fails. */
+  /** Applies a change and reloads even if it fails, because it may be partly applied. The caller displays any error. */
   async change<N extends UserChange>(
     name: N,
     input: Omit<CallInput<N>, 'clusterId'>,

@@ -56,7 +56,7 @@ const amountWord = $derived(
   model.kind in AMOUNT_WORDS ? AMOUNT_WORDS[model.kind as keyof typeof AMOUNT_WORDS] : null,
 );
 const limits = $derived(amountOf(model.kind));
-/** Only faults of links and disks end by themselves. */
+/** Only network and disk faults can expire automatically. */
 const hasDuration = $derived(!isProcessKind(model.kind));
 const durations = Object.keys(DURATIONS) as Duration[];
 

@@ -7,7 +7,7 @@ import { raftMessages } from './messages.ts';
 const { view }: { view: RaftView } = $props();
 const w = useMessages(raftMessages);
 
-/** One that is cut off, or hangs, may still take itself for the leader of an earlier term. */
+/** The highest term wins, because a partitioned or hung member may still claim leadership of an earlier term. */
 const leader = $derived(
   view.members
     .filter(({ followers }) => followers.length > 0)
@@ -23,7 +23,7 @@ const titles = {
   snapshot: 'snapshotTitle',
 } as const;
 
-/** null: it has not answered this leader yet, so nobody knows what it has. */
+/** Returns null until the follower has responded to this leader, because its match index is unknown until then. */
 function behind({ match }: FollowerView): number | null {
   return match === 0 ? null : Math.max(0, (leader?.lastIndex ?? match) - match);
 }
@@ -105,7 +105,7 @@ function behind({ match }: FollowerView): number | null {
       column-gap: var(--s-3);
     }
   }
-  /* What is next follows from what matches. */
+  /* The next index can be inferred from the match index. */
   @container pane (max-width: 480px) {
     .followers {
       grid-template-columns: minmax(76px, 1fr) auto repeat(3, auto) auto minmax(56px, 1fr);

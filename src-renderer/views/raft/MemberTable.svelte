@@ -14,7 +14,7 @@ import { stateOf } from './say.ts';
 
 interface Props {
   view: RaftView;
-  /** There is little room: leaves out the least used columns. */
+  /** Hides the least used columns. */
   narrow: boolean;
 }
 
@@ -22,11 +22,11 @@ const { view, narrow }: Props = $props();
 const t = useT();
 const w = useMessages(raftMessages);
 
-/** Else it is an etcd that tells role, term and indexes: the other columns would be empty. */
+/** False for etcd, which reports only role, term and indexes and would leave the other columns empty. */
 const tells = $derived(view.members.some(({ source }) => source === 'inspect'));
 const figure = (value: number | null) => (value === null ? '' : formatInteger(value));
 
-/** Where the state stands that a restart would begin with. */
+/** The index of the persisted state from which a restart replays the log. */
 const snapshotIndex = ({ compactedIndex, snapshotIndex: installed }: RaftLogView) =>
   Math.max(compactedIndex, installed);
 
@@ -130,7 +130,7 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
 </div>
 
 <style>
-  /* The gutter counts into the first and the last column. */
+  /* The first and last columns include the gutter. */
   .members {
     grid-template-columns:
       minmax(96px, 1fr) 84px 44px 64px minmax(56px, auto) minmax(56px, auto)
@@ -167,7 +167,7 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
     min-width: 72px;
     text-align: right;
   }
-  /* The vote says little that the leader does not, and the time needs no bar. */
+  /* A narrow table drops the vote, which mostly repeats the leader, and the election timer bar. */
   @container pane (max-width: 700px) {
     .members.narrow:not(.brief) {
       grid-template-columns:
@@ -186,7 +186,7 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
       min-width: 0;
     }
   }
-  /* Where a member's log ends matters less than how it does. */
+  /* The state of a member matters more than its last log index. */
   @container pane (max-width: 580px) {
     .members.narrow:not(.brief) {
       grid-template-columns:

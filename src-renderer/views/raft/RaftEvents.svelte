@@ -22,7 +22,7 @@ function toneOf({ kind, role }: RaftEventView): EventLine['tone'] {
 }
 const lines = $derived(
   events
-    // A leader's own event says already that it won.
+    // Skips a leader's "leader known" event, which repeats its election event.
     .filter(
       ({ kind, member, node, isReplaced }) =>
         kind !== 'leaderKnown' || member !== node || isReplaced,

@@ -25,7 +25,7 @@ const SECOND_MS = 1_000;
 
 onMount(() => void model.load());
 
-/** What is told now stays in sight, also in a low window. */
+/** Keeps the current step visible in a short window. */
 const inSight = (isNow: boolean) => (element: HTMLElement) => {
   if (isNow) element.scrollIntoView({ block: 'nearest' });
 };

@@ -1,3 +1,4 @@
+// Converts between the fault lab's choices and the per-node fault settings of `faults.set`.
 import type { CallInput } from '../../../src-main/contract/calls.ts';
 import type { FaultsView, RaftMemberView, RaftView } from '../../../src-main/contract/raft/raft.ts';
 
@@ -16,15 +17,15 @@ export const FAULT_KINDS = [
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
-/** What is done to a process; the rest is done by the node itself. */
+/** Faults that the supervisor applies to a process. The node simulates all other faults itself. */
 export type ProcessKind = 'pause' | 'kill' | 'restart';
 
 export interface FaultWish {
   kind: FaultKind;
   node: string;
-  /** Of a link. */
+  /** The other end of the link, for network faults. */
   peer: string;
-  /** Milliseconds, or messages of a thousand. */
+  /** A delay in milliseconds, or a loss rate per 1,000 messages. */
   amount: number;
   durationMs: number | null;
 }
@@ -40,7 +41,7 @@ export function isProcessKind(kind: FaultKind): kind is ProcessKind {
   return kind === 'pause' || kind === 'kill' || kind === 'restart';
 }
 
-/** What the amount means and may be; null: there is none. */
+/** Returns the default and maximum amount, or null if this fault has no amount. */
 export function amountOf(kind: FaultKind): { start: number; max: number } | null {
   if (kind === 'delay') return { start: 100, max: 60_000 };
   if (kind === 'loss') return { start: 100, max: 1_000 };
@@ -48,7 +49,7 @@ export function amountOf(kind: FaultKind): { start: number; max: number } | null
   return null;
 }
 
-/** What is in force, with changes: what is set at a member replaces all that was. */
+/** Edits a copy of the active faults, because `faults.set` replaces all faults of a member. */
 class FaultEdit {
   readonly #members: readonly RaftMemberView[];
   readonly #changed = new Map<string, NodeFaults>();
@@ -77,7 +78,7 @@ class FaultEdit {
     else links[at] = { ...(links[at] as Link), ...fault };
   }
 
-  /** At both ends: a member that is started again meanwhile must not get through. */
+  /** Cuts or restores the link at both ends, so that it stays cut if one member restarts. */
   both(name: string, peer: string, isCut: boolean): void {
     const canBeDisturbed = this.#members.some((one) => one.name === peer && one.faults !== null);
     this.link(name, peer, { cutOutgoing: isCut, cutIncoming: isCut });
@@ -94,7 +95,7 @@ class FaultEdit {
   }
 }
 
-/** What to set at which members to add this fault to those in force. */
+/** Returns the per-node settings that add this fault to the active ones. */
 export function planOf(members: readonly RaftMemberView[], wish: FaultWish): NodeFaults[] {
   const edit = new FaultEdit(members);
   const { kind, node, peer, amount } = wish;
@@ -110,7 +111,7 @@ export function planOf(members: readonly RaftMemberView[], wish: FaultWish): Nod
   return edit.plan();
 }
 
-/** What to set so that this one fault ends and the others stay. */
+/** Returns the per-node settings that remove this fault and keep the others. */
 export function planWithout(members: readonly RaftMemberView[], fault: ActiveFault): NodeFaults[] {
   const edit = new FaultEdit(members);
   const { kind, node, peer } = fault;
@@ -124,7 +125,7 @@ export function planWithout(members: readonly RaftMemberView[], fault: ActiveFau
   return edit.plan();
 }
 
-/** One line for each thing that is wrong; a cut that both ends have is told once. */
+/** One active fault. A link that is cut at both ends is listed once. */
 export interface ActiveFault {
   id: string;
   kind:
@@ -137,7 +138,7 @@ export interface ActiveFault {
     | 'fullDisk'
     | 'brokenDisk'
     | 'paused'
-    /** Its process does not run. */
+    /** The process is not running. */
     | 'down';
   node: string;
   peer: string;
@@ -176,7 +177,7 @@ export function activeFaults({ members }: Pick<RaftView, 'members'>): ActiveFaul
   return [...found.values()];
 }
 
-/** Members that the largest group holds in which everyone reaches everyone, if the wish comes true. */
+/** Returns the size of the largest fully connected group of members after this fault is injected. */
 export function reachableAfter(view: RaftView, { kind, node }: FaultWish): number {
   const up = view.members.filter(({ source, process }) => source !== null && process !== 'paused');
   const goes = ['isolate', 'pause', 'kill', 'fullDisk', 'brokenDisk'].includes(kind);

@@ -23,7 +23,7 @@ import { scenarioMessages } from './scenario-messages.ts';
 import { ScenarioModel } from './scenario-model.svelte.ts';
 
 const { cluster, client, params }: ViewProps = $props();
-/** The table of members needs so much for all its columns. */
+/** The width that the member table needs for all its columns. */
 const NARROW_PX = 1_000;
 
 const app = useApp();
@@ -32,7 +32,7 @@ const w = useMessages(raftMessages);
 const s = useMessages(scenarioMessages);
 const model = untrack(() => new RaftModel(client, cluster.id));
 
-// It plays on while other views show what it does.
+// A scenario keeps running while the user watches its effects in other views.
 const scenarios = untrack(() =>
   app.keep(cluster.id, 'scenarios', () => new ScenarioModel(client, cluster.id)),
 );
@@ -47,7 +47,7 @@ const view = $derived(model.view);
 const isLocal = $derived(cluster.kind === 'local');
 const sentence = $derived.by((): ReturnType<typeof sentenceOf> | null => {
   if (view === null) return null;
-  // Nothing is wrong with nodes that were stopped.
+  // A deliberately stopped cluster is not an error.
   if (cluster.health === 'stopped') return { lead: w('sayStopped'), rest: '', tone: 'plain' };
   return sentenceOf(view, w, cluster.isMemberListKnown);
 });
@@ -61,7 +61,7 @@ const isStatusOnly = $derived(
     view.members.some(({ source }) => source === 'status'),
 );
 const hasMetrics = $derived(view?.members.some(({ metrics }) => metrics !== null) ?? false);
-/** Without a leader nobody knows how far the others are. */
+/** Only a leader tracks the progress of the followers. */
 const hasFollowers = $derived(view?.members.some(({ followers }) => followers.length > 0) ?? false);
 const tells = $derived(view?.members.some(({ source }) => source === 'inspect') ?? false);
 
@@ -179,7 +179,7 @@ async function heal(): Promise<void> {
     flex: 1;
     min-width: 0;
     overflow: auto;
-    /* The tables have what the lab leaves. */
+    /* The tables use the width that the fault lab leaves. */
     container: pane / inline-size;
   }
   .lab {
@@ -193,7 +193,7 @@ async function heal(): Promise<void> {
       width: 332px;
     }
   }
-  /* There is no room for both. */
+  /* The tables and the fault lab do not fit side by side. */
   @container pane (max-width: 760px) {
     .main:has(+ .lab) {
       display: none;

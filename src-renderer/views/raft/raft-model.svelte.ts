@@ -16,7 +16,7 @@ export const DURATIONS = { for10: 10_000, for30: 30_000, for60: 60_000, forEver:
 export type Duration = keyof typeof DURATIONS;
 export type LabTab = 'faults' | 'scenarios' | 'reads';
 
-/** Raft of one cluster as it is now, and what is done to its members on purpose. */
+/** The live Raft state of a cluster, and the fault lab's form and actions. */
 export class RaftModel {
   view = $state.raw<RaftView | null>(null);
   problem = $state.raw<unknown>(null);
@@ -53,7 +53,7 @@ export class RaftModel {
     this.view = view;
     this.problem = null;
     const names = view.members.map(({ name }) => name);
-    // The leader is the most interesting node to disturb.
+    // The leader is the default target, because its failure is the most instructive.
     if (!names.includes(this.node)) this.node = view.leader ?? names[0] ?? '';
     this.#keepPeer();
   }
@@ -74,14 +74,14 @@ export class RaftModel {
     return { kind, node, peer, amount, durationMs: DURATIONS[duration] };
   }
 
-  /** Why it cannot be injected. */
+  /** Whether the form describes a valid fault. */
   get isReady(): boolean {
     const limits = amountOf(this.kind);
     if (this.node === '' || (isLinkKind(this.kind) && this.peer === '')) return false;
     return limits === null || (this.amount >= 1 && this.amount <= limits.max);
   }
 
-  /** True if it was done. */
+  /** Injects the selected fault. Returns whether it succeeded. */
   inject(): Promise<boolean> {
     return this.#do('inject', async () => {
       const { kind, node, durationMs } = this.wish;
@@ -96,7 +96,7 @@ export class RaftModel {
     });
   }
 
-  /** Ends one fault; the others stay, and end when they would have. */
+  /** Removes one fault. The other faults keep their remaining duration. */
   undo(fault: ActiveFault): Promise<boolean> {
     return this.#do('heal', async () => {
       const clusterId = this.#clusterId;

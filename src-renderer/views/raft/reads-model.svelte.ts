@@ -3,7 +3,7 @@ import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { followNewest } from '../../api/follow.ts';
 import { utf8Decode, utf8Encode } from '../../lib/bytes.ts';
 
-/** What is read and written if nothing else is named. */
+/** The default key to read and write. */
 export const READS_KEY = 'raftdeck-reads';
 
 export type Read = ReadView | { error: string } | null;
@@ -12,7 +12,7 @@ export function isAnswer(read: Read): read is ReadView {
   return read !== null && !('error' in read);
 }
 
-/** One key, as every node reads it. */
+/** Reads one key from every node, both serializably and linearizably. */
 export class ReadsModel {
   view = $state.raw<ConsistencyView | null>(null);
   key = $state(READS_KEY);
@@ -45,7 +45,7 @@ export class ReadsModel {
     this.follow();
   }
 
-  /** One more than the largest number that any node shows. */
+  /** Writes the highest number that any node has returned, plus one. */
   async writeNext(): Promise<void> {
     if (this.isWriting || this.key === '') return;
     this.isWriting = true;
@@ -76,13 +76,13 @@ function numbersIn(view: ConsistencyView | null): number[] {
     .filter(Number.isSafeInteger);
 }
 
-/** The newest version of the key that any node has shown. */
+/** Returns the highest mod revision that any node has returned. */
 export function newestOf({ members }: ConsistencyView): number {
   const reads = members.flatMap((one) => [one.serializable, one.linearizable]);
   return Math.max(0, ...reads.map((read) => (isAnswer(read) ? read.modRevision : 0)));
 }
 
-/** Nodes whose own version is older than the newest, and nodes that cannot tell what is agreed. */
+/** Returns the nodes whose serializable read is stale, and those whose linearizable read fails. */
 export function judge(view: ConsistencyView): { stale: string[]; apart: string[] } {
   const newest = newestOf(view);
   const stale = view.members.filter(

@@ -1,3 +1,4 @@
+// Formats the Raft status, member states, events and the expected effects of faults.
 import type {
   RaftEventView,
   RaftMemberView,
@@ -10,33 +11,36 @@ import type { raftMessages } from './messages.ts';
 
 export type RaftTranslate = MessageLookup<(typeof raftMessages)['en']>;
 
-/** Entries that a member may lack for a moment while others are written. */
+/** The lag that is normal under write load. */
 const BEHIND_ENTRIES = 100;
 
-/** Entries that are committed and that it lacks; 0 for one that does not tell. */
+/** Returns the number of committed entries that the member has not applied, or 0 if that is unknown. */
 function lagOf({ applied }: RaftMemberView, { members }: RaftView): number {
   const commit = Math.max(0, ...members.map((member) => member.commit ?? 0));
   return applied === null ? 0 : commit - applied;
 }
 
-/** Names of those that answer and lack more than a moment's worth of what is committed. */
+/** Returns the names of the members that lag by more than `BEHIND_ENTRIES`. */
 export function behind(view: RaftView): string[] {
   return view.members
     .filter((member) => lagOf(member, view) > BEHIND_ENTRIES)
     .map(({ name }) => name);
 }
 
-/** By its leader: that notices within an election timeout, long before a question to it has timed out. */
+/**
+ * Returns whether the leader reports this member as inactive. The leader detects that within an election timeout, long
+ * before the app's own request times out.
+ */
 function isMissed({ name }: RaftMemberView, { members }: RaftView): boolean {
   const seen = members.flatMap(({ followers }) => followers).find((one) => one.name === name);
   return seen?.recentActive === false;
 }
 
-/** How Raft is, in one sentence. */
+/** Summarizes the Raft state in one sentence. */
 export function sentenceOf(
   view: RaftView,
   w: RaftTranslate,
-  /** The members shown are all there are. */
+  /** Whether the member list is complete. */
   isWhole = true,
 ): { lead: string; rest: string; tone: 'plain' | 'warn' | 'danger' } {
   const answering = view.members.filter(({ source }) => source !== null);
@@ -68,7 +72,7 @@ function whyNobodyLeads(
   answering: readonly RaftMemberView[],
   w: RaftTranslate,
 ): string {
-  // Those that cannot be reached from here may vote all the same.
+  // Members that are not visible from here may still be voting.
   const voters = members.filter(({ role, reach }) => role !== 'learner' && reach !== 'silent');
   if (voters.length < quorum) {
     return w('sayTooFew', { n: answering.length, total: members.length, quorum });
@@ -82,7 +86,7 @@ export interface MemberState {
   tone: 'plain' | 'warn' | 'danger';
 }
 
-/** How a member does, in a word or two, also where all is well. */
+/** Returns a short state label for a member, including a healthy one. */
 export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate): MemberState {
   const { process, reach, source, role } = member;
   const warn = (text: string): MemberState => ({ text, tone: 'warn' });
@@ -158,7 +162,7 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
   }
 }
 
-/** What follows from a fault, said before it is made. */
+/** Describes the expected effects of a fault before it is injected. */
 export function consequences(view: RaftView, wish: FaultWish, w: RaftTranslate): string[] {
   const { kind, node, peer, amount } = wish;
   const ms = amount;

@@ -8,15 +8,15 @@ import type { ContractClient, StreamHandle } from '../../api/client.ts';
 /** Each step is shown at least this long. */
 const PAUSE_MS = 2_000;
 
-/** The scenarios there are, and the one that plays on a cluster. */
+/** The available scenarios, and the one that is running on a cluster. */
 export class ScenarioModel {
   list = $state.raw<ScenarioInfo[] | null>(null);
   problem = $state.raw<unknown>(null);
   chosen = $state.raw<ScenarioInfo | null>(null);
   progress = $state.raw<ScenarioProgress | null>(null);
-  /** It was stopped by hand: main puts everything right on its own. */
+  /** The user stopped the scenario. The main process then heals the cluster automatically. */
   isStopped = $state(false);
-  /** Why it could not start, or why the page lost sight of it. */
+  /** The error that prevented the start or interrupted the progress stream. */
   playError = $state.raw<unknown>(null);
 
   readonly #client: ContractClient;
@@ -69,7 +69,7 @@ export class ScenarioModel {
     this.isStopped = true;
   }
 
-  /** Back to the list. */
+  /** Stops the scenario and returns to the list. */
   leave(): void {
     this.stop();
     this.chosen = null;
@@ -83,7 +83,7 @@ export class ScenarioModel {
   }
 }
 
-/** A text of a scenario with what is known so far: parts that nobody plays yet stay dots. */
+/** Fills in the placeholders of a scenario text. A role that has no node assigned yet is shown as an ellipsis. */
 export function textOf(
   text: LocalText,
   language: 'en' | 'zh',

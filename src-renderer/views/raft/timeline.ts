@@ -3,10 +3,10 @@ import type { RaftEventView, RaftView } from '../../../src-main/contract/raft/ra
 
 export const SPANS = { span1: 60_000, span10: 600_000, span60: 3_600_000 } as const;
 export type Span = keyof typeof SPANS;
-/** A cluster that is new does not begin with an empty lane. */
+/** The shortest span, so that a new cluster does not get an almost empty lane. */
 const MIN_SPAN_MS = 20_000;
 
-/** While it had one role, as fractions of the lane. */
+/** A period in which a member had one role. `left` and `width` are fractions of the lane. */
 export interface Stretch {
   id: string;
   role: NodeRole;
@@ -28,7 +28,7 @@ export interface Lane {
   role: NodeRole;
   stretches: Stretch[];
   marks: Mark[];
-  /** Changes of role within the span. */
+  /** The number of role changes within the span. */
   changes: number;
 }
 
@@ -42,13 +42,13 @@ const MARKS: Partial<Record<RaftEventView['kind'], MarkKind>> = {
   faults: 'faults',
 };
 
-/** What was chosen, or as much as there is to tell of. */
+/** Returns the selected span, shortened to the recorded history. */
 export function spanOf(view: RaftView, chosen: Span): number {
   const oldestMs = view.events.at(-1)?.atMs ?? view.atMs;
   return Math.min(SPANS[chosen], Math.max(MIN_SPAN_MS, view.atMs - oldestMs));
 }
 
-/** The role that an event leaves a member in; null if it keeps the one it had. */
+/** Returns a member's role after an event, or null if the event does not change it. */
 function roleAfter(
   event: RaftEventView,
   /** The role that the member had when it last responded. */
@@ -66,7 +66,7 @@ function roleAfter(
     case 'stopped':
     case 'paused':
       return 'down';
-    // A cut tunnel refuses connections just as a stopped member does.
+    // The role is unknown, because a broken tunnel refuses connections just as a stopped member does.
     case 'unreachable':
       return 'unknown';
     case 'resumed':
@@ -77,7 +77,7 @@ function roleAfter(
   }
 }
 
-/** What it was before the first thing that is known of it; null for a process that was not there. */
+/** Infers a member's role before its first event. Returns null if its process was not running. */
 function roleBefore(first: RaftEventView | undefined, quiet: NodeRole): NodeRole | null {
   if (first?.kind === 'started') return null;
   if (first?.kind === 'leaderLost' && first.member === first.node) return 'leader';
@@ -86,7 +86,7 @@ function roleBefore(first: RaftEventView | undefined, quiet: NodeRole): NodeRole
 
 const ENDS: ReadonlySet<string> = new Set(['stopped', 'killed', 'crashed']);
 
-/** Of a member that hangs nobody knows what it is since the others have lost it as their leader. */
+/** Returns when the other members lost this leader. The role of a hung leader is unknown from then on. */
 function lostMs({ events, atMs }: RaftView, name: string): number {
   const lost = events.find((event) => event.kind === 'leaderLost' && event.member === name);
   return lost?.atMs ?? atMs;
@@ -94,13 +94,13 @@ function lostMs({ events, atMs }: RaftView, name: string): number {
 
 type RoleChange = Pick<Stretch, 'id' | 'role' | 'fromMs'>;
 
-/** Returns one member's changes of role, from its events, oldest first. Silence changes no role. */
+/** Returns one member's role changes, oldest first. A missed poll alone does not change the role. */
 function roleChanges(own: readonly RaftEventView[]): RoleChange[] {
   const changes: RoleChange[] = [];
   let held: NodeRole = 'follower';
   let hasEnded = false;
   for (const event of own) {
-    // On its way out it hands over, and that is no new life.
+    // Ignores events between a stop and the next start, such as the leadership transfer during shutdown.
     const isAfterwards: boolean = hasEnded && event.kind !== 'started';
     hasEnded = isAfterwards || ENDS.has(event.kind);
     if (isAfterwards) continue;
@@ -121,10 +121,10 @@ function roleChanges(own: readonly RaftEventView[]): RoleChange[] {
   return changes;
 }
 
-/** Who was what when, from what happened; the span ends now. */
+/** Builds the role history of each member from the events. The span ends at the present. */
 export function lanesOf(view: RaftView, spanMs: number): Lane[] {
   const startMs = view.atMs - spanMs;
-  /** Since then somebody has looked, or remembers. */
+  /** The start of the recorded history. */
   const knownMs = view.events.at(-1)?.atMs ?? startMs;
   const place = (atMs: number) => Math.min(1, Math.max(0, (atMs - startMs) / spanMs));
   return view.members.map(({ name, role }) => {

@@ -44,13 +44,13 @@ const form = untrack(
     ),
 );
 
-/** Pause in typing before the effect is counted. */
+/** The debounce delay before the effect is counted. */
 const COUNT_DELAY_MS = 300;
 let counted = $state.raw<CompactionEffect | null>(null);
 let countError = $state.raw<unknown>(null);
 const target = $derived(form.plan.ok ? form.plan.revision : null);
 
-// The cluster has to count, so it is asked only after a pause in typing.
+// Counting puts load on the cluster, so it waits for a pause in typing.
 $effect(() => {
   const revision = target;
   counted = null;
@@ -79,7 +79,7 @@ const sinceMs = $derived.by(() => {
   const atMs = parseTime(form.timeText, Date.now());
   return Number.isNaN(atMs) ? null : atMs;
 });
-/** Without it nobody knows how many are lost. */
+/** Null if the compact revision is unknown, in which case the lost revisions cannot be counted. */
 const all = $derived(readableRevisions(view));
 const problem = $derived.by(() => {
   if (plan.ok) return null;
@@ -121,7 +121,7 @@ async function submit(): Promise<void> {
       ]}
     />
     {#if form.by === 'revision'}
-      <!-- How much is lost is chosen before the button that does it; Enter does nothing here. -->
+      <!-- Enter does not submit here, so that the user reviews the loss before confirming. -->
       <span data-autofocus>
         <TextField
           bind:value={form.revisionText}

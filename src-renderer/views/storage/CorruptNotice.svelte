@@ -16,7 +16,7 @@ interface Props {
 const { alarms, hashes, whyNot }: Props = $props();
 const w = useMessages(storageMessages);
 
-/** etcd raises it for nobody where it cannot tell whose data is wrong. */
+/** etcd uses member ID 0 if it cannot determine which member is corrupt. */
 const named = $derived(alarms.filter(({ memberId }) => !/^0+$/.test(memberId)));
 const title = $derived(
   named.length === 0

@@ -15,7 +15,7 @@ import { copyBytes } from './quota.ts';
 interface Props {
   run: DefragRun;
   view: StorageView;
-  /** What can be given back on all members together. */
+  /** The reclaimable space of all members combined. */
   freeBytes: number;
   commands: readonly ShellText[];
   start: () => Promise<void>;
@@ -27,7 +27,7 @@ const w = useMessages(storageMessages);
 
 const count = $derived(run.items.length);
 const rest = $derived(run.items.filter((item) => item.state !== 'done').length);
-/** Members whose snapshot the app takes: they would answer nothing until it ends. */
+/** Members that the app is taking a snapshot of. Defragmenting one would block it until the snapshot completes. */
 const copied = $derived(view.members.filter(({ isCopied }) => isCopied).map(({ name }) => name));
 const refusal = $derived(
   copied.length === 0 ? '' : w('defragCopied', { names: copied.join(', ') }),

@@ -24,7 +24,7 @@ const auto = $derived.by(() => {
     ? t('autoKeepsTime', { time: setting.retention })
     : t('autoKeepsCount', { count: setting.retention });
 });
-/** Nobody tells some of them: of a stopped cluster, say. Those are left out. */
+/** Omits unknown values, such as those of a stopped cluster. */
 const figures = $derived(
   [
     { id: 'revision', label: w('revisionNow'), value: view.revision || null },

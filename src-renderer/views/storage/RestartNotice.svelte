@@ -9,7 +9,7 @@ import Notice from '../../components/Notice.svelte';
 import { useMessages } from '../../lib/context.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
-/** Nodes that do not run with what is set yet, and what can be done about it. */
+/** Reports nodes that still run with the previous auto-compaction setting, and offers to restart them. */
 interface Props {
   now: AutoCompactionView;
   nodes: number;

@@ -17,11 +17,11 @@ import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   snapshot: SnapshotRun;
-  /** null where all nodes share their data: there is nothing to compare. */
+  /** Null if all nodes share one database, which leaves nothing to compare. */
   hashes: HashCheck | null;
   clusterName: string;
   reach: Reach;
-  /** Where a snapshot would come from, and the newest revision. */
+  /** The member that a snapshot would be taken from. */
   nodeUrl: string | undefined;
   revision: number;
   whyNot: string;
@@ -35,7 +35,7 @@ const w = useMessages(storageToolMessages);
 const snapshotFile = $derived(
   snapshot.fileName || `${snapshotName(clusterName, 0).slice(0, -23)}.db`,
 );
-// etcdctl takes one endpoint for it.
+// `etcdctl snapshot save` accepts only one endpoint.
 const saveCommand = $derived(
   etcdctl(
     { ...reach, endpoints: [nodeUrl ?? reach.endpoints[0] ?? ''] },
@@ -53,7 +53,7 @@ const MISSING = {
   learner: 'hashesLearner',
   empty: 'hashesEmpty',
 } as const;
-/** Only a member that failed to answer is marked as down. */
+/** Only a member that failed to respond is marked as down. */
 function markOf({ error, missing, role }: MemberHash): NodeRole {
   if (error === null || missing === 'learner') return role;
   return missing === undefined ? 'down' : 'unknown';
@@ -70,7 +70,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
         <Button size="sm" testid="restore-open" haspopup="dialog" onclick={onrestore}>
           {w('restore')}
         </Button>
-        <!-- One button, which keeps the focus. -->
+        <!-- Start and Cancel are one button, so that it keeps the focus. -->
         <Button
           size="sm"
           testid="snapshot-start"
@@ -84,7 +84,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
     </div>
     <CommandLine command={saveCommand} />
     {#if isSaving}
-      <!-- Not in the region below, which would speak every few kilobytes. -->
+      <!-- Outside the live region below, which would announce every progress update. -->
       <div class="said sm" {@attach reveal}>
         <Meter
           value={snapshot.totalBytes === 0 ? 0 : snapshot.gotBytes / snapshot.totalBytes}

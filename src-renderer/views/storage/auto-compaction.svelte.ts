@@ -4,10 +4,10 @@ export type AutoMode = 'off' | AutoCompaction['mode'];
 
 const PATTERNS = { periodic: /^[1-9]\d{0,5}[smh]$/, revision: /^[1-9]\d{0,11}$/ } as const;
 
-/** What the dialog has chosen; `setting` is undefined while it is nothing that etcd takes. */
+/** The auto-compaction form. `setting` is undefined while the input is invalid. */
 export class AutoCompactionForm {
   mode = $state<AutoMode>('off');
-  /** Of each mode its own, so that a look at the other one loses nothing. */
+  /** Each mode has its own field, so that switching modes loses no input. */
   periodic = $state('12h');
   revision = $state('10000');
   running = $state(false);
@@ -26,7 +26,7 @@ export class AutoCompactionForm {
     return PATTERNS[mode].test(retention) ? { mode, retention } : undefined;
   });
 
-  /** True if it was done. */
+  /** Applies the setting. Returns whether it succeeded. */
   async submit(set: (setting: AutoCompaction | null) => Promise<unknown>): Promise<boolean> {
     if (this.setting === undefined || this.running) return false;
     this.running = true;
@@ -43,7 +43,7 @@ export class AutoCompactionForm {
   }
 }
 
-/** The flags of every node. */
+/** Returns the equivalent node flags. */
 export function flagsOf(setting: AutoCompaction | null): string {
   const { mode, retention } = setting ?? { mode: 'periodic', retention: '0' };
   return `--auto-compaction-mode=${mode} --auto-compaction-retention=${retention}`;

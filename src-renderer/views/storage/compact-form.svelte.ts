@@ -8,10 +8,10 @@ export interface StoreRange {
   compactRevision: number | null;
 }
 
-/** Revisions that are kept by default: enough for a watch that lags a little. */
+/** The default number of revisions to keep, enough for a slightly lagging watch. */
 const DEFAULT_KEEP = 1_000;
 
-/** The compaction dialog's figures. The store moves on while it is open; the plan follows. */
+/** The compaction form. Its plan is recomputed as the revision advances. */
 export class CompactForm {
   by = $state<CompactChoice['by']>('revision');
   revisionText = $state('');
@@ -34,7 +34,7 @@ export class CompactForm {
     this.#nowMs = nowMs;
     const { revision, compactRevision } = range();
     this.revisionText = String(revision);
-    // The gentler choice comes first, where there is enough history for it.
+    // Defaults to the less destructive option if there is enough history for it.
     const keep = planCompaction({ by: 'keep', count: DEFAULT_KEEP }, revision, compactRevision);
     if (keep.ok) this.by = 'keep';
   }
@@ -50,7 +50,7 @@ export class CompactForm {
     this.revisionText = String(this.#range().revision);
   }
 
-  /** True if it was compacted. */
+  /** Compacts and returns the target revision, or null on failure. */
   async submit(
     compact: (revision: number, physical: boolean) => Promise<void>,
   ): Promise<number | null> {

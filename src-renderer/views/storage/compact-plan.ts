@@ -7,7 +7,7 @@ export type CompactChoice =
   | { by: 'revision'; revision: number }
   /** Keep the newest `count` revisions readable, the current one included. */
   | { by: 'keep'; count: number }
-  /** Keep what could be read at that time; NaN for what is no time. */
+  /** Keep the revisions since this time. `atMs` is NaN for invalid input. */
   | { by: 'time'; atMs: number; timeline: readonly RevisionAt[] };
 
 export type CompactProblem =
@@ -16,25 +16,25 @@ export type CompactProblem =
   | 'inTheFuture'
   | 'nothingToKeep'
   | 'notATime'
-  /** Nobody looked so early. */
+  /** The time is earlier than the first recorded revision. */
   | 'notRecorded';
 
 export type CompactPlan =
   | { ok: false; problem: CompactProblem }
   | {
       ok: true;
-      /** The oldest revision that stays readable; what etcd's Compact takes. */
+      /** The oldest revision that stays readable, which is the argument of etcd's Compact. */
       revision: number;
-      /** Revisions that can be read now and no longer afterwards. */
+      /** The number of revisions that become unreadable. */
       lostRevisions: number;
-      /** The first and last of them. */
+      /** The first and last lost revisions. */
       lostFrom: number;
       lostTo: number;
     };
 
 /**
- * What compacting would do. etcd keeps reads at the compacted revision itself and refuses those
- * below it, so the revisions from the last compaction (or 1) up to the target are what is lost.
+ * Computes the effect of a compaction. etcd still serves reads at the compacted revision, so the lost revisions run
+ * from the last compaction (or 1) to just before the target.
  */
 export function planCompaction(
   choice: CompactChoice,
@@ -63,7 +63,7 @@ export function planCompaction(
   };
 }
 
-/** Revisions that can be read; null where it is not known what was compacted. */
+/** Returns the number of readable revisions, or null if the compact revision is unknown. */
 export function readableRevisions({
   revision,
   compactRevision,

@@ -9,8 +9,8 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A time as people type it: "90" and "90 min" are minutes ago, "30s", "2h", "1d" likewise, and
- * "13:05" or "13:05:30" is the last such time of day. NaN for anything else.
+ * Parses a past time. "90" and "90 min" mean minutes ago, "30s", "2h" and "1d" are relative too, and "13:05" or
+ * "13:05:30" is the most recent such time of day. Returns NaN for any other input.
  */
 export function parseTime(text: string, nowMs: number): number {
   const ago = /^(\d{1,6})\s*(s|m|min|h|d)?$/.exec(text.trim());
@@ -26,8 +26,8 @@ export function parseTime(text: string, nowMs: number): number {
 }
 
 /**
- * The newest revision that was seen by then: what was current at that time is that or a later one,
- * so that compacting to it keeps at least what was asked for. null: nobody looked so early.
+ * Returns the last revision recorded by this time, or null if the record starts later. The actual revision at that time
+ * was no lower, so compacting to the result keeps at least the requested history.
  */
 export function revisionAt(timeline: readonly RevisionAt[], atMs: number): RevisionAt | null {
   return timeline.findLast((entry) => entry.atMs <= atMs) ?? null;

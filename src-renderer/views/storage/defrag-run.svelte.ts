@@ -15,8 +15,8 @@ export interface DefragItem {
 export type Defragment = (node: string) => Promise<{ beforeBytes: number; afterBytes: number }>;
 
 /**
- * Followers first, the leader last: a member does not answer while it is defragmented. etcd does it
- * to no learner.
+ * Orders followers before the leader, because a member is unavailable while it is defragmented. Learners are excluded,
+ * because etcd does not defragment them.
  */
 export function defragOrder(members: readonly StorageMember[]): StorageMember[] {
   const voters = members.filter(({ role }) => role !== 'learner');
@@ -26,10 +26,7 @@ export function defragOrder(members: readonly StorageMember[]): StorageMember[] 
   );
 }
 
-/**
- * Defragments members one after the other and stops at the first failure, so that at most one is
- * away.
- */
+/** Defragments one member at a time and stops at the first failure, so that at most one member is unavailable. */
 export class DefragRun {
   items = $state.raw<readonly DefragItem[]>([]);
   running = $state(false);
@@ -60,7 +57,7 @@ export class DefragRun {
     this.done.reduce((sum, item) => sum + ((item.beforeBytes ?? 0) - (item.afterBytes ?? 0)), 0),
   );
 
-  /** Runs what is waiting; `onDone` hears of each member that is through. */
+  /** Defragments the remaining members and calls `onDone` after each one. */
   async start(onDone: (memberId: string) => void): Promise<void> {
     if (this.running) return;
     this.running = true;
@@ -86,12 +83,12 @@ export class DefragRun {
     this.finished = true;
   }
 
-  /** The member that is being defragmented finishes; the next ones are left alone. */
+  /** Lets the current member finish and skips the rest. */
   stop(): void {
     this.#stopAsked = true;
   }
 
-  /** A second start takes up what failed or was left. */
+  /** Queues failed and skipped members again for a retry. */
   #restoreWaiting(): void {
     this.items = this.items.map((item) =>
       item.state === 'failed' || item.state === 'skipped'

@@ -3,24 +3,24 @@ import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
 /** A shorter span gives no reliable slope. */
 export const MIN_FORECAST_MS = 60_000;
 const MIN_SAMPLES = 10;
-/** Growth that would take longer than this is not shown. */
+/** A forecast further ahead than this is reported as no growth. */
 const MAX_AHEAD_MS = 365 * 24 * 3_600_000;
-/** A size that fell by this share was compacted away or defragmented: growth begins anew there. */
+/** A drop by this fraction indicates a compaction or defragmentation. The trend restarts there. */
 const FALL_SHARE = 0.02;
-/** With more free pages than this the file does not grow: they are written to first. */
+/** Above this fraction of free pages the file does not grow, because free pages are reused first. */
 const FREE_SHARE = 0.2;
 
 export type Forecast =
   | { kind: 'noQuota' }
-  /** `waitMs` until there is enough to go by. */
+  /** `waitMs` is the time until there are enough samples. */
   | { kind: 'tooEarly'; waitMs: number }
   | { kind: 'notGrowing'; overMs: number }
   | { kind: 'full' }
   | { kind: 'hits'; inMs: number; bytesPerHour: number; overMs: number };
 
 /**
- * When the fullest member meets its quota if it grows on as it did since its size last fell: a line
- * by least squares through what was measured, and nothing where that says nothing.
+ * Predicts when the largest member reaches its quota, by a least-squares fit of the samples since its size last
+ * dropped.
  */
 export function forecast(samples: readonly ClusterSample[], quotaBytes: number | null): Forecast {
   if (quotaBytes === null) return { kind: 'noQuota' };
@@ -48,7 +48,7 @@ interface Point {
   bytes: number;
 }
 
-/** How long nothing has been written. */
+/** Returns the time since the last write. */
 function sinceWrite(samples: readonly ClusterSample[]): number {
   const newest = samples.at(-1);
   if (newest === undefined) return 0;

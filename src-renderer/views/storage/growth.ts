@@ -1,8 +1,7 @@
 import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
 
 /**
- * The quota is drawn once the data reaches this share of it; far above, it would flatten everything
- * else.
+ * The quota line is drawn once the size reaches this fraction of it. A line far above the data would flatten the plot.
  */
 export const QUOTA_IN_SIGHT_SHARE = 0.25;
 

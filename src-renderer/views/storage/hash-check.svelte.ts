@@ -1,7 +1,7 @@
 import type { HashComparison } from '../../../src-main/contract/storage/storage.ts';
 import type { ContractClient } from '../../api/client.ts';
 
-/** One comparison of the members at a time, and what the last one found. */
+/** Runs one HashKV comparison of the members at a time and keeps the last result. */
 export class HashCheck {
   running = $state(false);
   result = $state.raw<HashComparison | null>(null);

@@ -50,7 +50,7 @@ const rootRights = useRootRights(() => ({ client, cluster }));
 let dialog = $state<'compact' | 'defragment' | 'restore' | 'auto' | null>(null);
 
 const view = $derived(model.view);
-/** Where members answer now: those that the user gave may be of members that are gone. */
+/** Prefers the URLs of online members, because the configured endpoints may belong to removed members. */
 const reach = $derived.by((): Reach => {
   const known = overview?.nodes.filter((node) => node.reach === 'answers') ?? [];
   const urls = [...new Set(known.map(({ clientUrl }) => clientUrl))];
@@ -63,11 +63,11 @@ const freeBytes = $derived(
 const noSpace = $derived(view?.alarms.filter((alarm) => alarm.type === 'NOSPACE') ?? []);
 const corrupt = $derived(view?.alarms.filter((alarm) => alarm.type === 'CORRUPT') ?? []);
 const isStopped = $derived(cluster.health === 'stopped');
-/** Its nodes have no files and no quota. */
+/** Nodes on a SQL database have no data files and no quota. */
 const isOnDatabase = $derived(cluster.store === 'database');
 const canAct = $derived(view !== null && view.members.length > 0 && !isStopped);
 const whyNot = $derived(canAct ? '' : isStopped ? w('stoppedNotice') : w('sayNobody'));
-/** Compaction is not among it: some releases of etcd let everybody do that. */
+/** Applies to every action except compaction, which some etcd releases allow for all users. */
 const whyNotRoot = $derived(
   whyNot === '' && rootRights.areMissing
     ? t('common.rootOnly', { user: cluster.user ?? '' })
@@ -119,7 +119,7 @@ onMount(() => {
   };
 });
 
-// A dialog that is taken out of the page does not give the focus back by itself.
+// A dialog that is removed from the DOM does not restore the focus.
 const hasDialog = $derived(dialog !== null);
 $effect.pre(() => {
   if (!hasDialog) return;
@@ -131,7 +131,7 @@ $effect.pre(() => {
   };
 });
 
-/** Who starts something from the palette sees what becomes of it. */
+/** Scrolls to the section of an action that was started from the command palette. */
 function scrollTo(heading: string): void {
   void tick().then(() => document.getElementById(heading)?.scrollIntoView());
 }
@@ -148,7 +148,7 @@ const compareAction = {
   },
   label: () => tools('hashesPalette'),
 };
-// Actions of the palette live as long as the view.
+// The palette offers these actions while the view is open.
 $effect(() =>
   app.offer(() => [
     { id: 'storage.compact', label: () => w('compact'), icon: 'scissors', run: openCompact },

@@ -1,8 +1,8 @@
 import type { HashComparison, MemberHash } from '../../../src-main/contract/storage/storage.ts';
 
 /**
- * Members whose data differs from what a majority of all voters holds; null where no majority is
- * known to agree. The alarm itself may name the wrong one: some versions of etcd always blame a follower.
+ * Returns the members whose hash differs from that of a majority of voters, or null if no majority agrees. The alarm
+ * itself may name the wrong member, because some etcd versions always blame a follower.
  */
 export function outliers({ members }: HashComparison): string[] | null {
   const voters = members.filter(({ missing }) => missing !== 'learner');

@@ -2,7 +2,7 @@ import type { StorageMember, StorageView } from '../../../src-main/contract/stor
 
 export type Level = 'normal' | 'warn' | 'danger';
 
-/** Shares of the quota from which a gauge warns, and from which it is all but full. */
+/** The fractions of the quota at which a gauge shows a warning and a critical level. */
 export const WARN_SHARE = 0.8;
 export const DANGER_SHARE = 0.95;
 
@@ -12,9 +12,9 @@ export interface Gauge {
   role: StorageMember['role'];
   sizeBytes: number;
   inUseBytes: number;
-  /** What defragmenting would give back. */
+  /** The space that defragmentation would reclaim. */
   freeBytes: number;
-  /** 0 to 1 of the bar's full length: in use, then free pages. */
+  /** Fractions of the bar's length: first the space in use, then the free pages. */
   inUseShare: number;
   freeShare: number;
   level: Level;
@@ -26,9 +26,8 @@ export function levelOf(share: number): Level {
 }
 
 /**
- * The bar's full length: the quota; where it is unknown, the largest member, so that the bars still
- * compare. A database may stand a little above its quota, since the alarm is raised only by the
- * write that crosses it.
+ * Returns the size that a full bar represents: the quota, or the largest member if the quota is unknown or exceeded. A
+ * database can slightly exceed its quota, because only the write that crosses it raises the alarm.
  */
 export function scaleBytes(view: StorageView): number {
   const largest = Math.max(1, ...view.members.map((member) => member.dbSizeBytes));
@@ -38,7 +37,7 @@ export function scaleBytes(view: StorageView): number {
 export function gauges(view: StorageView): Gauge[] {
   const scale = scaleBytes(view);
   return view.members.map((member) => {
-    // The two figures are read apart, so that in use can briefly exceed the size.
+    // The two sizes are read separately, so the size in use can briefly exceed the file size.
     const inUseBytes = Math.min(member.dbSizeInUseBytes, member.dbSizeBytes);
     const freeBytes = member.dbSizeBytes - inUseBytes;
     return {
@@ -55,12 +54,12 @@ export function gauges(view: StorageView): Gauge[] {
   });
 }
 
-/** What defragmenting writes anew on the disk of a member before the old file goes. */
+/** Returns the free disk space that defragmentation needs, because it writes a new file before deleting the old one. */
 export function copyBytes(view: StorageView): number {
   return Math.max(0, ...view.members.map((member) => member.dbSizeInUseBytes));
 }
 
-/** The member nearest to its quota: the one that will raise the alarm. */
+/** Returns the member closest to its quota, which will raise the alarm first. */
 export function fullest(list: readonly Gauge[]): Gauge | null {
   return list.reduce<Gauge | null>(
     (most, gauge) => (most === null || gauge.sizeBytes > most.sizeBytes ? gauge : most),

@@ -5,10 +5,7 @@ import { compactCommand, etcdctl } from '../../lib/code/etcdctl.ts';
 import { defragOrder } from './defrag-run.svelte.ts';
 import { WARN_SHARE } from './quota.ts';
 
-/**
- * The way out of NOSPACE, in etcd's own order: make room inside the file, give it back, lift the
- * alarm.
- */
+/** The steps to recover from a NOSPACE alarm, in the order that etcd documents. */
 export type StepId = 'readRevision' | 'compact' | 'defragment' | 'disarm';
 export type StepState = 'done' | 'next' | 'later';
 
@@ -17,13 +14,13 @@ export interface RecoveryStep {
   state: StepState;
 }
 
-/** What was done since the alarm appeared, where the sizes do not tell it. */
+/** Recovery progress since the alarm was raised that cannot be inferred from the sizes. */
 export interface RecoveryFacts {
-  /** The revision that was compacted to from here, or null. */
+  /** The revision that this view compacted to, or null. */
   compactedTo: number | null;
-  /** Ids of the members that were defragmented from here. */
+  /** The IDs of the members that this view defragmented. */
   defragmented: ReadonlySet<string>;
-  /** The user says that the members whose size is not known were defragmented. */
+  /** The user has confirmed that the unreachable members were defragmented. */
   isDoneElsewhere: boolean;
 }
 
@@ -31,14 +28,14 @@ export function noSpaceAlarms(view: StorageView): StorageView['alarms'] {
   return view.alarms.filter((alarm) => alarm.type === 'NOSPACE');
 }
 
-/** Members that still stand at or over the quota: the alarm would come straight back. */
+/** Returns the members that are still at or over the quota and would raise the alarm again. */
 export function overQuota(view: StorageView): string[] {
   const quota = view.quotaBytes;
   if (quota === null) return [];
   return view.members.filter((m) => m.dbSizeBytes >= quota).map((m) => m.name);
 }
 
-/** Members whose files are still full, whoever may have defragmented others. */
+/** Returns the members that are still nearly full and that this view has not defragmented yet. */
 export function toDefragment(view: StorageView, facts: RecoveryFacts): string[] {
   const isFull = (m: StorageMember) => !leavesRoom(m.dbSizeBytes, view);
   return defragOrder(view.members)
@@ -46,13 +43,13 @@ export function toDefragment(view: StorageView, facts: RecoveryFacts): string[] 
     .map((m) => m.name);
 }
 
-/** Members that are as full as the others, as far as is known, and that nothing is done to from here. */
+/** Returns the unreachable members, which are presumably full too but cannot be defragmented from here. */
 export function outOfReach(view: StorageView, facts: RecoveryFacts): string[] {
   if (facts.isDoneElsewhere) return [];
   return view.unreachable.filter(({ why }) => why !== 'notStarted').map(({ name }) => name);
 }
 
-/** The steps with their states; null without a NOSPACE alarm. Others may have done some of them. */
+/** Returns the steps and their states, or null without a NOSPACE alarm. Steps completed with other tools count too. */
 export function recoverySteps(view: StorageView, facts: RecoveryFacts): RecoveryStep[] | null {
   if (noSpaceAlarms(view).length === 0) return null;
   const { members } = view;
@@ -73,7 +70,7 @@ export function recoverySteps(view: StorageView, facts: RecoveryFacts): Recovery
   }));
 }
 
-/** Done here or by others: nothing is left to compact, or the freed space shows. */
+/** Infers a compaction by any client: either no history is left, or the sizes show free space. */
 function isCompacted(view: StorageView): boolean {
   const { members, compactRevision, revision } = view;
   const haveRoom = (size: 'dbSizeBytes' | 'dbSizeInUseBytes') =>
@@ -83,14 +80,14 @@ function isCompacted(view: StorageView): boolean {
   return isEver && (compactRevision >= revision || haveRoom('dbSizeInUseBytes'));
 }
 
-/** The etcdctl command of each step; null if it has none. */
+/** Returns the etcdctl command for each step, or null if the step has none. */
 export function stepCommands(
   view: StorageView,
   facts: RecoveryFacts,
   reach: Reach,
   defragCommands: readonly ShellText[],
 ): Record<StepId, ShellText | null> {
-  // It lifts all alarms, and members whose data differs would be written to again.
+  // `alarm disarm` clears all alarms, which would re-enable writes on a corrupt cluster.
   const isCorrupt = view.alarms.some(({ type }) => type === 'CORRUPT');
   return {
     readRevision: etcdctl(reach, 'endpoint', 'status', '-w', 'table'),

@@ -8,16 +8,16 @@ export type RestoreProblem =
   | 'restoreRelative'
   | 'restoreNoConsent';
 
-/** A new local cluster that begins with a snapshot. */
+/** The form that restores a snapshot into a new local cluster. */
 export class RestoreForm {
   name = $state('');
   file = $state('');
   nodes = $state<'1' | '3' | '5'>('3');
   running = $state(false);
   error = $state.raw<unknown>(null);
-  /** The user accepts a file that cannot be checked. */
+  /** The user has agreed to restore a file that cannot be verified. */
   consent = $state(false);
-  /** A file that turned out to have no checksum. */
+  /** The path of a file that was found to have no checksum. */
   #unchecked = $state<string | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
 
@@ -37,7 +37,7 @@ export class RestoreForm {
     return this.isUnchecked && !this.consent ? 'restoreNoConsent' : null;
   });
 
-  /** The new cluster; null if it was refused, and `error` says why. */
+  /** Returns the new cluster, or null if the restore failed (see `error`) or needs the user's consent. */
   async submit(): Promise<ClusterSummary | null> {
     if (this.running || this.problem !== null) return null;
     this.running = true;

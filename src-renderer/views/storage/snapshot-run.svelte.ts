@@ -81,7 +81,7 @@ export class SnapshotRun {
     this.#keep(chunks);
   }
 
-  /** In a Blob at once: the browser may keep those outside of the page's memory. */
+  /** Moves chunks into a Blob immediately, because the browser can store Blobs outside the renderer's memory. */
   #keep(chunks: Uint8Array<ArrayBuffer>[]): void {
     if (chunks.length > 0) this.#parts.push(new Blob(chunks));
   }
@@ -104,7 +104,7 @@ export class SnapshotRun {
   }
 }
 
-/** Named after the cluster and the time. */
+/** Returns a file name made of the cluster name and the time. */
 export function snapshotName(clusterName: string, nowMs: number): string {
   const hasName = /[A-Za-z0-9.]/.test(clusterName);
   return fileName([hasName ? clusterName : 'cluster'], 'db', nowMs);

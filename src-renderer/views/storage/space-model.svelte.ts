@@ -5,12 +5,12 @@ import { displayBytes } from '../../lib/bytes.ts';
 export type SpaceSort = 'bytes' | 'keys' | 'writes';
 export type SpaceState = 'idle' | 'running' | 'done' | 'cancelled' | 'failed';
 
-/** Where the space of one cluster goes: read when somebody asks, since every value is read for it. */
+/** Space usage by prefix. A scan reads every value, so it runs only on request. */
 export class SpaceModel {
   state = $state<SpaceState>('idle');
   report = $state.raw<SpaceReport | null>(null);
   prefix = $state.raw<Uint8Array>(new Uint8Array());
-  /** Prefixes entered, outermost first. */
+  /** The prefixes that the user has opened, outermost first. */
   folders = $state.raw<readonly Uint8Array[]>([]);
   sortBy = $state<SpaceSort>('bytes');
   error = $state.raw<unknown>(null);
@@ -28,13 +28,13 @@ export class SpaceModel {
     return [...(this.report?.groups ?? [])].sort((a, b) => b[sortBy] - a[sortBy]);
   });
 
-  /** 0 to 1. */
+  /** The fraction of keys scanned. */
   readonly progress: number = $derived.by(() => {
     const { report } = this;
     return report === null || report.totalKeys === 0 ? 0 : report.keys / report.totalKeys;
   });
 
-  /** The way in, each part with what it adds to the one before. */
+  /** The breadcrumbs. Each label is the part that its prefix adds to the previous one. */
   readonly trail: { prefix: Uint8Array; label: string }[] = $derived.by(() =>
     this.folders.map((prefix, i) => ({
       prefix,
@@ -42,7 +42,7 @@ export class SpaceModel {
     })),
   );
 
-  /** Of the whole below the prefix, by what the list is sorted by; 0 to 1. */
+  /** Returns the group's fraction of the total for the current prefix, measured by the sort column. */
   shareOf(group: Pick<SpaceGroup, SpaceSort>): number {
     const whole = this.report?.[this.sortBy] ?? 0;
     return whole === 0 ? 0 : group[this.sortBy] / whole;
@@ -53,7 +53,7 @@ export class SpaceModel {
     this.scan(group.key);
   }
 
-  /** Reads below a prefix; folders deeper than that are left. */
+  /** Scans a prefix and drops any breadcrumbs below it. */
   scan(prefix: Uint8Array): void {
     this.#stream?.close();
     this.folders = this.folders.filter((folder) => folder.length <= prefix.length);

@@ -15,12 +15,12 @@ const NOTHING_DONE: RecoveryFacts = {
   isDoneElsewhere: false,
 };
 
-/** The storage of one cluster: its newest reading, and what is done about it from here. */
+/** The live storage status of a cluster, and its maintenance actions. */
 export class StorageModel {
   view = $state.raw<StorageView | null>(null);
-  /** When `view` arrived, Unix milliseconds on this machine's clock. */
+  /** The time at which `view` arrived, in Unix milliseconds on the local clock. */
   readAtMs = $state(0);
-  /** Why there are no new readings. */
+  /** The error that interrupted the updates, if any. */
   problem = $state.raw<unknown>(null);
   #recorded = $state.raw<readonly RevisionAt[]>([]);
   facts = $state.raw<RecoveryFacts>(NOTHING_DONE);
@@ -28,7 +28,7 @@ export class StorageModel {
   disarmError = $state.raw<unknown>(null);
   defragRun = $state.raw<DefragRun | null>(null);
 
-  /** Which revision was current when. The record is two seconds behind, the newest reading is not. */
+  /** The revision over time. The latest status is appended, because the record lags by two seconds. */
   readonly timeline: readonly RevisionAt[] = $derived(
     this.view === null
       ? this.#recorded
@@ -47,7 +47,7 @@ export class StorageModel {
     this.#nowMs = nowMs;
   }
 
-  /** Follows the cluster until `dispose`; again after a failure. */
+  /** Subscribes to updates until `dispose`. Call it again to retry after a failure. */
   follow(): void {
     this.#stream?.close();
     const input = { clusterId: this.#clusterId };
@@ -63,11 +63,11 @@ export class StorageModel {
     this.view = view;
     this.readAtMs = this.#nowMs();
     this.problem = null;
-    // What was done counts for the alarm in force, not for the next one.
+    // Recovery progress applies only to the current alarm.
     if (noSpaceAlarms(view).length === 0) this.facts = NOTHING_DONE;
   }
 
-  /** Compacts; the error is the caller's to show. */
+  /** Compacts to a revision. The caller displays any error. */
   async compact(revision: number, physical: boolean): Promise<void> {
     await this.#client.call('storage.compact', {
       clusterId: this.#clusterId,
@@ -77,29 +77,29 @@ export class StorageModel {
     this.facts = { ...this.facts, compactedTo: revision };
   }
 
-  /** Done once all nodes run with it; the error is the caller's to show. */
+  /** Resolves once all nodes run with the new setting. The caller displays any error. */
   async setAutoCompaction(setting: AutoCompaction | null): Promise<void> {
     const input = { clusterId: this.#clusterId, setting };
     await this.#client.call('storage.setAutoCompaction', input);
   }
 
-  /** What a compaction would remove, counted by the cluster. */
+  /** Counts what a compaction to this revision would remove. */
   compactionEffect(revision: number, signal: AbortSignal): Promise<CompactionEffect> {
     const input = { clusterId: this.#clusterId, revision };
     return this.#client.call('storage.compactionEffect', input, { signal });
   }
 
-  /** Reads the record anew; it stays as it was where it cannot be read. */
+  /** Reloads the revision timeline, and keeps the previous one on failure. */
   async readTimeline(): Promise<void> {
     try {
       const input = { clusterId: this.#clusterId };
       this.#recorded = await this.#client.call('storage.timeline', input);
     } catch {
-      // Compacting to a time then knows the newest reading alone, and says so.
+      // The compaction dialog reports a time that the timeline does not cover.
     }
   }
 
-  /** Gets a run of all members ready; `start` it once its consequences were read. */
+  /** Prepares the defragmentation of all members. Call `startDefrag` after the user confirms. */
   prepareDefrag(): DefragRun {
     const run = new DefragRun(this.view?.members ?? [], (node) =>
       this.#client.call('storage.defragment', { clusterId: this.#clusterId, node }),
@@ -117,12 +117,12 @@ export class StorageModel {
     );
   }
 
-  /** The person says that the members which cannot be reached from here were defragmented. */
+  /** Records the user's confirmation that the unreachable members were defragmented. */
   trustElsewhere(): void {
     this.facts = { ...this.facts, isDoneElsewhere: true };
   }
 
-  /** Lifts every NOSPACE alarm; true if all are lifted. */
+  /** Disarms all NOSPACE alarms. Returns whether all of them were disarmed. */
   async disarm(): Promise<boolean> {
     if (this.view === null || this.disarming) return false;
     this.disarming = true;

@@ -12,7 +12,7 @@ const w = useMessages(watchMessages);
 
 const key = $derived(displayBytes(event.key));
 const isPut = $derived(event.type === 'put');
-// Once for both: whether it is plain, and what it says.
+// Computed once, for both the text check and the preview.
 const plain = $derived(
   isPut && event.value !== null && event.value.length > 0 ? preview(event.value) : null,
 );

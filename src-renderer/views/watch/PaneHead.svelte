@@ -17,7 +17,7 @@ interface Props {
   isActive: boolean;
   menu: readonly MenuItem[];
   ontoggle: () => void;
-  /** From the search field back into the list. */
+  /** Moves the focus from the search field back to the list. */
   onlist: () => void;
 }
 

@@ -6,9 +6,9 @@ import { watchMessages } from './messages.ts';
 import { barPath, gapPath } from './rate-history.svelte.ts';
 
 interface Props {
-  /** Events in each second, oldest first; null where that is not known. */
+  /** Event counts per second, oldest first. Null marks an unknown second. */
   seconds: readonly (number | null)[];
-  /** null: not known. */
+  /** The current rate, or null if it is unknown. */
   now: number | null;
 }
 
@@ -16,7 +16,7 @@ const { seconds, now }: Props = $props();
 const w = useMessages(watchMessages);
 
 let width = $state(0);
-/** The pane's height decides it. */
+/** Follows the height of the pane. */
 let height = $state(0);
 
 const highest = $derived(seconds.reduce<number>((max, n) => Math.max(max, n ?? 0), 0));
@@ -25,7 +25,7 @@ const maxY = $derived(steps.at(-1) ?? 1);
 const label = $derived(
   now === null ? w('plotLabelPast', { max: highest }) : w('plotLabel', { now, max: highest }),
 );
-// Three labels are enough, and there is no half of an event; the other steps keep their hairlines.
+// Labels about three steps, and only whole numbers. The other steps keep their grid lines.
 const labelled = $derived(
   steps.filter((step, i) => Number.isInteger(step) && (steps.length <= 3 || i % 2 === 0)),
 );

@@ -32,7 +32,7 @@ const t = useT();
 const w = useMessages(watchMessages);
 const form = new RuleForm();
 
-/** There is no event for its changes: it is read when the dialog opens and after a question. */
+/** The permission has no change event, so it is read when the dialog opens and after each request. */
 let permission = $state<NoticeRules['permission']>('default');
 $effect(() => {
   if (open) permission = rules.permission;

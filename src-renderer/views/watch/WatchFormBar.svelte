@@ -11,11 +11,11 @@ import type { Scope } from './watch-target.ts';
 
 interface Props {
   form: WatchForm;
-  /** Why no watch can be opened now. */
+  /** The reason why no watch can be started, if any. */
   refusal: string | null;
   field?: HTMLInputElement | undefined;
   onstart: () => void;
-  /** Absent: it stays, since there is nothing else. */
+  /** Omitted when no watch is open, because the form cannot be closed then. */
   onclose?: (() => void) | undefined;
 }
 
@@ -23,7 +23,7 @@ interface Choice {
   value: string;
   label: string;
   options: { value: string; label: string }[];
-  /** Where it is a list to choose from. */
+  /** The width of the drop-down variant. */
   width: string;
   testid: string;
   onchange: (value: string) => void;
@@ -33,7 +33,7 @@ let { form, refusal, field = $bindable(), onstart, onclose }: Props = $props();
 const t = useT();
 const w = useMessages(watchMessages);
 
-/** Enlarged twice there is room for one line of short choices. */
+/** Below this width (200% zoom), drop-downs replace the segmented controls so that the form fits on one line. */
 const NARROW_PX = 640;
 let widthPx = $state(NARROW_PX);
 const isNarrow = $derived(widthPx < NARROW_PX);

@@ -14,7 +14,7 @@ import { targetText } from './watch-target.ts';
 
 interface Props {
   board: WatchBoard;
-  /** The active watch as a command; null if there is none. */
+  /** The etcdctl command of the active watch, or null if there is none. */
   command: ShellText | null;
 }
 
@@ -24,7 +24,7 @@ const w = useMessages(watchMessages);
 
 const SPARK_WIDTH_PX = 200;
 const SPARK_HEIGHT_PX = 18;
-/** The small plot shows the last minute. */
+/** The period that a sparkline covers. */
 const SPARK_SECONDS = 60;
 
 function spark(session: WatchSession): string {
@@ -176,7 +176,7 @@ function toggle(session: WatchSession): void {
     color: var(--fg-2);
   }
   .low {
-    /* The buttons stand here at the right. */
+    /* Leaves space for the buttons on the right. */
     padding-right: 52px;
     font-size: var(--text-xs);
     line-height: 20px;

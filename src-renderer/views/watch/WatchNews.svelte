@@ -18,7 +18,7 @@ $effect(() => {
   const { nowMs } = app;
   untrack(() => news.tick(nowMs, state(), shown(), (n) => w('newEvents', { n })));
 });
-// What was said in another language is over.
+// Clears the last announcement when the language changes.
 $effect(() => {
   void app.i18n.language;
   untrack(() => {

@@ -30,7 +30,7 @@ interface Props {
   session: WatchSession;
   isActive: boolean;
   reach: Reach;
-  /** Where this user may watch instead. */
+  /** Lists the ranges that this user has permission to watch. */
   readable: Snippet;
   menu: readonly MenuItem[];
   onactivate: () => void;
@@ -78,25 +78,25 @@ function onatend(atEnd: boolean): void {
   else if (session.hold.reason === null) list?.reveal(events.length - 1);
 }
 
-// Once the list runs again its end comes into view, also if nothing was held meanwhile.
+// Scrolls to the end when the list resumes, even if no events were buffered.
 $effect(() => {
   if (session.hold.reason !== null) return;
-  // How it moves then is nobody's wish to read.
+  // The scroll that follows must not count as the user scrolling back.
   intent.forget();
   void tick().then(() => list?.reveal(untrack(() => events.length) - 1));
 });
-// Another filter makes another list: it is shown from its end, without a cursor.
+// A new filter shows its results from the end, with no active row.
 $effect(() => {
   void events.shownType;
   void events.searchText;
   active = -1;
   void tick().then(() => list?.reveal(untrack(() => events.length) - 1));
 });
-// The first event brings a list, which takes the keys.
+// The list appears with the first event and takes over the keyboard focus.
 $effect(() => {
   if (list && document.activeElement === panel) list.focus();
 });
-// Nobody reads in a pane that is gone.
+// Ends a reading hold when the pane is removed.
 onDestroy(() => session.leave());
 
 export function focus(): void {
@@ -235,7 +235,7 @@ function resume(): void {
     min-height: 120px;
     overflow: hidden;
   }
-  /* Where several share a low window, an open event has its place all the same. */
+  /* Keeps an open event visible when several panes share a short window. */
   .pane:has(> .open) {
     min-height: 300px;
   }
@@ -273,7 +273,7 @@ function resume(): void {
     height: 26px;
     border-bottom: 1px solid var(--line-1);
   }
-  /* What was written is worth more than its size and revision, which an open event tells. */
+  /* A narrow pane shows the value instead of the size and revision, which the event details include. */
   @container watch-list (max-width: 640px) {
     .pane :global(.watch-columns) {
       grid-template-columns: 92px 34px minmax(0, 1.1fr) minmax(0, 1fr);
@@ -292,7 +292,7 @@ function resume(): void {
     }
   }
   @container watch-pane (max-width: 760px) {
-    /* The event stands below the list and needs the place. */
+    /* The event details move below the list and need the plot's space. */
     .spare {
       display: none;
     }
@@ -311,7 +311,7 @@ function resume(): void {
       overflow: auto;
     }
   }
-  /* Rows are worth more than the plot. */
+  /* Rows take priority over the plot. */
   @container watch-pane (max-height: 360px) {
     .rate {
       display: none;

@@ -1,8 +1,8 @@
 import { utf8Encode } from '../../lib/bytes.ts';
 
 /**
- * Finds a text in bytes without making text of them: thousands of events a second pass by. Letters
- * of ASCII match in either case, everything else as it is.
+ * Searches bytes for a text without decoding them, to keep up with thousands of events per second. Only ASCII letters
+ * match case-insensitively.
  */
 export class ByteSearch {
   readonly #lower: Uint8Array;

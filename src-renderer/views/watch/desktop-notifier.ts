@@ -6,7 +6,7 @@ export interface NoticeMessages {
   body(notice: Notice): string;
 }
 
-/** Desktop notifications by the Notification API; a browser needs the user's permission. */
+/** Shows desktop notifications through the Notification API, which needs the user's permission in a browser. */
 export class DesktopNotifier implements Notifier {
   readonly #words: NoticeMessages;
   readonly #onclick: (notice: Notice) => void;

@@ -2,19 +2,19 @@ import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
 import { toBase64, utf8Decode } from '../../lib/bytes.ts';
 import { gapOf } from './gap.ts';
 
-/** Events written before the page gets its turn. */
+/** The number of events to serialize before yielding to the event loop. */
 const SLICE = 500;
 
 type Bytes = { [name: string]: string };
 
-/** Bytes as text where they are UTF-8, else as base64 under a name that says so. */
+/** Returns a text field for valid UTF-8, and otherwise a base64 field with the suffix `Base64`. */
 function bytesField(name: string, bytes: Uint8Array | null): Bytes {
   if (bytes === null) return {};
   const text = utf8Decode(bytes);
   return text === null ? { [`${name}Base64`]: toBase64(bytes) } : { [name]: text };
 }
 
-/** One event as a line of JSON, without the line break. */
+/** Serializes one event as a line of JSON, without the line break. */
 export function jsonLine(event: WatchEventView): string {
   const gap = gapOf(event);
   if (gap !== null) return JSON.stringify({ type: 'gap', from: gap.from, to: gap.to });
@@ -31,7 +31,7 @@ export function jsonLine(event: WatchEventView): string {
   });
 }
 
-/** Events as JSON lines; gives the page its turn in between. Returns how many there were. */
+/** Serializes events as JSON Lines and counts them. Yields between slices to keep the UI responsive. */
 export async function exportJsonLines(
   events: Iterable<WatchEventView>,
   pause: () => Promise<void>,
@@ -51,14 +51,14 @@ export async function exportJsonLines(
   return { blob: new Blob([...parts, lines], { type: 'application/x-ndjson' }), count };
 }
 
-/** A file's name from what was watched: letters, digits, dots and dashes only. */
+/** Builds a file name from the watch target, using only letters, digits, dots and dashes. */
 export function exportName(target: string, nowMs: number): string {
   const name = target.replace(/[^A-Za-z0-9.-]+/g, '-').replace(/^-+|-+$/g, '');
   const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '-');
   return `watch-${name === '' ? 'all' : name.slice(0, 60)}-${time}.jsonl`;
 }
 
-/** Saves events as a file of the user's; the page keeps answering meanwhile. */
+/** Downloads the events as a JSON Lines file. */
 export async function saveEvents(
   events: Iterable<WatchEventView>,
   target: string,
@@ -74,7 +74,7 @@ export async function saveEvents(
   link.href = url;
   link.download = name;
   link.click();
-  // The browser reads the file later.
+  // The browser reads the Blob asynchronously, so the URL must stay valid for a while.
   setTimeout(() => URL.revokeObjectURL(url), 60_000);
   return { name, count };
 }

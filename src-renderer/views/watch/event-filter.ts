@@ -5,20 +5,17 @@ import { isGapAt } from './gap.ts';
 
 export type ShownType = 'all' | 'put' | 'delete';
 
-/** Events that are looked at between two looks at the clock. */
+/** The number of events to scan between two checks of the time budget. */
 const STRIDE = 64;
 
-/**
- * Which events of a log are shown: those of a type that have a text in key or value. Follows the
- * log as it grows; what is new is looked at once.
- */
+/** Filters a log by event type and by text in the key or value. It is incremental: each event is scanned once. */
 export class EventFilter {
   readonly #type: ShownType;
   readonly #search: ByteSearch;
-  /** Sequence numbers of what is shown, ascending; those before #head have gone from the log. */
+  /** The sequence numbers of the matches, ascending. Those before `#head` were evicted from the log. */
   #seqs: number[] = [];
   #head = 0;
-  /** Everything up to here has been looked at. */
+  /** The last sequence number that was scanned. */
   #lookedTo = 0;
 
   constructor(type: ShownType, text: string) {
@@ -26,7 +23,7 @@ export class EventFilter {
     this.#search = new ByteSearch(text);
   }
 
-  /** Everything is shown. */
+  /** Whether the filter matches every event. */
   get isOff(): boolean {
     return this.#type === 'all' && this.#search.isEmpty;
   }
@@ -35,12 +32,12 @@ export class EventFilter {
     return this.#seqs.length - this.#head;
   }
 
-  /** Sequence number of the row; 0 if there is no such row. */
+  /** Returns the sequence number of a row, or 0 if the row does not exist. */
   seqAt(index: number): number {
     return index < 0 ? 0 : (this.#seqs[this.#head + index] ?? 0);
   }
 
-  /** The row of an event, or -1 if it is not shown. */
+  /** Returns the row of an event, or -1 if the event does not match. */
   indexOf(seq: number): number {
     let low = this.#head;
     let high = this.#seqs.length;
@@ -52,10 +49,7 @@ export class EventFilter {
     return this.#seqs[low] === seq ? low - this.#head : -1;
   }
 
-  /**
-   * Takes in what came to the log and lets go of what went, until the clock says so. True once all
-   * has been looked at.
-   */
+  /** Drops evicted events and scans new ones while the time budget lasts. Returns whether the scan is complete. */
   follow(log: EventLog, mayGoOn: () => boolean): boolean {
     this.#drop(log.firstSeq);
     let seq = Math.max(this.#lookedTo + 1, log.firstSeq);
@@ -73,7 +67,7 @@ export class EventFilter {
     return this.#lookedTo >= log.lastSeq || log.length === 0;
   }
 
-  /** A gap always: what is missing may match. */
+  /** Returns whether an event matches. A gap always does, because the missing events might have matched. */
   shows(batch: EventBatch, index: number): boolean {
     if (isGapAt(batch, index)) return true;
     if (this.#type !== 'all' && (this.#type === 'delete') !== batch.isDelete(index)) return false;

@@ -4,25 +4,25 @@ import type { Schedule } from './frame-schedule.ts';
 import { gapOf, isGapAt } from './gap.ts';
 import type { Arrival } from './hold.svelte.ts';
 
-/** Time that a search may take of one frame. */
+/** The time budget of a search per frame. */
 const SEARCH_SLICE_MS = 8;
 
-/** The newest events of a watch, and which of them are shown: those of a type, with a text. */
+/** A reactive, filtered view of a watch's event log. */
 export class EventList {
   shownType = $state<ShownType>('all');
   searchText = $state('');
-  /** The search has not been through all events yet. */
+  /** True until the search has scanned all events. */
   isSearching = $state(false);
-  /** Goes up with every change of what follows, none of which is a state of Svelte's. */
+  /** Incremented on every change of the fields below, which are not reactive themselves. */
   #version = $state(0);
 
   readonly #log: EventLog;
   readonly #schedule: Schedule;
   #filter = new EventFilter('all', '');
-  /** Events that went before those of the log. */
+  /** The number of events that were discarded before this log was created. */
   #droppedBefore: number;
   #cleared = 0;
-  /** Sequence numbers of the gaps since then, which are rows and no events. */
+  /** The sequence numbers of the gaps since the last `clear`. Gaps are rows but do not count as events. */
   #gaps: number[] = [];
   #cancelSearch: (() => void) | null = null;
 
@@ -32,18 +32,18 @@ export class EventList {
     this.#droppedBefore = droppedBefore;
   }
 
-  /** Rows: the events that are kept and, under a filter, shown; and all gaps. */
+  /** The number of rows: the retained events that match the filter, plus all gaps. */
   get length(): number {
     void this.#version;
     return this.#filter.isOff ? this.#log.length : this.#filter.length;
   }
 
-  /** Events that are shown. */
+  /** The number of events that match the filter. */
   get matching(): number {
     return this.length - this.#gapsKept;
   }
 
-  /** Events kept, shown or not. */
+  /** The number of retained events, regardless of the filter. */
   get kept(): number {
     void this.#version;
     return this.#log.length - this.#gapsKept;
@@ -58,7 +58,7 @@ export class EventList {
     return this.#log.bytes;
   }
 
-  /** Older events that were let go to stay within the bounds. */
+  /** The number of older events that were evicted to stay within the limits. */
   get dropped(): number {
     void this.#version;
     const gaps = this.#gaps.length - this.#gapsKept;
@@ -69,7 +69,7 @@ export class EventList {
     return this.shownType !== 'all' || this.searchText !== '';
   }
 
-  /** The row's event; 0 is the oldest. */
+  /** Returns the event of a row. Row 0 is the oldest. */
   at(index: number): LogEvent | undefined {
     void this.#version;
     if (this.#filter.isOff) return this.#log.at(index);
@@ -81,7 +81,7 @@ export class EventList {
     return this.#log.bySeq(seq);
   }
 
-  /** The row of an event, or -1 if it has been let go or is not shown. */
+  /** Returns the row of an event, or -1 if it was evicted or does not match. */
   indexOfSeq(seq: number): number {
     void this.#version;
     if (!this.#filter.isOff) return this.#filter.indexOf(seq);
@@ -89,8 +89,8 @@ export class EventList {
   }
 
   /**
-   * Where a stream begins that brings back the newest `count`, shown or not, and how many are gone
-   * then. It begins with a whole revision. null: nothing is kept.
+   * Returns the start revision that replays the latest `count` events, ignoring the filter, and the number of events
+   * that would not be replayed. The replay never starts within a revision. Returns null if the log is empty.
    */
   tail(count: number): { revision: number; dropped: number } | null {
     let index = Math.max(0, this.#log.length - count);
@@ -104,7 +104,7 @@ export class EventList {
     };
   }
 
-  /** The rows of now, read one by one: later arrivals do not come in between. */
+  /** Iterates over a snapshot of the current rows, which later events do not affect. */
   *rows(): Generator<LogEvent> {
     const log = this.#log.copy();
     const filter = new EventFilter(this.shownType, this.searchText);
@@ -116,7 +116,7 @@ export class EventList {
     }
   }
 
-  /** Shows only events of a type that have a text in key or value. */
+  /** Filters by event type and by text in the key or value. */
   narrow(shownType: ShownType, searchText: string): void {
     this.shownType = shownType;
     this.searchText = searchText;
@@ -145,7 +145,7 @@ export class EventList {
     this.#cancelSearch = null;
   }
 
-  /** Looks at what is new; a long search goes on at the next frame. */
+  /** Scans new events. A long search continues in the next frame. */
   #search(): void {
     this.dispose();
     const untilMs = performance.now() + SEARCH_SLICE_MS;

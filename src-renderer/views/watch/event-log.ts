@@ -1,34 +1,33 @@
 import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
 import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
 
-/** Events kept for one watch. */
+/** The maximum number of events that one watch retains. */
 export const MAX_LOG_EVENTS = 50_000;
-/** Bytes kept for one watch, whichever bound is met first. */
+/** The maximum number of bytes that one watch retains. */
 export const MAX_LOG_BYTES = 32 * 1024 * 1024;
-/** Events that were read out and may be asked for again at the next drawing. */
+/** The size of the cache of decoded events, which avoids decoding the visible rows on every render. */
 const MAX_READ = 512;
 
 export interface LogEvent extends WatchEventView {
-  /** Counts the events of this watch, from 1: identity of a row, also after older ones went. */
+  /** The event's position in this watch, from 1. It identifies a row even after older events are evicted. */
   seq: number;
-  /** It was written before anybody looked: when is not known. */
+  /** The event was written before the stream opened, so its time is unknown. */
   isPast: boolean;
 }
 
 interface Run {
   batch: EventBatch;
-  /** Sequence number of the batch's first event, whether or not it is still kept. */
+  /** The sequence number of the batch's first event, even if that event is not retained. */
   baseSeq: number;
-  /** Sequence number of the first event of it that was taken over. */
+  /** The sequence number of the first event that was taken from the batch. */
   startSeq: number;
-  /** Up to this revision events are past. */
+  /** Events up to this revision were written before the stream opened. */
   pastTo: number;
 }
 
 /**
- * The newest events of a watch, oldest first, bounded by number and by bytes. They stay packed as
- * they came: keeping one costs nothing but its bytes, and only those that are looked at are read
- * out.
+ * The latest events of a watch, oldest first, bounded by count and by bytes. Events stay in their packed wire format
+ * and are decoded only on access.
  */
 export class EventLog {
   readonly #capacity: number;
@@ -52,22 +51,22 @@ export class EventLog {
     return this.#bytes;
   }
 
-  /** Sequence number of the oldest that is kept; one past `lastSeq` if none is. */
+  /** The sequence number of the oldest retained event, or `lastSeq + 1` if the log is empty. */
   get firstSeq(): number {
     return this.#firstSeq;
   }
 
-  /** Sequence number of the newest; 0 before the first. */
+  /** The sequence number of the latest event, or 0 before the first. */
   get lastSeq(): number {
     return this.#lastSeq;
   }
 
-  /** 0 is the oldest kept. */
+  /** Returns an event by index. Index 0 is the oldest retained event. */
   at(index: number): LogEvent | undefined {
     return index < 0 ? undefined : this.bySeq(this.#firstSeq + index);
   }
 
-  /** The event with this sequence number, if it is still kept; the same object for a while. */
+  /** Returns the event with this sequence number if it is still retained. The decoded event is cached. */
   bySeq(seq: number): LogEvent | undefined {
     const known = this.#read.get(seq);
     if (known !== undefined && seq >= this.#firstSeq) return known;
@@ -78,7 +77,7 @@ export class EventLog {
     return event;
   }
 
-  /** The same as `bySeq`, but made anew: for going through all of them. */
+  /** Like `bySeq`, but bypasses the cache. Use it to iterate over all events. */
   read(seq: number): LogEvent | undefined {
     const run = this.runOf(seq);
     if (run === undefined) return undefined;
@@ -86,7 +85,7 @@ export class EventLog {
     return { ...event, seq, isPast: event.modRevision <= run.pastTo };
   }
 
-  /** As it is now; shares the bytes. */
+  /** Returns a snapshot that shares the underlying bytes. */
   copy(): EventLog {
     const copy = new EventLog(this.#capacity, this.#maxBytes);
     copy.#runs = [...this.#runs];
@@ -96,7 +95,7 @@ export class EventLog {
     return copy;
   }
 
-  /** The batch that has this event, for looking at it without reading it out. */
+  /** Returns the batch that contains this event, so that a caller can inspect it without decoding. */
   runOf(seq: number): Readonly<Run> | undefined {
     if (seq < this.#firstSeq || seq > this.#lastSeq) return undefined;
     let low = 0;
@@ -109,7 +108,7 @@ export class EventLog {
     return this.#runs[low];
   }
 
-  /** Takes a batch over, from its event `from` on. */
+  /** Appends the events of a batch, starting at index `from`. */
   push(batch: EventBatch, from = 0, pastTo = 0): void {
     if (from >= batch.length) return;
     const startSeq = this.#lastSeq + 1;
@@ -119,7 +118,7 @@ export class EventLog {
     this.#trim();
   }
 
-  /** The sequence numbers go on. */
+  /** Removes all events without resetting the sequence numbers. */
   clear(): void {
     this.#runs = [];
     this.#bytes = 0;
@@ -130,7 +129,7 @@ export class EventLog {
   #trim(): void {
     this.#firstSeq = Math.max(this.#firstSeq, this.#lastSeq - this.#capacity + 1);
     let gone = 0;
-    // The newest batch always stays, even if it alone is over the bound.
+    // The latest batch is always retained, even if it exceeds the limit on its own.
     while (gone < this.#runs.length - 1) {
       const next = this.#runs[gone + 1]?.startSeq ?? 0;
       if (next > this.#firstSeq && this.#bytes <= this.#maxBytes) break;

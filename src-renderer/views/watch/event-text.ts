@@ -1,14 +1,14 @@
 import { displayBytes, isPlainText, utf8Decode, utf8Encode } from '../../lib/bytes.ts';
 
 const NEWLINE = 0x0a;
-/** Bytes of a value that a row of the list shows. */
+/** The number of value bytes that a row shows. */
 const PREVIEW_BYTES = 160;
-/** Bytes of a value that the detail shows and compares; more would stall the view. */
+/** The number of value bytes that the details show and diff. More would block the UI. */
 export const MAX_DETAIL_BYTES = 64 * 1024;
 
-/** A value on one line, where line breaks and what indents after them are one blank; null if it is binary. */
+/** Returns a one-line preview with each line break and its indentation collapsed to a space, or null if binary. */
 export function preview(value: Uint8Array): string | null {
-  // A cut can fall within a character: its bytes are left out, not taken for binary.
+  // Truncates at a character boundary, because a partial character would look like binary data.
   const cut = value.length > PREVIEW_BYTES ? wholeCharacters(value, PREVIEW_BYTES) : value;
   if (!isPlainText(cut)) return null;
   if (!cut.includes(NEWLINE)) return displayBytes(cut);
@@ -16,7 +16,7 @@ export function preview(value: Uint8Array): string | null {
 }
 
 export interface DetailText {
-  /** null: binary. */
+  /** Null for a binary value. */
   text: string | null;
   isCut: boolean;
 }
@@ -27,7 +27,7 @@ export function detailText(value: Uint8Array): DetailText {
   return { text: isPlainText(cut) ? utf8Decode(cut) : null, isCut };
 }
 
-/** The first bytes, without those of a UTF-8 character that the cut goes through. */
+/** Returns at most `max` bytes without splitting a UTF-8 character. */
 function wholeCharacters(value: Uint8Array, max: number): Uint8Array {
   let end = max;
   while (end > max - 4 && ((value[end] ?? 0) & 0xc0) === 0x80) end--;

@@ -1,15 +1,12 @@
-/** Runs a function once before the next frame; returns how to cancel it. */
+/** Runs a function once before the next frame, and returns a function that cancels it. */
 export type Schedule = (run: () => void) => () => void;
 
-/**
- * A list that changes more often than this cannot be read, and drawing it would take the whole
- * page's time.
- */
+/** More frequent redraws would be unreadable and would occupy the whole main thread. */
 const MIN_REDRAW_MS = 100;
 
 /**
- * Runs before the next frame, but at most ten times a second: a lone event shows at once, a flood
- * in batches. All that is scheduled with one of these runs in the same frame.
+ * Returns a scheduler that is throttled to ten frames per second, so a single event appears immediately and a burst
+ * appears in batches. Callbacks of the same scheduler run in the same frame.
  */
 export function frameSchedule(): Schedule {
   let lastMs = Number.NEGATIVE_INFINITY;

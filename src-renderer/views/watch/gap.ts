@@ -2,13 +2,13 @@ import { EventBatch, packEvents } from '../../../src-main/contract/watch/batch.t
 import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
 
 /**
- * A hole in what a watch saw, as a row among its events, so that it stays where it is. It travels as
- * an event with an empty key, which no store has.
+ * A range of revisions that a watch missed. A gap is stored among the events to keep its position, encoded as an event
+ * with an empty key, which etcd does not allow.
  */
 export interface Gap {
-  /** The first revision that is missing; 0: the store was replaced, and nobody knows. */
+  /** The first missing revision, or 0 if the store was replaced and the range is unknown. */
   from: number;
-  /** The last one. */
+  /** The last missing revision. */
   to: number;
 }
 
@@ -33,7 +33,7 @@ export function isGapAt(batch: EventBatch, index: number): boolean {
   return batch.key(index).length === 0;
 }
 
-/** null: it is an event. */
+/** Returns the gap that this row encodes, or null for a real event. */
 export function gapOf(event: WatchEventView): Gap | null {
   return event.key.length > 0 ? null : { from: event.createRevision, to: event.modRevision };
 }

@@ -1,32 +1,29 @@
 import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
 import { isGapAt } from './gap.ts';
 
-/** When one of these is reached the hold is full. */
+/** The buffer is full when it reaches either limit. */
 export const MAX_HELD_EVENTS = 10_000;
 export const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
-/** A batch of events, of which those from `from` on are new. */
+/** A batch of events, in which the new ones start at index `from`. */
 export interface Arrival {
   batch: EventBatch;
   from: number;
-  /** The store's revision as the stream was opened: up to there nobody saw when they were written. */
+  /** The store's revision when the stream opened. The write times of events up to this revision are unknown. */
   pastTo?: number;
 }
 
-/**
- * Why nothing new is shown: someone paused, or someone reads an event or scrolled back to older
- * ones.
- */
+/** The reason why the list is frozen: the user paused it, or is reading an event or older rows. */
 export type HoldReason = 'paused' | 'reading';
 
-/** Keeps what arrives while the list stands still. */
+/** Buffers incoming events while the list is frozen. */
 export class Hold {
-  /** null: the list runs. */
+  /** Null while the list is live. */
   reason = $state<HoldReason | null>(null);
-  /** Events that are held. */
+  /** The number of buffered events. */
   count = $state(0);
   isFull = $state(false);
-  /** When it began, Unix milliseconds. */
+  /** The start of the hold, in Unix milliseconds. */
   sinceMs = $state(0);
   #arrivals: Arrival[] = [];
   #bytes = 0;
@@ -44,14 +41,14 @@ export class Hold {
     this.isFull = this.count >= MAX_HELD_EVENTS || this.#bytes >= MAX_HELD_BYTES;
   }
 
-  /** Forgets what is held, and goes on holding. A full hold stays full: its stream is closed. */
+  /** Discards the buffered events and keeps buffering. A full hold stays full, because its stream is closed. */
   clear(): void {
     this.#arrivals = [];
     this.#bytes = 0;
     this.count = 0;
   }
 
-  /** Returns what was held. */
+  /** Ends the hold and returns the buffered events. */
   end(): readonly Arrival[] {
     const arrivals = this.#arrivals;
     this.clear();

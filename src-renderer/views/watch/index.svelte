@@ -34,7 +34,7 @@ const { cluster, overview, client, params }: ViewProps = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
-// Another cluster mounts the view anew.
+// The view is remounted when the cluster changes.
 const desk = untrack(() => keepDesk(app, client, cluster.id));
 const { board } = desk;
 const form = new WatchForm();
@@ -66,7 +66,7 @@ $effect(() => {
   if (overview?.revision != null) board.seen.see(Date.now(), overview.revision);
 });
 
-// Another view may ask for a key or prefix to be watched, also while this one is shown.
+// Another view can request a watch on a key or prefix, even while this view is open.
 $effect(() => {
   const { key, prefix } = params;
   if (key === undefined) return;
@@ -110,7 +110,7 @@ const actions = {
   copyProgram: () => active !== null && void copy(program(active)),
 };
 
-// Shortcuts and the palette's actions live as long as the view.
+// The shortcuts and palette actions are registered while the view is open.
 $effect(() => registerAll(app.shortcuts, watchShortcuts(board, actions, w)));
 $effect(() => app.offer(() => offeredActions(board, actions, w)));
 
@@ -343,7 +343,7 @@ function menuOf(session: WatchSession): MenuItem[] {
     grid-auto-columns: minmax(0, 1fr);
     grid-auto-flow: column;
   }
-  /* Three or four columns would be too narrow for keys. */
+  /* Three or four columns would be too narrow to show keys. */
   .panes.columns.four {
     grid-template-columns: repeat(2, minmax(0, 1fr));
     grid-auto-flow: row;
@@ -369,7 +369,7 @@ function menuOf(session: WatchSession): MenuItem[] {
       grid-template-columns: 228px minmax(0, 1fr);
     }
   }
-  /* The list stands above the panes, one watch high. */
+  /* The watch list moves above the panes, as a single row. */
   @container pane (max-width: 620px) {
     .desk {
       grid-template-columns: minmax(0, 1fr);

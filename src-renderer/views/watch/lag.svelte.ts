@@ -1,13 +1,13 @@
-/** What a live watch hands on was written less long ago than this. */
+/** An event that arrives longer than this after its write is late. */
 const LATE_MS = 2_000;
-/** Late events that come for less long are soon over. */
+/** A shorter run of late events is not reported. */
 const HICCUP_MS = 500;
-/** Nothing came for so long: nothing more is due. A busy page takes over a second for a batch. */
+/** A watch has caught up after this long without events. A busy renderer can take over a second per batch. */
 const QUIET_MS = 3_000;
 
-/** Which revisions the store was seen at, and when. */
+/** The recent revisions of the store and the times at which they were observed. */
 export class SeenRevisions {
-  /** The first is the newest that is old enough; the others are newer. */
+  /** The first entry is the latest one older than `LATE_MS`. All others are newer. */
   #seen: { atMs: number; revision: number }[] = [];
 
   get newest(): number {
@@ -15,12 +15,12 @@ export class SeenRevisions {
   }
 
   see(nowMs: number, revision: number): void {
-    // It was restored to an older state.
+    // The store was restored to an earlier state.
     if (revision < this.newest) this.#seen = [];
     if (revision !== this.newest) this.#seen.push({ atMs: nowMs, revision });
   }
 
-  /** What a watch has handed on by now, unless it is late. */
+  /** Returns the revision that a watch must have reached by now to count as live. */
   due(nowMs: number): number {
     while ((this.#seen[1]?.atMs ?? nowMs) <= nowMs - LATE_MS) this.#seen.shift();
     const [oldest] = this.#seen;
@@ -29,14 +29,14 @@ export class SeenRevisions {
 }
 
 /**
- * Tells a watch that shows the past from one that is live, by the events themselves: a watch to
- * which nothing comes may lag or have nothing to tell.
+ * Detects a lagging watch from the revisions of its events. Silence proves nothing, because a watch without events may
+ * be lagging or may simply have no matching writes.
  */
 export class Lag {
-  /** The revision that it has reached, and the store's; null: it is live. */
+  /** The revisions of the watch and of the store, or null if the watch is live. */
   behind = $state.raw<{ at: number; of: number } | null>(null);
   readonly #store: SeenRevisions;
-  /** The store's when the stream was opened. */
+  /** The store's revision when the stream opened. */
   #opened = 0;
   #at = 0;
   #sinceMs: number | null = null;
@@ -46,7 +46,7 @@ export class Lag {
     this.#store = store;
   }
 
-  /** What came last was late, and there may be more. */
+  /** Whether the last events were late, so that more may follow. */
   get isLate(): boolean {
     return this.#sinceMs !== null;
   }
@@ -55,7 +55,7 @@ export class Lag {
     this.#opened = revision;
   }
 
-  /** Events up to this revision arrived; true if they are late. */
+  /** Records that events up to this revision arrived. Returns whether they are late. */
   arrived(nowMs: number, revision: number): boolean {
     this.#at = revision;
     if (revision >= Math.max(this.#opened, this.#store.due(nowMs))) {

@@ -4,16 +4,16 @@ import { startsWith } from './watch-target.ts';
 export const MAX_RULES = 20;
 export const MAX_THRESHOLD = 100_000;
 export const MAX_WINDOW_SECONDS = 3_600;
-/** After a rule has notified it keeps silent for so long, and counts. */
+/** The cooldown after a notification. The rule keeps counting events during it. */
 export const SILENCE_MS = 30_000;
 
 export interface NoticeRule {
-  /** Keys that start with this; empty is every key. */
+  /** The key prefix. An empty prefix matches all keys. */
   prefix: Uint8Array;
   type: 'any' | 'put' | 'delete';
-  /** Notify once so many events came … */
+  /** The number of events that triggers a notification. */
   threshold: number;
-  /** … within so many seconds; ignored for a threshold of 1. */
+  /** The time window for the threshold. It is ignored for a threshold of 1. */
   seconds: number;
 }
 
@@ -22,32 +22,32 @@ export type Permission = 'default' | 'granted' | 'denied' | 'unsupported';
 export interface Notice {
   ruleId: number;
   rule: NoticeRule;
-  /** Events that met the rule since it last notified. */
+  /** The number of matching events since the last notification. */
   count: number;
-  /** The last of them. */
+  /** The key of the last matching event. */
   key: string;
   isDelete: boolean;
   sessionId: number;
 }
 
-/** Where notices go: the desktop's notifications, or a test. */
+/** Delivers notifications: to the desktop, or to a test. */
 export interface Notifier {
   permission(): Permission;
-  /** Call it from a click: browsers ask only then. */
+  /** Requests permission. Call it from a click handler, because browsers prompt only on a user gesture. */
   request(): Promise<Permission>;
   show(notice: Notice): void;
 }
 
-/** One rule and what it has seen. */
+/** A rule and its counters. */
 export class RunningRule {
   readonly id: number;
   readonly rule: NoticeRule;
   isOn = $state(true);
-  /** Events that met it, in all. */
+  /** The total number of matching events. */
   met = $state(0);
-  /** When it last notified, Unix milliseconds; 0 never. */
+  /** The time of the last notification in Unix milliseconds, or 0 if there was none. */
   notifiedMs = $state(0);
-  /** Times of the last events that met it; a ring as long as the threshold. */
+  /** A ring buffer with the times of the last `threshold` matching events. */
   readonly #times: Float64Array;
   #at = 0;
   #filled = 0;
@@ -66,14 +66,14 @@ export class RunningRule {
     return startsWith(key, prefix);
   }
 
-  /** Counts an event; how many there were since the last notice if it is time for one, else 0. */
+  /** Counts an event. Returns the number of events since the last notification if one is due, and otherwise 0. */
   count(nowMs: number): number {
     const { threshold, seconds } = this.rule;
     this.#times[this.#at] = nowMs;
     this.#at = (this.#at + 1) % threshold;
     this.#filled = Math.min(threshold, this.#filled + 1);
     this.#seen++;
-    // The ring is full, so the next place is the oldest.
+    // Once the ring is full, the next slot holds the oldest time.
     const spanMs = nowMs - (this.#times[this.#at] ?? 0);
     const isMet = this.#filled === threshold && (threshold === 1 || spanMs <= seconds * 1_000);
     if (!isMet || nowMs - this.notifiedMs < SILENCE_MS) return 0;
@@ -84,13 +84,13 @@ export class RunningRule {
     return count;
   }
 
-  /** Once a second: updates the counts that are shown. */
+  /** Publishes the count to the UI. Call it about once a second. */
   tick(): void {
     this.met = this.#seen;
   }
 }
 
-/** The rules of one cluster. They see what any open watch sees. */
+/** The notification rules of a cluster. They apply to the events of all open watches. */
 export class NoticeRules {
   list = $state.raw<readonly RunningRule[]>([]);
   readonly #nowMs: () => number;

@@ -1,22 +1,22 @@
-/** Seconds of the past that are plotted. */
+/** The length of the plotted history. */
 export const RATE_SECONDS = 120;
 
-/** Span over which the rate is told. */
+/** The window over which the current rate is averaged. */
 const RATE_WINDOW_MS = 2_000;
 
 /**
- * How fast events are written, and how many were in each second of the last two minutes. A second of
- * which that is not known, because the stream was not open or told of the past, is a gap, not a zero.
+ * The current event rate and the per-second counts of the last two minutes. A second in which the stream was closed or
+ * was replaying history is unknown, not zero.
  */
 export class RateHistory {
-  /** null: not known. */
+  /** Null if the rate is unknown. */
   perSecond = $state<number | null>(0);
-  /** When the last event came, Unix milliseconds; 0 before the first. */
+  /** The time of the last event in Unix milliseconds, or 0 before the first. */
   lastEventMs = $state(0);
-  /** The whole seconds, oldest first. */
+  /** The counts of the completed seconds, oldest first. */
   seconds = $state.raw<readonly (number | null)[]>([]);
   #recent: { atMs: number; events: number }[] = [];
-  /** The last one is the second of now, still counting. */
+  /** The last entry is the current, incomplete second. */
   #counts: (number | null)[] = new Array<null>(RATE_SECONDS + 1).fill(null);
   #now: number;
 
@@ -25,7 +25,7 @@ export class RateHistory {
     this.seconds = this.#counts.slice(0, RATE_SECONDS);
   }
 
-  /** Late events were written long before: when is not known. */
+  /** Records events. Late events mark the second as unknown, because their write times are unknown. */
   add(nowMs: number, events: number, isLate: boolean): void {
     this.#pass(nowMs, !isLate);
     const last = this.#counts.length - 1;
@@ -35,7 +35,7 @@ export class RateHistory {
     this.lastEventMs = nowMs;
   }
 
-  /** Call about once a second: the rate also has to fall when nothing comes. */
+  /** Call it about once a second, so that the rate falls when no events arrive. */
   tick(nowMs: number, isKnown: boolean): void {
     this.#recent = this.#recent.filter((entry) => entry.atMs > nowMs - RATE_WINDOW_MS);
     const events = this.#recent.reduce((sum, entry) => sum + entry.events, 0);
@@ -58,7 +58,7 @@ export class RateHistory {
   }
 }
 
-/** The seconds that are not known, from the first that was: they must not look like none. */
+/** Returns an SVG path that shades the unknown seconds after the first known one, to distinguish them from zero. */
 export function gapPath(
   seconds: readonly (number | null)[],
   width: number,
@@ -75,7 +75,7 @@ export function gapPath(
     .join('');
 }
 
-/** Bars of a plot as one path: one per second, a gap where nothing was measured. */
+/** Returns an SVG path with one bar for each second that has events. */
 export function barPath(
   seconds: readonly (number | null)[],
   maxY: number,

@@ -3,7 +3,7 @@ import { MAX_THRESHOLD, MAX_WINDOW_SECONDS, type NoticeRule } from './notice-rul
 
 export type RuleProblem = 'threshold' | 'seconds';
 
-/** The form for a rule that notifies. */
+/** The form that creates a notification rule. */
 export class RuleForm {
   prefix = $state('');
   type = $state<NoticeRule['type']>('any');
@@ -13,7 +13,7 @@ export class RuleForm {
 
   readonly problem = $derived.by((): RuleProblem | null => {
     if (!isWithin(this.threshold, MAX_THRESHOLD)) return 'threshold';
-    // A single event needs no span.
+    // A threshold of 1 needs no time window.
     if (this.threshold.trim() !== '1' && !isWithin(this.seconds, MAX_WINDOW_SECONDS)) {
       return 'seconds';
     }

@@ -8,29 +8,29 @@ import {
 import type { WatchTarget } from './watch-target.ts';
 
 export interface SavedWatch extends WatchTarget {
-  /** Events that do not come back. */
+  /** The number of events that are not replayed. */
   dropped: number;
 }
 
 /**
- * Watches end with their page, and the store keeps the history: what was watched is noted when the
- * page goes, and is opened again from there when it comes back, so that a reload misses nothing.
+ * The watches to reopen after a reload. Their positions are saved on unload, and the events are replayed from the
+ * store's history, so a reload misses nothing.
  */
 export interface SavedWatches {
   targets: SavedWatch[];
-  /** Indexes of those that stood side by side. */
+  /** The indexes of the visible watches. */
   shown: number[];
   active: number;
 }
 
-/** The part of the Web Storage that is used. */
+/** The subset of the Web Storage API that this module uses. */
 export type Store = Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
 
 export const NO_WATCHES: SavedWatches = { targets: [], shown: [], active: -1 };
 
 /**
- * What was saved of this tab, or else of one that lost the app: an app that was started again is
- * often opened in another tab.
+ * Returns the saved watches of this tab, or else those of a tab that lost its connection, because a restarted app often
+ * opens in a new tab.
  */
 export function takeWatches(tab: Store, all: Store, clusterId: string, max: number): SavedWatches {
   const own = loadWatches(tab, clusterId, max);
@@ -51,7 +51,7 @@ export function saveWatches(store: Store, clusterId: string, saved: SavedWatches
   write(store, watchesSlot(clusterId), targets.length === 0 ? null : { ...saved, targets });
 }
 
-/** What was saved; nothing if it is missing or not ours. */
+/** Returns the saved watches, or none if the entry is missing or invalid. */
 export function loadWatches(store: Store, clusterId: string, max: number): SavedWatches {
   const raw = read(store, watchesSlot(clusterId));
   if (!isRecord(raw) || !Array.isArray(raw.targets)) return NO_WATCHES;
@@ -78,7 +78,7 @@ function write(store: Store, slot: string, value: unknown): void {
     if (value === null) store.removeItem(slot);
     else store.setItem(slot, JSON.stringify(value));
   } catch {
-    // A full or forbidden storage only means that nothing comes back after a reload.
+    // If storage is full or blocked, the only effect is that nothing is restored after a reload.
   }
 }
 

@@ -1,10 +1,7 @@
 /** A scroll this soon after a wheel, key or touch event is the user's. */
 const INTENT_MS = 1_000;
 
-/**
- * Tells a scroll that someone means from one that a notice makes, which comes or goes and moves the
- * list as well.
- */
+/** Distinguishes scrolling by the user from scrolling caused by a layout change, such as a notice appearing. */
 export function scrollIntent(): {
   isFresh(): boolean;
   forget(): void;

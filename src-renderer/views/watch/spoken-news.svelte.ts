@@ -1,12 +1,9 @@
-/** Events are told this often at most: a sentence has to come to its end. */
+/** The minimum interval between event counts, so that a screen reader can finish each announcement. */
 const EVERY_MS = 5_000;
 
-/**
- * What a screen reader says of a stream: a new state at once, and how many events came, now and
- * then.
- */
+/** Screen reader announcements for a watch: status changes immediately, and event counts periodically. */
 export class SpokenNews {
-  /** '' between two sentences, so that the same one is heard again. */
+  /** Empty between announcements, so that a repeated text is announced again. */
   text = $state('');
   #state: string;
   #events: number;
@@ -18,7 +15,7 @@ export class SpokenNews {
     this.#saidMs = nowMs;
   }
 
-  /** Call about once a second. `events`: all that were ever shown. */
+  /** Call it about once a second. `events` is the total number of events shown so far. */
   tick(nowMs: number, state: string, events: number, countOf: (n: number) => string): void {
     const isNew = state !== this.#state;
     const fresh = events - this.#events;

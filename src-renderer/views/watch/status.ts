@@ -5,7 +5,7 @@ import type { WatchSession } from './watch-session.svelte.ts';
 export type WatchMessages = MessageLookup<(typeof watchMessages)['en']>;
 export type Tone = 'plain' | 'ok' | 'warn' | 'danger';
 
-/** How a watch is, in a word or two. */
+/** Returns the status badge of a watch. */
 export function statusOf(session: WatchSession, w: WatchMessages): { tone: Tone; text: string } {
   if (session.status === 'live' && session.hold.reason === 'paused') {
     return { tone: 'warn', text: w('statusPaused') };
@@ -28,7 +28,7 @@ export function statusOf(session: WatchSession, w: WatchMessages): { tone: Tone;
   return states[session.status];
 }
 
-/** What is watched, beside its name: "prefix, from revision 48,211, puts only". Or how late it is. */
+/** Describes a watch ("Prefix, from revision 48,211, puts only"), or its progress while it is catching up. */
 export function describe(session: WatchSession, w: WatchMessages): string {
   const { behind } = session.lag;
   if (session.status === 'live' && behind !== null) {

@@ -1,17 +1,17 @@
 import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
 
 /**
- * How far a watch has come, and where it goes on. A revision's events may have come in part, so a
- * continued stream begins with the last revision again, and as many events of it as were seen are
- * left out: a revision always gives them in the same order.
+ * Tracks the position of a watch so that it can resume. The last revision may have arrived only in part, so a resumed
+ * stream starts at that revision and skips the events already received. The order of events within a revision is
+ * stable.
  */
 export class StreamPlace {
   readonly #startRevision: number;
-  /** Revision of the last event, or at which the watch was opened. */
+  /** The revision of the last event, or the revision at which the watch opened. */
   #lastRevision = 0;
-  /** Events of the last revision that were seen. */
+  /** The number of events received from the last revision. */
   #seenOfLast = 0;
-  /** Events of the last revision that the continued stream repeats. */
+  /** The number of events that the resumed stream will repeat. */
   #toSkip = 0;
   #openedRevision = 0;
 
@@ -23,7 +23,7 @@ export class StreamPlace {
     return this.#lastRevision;
   }
 
-  /** The store's revision when the watch was first opened; 0 before. */
+  /** The store's revision when the watch first opened, or 0 until then. */
   get openedRevision(): number {
     return this.#openedRevision;
   }
@@ -34,32 +34,32 @@ export class StreamPlace {
     this.#lastRevision = this.#startRevision > 0 ? this.#startRevision - 1 : revision;
   }
 
-  /** The first revision of which nothing was seen. */
+  /** The first revision from which no event was received. */
   get next(): number {
     return this.#lastRevision === 0 ? this.#startRevision : this.#lastRevision + 1;
   }
 
-  /** Where a stream is to be opened that goes on without a gap; what it repeats is left out. */
+  /** Returns the start revision for resuming without a gap, and prepares to skip repeated events. */
   resume(): number {
     this.#toSkip = this.#seenOfLast;
-    // No event of the last one was seen: the watch was opened there.
+    // Without events from the last revision, there is nothing to repeat.
     return this.#seenOfLast > 0 ? this.#lastRevision : this.next;
   }
 
-  /** Over a gap that ends with this revision: the next stream repeats nothing. */
+  /** Skips a gap that ends at this revision. The next stream repeats no events. */
   jump(revision: number): void {
     this.#lastRevision = revision;
     this.#seenOfLast = 0;
     this.#toSkip = 0;
   }
 
-  /** The store has another history, which counts from another revision. */
+  /** Resets the position after the store was replaced by one with a different history. */
   replaced(revision: number): void {
     this.jump(revision);
     this.#openedRevision = revision;
   }
 
-  /** Takes note of a batch; returns the index of the first event that is new. */
+  /** Advances past a batch. Returns the index of its first new event. */
   take(batch: EventBatch): number {
     let from = 0;
     while (from < batch.length && this.#isRepeated(batch.modRevision(from))) from++;

@@ -3,7 +3,7 @@ import type { Shortcut } from '../../lib/keyboard.ts';
 import type { WatchMessages } from './status.ts';
 import { MAX_SHOWN, type WatchBoard } from './watch-board.svelte.ts';
 
-/** All that can be done in the view, however it is asked for. */
+/** The actions of the view, shared by its buttons, shortcuts and palette entries. */
 export interface WatchActions {
   newWatch(): void;
   search(): void;
@@ -22,7 +22,7 @@ export interface WatchActions {
   copyProgram(): void;
 }
 
-/** Space presses a button that has the focus, as everywhere. */
+/** Space must keep activating a focused button. */
 function isOnButton(): boolean {
   return document.activeElement?.closest('button, a, [role=menuitem]') != null;
 }

@@ -7,13 +7,13 @@ import type { SavedWatches } from './saved-watches.ts';
 import { WatchSession } from './watch-session.svelte.ts';
 import { covers, sameTarget, type WatchTarget } from './watch-target.ts';
 
-/** Watches that may be open at once: each keeps its own events and its own stream. */
+/** The maximum number of open watches. Each has its own stream and event log. */
 export const MAX_SESSIONS = 8;
-/** Watches shown side by side; more would leave no room for their rows. */
+/** The maximum number of visible watches. More would leave too little space for their rows. */
 export const MAX_SHOWN = 4;
-/** Up to this many a new watch is shown beside the others; after that it replaces the active one. */
+/** Until this many watches are visible, a new watch opens in its own pane. After that it replaces the active one. */
 const BESIDE_UNASKED = 2;
-/** Events of a watch that come back after a reload of the page. */
+/** The number of events per watch that are replayed after a reload. */
 export const MAX_REPLAYED_EVENTS = 1_000;
 
 export interface BoardOptions {
@@ -24,14 +24,14 @@ export interface BoardOptions {
   notifier?: Notifier | undefined;
 }
 
-/** The watches of one cluster: which are open, and which of them are shown side by side. */
+/** The open watches of a cluster, and which of them are visible. */
 export class WatchBoard {
   sessions = $state.raw<readonly WatchSession[]>([]);
-  /** Ids of those that are shown, in the order in which they stand. */
+  /** The IDs of the visible watches, in display order. */
   shownIds = $state.raw<readonly number[]>([]);
   activeId = $state<number | null>(null);
   readonly rules: NoticeRules;
-  /** Where the store is, told by who looks at it. */
+  /** The store's recent revisions, which the view feeds from the overview. */
   readonly seen = new SeenRevisions();
 
   readonly #options: BoardOptions;
@@ -47,7 +47,7 @@ export class WatchBoard {
     this.shownIds.flatMap((id) => this.sessions.filter((session) => session.id === id)),
   );
   readonly isFull = $derived(this.sessions.length >= MAX_SESSIONS);
-  /** null: not known of all that run. */
+  /** The total rate, or null if the rate of any live watch is unknown. */
   readonly eventsPerSecond = $derived(
     this.sessions.reduce<number | null>((sum, { status, rate }) => {
       if (status !== 'live') return sum;
@@ -60,7 +60,7 @@ export class WatchBoard {
     this.sessions.some((session) => session.isOpen && session.hold.reason !== 'paused'),
   );
 
-  /** Opens a watch beside the others and shows it; null if there are as many as may be. */
+  /** Opens and shows a new watch. Returns null if the limit is reached. */
   start(target: WatchTarget, dropped = 0): WatchSession | null {
     if (this.isFull) return null;
     const session = new WatchSession({
@@ -77,7 +77,7 @@ export class WatchBoard {
     return session;
   }
 
-  /** Shows the watch of a target, opened if there is none; null if there are as many as may be. */
+  /** Shows the watch on a target, and opens one if necessary. Returns null if the limit is reached. */
   show(target: WatchTarget): WatchSession | null {
     const open = this.sessions.find((session) => sameTarget(session.target, target));
     if (open === undefined) return this.start(target);
@@ -85,7 +85,7 @@ export class WatchBoard {
     return open;
   }
 
-  /** In the place of the one that is active, or where it stands already. */
+  /** Activates a watch. If it is not visible yet, it replaces the active one. */
   showAlone(id: number): void {
     if (!this.shownIds.includes(id)) {
       const place = this.shownIds.indexOf(this.activeId ?? -1);
@@ -95,7 +95,7 @@ export class WatchBoard {
     this.activeId = id;
   }
 
-  /** Beside those that are shown; false if there is no place. */
+  /** Shows a watch in an additional pane. Returns false if the maximum number of panes is visible. */
   showBeside(id: number): boolean {
     if (!this.shownIds.includes(id)) {
       if (this.shownIds.length >= MAX_SHOWN) return false;
@@ -105,7 +105,7 @@ export class WatchBoard {
     return true;
   }
 
-  /** Takes one of several out of view; it runs on. */
+  /** Hides a watch without stopping it, unless it is the only visible one. */
   hide(id: number): void {
     if (this.shownIds.length <= 1) return;
     const place = this.shownIds.indexOf(id);
@@ -113,14 +113,14 @@ export class WatchBoard {
     if (this.activeId === id) this.activeId = this.shownIds[Math.max(0, place - 1)] ?? null;
   }
 
-  /** The next in the list, or the one before; shown where the active one stands. */
+  /** Activates the next or previous watch in the list. */
   step(by: 1 | -1): void {
     const at = this.sessions.findIndex((session) => session.id === this.activeId);
     const next = this.sessions.at((at + by) % this.sessions.length);
     if (next !== undefined) this.showAlone(next.id);
   }
 
-  /** Closes a watch and forgets its events; its neighbour is shown next. */
+  /** Closes a watch and discards its events. Shows its neighbour if no other watch is visible. */
   close(id: number): void {
     const index = this.sessions.findIndex((session) => session.id === id);
     if (index < 0) return;
@@ -141,12 +141,12 @@ export class WatchBoard {
     for (const session of this.sessions) if (session.hold.reason === 'paused') session.resume();
   }
 
-  /** The connection to main is back: every watch goes on where it was cut off. */
+  /** Resumes the interrupted watches after the connection to the main process is restored. */
   resumeLost(): void {
     for (const session of this.sessions) if (session.status === 'lost') session.restart();
   }
 
-  /** What to open again after a reload of the page. */
+  /** Returns the watches to reopen after a reload. */
   saved(): SavedWatches {
     const running = this.sessions.filter(
       ({ isOpen, hold, status }) => isOpen || hold.isFull || status === 'lost',
@@ -184,7 +184,7 @@ export class WatchBoard {
     this.activeId = null;
   }
 
-  /** An event that several watches see counts once: for the first of them. */
+  /** Passes events to the notification rules. An event that matches several watches counts only for the first. */
   #observe(session: WatchSession, { batch, from }: Arrival): void {
     if (!this.rules.isAnyOn) return;
     const before = this.sessions.slice(0, this.sessions.indexOf(session));

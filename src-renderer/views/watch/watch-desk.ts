@@ -8,10 +8,10 @@ import type { Notice } from './notice-rules.svelte.ts';
 import { loadRules, NO_WATCHES, saveRules, saveWatches, takeWatches } from './saved-watches.ts';
 import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
 
-/** The rate is updated this often. */
+/** The update interval of the rates. */
 const TICK_MS = 1_000;
 
-/** A cluster's board, kept while other views are shown, so that its watches and rules go on. */
+/** Owns a cluster's watch board outside the view, so that watches and rules keep running in other views. */
 export interface WatchDesk extends Kept {
   readonly board: WatchBoard;
   saveRules(): void;

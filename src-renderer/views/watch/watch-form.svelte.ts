@@ -10,12 +10,12 @@ export type FormProblem = 'keyEmpty' | 'rangeEmpty' | 'revision';
 export class WatchForm {
   scope = $state<Scope>('prefix');
   key = $state('');
-  /** Of a range: one past its last key. */
+  /** The exclusive end of a range. */
   end = $state('');
   from = $state<From>('now');
   revision = $state('');
   kinds = $state<Kinds>('both');
-  /** Problems are shown after the first try. */
+  /** Validation errors appear only after the first submit. */
   tried = $state(false);
 
   readonly keyBytes = $derived(typedBytes(this.key));
@@ -28,13 +28,13 @@ export class WatchForm {
     return null;
   });
 
-  /** NaN for what is no revision. */
+  /** NaN for invalid input. */
   get startRevision(): number {
     const revision = parseWhole(this.revision);
     return Number.isSafeInteger(revision) ? revision : Number.NaN;
   }
 
-  /** What is to be watched; null if something is wrong, which `problem` then says. */
+  /** Returns the watch target, or null if the form is invalid (see `problem`). */
   submit(): WatchTarget | null {
     this.tried = true;
     if (this.problem !== null) return null;
@@ -48,7 +48,7 @@ export class WatchForm {
     };
   }
 
-  /** Fills the form in with what another view asked for. */
+  /** Fills in the form with a target that another view requested. */
   show(key: Uint8Array, scope: Scope): void {
     this.scope = scope;
     this.key = displayBytes(key);

@@ -12,10 +12,10 @@ import type { SavedWatch } from './saved-watches.ts';
 import { StreamPlace } from './stream-place.ts';
 import { targetEnd, type WatchTarget } from './watch-target.ts';
 
-/** Events that wait for a frame: a page in the background gets none. */
+/** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
 export const MAX_WAITING_EVENTS = 5_000;
 
-/** Sees every event as it arrives, also while the list stands still. */
+/** Receives every event on arrival, even while the list is frozen. */
 export type Observe = (session: WatchSession, arrival: Arrival) => void;
 
 export interface SessionOptions {
@@ -26,9 +26,9 @@ export interface SessionOptions {
   schedule: Schedule;
   nowMs: () => number;
   log?: EventLog | undefined;
-  /** Events that an earlier page had let go. */
+  /** The number of events that were discarded before a reload. */
   dropped?: number | undefined;
-  /** Where the store is, by others. */
+  /** The store's revisions as observed outside this watch, for lag detection. */
   seen?: SeenRevisions | undefined;
   observe?: Observe;
 }
@@ -36,17 +36,17 @@ export interface SessionOptions {
 export type WatchStatus =
   | 'opening'
   | 'live'
-  /** Main lost the member and resumes by itself. */
+  /** The main process lost its connection to the member and resumes automatically. */
   | 'reconnecting'
-  /** The connection to main is gone; goes on with `restart` once it is back. */
+  /** The connection to the main process is lost. `restart` resumes the watch once it is restored. */
   | 'lost'
   | 'compacted'
   | 'failed'
   | 'stopped';
 
 /**
- * One watch: its stream, the newest events, and what is held back while someone reads. Events are
- * taken over once per frame, whatever their rate.
+ * One watch: its stream, its latest events, and the events buffered while the list is frozen. Events are added to the
+ * list once per frame, regardless of their rate.
  */
 export class WatchSession {
   readonly id: number;
@@ -57,16 +57,16 @@ export class WatchSession {
   readonly lag: Lag;
 
   status = $state<WatchStatus>('opening');
-  /** Member that serves the watch, once open. */
+  /** The member that serves the watch, once it is open. */
   node = $state('');
   /** The failure behind `reconnecting` or `failed`. */
   error = $state('');
   compactRevision = $state(0);
-  /** Where the store was when it turned out to have another history; 0: it has not, or somebody has read of it. */
+  /** The revision at which the store was found to be replaced, or 0 if it was not or the notice was dismissed. */
   replacedRevision = $state(0);
-  /** Where the stream goes on after a reconnect. */
+  /** The revision at which the stream resumes after a reconnect. */
   nextRevision = $state(0);
-  /** Sequence number of the event that is read. */
+  /** The sequence number of the selected event. */
   selectedSeq = $state<number | null>(null);
 
   readonly #options: SessionOptions;
@@ -76,7 +76,7 @@ export class WatchSession {
   #incoming: Arrival[] = [];
   #waiting = 0;
   #atEnd = true;
-  /** Where the store was as the present stream was opened. */
+  /** The store's revision when the current stream opened. */
   #pastTo = 0;
 
   constructor(options: SessionOptions) {
@@ -90,15 +90,15 @@ export class WatchSession {
     this.#connect(options.target.startRevision);
   }
 
-  /** Revision of the last event that arrived, or at which the watch was opened. */
+  /** The revision of the last event, or the revision at which the watch opened. */
   get lastRevision(): number {
-    // It is updated with the status and the list, not with every batch.
+    // Reactive to the status and the list rather than to every batch.
     void this.status;
     void this.events.kept;
     return this.#place.lastRevision;
   }
 
-  /** Where the stream was opened first: what is older was there before, what is newer is news. */
+  /** The store's revision when the watch first opened. Events up to it are history. */
   get openedRevision(): number {
     return this.#place.openedRevision;
   }
@@ -107,18 +107,18 @@ export class WatchSession {
     return this.selectedSeq === null ? undefined : this.events.bySeq(this.selectedSeq);
   }
 
-  /** Whether the stream runs, or will again by itself. */
+  /** Whether the stream is running or will reconnect automatically. */
   get isOpen(): boolean {
     return this.status === 'opening' || this.status === 'live' || this.status === 'reconnecting';
   }
 
-  /** Reads one event: the list stands still until `closeDetail` or `resume`. */
+  /** Selects an event and freezes the list until `closeDetail` or `resume`. */
   select(seq: number): void {
     this.selectedSeq = seq;
     if (this.hold.reason === null) this.#beginHold('reading');
   }
 
-  /** Older events are read: the list stands still until its end is in view again. */
+  /** Freezes the list while the user is scrolled away from its end. */
   scrolled(atEnd: boolean): void {
     this.#atEnd = atEnd;
     const { reason } = this.hold;
@@ -131,7 +131,7 @@ export class WatchSession {
     if (this.hold.reason === 'reading' && this.#atEnd) this.resume();
   }
 
-  /** Nobody looks at the list any more: what was only being read goes on. */
+  /** Called when the list is hidden. Ends a reading hold, but not a pause. */
   leave(): void {
     this.selectedSeq = null;
     if (this.hold.reason === 'reading') this.resume();
@@ -142,7 +142,7 @@ export class WatchSession {
     this.hold.reason = 'paused';
   }
 
-  /** Shows what was held and goes on live. */
+  /** Shows the buffered events and resumes live updates. */
   resume(): void {
     const wasFull = this.hold.isFull;
     this.selectedSeq = null;
@@ -151,14 +151,14 @@ export class WatchSession {
     if (wasFull) this.#connect(this.#place.resume());
   }
 
-  /** Forgets the events that are shown and held; the stream goes on. */
+  /** Discards the listed and buffered events without stopping the stream. */
   clear(): void {
     this.hold.clear();
     this.events.clear();
     if (this.selectedSeq !== null) this.closeDetail();
   }
 
-  /** Ends the stream; the events stay readable. */
+  /** Closes the stream and keeps the events. */
   stop(): void {
     this.#disconnect();
     this.#flush();
@@ -166,17 +166,14 @@ export class WatchSession {
     this.tick();
   }
 
-  /**
-   * After `stop` or a failure: goes on where it ended, without a gap as long as the history is
-   * there.
-   */
+  /** Resumes after `stop` or a failure. No events are missed unless the history was compacted. */
   restart(): void {
     if (this.isOpen) return;
     if (this.status === 'compacted') this.continueFromEarliest();
     else this.#connect(this.#place.resume());
   }
 
-  /** After a compaction: from the oldest revision that can still be watched. */
+  /** Resumes at the oldest available revision after a compaction, and records the gap. */
   continueFromEarliest(): void {
     const from = this.#place.next;
     const to = this.compactRevision - 1;
@@ -185,7 +182,7 @@ export class WatchSession {
     this.#connect(this.compactRevision);
   }
 
-  /** What opens the same watch again later, so that its newest events (at most `events`) come back. */
+  /** Returns the state that reopens this watch and replays about `events` of its latest events. */
   saved(events: number): SavedWatch {
     const { revision, dropped } = this.events.tail(events) ?? {
       revision: this.#place.next,
@@ -194,7 +191,7 @@ export class WatchSession {
     return { ...this.target, startRevision: revision, dropped };
   }
 
-  /** Call about once a second. */
+  /** Call it about once a second. */
   tick(): void {
     const nowMs = this.#options.nowMs();
     this.lag.tick(nowMs);
@@ -212,7 +209,7 @@ export class WatchSession {
   }
 
   #beginHold(reason: HoldReason): void {
-    // What has arrived but was not drawn yet belongs to the time before the hold.
+    // Events that arrived before the hold belong in the list, even if they are not drawn yet.
     this.#flush();
     this.hold.begin(reason, this.#options.nowMs());
   }
@@ -248,7 +245,7 @@ export class WatchSession {
     this.#close = null;
   }
 
-  /** etcd's own words, which come within the stream. */
+  /** Matches etcd's own error text, because a cancelled watch carries no status code. */
   get isDenied(): boolean {
     return this.status === 'failed' && this.error.includes('permission denied');
   }
@@ -295,7 +292,7 @@ export class WatchSession {
         this.#arrived(new EventBatch(item.bytes));
         return;
       case 'events':
-        // This view asks for packed events only.
+        // This view requests only packed events.
         return;
     }
   }
@@ -318,7 +315,7 @@ export class WatchSession {
   #keep(arrival: Arrival): void {
     if (this.hold.reason !== null) {
       this.hold.take(arrival);
-      // It goes on from the store's history, where it stopped.
+      // A full hold closes the stream, which later resumes from the store's history.
       if (this.hold.isFull) this.#disconnect();
       return;
     }

@@ -6,17 +6,17 @@ export interface WatchTarget {
   scope: Scope;
   /** The key, the prefix, or the first key of the range. */
   key: Uint8Array;
-  /** One past the last key of a range; empty: to the end of all keys. Empty for other scopes. */
+  /** The exclusive end of a range, or empty for an open-ended range and for the other scopes. */
   rangeEnd: Uint8Array;
-  /** 0: from now. */
+  /** 0 starts at the current revision. */
   startRevision: number;
-  /** null: both. The server leaves the others out. */
+  /** The event type that the server sends, or null for both. */
   only: 'put' | 'delete' | null;
 }
 
 const END_OF_KEYS = Uint8Array.of(0);
 
-/** The half-open end as etcd takes it; undefined for one key. */
+/** Returns etcd's `range_end` for the target, or undefined for a single key. */
 export function targetEnd({ scope, key, rangeEnd }: WatchTarget): Uint8Array | undefined {
   if (scope === 'key') return undefined;
   if (scope === 'prefix') return prefixRangeEnd(key);
@@ -27,7 +27,7 @@ export function isEveryKey({ scope, key, rangeEnd }: WatchTarget): boolean {
   return scope !== 'key' && key.length === 0 && rangeEnd.length === 0;
 }
 
-/** The same keys and kinds, wherever they begin. */
+/** Compares the keys and event types of two targets, ignoring the start revision. */
 export function sameTarget(a: WatchTarget, b: WatchTarget): boolean {
   return (
     a.scope === b.scope &&
@@ -59,7 +59,7 @@ function isBefore(a: Uint8Array, b: Uint8Array): boolean {
   return a.length < b.length;
 }
 
-/** For a title: "/config/*", "/a … /m", "/leader". `everyKey` stands for all of them. */
+/** Formats a target as a title: "/config/*", "/a … /m" or "/leader". `everyKey` is the label for all keys. */
 export function targetText(target: WatchTarget, everyKey: string, maxChars = 1_000): string {
   if (isEveryKey(target)) return everyKey;
   const text = (bytes: Uint8Array) =>

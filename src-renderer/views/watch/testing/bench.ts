@@ -1,4 +1,4 @@
-/** For tests: streams that the test feeds by hand, and frames that it draws. */
+/** Test fixtures for watches, with manually fed streams and manually drawn frames. */
 
 import type { StreamInput } from '../../../../src-main/contract/streams.ts';
 import { EventBatch, packEvents } from '../../../../src-main/contract/watch/batch.ts';
@@ -45,7 +45,7 @@ export function batch(...list: WatchEventView[]): WatchItem {
   return { kind: 'batch', count: list.length, bytes: packEvents(list) };
 }
 
-/** One event per revision. */
+/** Returns a batch with one event per revision. */
 export function events(from: number, to: number): WatchItem {
   const list: WatchEventView[] = [];
   for (let revision = from; revision <= to; revision++) list.push(event(revision));
@@ -76,7 +76,7 @@ export class Bench {
     return this.fake.streams;
   }
 
-  /** Where the newest stream was asked to begin. */
+  /** The start revision of the latest stream. */
   get startRevision(): number | undefined {
     return (this.fake.lastStream('watch.open').input as StreamInput<'watch.open'>).startRevision;
   }

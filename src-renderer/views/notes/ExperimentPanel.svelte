@@ -11,7 +11,7 @@ import ExperimentSteps from './ExperimentSteps.svelte';
 import type { ExperimentDesk } from './experiment-desk.svelte.ts';
 import { experimentMessages } from './experiment-messages.ts';
 
-/** So many fill the pane. */
+/** The number of steps that fill the pane. */
 const STEPS_IN_SIGHT = 12;
 
 const { desk, experiment }: { desk: ExperimentDesk; experiment: NoteExperiment } = $props();
@@ -20,7 +20,7 @@ const w = useMessages(experimentMessages);
 const language = $derived(app.i18n.language);
 
 let section: HTMLElement | undefined = $state();
-/** By a key or the button, since this was shown. */
+/** True once the user has started a run from this panel. */
 let wasAsked = $state(false);
 
 const run = $derived(desk.runOf(experiment.id));
@@ -35,18 +35,18 @@ const runLabel = $derived.by(() => {
 });
 const held = $derived(run?.checks.filter((check) => check.held).length ?? 0);
 
-/** Begins it, in sight of whoever asked. */
+/** Starts the experiment and scrolls it into view. */
 export function start(): void {
   desk.start(experiment);
   wasAsked = true;
 }
-// Before there are steps below it, there is not enough to scroll it to the top.
+// Scrolls again as steps arrive, because the panel cannot reach the top until there is content below it.
 $effect(() => {
   void [run?.state, hasSteps];
   if (wasAsked) section?.scrollIntoView({ block: 'start' });
 });
 
-/** What was removed, or what is still there. */
+/** The result of the cleanup: what was deleted, or what remains. */
 const cleaned = $derived.by(() => {
   const cleanup = run?.cleanup;
   if (cleanup == null) return null;

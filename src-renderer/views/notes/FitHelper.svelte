@@ -15,7 +15,7 @@ import { fitMessages } from './fit-messages.ts';
 
 interface Props {
   answers: Answers;
-  /** To the row, `topic/row`, that bears a reason out. */
+  /** Opens the row (`topic/row`) that supports a reason. */
   onrow: (key: string) => void;
 }
 
@@ -23,7 +23,7 @@ let { answers = $bindable(), onrow }: Props = $props();
 const w = useMessages(fitMessages);
 
 let list: HTMLOListElement | undefined = $state();
-/** An answer that is given again. */
+/** A question that the user has reopened to change the choice. */
 let reopened = $state<Question | null>(null);
 
 const questions = $derived(asked(answers));
@@ -49,7 +49,7 @@ async function reopen(question: Question): Promise<void> {
   await focusOnButton();
 }
 
-/** What was pressed is gone: to the next answer, or to where it can begin anew. */
+/** The clicked button is gone, so focus moves to the next question or to "Start over". */
 async function focusOnButton(): Promise<void> {
   await tick();
   const section = list?.parentElement;
@@ -120,7 +120,7 @@ async function focusOnButton(): Promise<void> {
 </div>
 
 <style>
-  /* Beside each other where there is room. */
+  /* Side by side if there is enough width. */
   .fit {
     display: flex;
     flex-wrap: wrap;

@@ -12,9 +12,9 @@ interface Props {
   own: OwnNotesModel;
   shown: readonly Place[];
   open: Place;
-  /** Enter on a row: to its details. */
+  /** Called when the user presses Enter on a row, to focus its details. */
   onenter: () => void;
-  /** Above the table, and scrolled away with it. */
+  /** Content above the table that scrolls with it. */
   intro?: Snippet | undefined;
 }
 
@@ -25,7 +25,7 @@ const language = $derived(app.i18n.language);
 
 let pane: HTMLDivElement | undefined = $state();
 
-/** Rows that stand together under the heading of their topic. */
+/** Consecutive rows, grouped by topic. */
 const groups = $derived.by(() => {
   const list: { topic: Place['topic']; places: Place[] }[] = [];
   for (const place of shown) {
@@ -61,16 +61,15 @@ function onkeydown(event: KeyboardEvent): void {
 }
 
 const shownKeys = $derived(shown.map(({ key }) => key).join(' '));
-// Other filters leave other rows: the open one stays in sight. Not whenever the list is made anew:
-// that is while somebody writes a note, and would move a row away under the pointer. Nor at first, which would hide the
-// introduction.
+// Keeps the open row visible when the set of rows changes. Scrolling on every rebuild of the list would move rows under
+// the pointer while the user types a note, and scrolling on first render would hide the introduction.
 $effect(() => {
   void shownKeys;
   if (untrack(() => model.openKey === null && !model.isFiltered)) return;
   void tick().then(() => openRow()?.scrollIntoView({ block: 'nearest' }));
 });
 
-/** What the systems say of a row; those that stand side by side and say the same share a cell. */
+/** Returns the cells of a row. Adjacent systems with identical text share a cell. */
 function cellsOf({ row }: Place) {
   const cells: { system: NoteSystem; text: string; span: number }[] = [];
   for (const system of model.systems) {
@@ -150,7 +149,7 @@ export async function focusOpen(): Promise<void> {
 </div>
 
 <style>
-  /* Words for screen readers alone are placed absolutely: within the pane, not below the page. */
+  /* Keeps absolutely positioned screen-reader text inside the pane, so that it does not extend the document. */
   .pane {
     position: relative;
     min-height: 0;
@@ -215,7 +214,7 @@ export async function focusOpen(): Promise<void> {
   .own {
     color: var(--fg-1);
   }
-  /* Every claim is shown whole: at this width the columns need what the labels can spare. */
+  /* Claims are never truncated, so at this width the label column gives up space. */
   @container pane (max-width: 1132px) {
     th:first-child {
       width: 15%;
@@ -225,7 +224,7 @@ export async function focusOpen(): Promise<void> {
       padding-right: var(--s-3);
     }
   }
-  /* A list of questions, where there is no room for what each system says: that stands beside it. */
+  /* A narrow table lists only the questions. The detail pane shows the claims. */
   @container pane (max-width: 700px) {
     table {
       table-layout: auto;

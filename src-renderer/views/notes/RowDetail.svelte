@@ -13,7 +13,7 @@ interface Props {
   own: OwnNotesModel;
   desk: ExperimentDesk;
   place: Place;
-  /** Esc: back to the row. */
+  /** Called on Escape, to return focus to the row. */
   onleave: () => void;
 }
 
@@ -29,7 +29,7 @@ let pane: HTMLElement | undefined = $state();
 let field: OwnNoteField | undefined = $state();
 let panel: ExperimentPanel | undefined = $state();
 
-// Another row begins at its top.
+// Scrolls to the top when another row opens.
 $effect(() => {
   void place.key;
   pane?.scrollTo({ top: 0 });

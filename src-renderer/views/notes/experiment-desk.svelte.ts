@@ -4,16 +4,16 @@ import type { NoteExperiment } from '../../../src-main/contract/notes/notes.ts';
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { ExperimentRun } from './experiment-run.svelte.ts';
 
-/** The runs of this visit, one for each experiment, and where they run. */
+/** Tracks the latest run of each experiment while the view is open, and the cluster to run on. */
 export class ExperimentDesk {
   clusters = $state.raw<readonly ClusterSummary[]>([]);
-  /** What was chosen; the first local cluster where that is none. */
+  /** The selected cluster. If it is not usable, the first usable cluster is used instead. */
   chosenId = $state<string | null>(null);
   readonly #runs = new SvelteMap<string, ExperimentRun>();
   readonly #client: Pick<ContractClient, 'open'>;
   readonly #following: StreamHandle;
 
-  /** Those that take writes: local, with enough members up. */
+  /** Local clusters that accept writes. Experiments never write to a remote cluster. */
   readonly usable: readonly ClusterSummary[] = $derived.by(() =>
     this.clusters.filter(
       ({ kind, health }) => kind === 'local' && (health === 'healthy' || health === 'degraded'),
@@ -41,7 +41,7 @@ export class ExperimentDesk {
     return this.#runs.get(experiment) ?? null;
   }
 
-  /** Those that have a cluster of their own need none of the user's. */
+  /** Starts a run. An experiment with `isAlone` creates a temporary cluster and needs no existing one. */
   start({ id, isAlone }: Pick<NoteExperiment, 'id' | 'isAlone'>): void {
     const { cluster } = this;
     if ((cluster === null && !isAlone) || this.runOf(id)?.state === 'running') return;
@@ -50,7 +50,7 @@ export class ExperimentDesk {
     run.start(isAlone ? undefined : cluster?.id);
   }
 
-  /** The view goes away: main stops what runs and cleans up. */
+  /** Stops all runs when the view closes. The main process cleans up after them. */
   dispose(): void {
     for (const run of this.#runs.values()) run.stop();
     this.#following.close();

@@ -5,15 +5,15 @@ export type SentItem = Extract<ExperimentItem, { kind: 'sent' }>;
 export type AnswerItem = Extract<ExperimentItem, { kind: 'answer' }>;
 export type CheckItem = Extract<ExperimentItem, { kind: 'check' }>;
 
-/** What the list of steps shows; checks and the end stand below it. */
+/** An entry in the step list. Checks and the verdict are shown separately. */
 export type Step =
   | (SentItem & { answer: AnswerItem | null })
   | Extract<ExperimentItem, { kind: 'say' | 'event' }>;
 
-/** More than any experiment has; a run that goes astray stays bounded. */
+/** Exceeds the length of any experiment, and bounds the memory of a runaway one. */
 const MAX_ITEMS = 2_000;
 
-/** One experiment: not begun, under way, or ended with what was seen. */
+/** The state and results of one experiment run. */
 export class ExperimentRun {
   readonly experiment: string;
   state = $state<'idle' | 'running' | 'ended'>('idle');
@@ -31,7 +31,7 @@ export class ExperimentRun {
     this.#items.flatMap((item) => (item.kind === 'check' ? [item] : [])),
   );
   readonly steps: readonly Step[] = $derived.by(() => stepsOf(this.#items));
-  /** Of the last step. */
+  /** The time of the last step, relative to the start. */
   readonly tookMs = $derived(
     this.#items.reduce((last, item) => ('atMs' in item ? Math.max(last, item.atMs) : last), 0),
   );
@@ -61,7 +61,7 @@ export class ExperimentRun {
     });
   }
 
-  /** Main ends it and cleans up; nothing more is heard of it. */
+  /** Closes the stream. The main process stops the experiment and cleans up, but sends no further items. */
   stop(): void {
     if (this.#stream === null) return;
     this.#stream.close();
@@ -76,7 +76,7 @@ export class ExperimentRun {
   }
 }
 
-/** Each call with its answer, where it was sent. */
+/** Returns the steps, with each response attached to its request. */
 export function stepsOf(items: readonly ExperimentItem[]): Step[] {
   const answers = new Map<number, AnswerItem>();
   for (const item of items) if (item.kind === 'answer') answers.set(item.call, item);

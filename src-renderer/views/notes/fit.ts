@@ -1,10 +1,12 @@
-/** “Which one fits me?”: from answers to one store, why, and what would change it. */
+/**
+ * The questionnaire behind “Which one fits me?”: recommends a store, with reasons and the choice that would change it.
+ */
 import type { NoteSystem } from '../../../src-main/contract/notes/notes.ts';
 
-/** What may come out: one of the stores, or none of them. */
+/** A recommendation: one of the stores, a Kubernetes Lease, or a database. */
 export type Pick = NoteSystem | 'lease' | 'database';
 
-/** Each with the row, `topic/row`, that bears it out. */
+/** Maps each reason to the row (`topic/row`) that supports it. */
 export const REASONS = {
   demanded: 'ecosystem/users',
   everyChange: 'watch/missed',
@@ -34,18 +36,18 @@ export const REASONS = {
 export type Reason = keyof typeof REASONS;
 
 interface Effect {
-  /** Whatever the other answers are: no further question is asked. */
+  /** Decides the recommendation regardless of other choices, and skips the remaining questions. */
   settles?: Pick;
   points?: Partial<Record<NoteSystem, number>>;
   why?: Partial<Record<Pick, Reason>>;
-  /** What speaks for each where the other answers give less than three reasons. */
+  /** Fallback reasons, used if the other choices give fewer than three. */
   besides?: Partial<Record<Pick, readonly Reason[]>>;
 }
 
-/** A row says that it does not do this. More than all other answers can give. */
+/** The score for a store that lacks a required feature. It outweighs all other choices combined. */
 const RULED_OUT = -10;
 
-/** In the order of asking: what settles it comes first. */
+/** The questions in order, with the decisive ones first. */
 const EFFECTS = {
   needs: { no: {}, yes: { settles: 'zookeeper', why: { zookeeper: 'demanded' } } },
   job: {
@@ -96,7 +98,7 @@ const EFFECTS = {
 } as const satisfies Record<string, Record<string, Effect>>;
 
 export type Question = keyof typeof EFFECTS;
-/** Of one question, as it is named in the words: `job.state`. */
+/** A question and one of its choices, as named in the message keys: `job.state`. */
 export type Option = {
   [Q in Question]: `${Q}.${Extract<keyof (typeof EFFECTS)[Q], string>}`;
 }[Question];
@@ -105,16 +107,16 @@ export type Answers = Partial<Record<Question, Option>>;
 export const QUESTIONS = Object.keys(EFFECTS) as Question[];
 
 const REASONS_SHOWN = 3;
-/** The one that asks least of who runs it, where nothing speaks for another. */
+/** Initial scores. etcd wins a tie, because it is the simplest to operate. */
 const AT_FIRST: Record<NoteSystem, number> = { etcd: 1, zookeeper: 0, consul: 0 };
 
 export interface Advice {
   pick: Pick;
-  /** Most telling first. */
+  /** Strongest reason first. */
   reasons: Reason[];
-  /** null where only the pick will do. */
+  /** Null if no other store is suitable. */
   runnerUp: NoteSystem | null;
-  /** One other answer with which something else fits better. */
+  /** One different choice that would change the recommendation. */
   change: { question: Question; option: Option; pick: Pick } | null;
 }
 
@@ -122,13 +124,13 @@ export function optionsOf(question: Question): Option[] {
   return Object.keys(EFFECTS[question]).map((name) => `${question}.${name}` as Option);
 }
 
-/** Those that matter: none after the answer that settles it. */
+/** Returns the questions up to and including the first one whose choice is decisive. */
 export function asked(answers: Answers): Question[] {
   const end = QUESTIONS.findIndex((question) => effectOf(answers[question]).settles !== undefined);
   return end === -1 ? QUESTIONS : QUESTIONS.slice(0, end + 1);
 }
 
-/** null until it is known what the store is for. */
+/** Returns the recommendation, or null until the use case is known. */
 export function advise(answers: Answers): Advice | null {
   const judged = judge(answers);
   return judged === null ? null : { ...judged, change: changeOf(answers, judged.pick) };
@@ -158,7 +160,7 @@ function judge(answers: Answers): Omit<Advice, 'change'> | null {
 
 const systems = Object.keys(AT_FIRST) as NoteSystem[];
 
-/** The last questions are the softest: another answer to them is the likeliest. */
+/** Searches from the last question, because the later choices are the most likely to be negotiable. */
 function changeOf(answers: Answers, pick: Pick): Advice['change'] {
   const given = asked(answers).filter((question) => answers[question] !== undefined);
   for (const question of given.reverse()) {

@@ -47,7 +47,7 @@ onMount(() => {
   };
 });
 
-// A link may name a topic and a row of it, also while the notes are shown.
+// A link can select a topic and a row, even while this view is open.
 $effect(() => {
   const { topic, row } = params;
   if (topic === undefined) return;
@@ -75,7 +75,7 @@ $effect(() =>
     },
   ]),
 );
-// Topics can be jumped to from the palette while the notes are shown.
+// Offers the topics in the command palette while this view is open.
 $effect(() =>
   app.offer(() =>
     model.topics.map((topic) => ({
@@ -251,7 +251,7 @@ async function backToRow(): Promise<void> {
       grid-template-columns: minmax(0, 1fr) 332px;
     }
   }
-  /* The stores keep their columns: what is open of them stands below. */
+  /* Moves the detail pane below the table, so that each store keeps its column. */
   @container pane (max-width: 900px) {
     .split {
       grid-template: minmax(0, 3fr) minmax(0, 2fr) / minmax(0, 1fr);

@@ -6,26 +6,26 @@ import { noteKey, type OwnNotesModel } from './own-notes.svelte.ts';
 export type SystemFilter = 'all' | NoteSystem;
 export type ShowFilter = 'all' | 'own';
 export const SYSTEMS: readonly NoteSystem[] = ['etcd', 'zookeeper', 'consul'];
-/** Names of products, the same in every language. */
+/** Product names, which are not translated. */
 export const SYSTEM_NAMES = { etcd: 'etcd', zookeeper: 'ZooKeeper', consul: 'Consul' } as const;
 
-/** A row with the topic that it stands in. */
+/** A row with its topic. */
 export interface Place {
   topic: NoteTopic;
   row: NoteRow;
-  /** `topic/row`, unique. */
+  /** The unique key `topic/row`. */
   key: string;
 }
 
 const NO_WORDS = { en: '', zh: '' };
 
-/** The topics, what the filters leave of them, and which row is open. */
+/** The topics, the filters and the open row. */
 export class NotesModel {
   topics = $state.raw<readonly NoteTopic[]>([]);
   loaded = $state(false);
   error = $state<string | null>(null);
   query = $state('');
-  /** '' is all of them. */
+  /** An empty string selects all topics. */
   topicId = $state('');
   system = $state<SystemFilter>('all');
   show = $state<ShowFilter>('all');
@@ -63,7 +63,7 @@ export class NotesModel {
     this.show = 'all';
   }
 
-  /** Every word of the query is somewhere in the row, in the language of now or in English. */
+  /** Returns the rows that pass the filters. Every search term must occur in the current language or in English. */
   shown(language: Language): Place[] {
     const words = this.query
       .toLowerCase()
@@ -78,12 +78,12 @@ export class NotesModel {
     );
   }
 
-  /** The open row, or the first that is shown where the filters hide it. */
+  /** Returns the open row, or the first visible row if the filters hide it. */
   open(shown: readonly Place[]): Place | null {
     return shown.find(({ key }) => key === this.openKey) ?? shown[0] ?? null;
   }
 
-  /** Opens the row so many further down, or up; stops at either end. */
+  /** Moves the selection by this many rows, stopping at either end. */
   step(shown: readonly Place[], by: number): Place | null {
     const at = shown.findIndex(({ key }) => key === this.open(shown)?.key);
     const next = shown[Math.max(0, Math.min(shown.length - 1, at + by))] ?? null;
@@ -96,7 +96,7 @@ export class NotesModel {
     if (this.show === 'own' && own.trim() === '') return false;
     if (words.length === 0) return true;
     const claims = this.systems.map((system) => row[system]);
-    // Names of the field are searched in English in either language.
+    // Technical terms can be searched in English in either language.
     const cells = [topic.title, row.label, row.words ?? NO_WORDS, ...claims];
     const texts = cells.map((cell) => `${cell[language]} ${cell.en}`);
     const text = [...texts, own].join(' ').toLowerCase();

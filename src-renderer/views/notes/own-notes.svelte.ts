@@ -3,7 +3,7 @@ import type { OwnNote } from '../../../src-main/contract/notes/notes.ts';
 import { type ContractClient, errorText } from '../../api/client.ts';
 import { MAX_OWN_NOTE_CHARS } from '../../lib/limits.ts';
 
-/** So long after the last key a note is saved by itself. */
+/** The autosave delay after the last keystroke. */
 export const SAVE_AFTER_MS = 700;
 
 export type SaveState = 'saved' | 'unsaved' | 'saving' | 'failed' | 'tooLong';
@@ -18,9 +18,9 @@ interface Draft {
   error: string | null;
 }
 
-/** What a person wrote beside the rows: saved while they write, and kept by the app. */
+/** The user's own notes on the rows. They are saved automatically while the user types. */
 export class OwnNotesModel {
-  /** Why they could not be read; null if they could. */
+  /** The error from loading the notes, or null. */
   loadError = $state<string | null>(null);
   readonly #saved = new SvelteMap<string, string>();
   readonly #drafts = new SvelteMap<string, Draft>();
@@ -40,7 +40,7 @@ export class OwnNotesModel {
     }
   }
 
-  /** As it stands in the field, saved or not. */
+  /** Returns the current text, including unsaved edits. */
   textOf(key: string): string {
     return this.#drafts.get(key)?.text ?? this.#saved.get(key) ?? '';
   }
@@ -64,7 +64,7 @@ export class OwnNotesModel {
     );
   }
 
-  /** Now, if there is anything to save. */
+  /** Saves the note immediately if it has unsaved edits. */
   async save(key: string): Promise<void> {
     this.#clearTimer(key);
     const draft = this.#drafts.get(key);
@@ -81,12 +81,12 @@ export class OwnNotesModel {
     }
   }
 
-  /** What waits is saved now: the view goes away. */
+  /** Saves all pending edits. Called when the view closes. */
   flush(): void {
     for (const key of [...this.#timers.keys()]) void this.save(key);
   }
 
-  /** What was written on while it was saved waits for a save of its own. */
+  /** Records the result of a save, unless the note was edited meanwhile and needs another save. */
   #settle(key: string, text: string, error: string | null): void {
     const draft = this.#drafts.get(key);
     if (draft === undefined || draft.text !== text || draft.state !== 'saving') return;

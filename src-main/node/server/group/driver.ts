@@ -95,6 +95,7 @@ export class RaftDriver {
     this.#notices = new CommitNotices(options.raft, options.clock, () => this.wake());
     this.#ticker = new Ticker({
       clock: options.clock,
+      schedule: options.schedule,
       tickMs: options.tickMs,
       pauseMs: options.electionTimeoutMs / 2,
       raft: options.raft,

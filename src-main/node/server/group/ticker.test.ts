@@ -22,6 +22,7 @@ function setup({ every = 10, isLeader = false } = {}) {
         };
       },
     },
+    schedule: (task) => task(),
     tickMs: TICK_MS,
     pauseMs: 500,
     raft: {

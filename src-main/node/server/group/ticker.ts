@@ -1,28 +1,35 @@
 import type { Clock } from '../../../base/clock.ts';
+import type { Schedule } from '../../mvcc/schedule.ts';
 import type { RaftNode } from '../../raft/index.ts';
 
-/** A timer that comes so much later than it should was held up by others. */
+/** A timer that is more than this many ticks late shows that the machine is overloaded. */
 const LATE_TICKS = 2;
 
 export interface TickerOptions {
   clock: Clock;
+  /** Runs a task after pending I/O has been read. */
+  schedule: Schedule;
   tickMs: number;
-  /** A timer that comes later than this belongs to a process that did not run: it cannot tell who was silent. */
+  /** A timer that is later than this shows that the process was paused, perhaps together with the leader. */
   pauseMs: number;
   raft: Pick<RaftNode, 'tick' | 'ticksAhead' | 'isLeader' | 'hurried'>;
-  /** Others than Raft want every tick now. */
+  /** Whether the driver needs every tick, for example to expire requests. */
   isWatched(): boolean;
-  /** For ticks that may have an effect; the others go to Raft alone. */
+  /** Receives the ticks that may have an effect. The others go directly to Raft. */
   tick(count: number): void;
 }
 
 /**
- * Raft's time. A timer for each tick would wake an idle node twenty times a second for nothing, so there is one only for
- * the next tick that may have an effect. Those before it are handed over together, with it or with the next message.
+ * Drives Raft's logical clock. A timer for every tick would wake an idle node twenty times per election timeout, so only
+ * the next tick that can have an effect gets a timer. Earlier ticks are delivered in bulk, with that timer or with the
+ * next message.
+ *
+ * An event-loop stall of this process must not look like a silent peer. Therefore pending messages are read before a
+ * tick takes effect, and time that passed before a message is never counted after it.
  */
 export class Ticker {
   readonly #o: TickerOptions;
-  /** Up to when ticks have been handed over. */
+  /** The time up to which ticks have been delivered or dropped. */
   #tickedAtMs: number;
   #timer: { atMs: number; cancel(): void } | undefined;
 
@@ -31,50 +38,63 @@ export class Ticker {
     this.#tickedAtMs = options.clock.nowMs();
   }
 
-  /** To be called before Raft is told or asked anything that depends on time. */
+  /** Delivers the elapsed ticks that have no effect. Call it before any use of Raft that depends on time. */
   catchUp(): void {
     const { clock, tickMs, raft } = this.#o;
     const passed = Math.floor((clock.nowMs() - this.#tickedAtMs) / tickMs);
     if (passed < 1) return;
-    // One that has an effect waits for its timer: what comes in now may make it needless.
-    const count = Math.min(passed, raft.ticksAhead - 1);
-    if (count < 1) return;
-    this.#tickedAtMs += count * tickMs;
-    raft.tick(count);
+    // A tick with an effect waits for the timer, because an incoming message may make it unnecessary.
+    const count = this.#wasPaused() ? 0 : Math.min(passed, raft.ticksAhead - 1);
+    // Only that tick stays due. Any further ones would be counted as silence after the next heartbeat.
+    this.#tickedAtMs += Math.max(count, passed - 1) * tickMs;
+    if (count > 0) raft.tick(count);
   }
 
-  /** To be called after anything that may have changed what the next ticks do. */
+  /** Sets the timer. Call it after anything that may change what the next ticks do. */
   plan(): void {
-    const { clock, tickMs, raft, isWatched } = this.#o;
+    const { clock, schedule, tickMs, raft, isWatched } = this.#o;
     this.catchUp();
     const atMs = this.#tickedAtMs + (isWatched() ? 1 : raft.ticksAhead) * tickMs;
     if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
     this.#timer?.cancel();
-    const cancel = clock.setTimer(Math.max(0, atMs - clock.nowMs()), () => this.#due());
-    this.#timer = { atMs, cancel };
+    // Node runs timers before it reads sockets, so the tick waits until the sockets have been read.
+    const cancel = clock.setTimer(Math.max(0, atMs - clock.nowMs()), () =>
+      schedule(() => {
+        if (this.#timer === timer) this.#onTimer();
+      }),
+    );
+    const timer = { atMs, cancel };
+    this.#timer = timer;
   }
 
   stop(): void {
     this.#timer?.cancel();
+    this.#timer = undefined;
   }
 
-  #due(): void {
-    const { clock, tickMs, pauseMs, raft, isWatched, tick } = this.#o;
-    this.#timer = undefined;
+  #lateMs(): number {
+    return this.#timer === undefined ? 0 : this.#o.clock.nowMs() - this.#timer.atMs;
+  }
+
+  /** A follower does not count a pause at all. A leader does, so that it sends heartbeats immediately. */
+  #wasPaused(): boolean {
+    return !this.#o.raft.isLeader && this.#lateMs() > this.#o.pauseMs;
+  }
+
+  #onTimer(): void {
+    const { clock, tickMs, raft, isWatched, tick } = this.#o;
     const nowMs = clock.nowMs();
-    // Timers may come a little early.
-    const passed = Math.max(1, Math.round((nowMs - this.#tickedAtMs) / tickMs));
+    // Timers can fire slightly early.
+    const elapsed = Math.max(1, Math.round((nowMs - this.#tickedAtMs) / tickMs));
+    const wasPaused = this.#wasPaused();
+    if (this.#lateMs() > LATE_TICKS * tickMs) raft.hurried();
+    this.#timer = undefined;
     const ahead = raft.ticksAhead;
-    // What came in since then has put the effect off.
-    if (passed < ahead && !isWatched()) {
-      this.plan();
-      return;
+    // Otherwise a message has postponed the effect since the timer was set.
+    if (elapsed >= ahead || wasPaused || isWatched()) {
+      this.#tickedAtMs = nowMs;
+      tick(wasPaused ? 1 : Math.min(elapsed, ahead));
     }
-    if (passed - ahead > LATE_TICKS) raft.hurried();
-    // The leader's word may be here, unread.
-    const wasPaused = !raft.isLeader && (passed - ahead) * tickMs > pauseMs;
-    this.#tickedAtMs = nowMs;
-    tick(wasPaused ? 1 : Math.min(passed, ahead));
     this.plan();
   }
 }

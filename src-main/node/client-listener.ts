@@ -7,7 +7,6 @@ import { createOwnServices } from './api/inspect.ts';
 import { createServices } from './api/services.ts';
 import type { Secrets } from './auth/types.ts';
 import { type NodeConfig, parseUrl } from './config.ts';
-import { isOfProgram } from './gateway/access.ts';
 import { JsonCalls } from './gateway/calls.ts';
 import { createGateway } from './gateway/gateway.ts';
 import type { NodeMetrics } from './gateway/metrics.ts';
@@ -95,7 +94,6 @@ export async function listenForClients(
       services,
       listen: config.listenClientUrls.map(parseUrl),
       http1: gateway(calls, v2),
-      posts: calls && ((post) => isOfProgram(post, config.webAccess) && calls.take(post)),
     }),
     createH2Server({
       ...shared,

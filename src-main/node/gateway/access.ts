@@ -7,8 +7,6 @@ const ANY = '*';
 /** Programs may call under any name, pages of other sites may not. */
 export const FOR_PROGRAMS: WebAccess = { origins: new Set(), hosts: new Set([ANY]) };
 
-type AskedFor = Pick<IncomingMessage, 'headers' | 'socket'>;
-
 /** Why a request is refused, and with which status. */
 export interface Refusal {
   readonly status: number;
@@ -20,7 +18,7 @@ export interface Refusal {
  * send a simple POST, only to read the answer, so the request itself is refused. And a page whose name was made to lead
  * here (DNS rebinding) counts as one of this member: its origin has a name then, where ours has an address.
  */
-export function refusalOf(request: AskedFor, access: WebAccess): Refusal | undefined {
+export function refusalOf(request: IncomingMessage, access: WebAccess): Refusal | undefined {
   const { host = '', origin } = request.headers;
   const isSecure = 'encrypted' in request.socket;
   const name = nameOf(host);
@@ -33,13 +31,6 @@ export function refusalOf(request: AskedFor, access: WebAccess): Refusal | undef
   const isOwn = origin === `${isSecure ? 'https' : 'http'}://${host}`;
   if (isOwn && (isSecure || isNamed || name === 'localhost' || isIP(name) !== 0)) return undefined;
   return { status: 403, text: `Pages of ${origin} may not call this member. Add it to --cors.\n` };
-}
-
-/** No page has to do with it: it is neither refused nor answered with words for a browser. */
-export function isOfProgram(request: AskedFor, access: WebAccess): boolean {
-  const { origin } = request.headers;
-  const isSilent = origin === undefined && allowedOrigin(origin, access) === undefined;
-  return isSilent && refusalOf(request, access) === undefined;
 }
 
 /** As etcd, which tells browsers so with every answer. */

@@ -1,11 +1,7 @@
-/** Node's answer to a request, or that of a short one. */
-export interface Answerable {
-  writeHead(status: number, headers: Record<string, string | number>): unknown;
-  end(body: string | Buffer): unknown;
-}
+import type { ServerResponse } from 'node:http';
 
 export function answer(
-  response: Answerable,
+  response: ServerResponse,
   status: number,
   body: string | Buffer,
   type = 'text/plain; charset=utf-8',

@@ -61,7 +61,6 @@ beforeEach(async () => {
   });
   ({ port } = await serve([], {
     http1: (request, response) => calls.handle(request.url as string, request, response),
-    posts: (post) => calls.take(post),
   }));
 });
 

@@ -2,9 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '../../base/logger.ts';
 import { HTTP_ROUTES } from '../../proto/etcd/http.ts';
 import type { CallCounts } from '../rpc/call-counts.ts';
-import type { PlainPost } from '../rpc/h1/connection.ts';
 import { HalfRequests } from '../rpc/h2/half-requests.ts';
-import { handlerError } from '../rpc/handler-error.ts';
 import type { ServiceImplementation } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { readBody } from './body.ts';
@@ -70,20 +68,6 @@ export class JsonCalls {
       request.resume();
       answerError(response, error);
     }
-  }
-
-  /** The same for one that came whole. False: it is none of the simple calls. */
-  take(post: PlainPost): boolean {
-    const method = this.#routes.get(post.path);
-    const called = method?.count.method;
-    if (method === undefined || called?.kind !== 'unary') return false;
-    try {
-      const [message] = this.#messages(method.input, post.body);
-      new JsonCall(this.#deps, method, post, post).run(called, message as Buffer);
-    } catch (error) {
-      answerError(post, handlerError(this.#deps.logger, called.path, error, false));
-    }
-    return true;
   }
 
   #messages(input: Message, body: Buffer): Buffer[] {

@@ -7,7 +7,7 @@ import { BufferedRequests } from '../rpc/h2/request-stream.ts';
 import { handlerError } from '../rpc/handler-error.ts';
 import type { CallContext, MessageSink, MethodImplementation } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
-import { type Answerable, answer } from './answer.ts';
+import { answer } from './answer.ts';
 import { protoToJson } from './json/from-proto.ts';
 import type { Message } from './json/schema.ts';
 
@@ -31,7 +31,7 @@ export interface JsonCallDeps {
 }
 
 /** `error` is what etcd up to 3.5 calls the message, and some clients read no other. */
-export function answerError(response: Answerable, { status, message }: RpcError): void {
+export function answerError(response: ServerResponse, { status, message }: RpcError): void {
   const body = JSON.stringify({ code: status, message, error: message });
   answer(response, HTTP_STATUS[status] ?? 500, body, 'application/json');
 }
@@ -45,9 +45,6 @@ function errorLine({ status, message }: RpcError): string {
 export type UnaryMethod = Extract<MethodImplementation, { kind: 'unary' }>;
 type StreamMethod = Exclude<MethodImplementation, UnaryMethod>;
 
-type CallRequest = Pick<IncomingMessage, 'headers' | 'socket'>;
-type CallResponse = Answerable & { once(event: 'close', listener: () => void): unknown };
-
 /** One call of a gRPC method over HTTP/1.1. Its requests are whole and encoded when it begins. */
 export class JsonCall implements CallContext {
   readonly #deps: JsonCallDeps;
@@ -55,7 +52,7 @@ export class JsonCall implements CallContext {
   /** Not the request itself: its connection may already have the next one while a handler still ends. */
   readonly #headers: IncomingHttpHeaders;
   readonly #socket: Socket;
-  readonly #response: CallResponse;
+  readonly #response: ServerResponse;
   /** The same, if the answer is a stream. */
   #stream: ServerResponse | undefined;
   #abort: AbortController | undefined;
@@ -67,8 +64,8 @@ export class JsonCall implements CallContext {
   constructor(
     deps: JsonCallDeps,
     method: JsonMethod,
-    request: CallRequest,
-    response: CallResponse,
+    request: IncomingMessage,
+    response: ServerResponse,
   ) {
     this.#deps = deps;
     this.#method = method;

@@ -1,7 +1,6 @@
 import type { RequestListener } from 'node:http';
 import type { Logger } from '../../base/logger.ts';
 import type { CallCounts } from './call-counts.ts';
-import type { PlainPost } from './h1/connection.ts';
 import type { ListenAddress, SecureServer } from './listener.ts';
 import type { ServiceImplementation } from './service.ts';
 
@@ -36,8 +35,6 @@ export interface RpcServerOptions {
   maxHalfRequestBytes?: number;
   /** Answers HTTP/1.1 on the same ports; without it such connections are closed. */
   http1?: RequestListener;
-  /** Sees short POSTs of HTTP/1.1 first. False leaves one to `http1`. */
-  posts?: ((post: PlainPost) => boolean) | undefined;
   /** Where its calls are counted. */
   counts?: CallCounts;
   logger: Logger;

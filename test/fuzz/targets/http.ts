@@ -75,7 +75,6 @@ async function serve(): Promise<Running> {
     listen: [{ host: '127.0.0.1', port: 0 }],
     maxReceiveBytes: MAX_RECEIVE_BYTES,
     http1: createGateway(new TestBackend(), { logger, v2, calls }),
-    posts: (post) => calls.take(post),
     logger,
   });
   const [address] = await server.start();

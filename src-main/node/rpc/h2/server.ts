@@ -1,7 +1,6 @@
 import { createServer, type Server as HttpServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { CallCounts, type MethodCount } from '../call-counts.ts';
-import { PlainConnection } from '../h1/connection.ts';
 import { type ListenAddress, SniffingListener } from '../listener.ts';
 import {
   DEFAULT_MAX_HALF_REQUEST_BYTES,
@@ -46,7 +45,6 @@ class H2Server implements RpcServer {
   readonly #environment: CallEnvironment;
   readonly #methods = new Map<string, MethodCount>();
   readonly #connections = new Set<H2Connection>();
-  readonly #plain = new Set<PlainConnection>();
   /** Of HTTP/1.1, between two requests. Node's server knows them only if it listens itself. */
   readonly #idle = new Set<Socket>();
   readonly #scheduler = new TurnScheduler();
@@ -107,7 +105,6 @@ class H2Server implements RpcServer {
     const goodbye = new RpcError(RpcStatus.UNAVAILABLE, 'the server is shutting down');
     for (const call of [...this.#environment.streams]) call.end(goodbye);
     for (const connection of this.#connections) connection.shutdown();
-    for (const connection of this.#plain) connection.close();
     for (const socket of this.#idle) socket.destroy();
     const hardStop = setTimeout(() => {
       this.#options.logger.warn('calls were cut at stop', { graceMs });
@@ -118,24 +115,9 @@ class H2Server implements RpcServer {
   }
 
   #receiveHttp1(socket: Socket): void {
-    const { posts } = this.#options;
-    const toNode = () => {
-      this.#idle.add(socket);
-      socket.once('close', () => this.#idle.delete(socket));
-      this.#http.emit('connection', socket);
-    };
-    if (posts === undefined) {
-      toNode();
-      return;
-    }
-    const handOver = () => {
-      this.#plain.delete(connection);
-      toNode();
-    };
-    const handlers = { serve: posts, handOver };
-    const connection = new PlainConnection(socket, handlers, HTTP1_KEEP_ALIVE_MS);
-    this.#plain.add(connection);
-    socket.once('close', () => this.#plain.delete(connection));
+    this.#idle.add(socket);
+    socket.once('close', () => this.#idle.delete(socket));
+    this.#http.emit('connection', socket);
   }
 
   #receive(socket: Socket, commonName: string | undefined): void {

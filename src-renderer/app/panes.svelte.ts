@@ -1,10 +1,21 @@
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import type { ContractClient } from '../api/client.ts';
 import type { AppContext, Kept } from '../lib/context.ts';
 import { Shortcuts } from '../lib/keyboard.ts';
 import type { ViewParams } from '../lib/view.ts';
+import type { ClustersStore } from '../stores/clusters.svelte.ts';
 import { OverviewStore } from '../stores/overview.svelte.ts';
 import { formatRoute, isViewName, parseRoute, type Route } from '../stores/router.svelte.ts';
-import type { AppState } from './app-state.svelte.ts';
+import type { SettingsStore } from '../stores/settings.svelte.ts';
+
+/** The parts of the app's state that side panes use. */
+interface PaneOwner extends AppContext {
+  readonly client: ContractClient;
+  readonly clusters: ClustersStore;
+  readonly settings: SettingsStore;
+  readonly isMac: boolean;
+  releaseKept(isGone: (view: string) => boolean): void;
+}
 
 export type ClusterRoute = Extract<Route, { kind: 'cluster' }>;
 
@@ -29,10 +40,10 @@ export class Pane implements AppContext {
   readonly cluster: ClusterSummary | null = $derived.by(() =>
     this.#app.clusters.byId(this.route.clusterId),
   );
-  readonly #app: AppState;
+  readonly #app: PaneOwner;
   readonly #changed: () => void;
 
-  constructor(app: AppState, id: number, route: ClusterRoute, changed: () => void) {
+  constructor(app: PaneOwner, id: number, route: ClusterRoute, changed: () => void) {
     this.#app = app;
     this.id = id;
     this.#changed = changed;
@@ -111,11 +122,11 @@ export class Pane implements AppContext {
 /** The panes beside the main one; a reload of the page brings them back. */
 export class Panes {
   list = $state.raw<readonly Pane[]>([]);
-  readonly #app: AppState;
+  readonly #app: PaneOwner;
   readonly #storage: Pick<Storage, 'getItem' | 'setItem'>;
   #nextId = 1;
 
-  constructor(app: AppState, storage: Pick<Storage, 'getItem' | 'setItem'>) {
+  constructor(app: PaneOwner, storage: Pick<Storage, 'getItem' | 'setItem'>) {
     this.#app = app;
     this.#storage = storage;
     for (const route of read(storage.getItem(STORAGE_KEY))) this.#add(route);

@@ -1,0 +1,216 @@
+// The import rules, checked by `npm run lint`. The bans on globals (Date, timers) are in biome.json.
+
+const main = (...paths) => paths.map((path) => `src-main/${path}`);
+const renderer = (...paths) => paths.map((path) => `src-renderer/${path}`);
+
+const ANYWHERE = main('messages/', 'base/message.ts');
+const NODE = main('node/', 'base/', 'proto/');
+const HOST = main('hosts/', 'services/', 'supervisor/', 'contract/', 'base/');
+const SHARED_UI = [...renderer('api/', 'lib/', 'stores/', 'components/'), ...main('contract/')];
+
+/**
+ * [folder, the paths that it may import, the packages that it may import]. The longest matching
+ * folder applies. `node:*` stands for Node's built-in modules.
+ */
+const FOLDERS = [
+  ['src-main/messages/', main('base/'), []],
+  ['src-main/base/', main('base/'), ['node:*']],
+  ['src-main/proto/', main('proto/'), ['@bufbuild/protobuf', '@grpc/grpc-js']],
+  ['src-main/certificates/', main('certificates/'), ['node:*', '@peculiar/x509']],
+  ['src-main/start/', main('start/', 'node/main.ts'), ['node:*']],
+  ['src-main/contract/', main('contract/'), ['zod']],
+
+  ['src-main/node/', [...NODE, ...main('certificates/')], ['node:*', 'commander', 'pino', 'yaml']],
+  ['src-main/node/api/', NODE, ['node:*']],
+  ['src-main/node/auth/', NODE, ['node:*', 'jose']],
+  ['src-main/node/database/', NODE, ['node:*', 'pg', 'pg-protocol']],
+  ['src-main/node/raft/', main('node/raft/', 'base/', 'proto/raftdeck/raft.ts'), []],
+  ['src-main/node/rpc/', main('node/rpc/', 'base/'), ['node:*']],
+  ['src-main/node/storage/', main('node/storage/', 'base/', 'proto/'), ['node:*', 'lmdb']],
+
+  [
+    'src-main/remote/',
+    main('remote/', 'contract/', 'base/', 'proto/'),
+    ['node:*', '@grpc/grpc-js', 'socks'],
+  ],
+  [
+    'src-main/remote/kubernetes/',
+    main('remote/', 'contract/', 'base/'),
+    ['node:*', 'ws', 'yaml', 'zod'],
+  ],
+  [
+    'src-main/supervisor/',
+    main('supervisor/', 'certificates/', 'contract/', 'base/'),
+    ['node:*', 'zod'],
+  ],
+  [
+    'src-main/services/',
+    main('services/', 'supervisor/', 'remote/', 'contract/', 'base/', 'proto/'),
+    ['node:*', 'zod', 'yaml', 'fflate', '@msgpack/msgpack'],
+  ],
+  ['src-main/hosts/', HOST, ['node:*', 'ws', '@msgpack/msgpack', 'zod']],
+  ['src-main/hosts/electron/', HOST, ['node:*', 'electron']],
+  [
+    'src-main/hosts/cli/',
+    [...HOST, ...main('remote/', 'proto/', 'node/main.ts')],
+    ['node:*', 'commander', '@grpc/grpc-js'],
+  ],
+
+  [
+    'src-renderer/',
+    [...SHARED_UI, ...renderer('app/', 'styles/')],
+    ['svelte', 'diff', 'node-diff3', '@msgpack/msgpack', '@fontsource-variable'],
+  ],
+  [
+    'src-renderer/app/',
+    ['src-renderer/', ...main('contract/')],
+    ['svelte', '@fontsource-variable'],
+  ],
+  // The YAML parser is large, so it is only loaded with the connection form.
+  [
+    'src-renderer/app/connect/paste/',
+    ['src-renderer/app/connect/', ...main('contract/')],
+    ['yaml'],
+  ],
+  // $1 is the view's own folder: a view never imports another view.
+  ['src-renderer/views/', [...SHARED_UI, ...renderer('views/$1/')], ['svelte', 'node-diff3']],
+  // The editor and its languages are large, so they are only loaded when a value is edited.
+  [
+    'src-renderer/views/keys/detail/',
+    [...SHARED_UI, ...renderer('views/keys/')],
+    ['svelte', '@codemirror', '@lezer', 'yaml', 'xml-formatter', '@msgpack/msgpack', 'node-diff3'],
+  ],
+];
+
+/** Tests and their helpers may import any source file, and these packages as well. */
+const TESTS = '\\.test\\.ts$|/testing/';
+const TEST_PACKAGES = [
+  ...['vite', 'vitest', 'node:*', '@grpc/grpc-js', 'svelte', 'ws', '@msgpack/msgpack'],
+  ...['zod', 'ajv', 'js-yaml', 'yaml'],
+];
+
+/**
+ * Layers, from the top. A module may import itself and the layers below, but not the other modules
+ * of its own layer. `a/*` is the files directly in a folder, `a` a whole folder or a single file.
+ */
+const LAYERS = {
+  'src-main/services/': [
+    ['app/*'],
+    ['notes/*'],
+    ['notes/experiments', 'raft/scenarios'],
+    ['clusters/*'],
+    ['clusters/secrets'],
+    ['database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
+    ['keys/*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
+    ['overview/*', 'session/*'],
+    ['shared/*'],
+  ],
+  'src-main/node/': [
+    ['main'],
+    ['serve-database'],
+    ['stop-signal'],
+    ['database'],
+    ['client-listener'],
+    ['gateway', 'server/*'],
+    ['server/leader'],
+    ['server/peers'],
+    ['server/group'],
+    ['api', 'server/inspect', 'server/start'],
+    ['faults', 'log'],
+    ['io'],
+    ['apply', 'bolt'],
+    ['auth'],
+    ['alarm', 'lease', 'membership', 'metrics', 'mvcc'],
+    ['config', 'idle-memory', 'log-file', 'peer', 'raft', 'rpc', 'storage', 'wal'],
+    ['errors', 'tls', 'version'],
+  ],
+};
+
+/**
+ * The code that the simulator runs unchanged. It gets time, randomness, disk and network through
+ * node/io.ts, so that a seed replays a whole cluster. REAL_IO implements those interfaces.
+ * biome.json has the same two lists.
+ */
+const SIMULATED =
+  '^src-main/node/((alarm|api|apply|auth|lease|membership|mvcc|server|wal)/|bolt/hash)';
+const REAL_IO = main(
+  'node/auth/(bcrypt|jwt|secrets).ts',
+  'node/server/client-snapshots.ts',
+  'node/server/start/(data-dir|system-io).ts',
+  'node/wal/files.ts',
+);
+
+const SOURCES = '^(src-main|src-renderer|test|resources)/';
+const startsWith = (path) => `^${path}`;
+const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
+
+function otherPackagesThan(packages) {
+  return {
+    pathNot: [SOURCES, ...packages.map((name) => `(^|node_modules/)${name}(/|$)`)],
+    dependencyTypesNot: ['local', ...(packages.includes('node:*') ? ['core'] : [])],
+  };
+}
+
+function folderRules([folder, paths, packages]) {
+  const nested = FOLDERS.map(([other]) => other)
+    .filter((other) => other !== folder && other.startsWith(folder))
+    .map(startsWith);
+  const product = { path: `^${folder}([^/]+)`, pathNot: [...nested, TESTS] };
+  const tests = { path: `^(?=${folder}).*(${TESTS})`, pathNot: nested };
+  const allowed = [...paths, ...ANYWHERE].map(startsWith);
+  return [
+    forbid('folder-not-allowed', product, { dependencyTypes: ['local'], pathNot: allowed }),
+    forbid('package-not-allowed', product, otherPackagesThan(packages)),
+    forbid('package-not-allowed', tests, otherPackagesThan([...packages, ...TEST_PACKAGES])),
+  ];
+}
+
+function layerRules([root, layers]) {
+  const pattern = (name) =>
+    `^${root}${name.endsWith('*') ? `${name.slice(0, -1)}[^/]+$` : `${name}[/.]`}`;
+  const inRoot = startsWith(root);
+  return [
+    forbid(
+      'module-has-no-layer',
+      { path: inRoot, pathNot: [TESTS, ...layers.flat().map(pattern)] },
+      { path: inRoot },
+    ),
+    ...layers.flatMap((layer, index) =>
+      layer.map((name) =>
+        forbid(
+          'layer-not-below',
+          { path: pattern(name), pathNot: TESTS },
+          { path: inRoot, pathNot: [name, ...layers.slice(index + 1).flat()].map(pattern) },
+        ),
+      ),
+    ),
+  ];
+}
+
+export default {
+  forbidden: [
+    forbid('no-cycles', {}, { circular: true }),
+    // No other rule would see an import that cannot be resolved.
+    forbid('unresolved', {}, { path: '^\\.', couldNotResolve: true }),
+    ...FOLDERS.flatMap(folderRules),
+    ...Object.entries(LAYERS).flatMap(layerRules),
+    // Every node loads the codecs, and must not load gRPC with them.
+    forbid(
+      'grpc-types-only',
+      { path: '^src-main/proto/', pathNot: TESTS },
+      { path: '@grpc/grpc-js', dependencyTypesNot: ['type-only'] },
+    ),
+    forbid(
+      'no-io-in-simulated-code',
+      { path: SIMULATED, pathNot: [TESTS, ...REAL_IO] },
+      { path: '^(node:)?(fs|net|timers|perf_hooks|child_process|worker_threads)(/|$)' },
+    ),
+  ],
+  options: {
+    doNotFollow: { path: 'node_modules|^(test|resources)/' },
+    exclude: { path: 'svelte.config.js$' },
+    tsPreCompilationDeps: true,
+    skipAnalysisNotInRules: true,
+    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'default'] },
+  },
+};

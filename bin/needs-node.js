@@ -1,4 +1,4 @@
-// Loaded before anything else, in words that every Node understands: an old one would print a syntax error.
+// Loaded before anything else, in syntax that every Node version parses, so that an old one gets a clear error.
 const { engines } = require('../package.json');
 
 const wanted = engines.node.replace('>=', '');
@@ -8,7 +8,7 @@ const [ownMajor, ownMinor] = numbers(process.versions.node);
 if (ownMajor < major || (ownMajor === major && ownMinor < minor)) {
   console.error(
     `raftdeck: this is Node ${process.versions.node}, and Raftdeck needs ${wanted} or later\n` +
-      'hint: https://nodejs.org has it for every system',
+      'hint: download it from https://nodejs.org',
   );
   process.exit(1);
 }

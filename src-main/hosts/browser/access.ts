@@ -1,32 +1,24 @@
-/**
- * Who may talk to the browser host: whoever has the token, from a page that this host itself
- * served.
- */
+/** Access control for the browser host: a client needs the token, and must come from a page that this host served. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 const TOKEN_BYTES = 32;
-/**
- * Under these names a browser reaches 127.0.0.1; any other name here was rebound by a foreign DNS.
- */
+/** Browsers reach 127.0.0.1 under these names. Any other host name indicates DNS rebinding. */
 const LOOPBACK_NAMES = new Set(['127.0.0.1', 'localhost', '[::1]']);
 
 export class Access {
-  /** In the address that the user is given. */
+  /** Part of the address that is printed for the user. */
   readonly token: string = randomBytes(TOKEN_BYTES).toString('base64url');
   /**
-   * Where a browser finds the app. It sends a cookie to every server on 127.0.0.1 that is asked for
-   * a path like the cookie's: no other has this one.
+   * The secret path under which the app is served. A browser sends a cookie to every server on 127.0.0.1 whose request
+   * path matches the cookie's, so the path must be one that no other server has.
    */
   readonly home: string = `/${randomBytes(TOKEN_BYTES).toString('base64url')}/`;
-  /**
-   * In the cookie: a page's script cannot read it, and the token does not lie around in the
-   * browser's store.
-   */
+  /** The cookie value. It differs from the token, so that the token is not left in the browser's cookie store. */
   readonly #cookieValue: string = randomBytes(TOKEN_BYTES).toString('base64url');
-  /** Cookies know no ports: two hosts on one machine must not take each other's. */
+  /** Cookies ignore ports, so each host on a machine needs its own cookie name. */
   readonly #cookieName: string = `raftdeck-${randomBytes(6).toString('hex')}`;
 
-  /** Tokens for commands that others can read; each is taken once. */
+  /** Single-use tokens for command lines, which other users can read. */
   readonly #tickets = new Set<string>();
 
   isToken(value: string | null): boolean {
@@ -39,7 +31,7 @@ export class Access {
     return ticket;
   }
 
-  /** `of` asks who wants to use it: another user may have read it. */
+  /** Consumes a ticket. `of` checks which user presents it, because another user may have read it. */
   async takeTicket(value: string | null, of: () => Promise<boolean>): Promise<boolean> {
     return (
       value !== null && this.#tickets.has(value) && (await of()) && this.#tickets.delete(value)
@@ -60,26 +52,20 @@ export class Access {
   }
 }
 
-/**
- * Whether the Host header names this machine: a tunnel may have changed the port, but never the
- * name.
- */
+/** Returns whether the Host header names this machine. A tunnel may change the port, but never the name. */
 export function isLoopbackHost(host: string | undefined): boolean {
   const match = /^(\[[0-9a-fA-F:]+\]|[^:]+)(?::\d{1,5})?$/.exec(host ?? '');
   return match !== null && LOOPBACK_NAMES.has((match[1] as string).toLowerCase());
 }
 
-/**
- * Whether Origin is the very page that Host serves. A WebSocket always has one; other requests may
- * have none.
- */
+/** Returns whether Origin matches Host. A WebSocket always sends an Origin; other requests may not. */
 export function isSameOrigin(origin: string | undefined, host: string | undefined): boolean {
   if (origin === undefined || host === undefined) return false;
   const own = host.toLowerCase();
   return origin.toLowerCase() === `http://${own}` || origin.toLowerCase() === `https://${own}`;
 }
 
-/** In constant time, also for different lengths. */
+/** Compares in constant time, even if the lengths differ. */
 function isEqual(a: string, b: string): boolean {
   const digest = (text: string) => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(a), digest(b));

@@ -1,19 +1,19 @@
-/** A window without tabs and address bar, as Chrome and its relatives open one for `--app`. */
+/** Opens the app in a Chromium-based browser with `--app`, which gives a window without tabs or an address bar. */
 import { spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { homedir } from 'node:os';
 import { posix, win32 } from 'node:path';
 import { openUrl } from './open-url.ts';
 
-/** One that cannot show a window, as for root or without a screen, has ended with an error by then. */
+/** A browser that cannot show a window (as root, or without a display) exits with an error within this time. */
 const FAILS_WITHIN_MS = 3_000;
 
 interface Browser {
   commands: readonly string[];
   flatpak: string;
-  /** In the folder of applications on a Mac. */
+  /** The name in macOS's Applications folder. */
   mac: string;
-  /** Below the folders of programs. */
+  /** The path below Program Files. */
   windows: string;
 }
 
@@ -44,7 +44,7 @@ const BROWSERS: readonly Browser[] = [
   },
 ];
 
-/** Where such browsers usually are, the ones to try first first. */
+/** Returns the usual install paths of these browsers, in order of preference. */
 export function browserPlaces(
   platform: NodeJS.Platform,
   env: NodeJS.ProcessEnv,
@@ -71,7 +71,7 @@ export function browserPlaces(
   ]);
 }
 
-/** Shows an address of ours there, or in a tab where there is no such browser. */
+/** Opens the URL in an app window, or in a tab if no such browser is installed. */
 export async function openAppWindow(url: string): Promise<void> {
   const browser = browserPlaces(process.platform, process.env, homedir()).find(isProgram);
   if (browser !== undefined && (await showsWindow(browser, url))) return;
@@ -87,7 +87,7 @@ function isProgram(path: string): boolean {
   }
 }
 
-/** A browser that runs already takes it over, and the new process ends well. */
+/** If the browser is already running, the new process hands the URL over and exits with 0. */
 function showsWindow(browser: string, url: string): Promise<boolean> {
   const child = spawn(browser, [`--app=${url}`], { stdio: 'ignore', detached: true });
   child.unref();

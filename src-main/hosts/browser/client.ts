@@ -5,21 +5,18 @@ import type { ServerFrame } from '../../contract/wire.ts';
 import type { App } from '../../services/app/app.ts';
 import { decodeFrame } from './frame-codec.ts';
 
-/**
- * Above this nothing more is read from a client until it has taken what was sent: no credits, no
- * calls.
- */
+/** Backpressure: above this much unsent data, the client's calls and credits are not read until it catches up. */
 const HIGH_WATER_BYTES = 8 * 1024 * 1024;
 const LOW_WATER_BYTES = 1024 * 1024;
-/** A client that takes nothing while this much waits is dropped. */
+/** A client with this much unsent data is disconnected. */
 const MAX_BUFFERED_BYTES = 256 * 1024 * 1024;
-/** A peer that vanished without a word is noticed after two of these. */
+/** A peer that disappears silently is detected after two ping intervals. */
 const PING_MS = 30_000;
 
 const CLOSE_BAD_DATA = 1007;
 const CLOSE_VIOLATION = 1008;
 
-/** Puts a session behind a WebSocket: one MessagePack frame per binary message. */
+/** Serves a session over a WebSocket, with one MessagePack frame per binary message. */
 export function serveClient(socket: WebSocket, app: App, logger: Logger): void {
   let isAlive = true;
   const session = app.openSession((frame: ServerFrame) => {
@@ -28,7 +25,9 @@ export function serveClient(socket: WebSocket, app: App, logger: Logger): void {
       if (socket.isPaused && socket.bufferedAmount < LOW_WATER_BYTES) socket.resume();
     });
     if (socket.bufferedAmount > MAX_BUFFERED_BYTES) {
-      logger.warn('a client takes nothing: dropped', { bufferedBytes: socket.bufferedAmount });
+      logger.warn('disconnected a client that stopped reading', {
+        bufferedBytes: socket.bufferedAmount,
+      });
       socket.terminate();
     } else if (socket.bufferedAmount > HIGH_WATER_BYTES) {
       socket.pause();

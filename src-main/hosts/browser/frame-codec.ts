@@ -1,13 +1,12 @@
 import { decode } from '@msgpack/msgpack';
 import { CodedError } from '../../base/errors.ts';
 
-/** No input of the contract comes near it. */
+/** Far deeper than any input of the contract. */
 const MAX_DEPTH = 64;
 
 /**
- * The value in one MessagePack message. The decoder makes room for as many items as a header
- * announces, so that a few bytes could ask for gigabytes: what is announced must be there first.
- * Throws BadFrame.
+ * Decodes one MessagePack message. The decoder allocates as many items as a header announces, so a few bytes could
+ * request gigabytes; the lengths are therefore validated first. Throws BadFrame.
  */
 export function decodeFrame(message: Buffer): unknown {
   checkComplete(message);
@@ -18,20 +17,21 @@ export function decodeFrame(message: Buffer): unknown {
   }
 }
 
-/** Walks over the whole message without making anything of it. */
+/** Validates the lengths in the message without allocating its values. */
 function checkComplete(message: Buffer): void {
   const view = new DataView(message.buffer, message.byteOffset, message.length);
-  /** Items that the open arrays and maps still lack, the innermost last. */
+  /** How many items each open array or map still needs, innermost last. */
   const lacking: number[] = [];
   let at = 0;
   do {
     const { headerBytes, bodyBytes, items } = headOf(view, at);
     at += headerBytes + bodyBytes;
-    // Every item has a byte at least.
+    // Every item takes at least one byte.
     if (at + items > message.length) throw endsTooEarly();
     lacking.push(items);
-    if (lacking.length > MAX_DEPTH) throw new CodedError('BadFrame', 'a frame nested too deep');
-    // Whatever is complete now is one item of what it stands in.
+    if (lacking.length > MAX_DEPTH)
+      throw new CodedError('BadFrame', 'the frame is nested too deeply');
+    // Each completed container counts as one item of its parent.
     while (lacking.at(-1) === 0) {
       lacking.pop();
       if (lacking.length > 0) lacking.push((lacking.pop() as number) - 1);
@@ -40,7 +40,7 @@ function checkComplete(message: Buffer): void {
 }
 
 function endsTooEarly(): CodedError {
-  return new CodedError('BadFrame', 'a frame that ends too early');
+  return new CodedError('BadFrame', 'the frame is truncated');
 }
 
 interface Head {
@@ -73,7 +73,7 @@ function head(headerBytes: number, bodyBytes: number, items = 0): Head {
   return { headerBytes, bodyBytes, items };
 }
 
-/** Bytes behind their length, with `extra` more in between. */
+/** Reads the header of a length-prefixed value, with `extra` bytes between the length and the body. */
 function sized(view: DataView, at: number, lengthBytes: number, extra: number): Head {
   return head(1 + lengthBytes + extra, lengthAt(view, at + 1, lengthBytes));
 }

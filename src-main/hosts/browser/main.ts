@@ -1,17 +1,14 @@
 /**
- * The app behind a loopback web server: for dev containers, remote boxes, and tests in a real
- * browser.
+ * Serves the app from a loopback web server, for dev containers, remote machines and browser tests.
  *
- * How a page talks to it. The address has a token (`/?token=…`), which the first request trades for
- * an HttpOnly cookie, and a browser for a path that the cookie is bound to; the page then opens `new WebSocket(new URL('ws', location.href))` (with ws:
- * for http:) with binaryType 'arraybuffer'. Each binary message is one ClientFrame or ServerFrame
- * of contract/wire.ts in MessagePack (`encode(frame, { ignoreUndefined: true })`, `decode(new
- * Uint8Array(data))`). Bytes are Uint8Array, ids are the client's own numbers, calls and streams
- * share them. A stream sends one `items` frame per credit. The policy in ../security/policy.ts
- * allows no inline script and no `style="…"` in templates (Svelte's `style:name` directives are
- * fine), no data from elsewhere, and Trusted Types through Svelte's policy alone.
+ * Protocol: the address has a token (`/?token=…`), which the first request exchanges for an HttpOnly cookie. Browsers
+ * are also sent to the secret path that the cookie is bound to. The client then opens a WebSocket at `ws` relative to
+ * that path. Each binary message is one ClientFrame or ServerFrame of contract/wire.ts in MessagePack, encoded with
+ * `ignoreUndefined`. Bytes are Uint8Array. The client chooses the ids, which calls and streams share. A stream sends
+ * one `items` frame per credit.
  *
- * To look at a view with real data: `npm run build`, then `bin/raftdeck serve --no-open`.
+ * The policy in ../security/policy.ts forbids inline scripts, `style="…"` attributes (Svelte's `style:name` directives
+ * work), data from other origins, and Trusted Types policies other than Svelte's.
  */
 import { join } from 'node:path';
 import { createApp } from '../../services/app/app.ts';
@@ -25,35 +22,34 @@ import { openUrl } from './open-url.ts';
 import { BrowserServer } from './server.ts';
 
 export interface BrowserHostOptions {
-  /** Absent or 0: that of the last time, or a free one. */
+  /** Absent or 0: the previous port, or a free one. */
   port?: number;
-  /** Open the address; the caller knows whether there is a display. */
+  /** Whether to open the address. The caller knows whether there is a display. */
   open: boolean;
-  /** How; in a tab of the default browser if absent. */
+  /** Opens the address. The default is a tab of the default browser. */
   show?: (url: string) => unknown;
   /** See AppOptions. */
   onBusy?: (message: string) => boolean;
-  /** Whether this machine can show a folder. */
+  /** Whether this machine has a file manager that can show a folder. */
   hasDesktop?: boolean;
-  /** Absolute. */
+  /** An absolute path. */
   dataDir: string;
-  /** What new local clusters run; the bundled node if absent. */
+  /** The engine of new local clusters. The default is the bundled node. */
   engine?: Engine;
-  /** The built renderer; dist/renderer if absent. */
+  /** The built renderer. The default is dist/renderer. */
   rendererDir?: string;
 }
 
 export interface BrowserHost {
-  /** With the token. */
+  /** Includes the token. */
   url: string;
-  /** Ends the sessions and stops the local nodes. */
+  /** Closes the sessions and stops the local nodes. */
   close(): Promise<void>;
 }
 
 /**
- * Serves the app on 127.0.0.1 and starts the clusters that should run, on the first run a cluster
- * `dev` of three nodes. Resolves as soon as the page can be opened. Throws PortInUse,
- * DataDirForeign, DataDirUnwritable, DataDirInUse.
+ * Serves the app on 127.0.0.1 and starts the clusters that should run; the first run creates the three-node cluster
+ * `dev`. Resolves as soon as the UI can be opened. Throws PortInUse, DataDirForeign, DataDirUnwritable, DataDirInUse.
  */
 export async function startBrowserHost(options: BrowserHostOptions): Promise<BrowserHost> {
   const { dataDir, engine } = options;

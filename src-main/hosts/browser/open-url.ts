@@ -1,9 +1,6 @@
 import { spawn } from 'node:child_process';
 
-/**
- * Asks the desktop to open an address of ours. That it cannot is no error: the address is printed,
- * too.
- */
+/** Opens a URL with the desktop's default handler. Failures are ignored, because the address is also printed. */
 export function openUrl(url: string, platform: NodeJS.Platform = process.platform): void {
   const [command, ...args] =
     platform === 'darwin'

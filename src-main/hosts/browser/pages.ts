@@ -1,7 +1,4 @@
-/**
- * The few pages that are not the app. They carry no script and no style, so that the strict policy
- * holds for all.
- */
+/** Static pages outside the app. They have no script or style, so the strict security policy applies to them too. */
 
 export const UNAUTHORIZED_PAGE = page(
   'Raftdeck: no access',
@@ -16,8 +13,8 @@ export const NOT_BUILT_PAGE = page(
 );
 
 /**
- * Instead of a redirect: where the address was clicked on another site, a redirect would still
- * count as that site's request, and the browser would hold the strict cookie back.
+ * Replaces a redirect. After a click on another site, a redirect would still count as a cross-site request, and the
+ * browser would withhold the SameSite=Strict cookie.
  */
 export function enterPage(path: string): string {
   const refresh = `<meta http-equiv="refresh" content="0; url=${path}">`;

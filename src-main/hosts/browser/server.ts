@@ -17,19 +17,19 @@ import { enterPage, NOT_BUILT_PAGE, UNAUTHORIZED_PAGE } from './pages.ts';
 
 const HOST = '127.0.0.1';
 export const SOCKET_PATH = '/ws';
-/** Tabs and the like: each has a session of its own. */
+/** Each tab or other client has its own session. */
 const MAX_CLIENTS = 32;
 const HTML = 'text/html; charset=utf-8';
 const TEXT = 'text/plain; charset=utf-8';
 
-interface Answer {
+interface HttpResponse {
   status: number;
   type: string;
   body: Buffer | string;
   headers?: Record<string, string>;
 }
 
-/** The loopback server: static files and one WebSocket per tab, for whoever has the token. */
+/** The loopback server. It serves static files and one WebSocket per tab to clients that have the token. */
 export class BrowserServer {
   readonly #app: App;
   readonly #files: StaticFiles;
@@ -64,7 +64,10 @@ export class BrowserServer {
     });
   }
 
-  /** The address for a command line, which other users can read: it works once, and for this user. */
+  /**
+   * Returns an address that is safe on a command line, which other users can read: it works once, and only for this
+   * user.
+   */
   addressToOpen(): string {
     return this.#address(this.#access.newTicket());
   }
@@ -81,34 +84,34 @@ export class BrowserServer {
   }
 
   async #onRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    let answer: Answer;
+    let result: HttpResponse;
     try {
-      answer = await this.#answer(request);
+      result = await this.#respond(request);
     } catch (error) {
       this.#logger.error('request failed', { error: String(error) });
-      answer = text(500, 'Internal error');
+      result = text(500, 'Internal error');
     }
-    response.writeHead(answer.status, {
+    response.writeHead(result.status, {
       ...securityHeaders("'self'"),
       'Cache-Control': 'no-store',
-      'Content-Type': answer.type,
-      'Content-Length': Buffer.byteLength(answer.body),
-      ...answer.headers,
+      'Content-Type': result.type,
+      'Content-Length': Buffer.byteLength(result.body),
+      ...result.headers,
     });
-    response.end(request.method === 'HEAD' ? undefined : answer.body);
+    response.end(request.method === 'HEAD' ? undefined : result.body);
   }
 
-  async #answer(request: IncomingMessage): Promise<Answer> {
+  async #respond(request: IncomingMessage): Promise<HttpResponse> {
     const { host, origin, cookie } = request.headers;
     if (!isLoopbackHost(host)) return text(403, 'Wrong host: open 127.0.0.1 or localhost');
     if (origin !== undefined && !isSameOrigin(origin, host)) return text(403, 'Wrong origin');
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       return { ...text(405, 'Only GET and HEAD'), headers: { Allow: 'GET, HEAD' } };
     }
-    // Not through URL: it would resolve "/../" before anyone could refuse it.
+    // `new URL` would resolve "/../" before it could be rejected.
     const [pathname = '/', query = ''] = (request.url ?? '/').split(/\?(.*)/s);
-    if (pathname === '/' && (await this.#isLetIn(request, query))) {
-      // A program that speaks to the app expects it at the root.
+    if (pathname === '/' && (await this.#isAuthorized(request, query))) {
+      // Clients other than browsers expect the app at the root.
       const isBrowser = request.headers['sec-fetch-mode'] !== undefined;
       const home = isBrowser ? this.#access.home : '/';
       const headers = { 'Set-Cookie': this.#access.cookieHeader(home) };
@@ -124,10 +127,10 @@ export class BrowserServer {
       : text(404, 'Not found');
   }
 
-  async #isLetIn({ method, socket }: IncomingMessage, query: string): Promise<boolean> {
+  async #isAuthorized({ method, socket }: IncomingMessage, query: string): Promise<boolean> {
     const token = new URLSearchParams(query).get('token');
     if (this.#access.isToken(token)) return true;
-    // Whoever only looks whether the page is there must not use it up.
+    // A HEAD request must not consume the ticket.
     if (method !== 'GET') return false;
     return this.#access.takeTicket(token, async () => {
       const user = await findPeerUser(socket);
@@ -141,7 +144,7 @@ export class BrowserServer {
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    // A client that goes away meanwhile is no error of ours.
+    // The client may disconnect during the handshake.
     socket.on('error', () => socket.destroy());
     const refused = this.#refusal(request);
     if (refused !== null) {
@@ -163,7 +166,7 @@ export class BrowserServer {
   }
 }
 
-function text(status: number, body: string): Answer {
+function text(status: number, body: string): HttpResponse {
   return { status, type: TEXT, body: `${body}\n` };
 }
 
@@ -171,6 +174,6 @@ function listenError(error: Error, port: number): Error {
   if (systemErrorCode(error) !== 'EADDRINUSE') return error;
   return new CodedError<ContractErrorCode>('PortInUse', `port ${port} is already in use`, {
     cause: error,
-    hint: 'choose another with --port, or leave it out for a free one',
+    hint: 'choose another port with --port, or omit the flag to use a free port',
   });
 }

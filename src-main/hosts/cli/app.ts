@@ -7,21 +7,15 @@ import { EXIT_OK, type Output } from './output.ts';
 import { runServe } from './serve.ts';
 import { Shutdown } from './shutdown.ts';
 
-/**
- * An Electron that ends with an error this soon could not open its window (missing libraries, no
- * GPU).
- */
-const STILLBORN_MS = 5_000;
+/** If Electron exits with an error within this time, it could not open its window (missing libraries, no GPU). */
+const FAILED_START_MS = 5_000;
 
 export interface AppOptions {
-  /** Absolute. */
+  /** An absolute path. */
   dataDir?: string;
 }
 
-/**
- * `raftdeck app`: the window where there can be one, else the browser host and one line that says
- * why.
- */
+/** Runs `raftdeck app`: opens the Electron window if possible, and otherwise explains why not and uses a browser. */
 export async function runApp(options: AppOptions, output: Output): Promise<number> {
   const dataDir = options.dataDir ?? defaultDataDir();
   if (hasDisplay(process.platform, process.env)) {
@@ -34,9 +28,9 @@ export async function runApp(options: AppOptions, output: Output): Promise<numbe
     if ('missing' in electron) {
       why = electron.missing;
     } else {
-      const { exitCode, isStillborn } = await runWindow(electron.path, dataDir);
-      if (!isStillborn) return exitCode;
-      why = `Electron ended at once with exit code ${exitCode}`;
+      const { exitCode, failedToStart } = await runWindow(electron.path, dataDir);
+      if (!failedToStart) return exitCode;
+      why = `Electron exited immediately with code ${exitCode}`;
     }
   }
   output.err(`No Electron window: ${why}. Serving the app to a browser instead.\n`);
@@ -46,15 +40,15 @@ export async function runApp(options: AppOptions, output: Output): Promise<numbe
 async function runWindow(
   electronPath: string,
   dataDir: string,
-): Promise<{ exitCode: number; isStillborn: boolean }> {
+): Promise<{ exitCode: number; failedToStart: boolean }> {
   const shutdown = new Shutdown();
   const startedAtMs = performance.now();
   try {
     const { startApp } = await import('../electron/launch.ts');
     const exitCode = await startApp({ electronPath, dataDir });
-    const isQuick = performance.now() - startedAtMs < STILLBORN_MS;
-    // Who presses Ctrl-C wants no browser instead.
-    return { exitCode, isStillborn: exitCode !== EXIT_OK && isQuick && !shutdown.isAsked };
+    const isQuick = performance.now() - startedAtMs < FAILED_START_MS;
+    // After Ctrl-C, do not fall back to a browser.
+    return { exitCode, failedToStart: exitCode !== EXIT_OK && isQuick && !shutdown.isRequested };
   } finally {
     shutdown.dispose();
   }

@@ -1,18 +1,19 @@
-/** What the commands show of a local cluster, for people and for scripts. */
+/** Finds clusters and formats their state as tables and as JSON. */
 
 import { CodedError } from '../../base/errors.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import { shownName } from '../../contract/escapes.ts';
 import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
 import { isServed } from '../../contract/overview/served.ts';
 import type { ContractClient } from '../control/client.ts';
-import { asWord, environmentLines } from './environment.ts';
+import { environmentLines, shellQuote } from './environment.ts';
 import { table } from './table.ts';
 
-/** A node that has not answered by then is shown as it is. */
-const ANSWER_WAIT_MS = 3_000;
-/** Three nodes elect within a second or two; replaying a large log takes longer. */
+/** A node that has not responded within this time is shown in its last known state. */
+const RESPONSE_TIMEOUT_MS = 3_000;
+/** Three nodes elect a leader within a second or two, but replaying a large log takes longer. */
 const LEADER_WAIT_MS = 60_000;
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
@@ -22,12 +23,12 @@ export async function findLocal(client: ContractClient, wanted: string): Promise
 
 /** Throws Unsupported for a remote cluster. */
 export function requireLocal(found: ClusterSummary): ClusterSummary {
-  if (found.kind === 'local') return found;
+  if (can(found, 'processes')) return found;
   const message = `${found.name} is a remote cluster${tlsNote(found)}`;
   // Behind a tunnel or a proxy, the same addresses lead to a different server from this machine.
   const direct = `, or etcdctl --endpoints ${found.endpoints.join(',')}`;
   const command = `raftdeck keys list --cluster ${found.id}${found.via === undefined ? direct : ''}`;
-  const hint = `its nodes are not run by Raftdeck; use ${command}`;
+  const hint = `Raftdeck does not run its nodes; use ${command}`;
   throw new CodedError<ContractErrorCode>('Unsupported', message, { hint });
 }
 
@@ -37,29 +38,29 @@ export function findCluster(clusters: readonly ClusterSummary[], wanted: string)
   const found = clusters.find((cluster) => cluster.id === wanted) ?? named[0];
   if (found === undefined) {
     const remote = clusters.filter(({ kind }) => kind === 'remote').map(({ name }) => name);
-    const others = remote.length === 0 ? '' : `; remote ones are ${remote.join(', ')}`;
-    const hint = `raftdeck clusters shows the local ones${others}`;
+    const others = remote.length === 0 ? '' : `; the remote clusters are ${remote.join(', ')}`;
+    const hint = `raftdeck clusters lists the local clusters${others}`;
     throw new CodedError<ContractErrorCode>('NotFound', `there is no cluster ${wanted}`, { hint });
   }
   if (found.name !== wanted && named.length > 0) {
     const message = `${wanted} is the id of ${found.name} and the name of another cluster`;
     const ids = named.map((cluster) => cluster.id).join(' or ');
-    const hint = `use ${asWord(found.name)} for the first, or ${ids} for the other`;
+    const hint = `use ${shellQuote(found.name)} for the first, or ${ids} for the other`;
     throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
   }
   if (found.id !== wanted && named.length > 1) {
     const ids = named.map((cluster) => cluster.id).join(', ');
     const message = `${named.length} clusters are called ${wanted}`;
     throw new CodedError<ContractErrorCode>('InvalidArgument', message, {
-      hint: `name one by its id: ${ids}`,
+      hint: `select one by its id: ${ids}`,
     });
   }
   return found;
 }
 
-/** Once every node that runs has answered, or had some seconds for it. */
+/** Returns the overview once every running node has responded, or after a few seconds. */
 export function overviewOf(client: ContractClient, clusterId: string): Promise<ClusterOverview> {
-  return overviewWhere(client, clusterId, ANSWER_WAIT_MS, hasAnswered);
+  return overviewWhere(client, clusterId, RESPONSE_TIMEOUT_MS, hasResponded);
 }
 
 /** Returns what the app knows now, without waiting for the nodes. */
@@ -73,42 +74,45 @@ export function runningEndpoints({ cluster, nodes }: ClusterOverview): string[] 
   return cluster.endpoints.filter((url) => running.includes(url));
 }
 
-/** `name`: what a hint calls the cluster. */
+/** `name` is how a hint refers to the cluster. */
 export function waitForLeader(
   client: ContractClient,
   clusterId: string,
   name: string,
 ): Promise<ClusterOverview> {
-  const look: Look = (holds, withinMs) => overviewWhere(client, clusterId, withinMs, holds);
-  return leaderBy(look, `raftdeck clusters status ${asWord(name)} shows its nodes`);
+  const waitFor: WaitForOverview = (holds, withinMs) =>
+    overviewWhere(client, clusterId, withinMs, holds);
+  return leaderBy(waitFor, `raftdeck clusters status ${shellQuote(name)} shows its nodes`);
 }
 
-/** Answers with the first overview that is so, or after that time with the last one. */
-type Look = (
+/** Resolves with the first overview that satisfies `holds`, or with the latest one after the timeout. */
+type WaitForOverview = (
   holds: (overview: ClusterOverview) => boolean,
   withinMs: number,
 ) => Promise<ClusterOverview>;
 
 /**
- * Throws NoLeader, at once where too many nodes have ended to elect one; also where a database does not answer. Nodes
- * that start later than the first ones are waited for, for some seconds.
+ * Waits until the cluster serves requests, and a few seconds more for nodes that start late. Throws NoLeader after a
+ * timeout (also if the database does not respond), or immediately if too many nodes have crashed for an election.
  */
-export async function leaderBy(look: Look, hint: string): Promise<ClusterOverview> {
+export async function leaderBy(waitFor: WaitForOverview, hint: string): Promise<ClusterOverview> {
   let ledSinceMs: number | undefined;
-  const overview = await look((now) => {
+  const overview = await waitFor((now) => {
     const crashed = now.nodes.filter((node) => node.process?.state === 'crashed');
     if (now.nodes.length - crashed.length < now.quorum) return true;
     if (!isServed(now)) return false;
     ledSinceMs ??= performance.now();
-    return isUp(now) || performance.now() - ledSinceMs > ANSWER_WAIT_MS;
+    return isUp(now) || performance.now() - ledSinceMs > RESPONSE_TIMEOUT_MS;
   }, LEADER_WAIT_MS);
   if (isServed(overview)) return overview;
   const ends = overview.nodes.flatMap(({ name, process }) =>
     process?.lastExit ? [`${name} ${process.lastExit.replaceAll('\n', ' ')}`] : [],
   );
   const why = ends.length === 0 ? '' : `; ${ends.join('; ')}`;
-  const { name, store } = overview.cluster;
-  const lack = store === 'database' ? 'gets no answer from its database' : 'has no leader';
+  const { name } = overview.cluster;
+  const lack = can(overview.cluster, 'database')
+    ? 'gets no response from its database'
+    : 'has no leader';
   const message = `${name} ${lack}${why}`;
   throw new CodedError<ContractErrorCode>('NoLeader', message, { hint });
 }
@@ -121,22 +125,25 @@ async function overviewWhere(
 ): Promise<ClusterOverview> {
   const deadlineMs = performance.now() + withinMs;
   let last: ClusterOverview | undefined;
-  // A cluster's overview comes once a second at least, so the deadline is noticed.
+  // An overview arrives at least once a second, so the deadline is noticed.
   await client.follow('cluster.overview', { clusterId }, (overview) => {
     last = overview;
     return holds(overview) || performance.now() > deadlineMs;
   });
   if (last !== undefined) return last;
-  throw new CodedError<ContractErrorCode>('Unavailable', 'the app told nothing of the cluster');
+  throw new CodedError<ContractErrorCode>(
+    'Unavailable',
+    'the app did not report the state of the cluster',
+  );
 }
 
-/** Every node that runs serves. */
+/** Returns whether every running node serves requests. */
 function isUp({ nodes }: ClusterOverview): boolean {
   return nodes.every(({ process, term }) => !process?.pid || term !== null);
 }
 
-function hasAnswered({ cluster, nodes }: ClusterOverview): boolean {
-  if (cluster.kind === 'remote') return cluster.health !== 'starting';
+function hasResponded({ cluster, nodes }: ClusterOverview): boolean {
+  if (!can(cluster, 'processes')) return cluster.health !== 'starting';
   return nodes.every(
     ({ process, term, error }) => !process?.pid || term !== null || error !== null,
   );
@@ -181,7 +188,7 @@ export function statusTable(overview: ClusterOverview): string {
   const isUnknown = cluster.isLeaderUnknown || ['healthy', 'unreachable'].includes(cluster.health);
   const absence = isUnknown ? 'leader unknown' : 'no leader';
   const lead = leader === null ? absence : `leader ${leader}, term ${term}`;
-  const rule = cluster.store === 'database' ? 'on one database' : lead;
+  const rule = can(cluster, 'database') ? 'on one database' : lead;
   const rows = nodes.map((node) => [
     node.name,
     node.role,
@@ -198,10 +205,10 @@ export function statusTable(overview: ClusterOverview): string {
 }
 
 function healthText({ health, isLeaderUnknown }: ClusterSummary): string {
-  return health === 'noQuorum' && isLeaderUnknown ? 'not responding' : HEALTH_WORDS[health];
+  return health === 'noQuorum' && isLeaderUnknown ? 'not responding' : HEALTH_LABELS[health];
 }
 
-/** What cannot be reached from here is not down. */
+/** A member that cannot be reached from here is not reported as down. */
 function upText({ upCount, nodeCount, unseenCount }: ClusterSummary, what = ''): string {
   const some = `${upCount} of ${nodeCount} ${what}`;
   return unseenCount === 0 ? `${some}up` : `${some}seen`;
@@ -215,7 +222,7 @@ export function title({ id, name }: ClusterSummary): string {
   return name === id ? id : `${id} (${shownName(name)})`;
 }
 
-const HEALTH_WORDS: Record<ClusterSummary['health'], string> = {
+const HEALTH_LABELS: Record<ClusterSummary['health'], string> = {
   healthy: 'healthy',
   degraded: 'degraded',
   noQuorum: 'no quorum',

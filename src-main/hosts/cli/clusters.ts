@@ -1,4 +1,4 @@
-/** `raftdeck clusters` and `raftdeck nodes`: what the app does for local clusters. */
+/** Implements `raftdeck clusters` and `raftdeck nodes`, which manage local clusters. */
 import { resolve } from 'node:path';
 import { CodedError } from '../../base/errors.ts';
 import type { CallInput } from '../../contract/calls.ts';
@@ -15,7 +15,7 @@ import {
   waitForLeader,
 } from './cluster-state.ts';
 import { type DataFolderOptions, withDataFolder } from './data-folder.ts';
-import { asWord } from './environment.ts';
+import { shellQuote } from './environment.ts';
 import type { CredentialFlags } from './keys/credentials.ts';
 import { withNewFile } from './new-file.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
@@ -37,11 +37,11 @@ export async function listClusters(options: ListOptions, output: Output): Promis
   });
   if (options.json) output.out(jsonLine(listJson(overviews)));
   else if (overviews.length > 0) output.out(listTable(overviews));
-  else output.err('No local clusters. raftdeck clusters create dev makes one.\n');
+  else output.err('No local clusters. To create one, run: raftdeck clusters create dev\n');
   return EXIT_OK;
 }
 
-/** Runs `act` on a cluster and shows what became of it. */
+/** Runs `act` on a cluster and prints the resulting status. */
 async function onCluster(
   wanted: string,
   options: CommonOptions,
@@ -94,8 +94,8 @@ export function stopCluster(
   return onCluster(cluster, options, output, async (client, clusterId) => {
     const { throwAway } = await findLocal(client, cluster);
     if (throwAway) {
-      const message = `${clusterId} is a cluster to throw away: to stop it is to delete its data`;
-      const hint = `raftdeck clusters remove ${asWord(cluster)} --yes does both`;
+      const message = `${clusterId} is a temporary cluster, so stopping it would delete its data`;
+      const hint = `to stop and delete it, run: raftdeck clusters remove ${shellQuote(cluster)} --yes`;
       throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
     }
     await client.call('clusters.stop', { clusterId });
@@ -108,7 +108,7 @@ export interface CreateOptions extends CommonOptions {
   basePort?: number;
   start: boolean;
   tls?: true;
-  /** Absolute: a snapshot that it begins with. */
+  /** The absolute path of a snapshot to restore. */
   restoreFrom?: string;
 }
 
@@ -128,23 +128,23 @@ export async function createCluster(
       ...(tls === true ? { secure: true } : {}),
     });
     const made = await (start ? waitForLeader(client, id, id) : overviewOf(client, id));
-    if (start && restoreFrom !== undefined) await tellOfLogin(client, id, output);
+    if (start && restoreFrom !== undefined) await warnAboutLogin(client, id, output);
     return made;
   });
   printStatus(overview, options, output);
   return EXIT_OK;
 }
 
-/** Users are part of a snapshot, and their passwords may be forgotten. */
-async function tellOfLogin(client: ContractClient, id: string, output: Output): Promise<void> {
+/** Warns that the restored cluster requires a login. A snapshot includes users, whose passwords may be forgotten. */
+async function warnAboutLogin(client: ContractClient, id: string, output: Output): Promise<void> {
   try {
     await client.call('users.table', { clusterId: id });
   } catch (error) {
-    // Whatever else is wrong is told where it matters.
+    // Other errors are reported by the commands that they affect.
     if (!(error instanceof CodedError) || error.code !== 'Unauthenticated') return;
-    output.err(`${id} has the users of the snapshot, and asks for a login.\n`);
-    const command = `raftdeck clusters secure ${asWord(id)} --yes`;
-    output.err(`hint: without a password, "${command}" lets you in as root\n`);
+    output.err(`${id} has the users of the snapshot and requires a login.\n`);
+    const command = `raftdeck clusters secure ${shellQuote(id)} --yes`;
+    output.err(`hint: if you do not have a password, "${command}" gives you access as root\n`);
   }
 }
 
@@ -153,7 +153,7 @@ export interface RemoveOptions extends CommonOptions {
   keepData?: true;
 }
 
-/** Without --yes it only says what would go. */
+/** Without --yes, only reports what would be deleted. */
 export async function removeCluster(
   wanted: string,
   options: RemoveOptions,
@@ -170,14 +170,16 @@ export async function removeCluster(
       const what = deleteData
         ? `deletes the data of ${countNodes(nodes.length)}`
         : `keeps its data${isOnDatabase ? ' in the database' : ''}`;
-      const message = `removing ${id} ${stops}takes it off the list and ${what}`;
-      const hint = deleteData ? 'add --yes to do it; --keep-data keeps the files' : 'add --yes';
+      const message = `removing ${id} ${stops}removes it from the list and ${what}`;
+      const hint = deleteData
+        ? 'add --yes to confirm, and --keep-data to keep the files'
+        : 'add --yes to confirm';
       throw new UsageError(message, hint);
     }
-    // Beside a database a cluster's files are only logs.
+    // The local files of a cluster on a database are only logs.
     await client.call('clusters.remove', { clusterId: id, deleteData: deleteData || isOnDatabase });
-    const words = `${id} is removed${deleteData ? ' with its data' : '; its data is kept'}\n`;
-    output.out(options.json ? jsonLine({ removed: id, dataDeleted: deleteData }) : words);
+    const summary = `Removed ${id}${deleteData ? ' and its data' : ' and kept its data'}\n`;
+    output.out(options.json ? jsonLine({ removed: id, dataDeleted: deleteData }) : summary);
     return EXIT_OK;
   });
 }
@@ -197,12 +199,12 @@ export async function saveSnapshot(
   const { withCluster } = await import('./keys/cluster.ts');
   const flags = { ...options, cluster: wanted, isLocalOnly: true };
   const saved = await withCluster(flags, output, async ({ client, clusterId }) => {
-    // Which member has what is known once they have answered.
+    // A member can only be chosen once the members have responded.
     await overviewOf(client, clusterId);
     return writeSnapshot(client, { clusterId, ...(node === undefined ? {} : { node }) }, path);
   });
-  const words = `${saved.bytes} bytes of ${saved.node} are in ${path}\nSHA-256 ${saved.sha256}\n`;
-  output.out(options.json ? jsonLine({ file: path, ...saved }) : words);
+  const summary = `Saved ${saved.bytes} bytes from ${saved.node} to ${path}\nSHA-256 ${saved.sha256}\n`;
+  output.out(options.json ? jsonLine({ file: path, ...saved }) : summary);
   return EXIT_OK;
 }
 
@@ -221,7 +223,7 @@ async function writeSnapshot(
       return false;
     });
     if (result !== undefined) return result;
-    const message = 'the snapshot arrived damaged: its digest does not match';
+    const message = 'the snapshot is corrupt: its checksum does not match';
     throw new CodedError<ContractErrorCode>('Unavailable', message, { hint: 'try again' });
   });
 }

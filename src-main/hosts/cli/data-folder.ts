@@ -1,4 +1,4 @@
-/** How a command reaches the clusters of a data folder: by the app that holds it, or on its own. */
+/** Connects a command to a data folder, through the running app if there is one. */
 import { CodedError } from '../../base/errors.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
@@ -7,26 +7,26 @@ import { type ContractClient, clientOf, connectToApp } from '../control/client.t
 import { ControlServer } from '../control/server.ts';
 import { lineLogger } from '../security/logger.ts';
 
-/** An app that is just starting, or one other command, is done within this. */
+/** A starting app or one other command releases the folder or accepts connections within this time. */
 const IN_USE_WAIT_MS = 10_000;
 const RETRY_MS = 100;
 
 export interface DataFolderOptions {
-  /** Absolute. */
+  /** An absolute path. */
   dataDir?: string;
-  /** Name of a guarded cluster that may be harmed. */
+  /** The name of a guarded cluster, which confirms destructive calls. */
   confirm?: string;
-  /** False: passwords given to the app of this command are not written down. */
+  /** If false, passwords given to this command's own app are not saved. */
   keepsSecrets?: boolean;
-  /** Others need not wait for its end: they work through this command, which ends after them. */
+  /** A long command serves other commands while it runs, so that they do not have to wait. */
   isLong?: boolean;
   /** Sets up an app that this process starts, before other commands can connect to it. */
   prepare?: (client: ContractClient) => Promise<void>;
 }
 
 /**
- * Runs `work` with a client of the app that holds the folder. Where none does, this process is the
- * app for so long, and leaves the nodes running for whoever comes next. Throws DataDir*.
+ * Runs `work` with a client of the app that holds the folder. If no app does, this process acts as the app until `work`
+ * finishes, and leaves the nodes running. Throws DataDir*.
  */
 export async function withDataFolder<T>(
   options: DataFolderOptions,
@@ -63,7 +63,7 @@ async function open({
     const running = await connectToApp(dataDir);
     if (running !== null) return { client: running, isOwn: false, close: async () => {} };
     try {
-      // Where an app runs, this process does not have to load one.
+      // Imported lazily, because it is not needed if an app is running.
       const { createApp } = await import('../../services/app/app.ts');
       const logger = lineLogger('error', (line) => process.stderr.write(line));
       const own = keepsSecrets === undefined ? {} : { keepsSecrets };
@@ -73,15 +73,15 @@ async function open({
         await app.close('leave');
         throw error;
       });
-      const door = isLong === true ? await ControlServer.open(app, dataDir, logger) : null;
+      const server = isLong === true ? await ControlServer.open(app, dataDir, logger) : null;
       const close = async () => {
-        await door?.close({ waits: true });
+        await server?.close({ waits: true });
         await app.close('leave');
       };
       return { client, isOwn: true, close };
     } catch (error) {
       if (!isInUse(error)) throw error;
-      // Many commands at once take their turns, each of which is short.
+      // Concurrent commands hold the lock briefly, one after another, so each new holder restarts the timeout.
       if (error.message !== holder) deadlineMs = performance.now() + IN_USE_WAIT_MS;
       holder = error.message;
       if (performance.now() > deadlineMs) throw unreachable(error);
@@ -95,7 +95,7 @@ function isUnconfirmed(error: unknown): error is CodedError<ContractErrorCode> {
 }
 
 function withHint(error: CodedError): CodedError {
-  const hint = 'add --confirm with the name of the cluster, if that is what you want';
+  const hint = 'to confirm, add --confirm with the name of the cluster';
   return new CodedError(error.code, error.message, { cause: error, hint });
 }
 
@@ -106,8 +106,8 @@ export function isInUse(error: unknown): error is CodedError<SupervisorErrorCode
 }
 
 function unreachable(error: CodedError): CodedError {
-  return new CodedError(error.code, `${error.message}, which does not answer`, {
+  return new CodedError(error.code, `${error.message}, which does not respond`, {
     cause: error,
-    hint: 'do it in that Raftdeck, or close it and run this command again',
+    hint: 'use that Raftdeck instance, or close it and run this command again',
   });
 }

@@ -1,6 +1,6 @@
 import type { ClientCertificates } from '../../contract/clusters/summary.ts';
 
-/** Has etcdctl, and `raftdeck keys`, reach a cluster. */
+/** Returns the shell lines that point etcdctl and `raftdeck keys` at a cluster. */
 export function environmentLines(
   endpoints: readonly string[],
   certificates: ClientCertificates | undefined,
@@ -10,10 +10,10 @@ export function environmentLines(
     const { ca, client } = certificates;
     settings.push(['CACERT', ca], ['CERT', client], ['KEY', client]);
   }
-  return settings.map(([name, value = '']) => `export ETCDCTL_${name}=${asWord(value)}`);
+  return settings.map(([name, value = '']) => `export ETCDCTL_${name}=${shellQuote(value)}`);
 }
 
-/** As one types it. */
-export function asWord(text: string): string {
+/** Quotes text as one POSIX shell argument, if necessary. */
+export function shellQuote(text: string): string {
   return /^[\w/.:,\\-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

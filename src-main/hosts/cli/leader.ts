@@ -1,4 +1,4 @@
-/** Finds the leader of a cluster that no app runs, as the app would. */
+/** Finds the leader of a `raftdeck up` cluster with the same monitor that the app uses. */
 import { systemClock } from '../../base/clock.ts';
 import type { ClusterTraits } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
@@ -11,7 +11,7 @@ import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { clientUrl } from '../../supervisor/layout.ts';
 import { leaderBy } from './cluster-state.ts';
 
-/** Throws NoLeader, also where `signal` ended the search. */
+/** Throws NoLeader, also if `signal` aborts the wait. */
 export async function waitForLeader(
   supervisor: ClusterSupervisor,
   signal: AbortSignal,

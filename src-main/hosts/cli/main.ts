@@ -10,12 +10,10 @@ import {
 } from './output.ts';
 import { buildProgram } from './program.ts';
 
-/**
- * Runs one command line, without the program's own name. Resolves with the exit code; never throws.
- */
+/** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
 export async function run(args: string[], output: Output = processOutput()): Promise<number> {
   try {
-    // A node parses its own flags, which are etcd's, and starts without the rest of this program.
+    // A node parses its own etcd-style flags, and starts without loading the rest of the command line.
     if (args[0] === 'node') {
       const { runNode } = await import('../../node/main.ts');
       return await runNode(args.slice(1));
@@ -27,7 +25,7 @@ export async function run(args: string[], output: Output = processOutput()): Pro
     await program.parseAsync(args, { from: 'user' });
     return exitCode;
   } catch (error) {
-    // Commander has printed its message already; its only success is help or the version.
+    // Commander has already printed its message. It exits with 0 only for help and the version.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
     printError(output, error);
     return error instanceof UsageError ? EXIT_USAGE : EXIT_FAILURE;

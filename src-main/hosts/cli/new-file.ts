@@ -3,8 +3,8 @@ import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 
 /**
- * A file that is there is not overwritten, and one that did not become whole is removed. Throws
- * AlreadyExists, and what `fill` throws.
+ * Creates and fills a file. It never overwrites an existing file, and removes an incomplete one. Throws AlreadyExists,
+ * and whatever `fill` throws.
  */
 export async function withNewFile<T>(
   path: string,
@@ -12,7 +12,7 @@ export async function withNewFile<T>(
 ): Promise<T> {
   const file = await open(path, 'wx', 0o600).catch((error: unknown) => {
     throw new CodedError<ContractErrorCode>('AlreadyExists', errorMessage(error), {
-      hint: 'choose a file that is not there yet, in a folder that is',
+      hint: 'choose a new file name in an existing folder',
     });
   });
   try {

@@ -1,39 +1,39 @@
-/** Who starts the app a second time wants the one that runs. */
+/** Shows the running app when the user starts it a second time. */
 import { connectToApp, runningAddress } from '../control/client.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
 
-export interface Wish {
-  /** Absolute. */
+export interface OpenRequest {
+  /** An absolute path. */
   dataDir: string;
-  /** Absent or 0: any. */
+  /** Absent or 0 means any port. */
   port?: number;
-  /** Opens an address; absent where it is only printed. */
+  /** Opens an address. If absent, the address is only printed. */
   show?: (url: string) => Promise<void> | void;
-  /** Its own window comes to the front by itself. */
+  /** The caller opens an Electron window, whose single-instance lock raises the running window. */
   isWindow?: boolean;
 }
 
-/** Resolves with the exit code; null where no app runs on this folder that could be shown. */
-export async function openAgain(wish: Wish, output: Output): Promise<number | null> {
-  const client = await connectToApp(wish.dataDir);
+/** Resolves with the exit code, or with null if no app that can be shown runs on this folder. */
+export async function openAgain(request: OpenRequest, output: Output): Promise<number | null> {
+  const client = await connectToApp(request.dataDir);
   if (client === null) return null;
   try {
-    // It may just end.
+    // The app may be exiting.
     const info = await client.call('app.info', {}).catch(() => null);
-    if (info?.host === 'electron' && wish.show !== undefined && wish.isWindow !== true) {
+    if (info?.host === 'electron' && request.show !== undefined && request.isWindow !== true) {
       await client.call('app.showWindow', {});
-      output.err('Raftdeck is open in its window.\n');
+      output.err('Raftdeck is already open.\n');
       return EXIT_OK;
     }
   } finally {
     client.close();
   }
-  const address = await runningAddress(wish.dataDir);
+  const address = await runningAddress(request.dataDir);
   if (address === null) return null;
   output.out(`Raftdeck is at ${address.url}\n`);
-  const isElsewhere = Boolean(wish.port) && new URL(address.url).port !== String(wish.port);
-  const where = isElsewhere ? `, not on port ${wish.port}` : '';
-  output.err(`It runs there already${where}, and ends where it was started.\n`);
-  await wish.show?.(address.urlToOpen);
+  const isElsewhere = Boolean(request.port) && new URL(address.url).port !== String(request.port);
+  const where = isElsewhere ? `, not on port ${request.port}` : '';
+  output.err(`It is already running${where}. Stop it in the terminal that started it.\n`);
+  await request.show?.(address.urlToOpen);
   return isElsewhere ? EXIT_FAILURE : EXIT_OK;
 }

@@ -1,9 +1,10 @@
-/** Values of flags that several commands take. */
+/** Flags and value parsers that several commands share. */
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 
 export const DATA_DIR_HELP =
-  'data folder (default: $RAFTDECK_DATA_DIR, else where your system keeps data)';
+  "data folder (default: $RAFTDECK_DATA_DIR, else the system's application data folder)";
+export const CONFIRM_HELP = 'name of the cluster, if it requires confirmation';
 
 /** Rejects the empty string that a shell substitutes for an unset variable. */
 export function nonEmpty(value: string): string {
@@ -30,10 +31,10 @@ export function integer(min: number, max: number): (value: string) => number {
   return (value) => {
     const number = Number(value);
     if (!/^\d+$/.test(value) || number < min || number > max) {
-      throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+      throw new InvalidArgumentError(`It must be an integer from ${min} to ${max}.`);
     }
     return number;
   };
 }
 
-export const TLS_HELP = 'with TLS for clients and members, by certificates of its own';
+export const TLS_HELP = 'enable TLS for clients and peers, with generated certificates';

@@ -5,17 +5,17 @@ export const EXIT_OK = 0;
 export const EXIT_FAILURE = 1;
 export const EXIT_USAGE = 2;
 
-/** Where the commands write. Results go to `out`, everything said besides to `err`. */
+/** The output of a command. Results go to `out`, and all other messages to `err`. */
 export interface Output {
   out(text: string): void;
   err(text: string): void;
-  /** A part of a long result, once the one before was taken; false: nobody reads it any more. */
+  /** Writes part of a long result, with backpressure. Resolves with false once the reader has gone. */
   write(data: string | Uint8Array): Promise<boolean>;
 }
 
 export function processOutput(): Output {
   for (const stream of [process.stdout, process.stderr]) {
-    // A reader that went away (`| head`) must not take the nodes down uncleanly.
+    // A closed pipe (`| head`) must not crash the process while it runs nodes.
     stream.on('error', () => {});
   }
   return {
@@ -28,14 +28,14 @@ export function processOutput(): Output {
   };
 }
 
-/** What was asked for cannot be: the command ends with EXIT_USAGE. */
+/** Invalid arguments. The command exits with EXIT_USAGE. */
 export class UsageError extends CodedError<'Usage'> {
   constructor(message: string, hint: string) {
     super('Usage', message, { hint });
   }
 }
 
-/** One clear line, and a hint where there is one. */
+/** Prints an error on one line, followed by its hint. */
 export function printError(output: Output, error: unknown): void {
   output.err(`raftdeck: ${shownName(errorMessage(error).replaceAll('\n', ' '))}\n`);
   if (error instanceof CodedError && error.hint !== undefined) {

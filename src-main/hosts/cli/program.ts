@@ -10,34 +10,35 @@ import { packageVersion } from './version.ts';
 const EXAMPLES = `
 Examples:
   raftdeck                          open the app
-  raftdeck serve --port 8123        the app in a browser, also on a machine without a screen
-  raftdeck up                       a cluster of three nodes, without the app
-  raftdeck up --json                the same, for scripts
-  raftdeck node --name n1           one node, with etcd's flags
-  raftdeck clusters                 the app's local clusters, and what can be done with them
-  raftdeck keys list /app/          keys of any cluster, local or remote
+  raftdeck serve --port 8123        serve the app to a browser, also without a display
+  raftdeck up                       run a three-node cluster without the app
+  raftdeck up --json                print its endpoints as JSON, for scripts
+  raftdeck node --name n1           run one node with etcd's flags
+  raftdeck clusters                 list the local clusters
+  raftdeck keys list /app/          list keys in a local or remote cluster
 
-Exit codes: 0 success, 1 failure, 2 wrong usage.`;
+Exit codes: 0 success, 1 failure, 2 invalid usage.`;
 
 const APP_EXAMPLES = `
-Opens the Electron window if Electron and a display are there, else a browser.
-The first run makes a local cluster "dev" of three nodes.
+Opens the Electron window if Electron and a display are available, and otherwise a browser.
+The first run creates a local three-node cluster named "dev".
 
 Examples:
   raftdeck
   raftdeck app --data-dir ~/raftdeck-test`;
 
 const SERVE_EXAMPLES = `
-Listens on 127.0.0.1 only and prints an address with a secret token: who has it has the app.
+Listens on 127.0.0.1 only and prints an address with a secret token.
+Anyone who has the token has full control of the app.
 
 Examples:
   raftdeck serve
-  raftdeck serve --port 8123 --no-open      behind: ssh -L 8123:127.0.0.1:8123 host`;
+  raftdeck serve --port 8123 --no-open      for use with: ssh -L 8123:127.0.0.1:8123 host`;
 
 const UP_EXAMPLES = `
-Node i (from 0) serves clients on port N+2i and its peers on N+2i+1 of 127.0.0.1. Once a leader
-is elected the endpoints are printed. Ctrl-C stops all nodes and keeps their data; run again on
-the same data folder, the same cluster comes back. A second Ctrl-C kills the nodes.
+Node i (from 0) serves clients on port N+2i and its peers on N+2i+1 of 127.0.0.1. The endpoints
+are printed once a leader is elected. Ctrl-C stops all nodes and keeps their data, so the next run
+on the same data folder restarts the same cluster. A second Ctrl-C kills the nodes.
 
 Examples:
   raftdeck up
@@ -45,18 +46,14 @@ Examples:
   raftdeck up --engine etcd --throw-away
   raftdeck up --json | jq -r '.endpoints | join(",")'`;
 
-/**
- * The command line. An unknown first word is a misspelt command; actions report their exit code.
- */
+/** Builds the command-line parser. Actions report their exit code through `report`. */
 export function buildProgram(
   args: string[],
   output: Output,
   report: (exitCode: number) => void,
 ): Command {
   const program = new Command('raftdeck')
-    .description(
-      "Local Raft key-value clusters that speak etcd's v3 API, and a window onto any etcd.",
-    )
+    .description("Run local Raft clusters that serve etcd's v3 API, and inspect any etcd cluster.")
     .version(packageVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show help')
     .helpCommand('help [command]', 'show help for a command')
@@ -74,14 +71,14 @@ export function buildProgram(
   addClusters(program, output, report, isNoWord(args[1]));
   addNodes(program, output, report);
   addKeys(program, output, report);
-  // Runs before this program is built; here for the help alone.
+  // `run` handles this command before the parser is built. It is listed here only for the help.
   program
     .command('node')
-    .description("run one store node in the foreground; takes etcd's flags (raftdeck node --help)");
+    .description("run one node in the foreground with etcd's flags (see raftdeck node --help)");
   return program;
 }
 
-/** A default command must not take a misspelt one for its argument. */
+/** The default command applies only if there is no command name, so that a misspelled command is an error. */
 function isNoWord(arg: string | undefined): boolean {
   return arg === undefined || arg.startsWith('-');
 }
@@ -110,10 +107,10 @@ function addServe(program: Command, output: Output, report: (exitCode: number) =
     .description('serve the app to a browser on this machine')
     .option(
       '--port <port>',
-      'port to listen on (default: the one that was found free the last time)',
+      'port to listen on (default: the previous port, or a free one)',
       integer(0, 65_535),
     )
-    .option('--no-open', 'only print the address; open no browser')
+    .option('--no-open', 'print the address without opening a browser')
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .allowExcessArguments(false)
     .addHelpText('after', SERVE_EXAMPLES)
@@ -132,19 +129,19 @@ interface UpFlags extends ClusterFlags {
 }
 
 function addUp(program: Command, output: Output, report: (exitCode: number) => void): void {
-  const upDataDir = `${DATA_DIR_HELP.replace(')', ', below it "up")')}`;
+  const upDataDir = 'data folder (default: "up" inside the data folder of the app)';
   const command = program
     .command('up')
     .description('run a local cluster in the foreground, without the app')
     .option(
       '--nodes <n>',
-      `nodes of a new cluster (default: ${DEFAULT_NODES})`,
+      `number of nodes in a new cluster (default: ${DEFAULT_NODES})`,
       integer(1, MAX_NODES),
     )
     .option('--data-dir <dir>', upDataDir, folder)
     .option(
       '--base-port <port>',
-      'first port of a new cluster (default: the first free ones)',
+      'first port of a new cluster (default: the first free range)',
       integer(1, 65_535),
     )
     .option('--json', 'print one line of JSON instead of a table')
@@ -166,7 +163,7 @@ function helpFor(first: string | undefined): string {
     : 'raftdeck --help';
 }
 
-/** Commander's "error: …\n(Did you mean --x?)" as our line and hint. */
+/** Reformats Commander's error and its "Did you mean" suggestion as our error line and hint. */
 function usageError(text: string, help: string): string {
   const [message = '', ...rest] = text
     .trim()

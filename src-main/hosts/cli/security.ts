@@ -1,4 +1,4 @@
-/** `raftdeck clusters secure` and `unsecure`. */
+/** Implements `raftdeck clusters secure` and `unsecure`. */
 import type { ConnectedProgram } from '../../contract/clusters/local.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import { findLocal, waitForLeader } from './cluster-state.ts';
@@ -11,7 +11,7 @@ export interface SecureOptions extends CommonOptions {
   yes?: true;
 }
 
-/** Without --yes it only says what would happen. */
+/** Without --yes, only reports what would happen. */
 export async function setSecure(
   wanted: string,
   isSecure: boolean,
@@ -25,10 +25,10 @@ export async function setSecure(
     if (options.yes !== true) {
       const programs = await client.call('clusters.programs', { clusterId: id });
       const effect = isSecure
-        ? 'whoever has none of its certificates is refused from then on'
-        : 'whoever reaches it may do everything from then on; users and roles are kept';
-      const message = `all nodes of ${id} are restarted at once, and ${effect}${connectedText(programs)}`;
-      throw new UsageError(message, 'add --yes to do it');
+        ? 'clients without one of its certificates will be rejected'
+        : 'every client will have full access; users and roles are kept';
+      const message = `all nodes of ${id} will restart together, and ${effect}${connectedText(programs)}`;
+      throw new UsageError(message, 'add --yes to confirm');
     }
     await client.call(isSecure ? 'clusters.secure' : 'clusters.unsecure', { clusterId: id });
     return waitForLeader(client, id, wanted);
@@ -50,9 +50,9 @@ function rejectCredentials({ id, certificates }: ClusterSummary): void {
 
 function connectedText(programs: readonly ConnectedProgram[] | null): string {
   if (programs === null) return '';
-  if (programs.length === 0) return '; no program is connected now';
+  if (programs.length === 0) return '; no client is connected now';
   const names = programs.map(({ pid, name }) =>
-    pid === null ? 'one that is not yours' : `${name} (pid ${pid})`,
+    pid === null ? "another user's process" : `${name} (pid ${pid})`,
   );
   return `; connected now: ${names.join(', ')}`;
 }

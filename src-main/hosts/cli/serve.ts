@@ -8,29 +8,29 @@ import { openAgain } from './open-again.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output.ts';
 import { Shutdown } from './shutdown.ts';
 
-/** An app that holds the folder and has just been started answers within this. */
+/** An app that has just locked the folder accepts connections within this time. */
 const STARTING_MS = 5_000;
-const LOOK_AGAIN_MS = 100;
+const POLL_MS = 100;
 
 export interface ServeOptions {
   port?: number;
   /** Open the address in a browser. */
   open: boolean;
-  /** How; in a tab if absent. */
+  /** Opens the address. The default is a browser tab. */
   show?: (url: string) => Promise<void>;
-  /** Absolute. */
+  /** An absolute path. */
   dataDir?: string;
 }
 
-/** `raftdeck serve`: the app for a browser, until a signal ends it. Resolves with the exit code. */
+/** Runs `raftdeck serve` until a signal stops it. Resolves with the exit code. */
 export async function runServe(options: ServeOptions, output: Output): Promise<number> {
   const shutdown = new Shutdown();
   try {
     const host = await startOrFind(options, shutdown, output);
     if (typeof host === 'number') return host;
     output.out(`Raftdeck is at ${host.url}\n`);
-    output.err('Ctrl-C stops it.\n');
-    await shutdown.asked;
+    output.err('Press Ctrl-C to stop.\n');
+    await shutdown.requested;
     const closed = host.close().then(() => true);
     const isClosed = await Promise.race([closed, shutdown.forced.then(() => false)]);
     return isClosed ? EXIT_OK : EXIT_FAILURE;
@@ -39,29 +39,29 @@ export async function runServe(options: ServeOptions, output: Output): Promise<n
   }
 }
 
-/** The exit code where one runs already, which is shown. */
+/** Starts the browser host. If one is already running, shows it and returns an exit code instead. */
 async function startOrFind(
   { port = 0, open, show = openTab, dataDir = defaultDataDir() }: ServeOptions,
   shutdown: Shutdown,
   output: Output,
 ): Promise<BrowserHost | number> {
   const hasDesktop = hasDisplay(process.platform, process.env);
-  // Without a screen a text browser would take over the terminal.
+  // Without a display, a text browser would take over the terminal.
   const opens = open && hasDesktop;
-  let told = '';
+  let reported = '';
   const onBusy = (message: string) => {
-    if (message !== told) output.err(`Waiting: ${message}\n`);
-    told = message;
-    return !shutdown.isAsked;
+    if (message !== reported) output.err(`Waiting: ${message}\n`);
+    reported = message;
+    return !shutdown.isRequested;
   };
-  for (const deadlineMs = performance.now() + STARTING_MS; ; await sleep(LOOK_AGAIN_MS)) {
+  for (const deadlineMs = performance.now() + STARTING_MS; ; await sleep(POLL_MS)) {
     const exitCode = await openAgain({ dataDir, port, ...(opens ? { show } : {}) }, output);
     if (exitCode !== null) return exitCode;
     const { startBrowserHost } = await import('../browser/main.ts');
     try {
       return await startBrowserHost({ port, open: opens, show, hasDesktop, dataDir, onBusy });
     } catch (error) {
-      if (!isInUse(error) || shutdown.isAsked || performance.now() > deadlineMs) throw error;
+      if (!isInUse(error) || shutdown.isRequested || performance.now() > deadlineMs) throw error;
     }
   }
 }

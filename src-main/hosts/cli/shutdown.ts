@@ -1,28 +1,25 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { EXIT_FAILURE } from './output.ts';
 
-/** SIGHUP comes when the terminal is closed. */
+/** SIGHUP is sent when the terminal is closed. */
 const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
-/**
- * A terminal's Ctrl-C may arrive twice: from the terminal, and passed on by npm. Signals this close
- * to each other are one wish.
- */
-const SAME_WISH_MS = 500;
+/** One Ctrl-C can arrive twice, from the terminal and forwarded by npm. Signals within this time count as one. */
+const DUPLICATE_SIGNAL_MS = 500;
 
-/** Turns the first signal into a wish to stop, and a second one into the wish to stop at once. */
+/** Treats the first signal as a request for a graceful shutdown, and the second as a request to exit immediately. */
 export class Shutdown implements Disposable {
-  /** Resolves with the first signal. */
-  readonly asked: Promise<NodeJS.Signals>;
-  /** Resolves with the second. */
+  /** Resolves on the first signal. */
+  readonly requested: Promise<NodeJS.Signals>;
+  /** Resolves on the second signal. */
   readonly forced: Promise<NodeJS.Signals>;
   readonly #listener: (signal: NodeJS.Signals) => void;
-  #isAsked = false;
+  #isRequested = false;
   #isForced = false;
 
   constructor() {
     let ask: (signal: NodeJS.Signals) => void = () => {};
     let force: (signal: NodeJS.Signals) => void = () => {};
-    this.asked = new Promise((resolve) => {
+    this.requested = new Promise((resolve) => {
       ask = resolve;
     });
     this.forced = new Promise((resolve) => {
@@ -30,19 +27,19 @@ export class Shutdown implements Disposable {
     });
     let firstAtMs = 0;
     this.#listener = (signal) => {
-      if (!this.#isAsked) firstAtMs = performance.now();
-      if (this.#isAsked && performance.now() - firstAtMs >= SAME_WISH_MS) {
+      if (!this.#isRequested) firstAtMs = performance.now();
+      if (this.#isRequested && performance.now() - firstAtMs >= DUPLICATE_SIGNAL_MS) {
         this.#isForced = true;
         force(signal);
       }
-      this.#isAsked = true;
+      this.#isRequested = true;
       ask(signal);
     };
     for (const signal of SIGNALS) process.on(signal, this.#listener);
   }
 
-  get isAsked(): boolean {
-    return this.#isAsked;
+  get isRequested(): boolean {
+    return this.#isRequested;
   }
 
   get isForced(): boolean {
@@ -52,7 +49,7 @@ export class Shutdown implements Disposable {
   dispose(): void {
     for (const signal of SIGNALS) {
       process.off(signal, this.#listener);
-      // Whoever was that impatient may ask again before the process has ended, which must not change how it ends.
+      // A third signal may arrive before the process exits, and must not change the exit code.
       if (this.#isForced) process.on(signal, () => process.exit(EXIT_FAILURE));
     }
   }

@@ -1,6 +1,6 @@
 import { shownName } from '../../contract/escapes.ts';
 
-/** Columns as wide as their widest cell, two spaces apart; no space at the ends of lines. */
+/** Formats a table with columns two spaces apart and no trailing spaces. */
 export function table(cells: readonly (readonly string[])[], indent = ''): string {
   const rows = cells.map((row) => row.map(shownName));
   const widths: number[] = [];

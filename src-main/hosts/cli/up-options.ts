@@ -6,7 +6,7 @@ import type { SupervisorErrorCode } from '../../supervisor/errors.ts';
 import type { StandaloneSettings } from '../../supervisor/standalone.ts';
 import { TLS_HELP } from './options.ts';
 
-/** How a new cluster is set up; the app offers the same when it makes one. */
+/** The settings of a new cluster. The app's dialog offers the same ones. */
 export interface ClusterFlags {
   engine?: string;
   databaseUrl?: string;
@@ -21,11 +21,11 @@ export interface ClusterFlags {
 
 export function addClusterOptions(command: Command): void {
   command
-    .option('--engine <engine>', 'bundled, etcd (the one on PATH), or the path of an etcd binary')
+    .option('--engine <engine>', '"bundled", "etcd" (from PATH), or the path of an etcd binary')
     .addOption(
       new Option(
         '--database-url <url>',
-        'bundled nodes keep the keys in this PostgreSQL; its password can be in PGPASSWORD',
+        'store the keys in this PostgreSQL database; the password may be in PGPASSWORD',
       ).conflicts('engine'),
     )
     .addOption(
@@ -34,32 +34,42 @@ export function addClusterOptions(command: Command): void {
         "election after 300-600 ms, etcd's 1-2 s, or the Raft paper's 150-300 ms (default: local)",
       ).choices(['local', 'etcd', 'paper'] satisfies TimingPreset[]),
     )
-    .option('--quota-backend-bytes <n>', 'size at which writes are refused (default: 2 GiB)', bytes)
+    .option(
+      '--quota-backend-bytes <n>',
+      'database size above which writes fail (default: 2 GiB)',
+      bytes,
+    )
     .addOption(
-      new Option('--auto-compaction-mode <mode>', 'compact the history by itself').choices([
+      new Option('--auto-compaction-mode <mode>', 'compact the history automatically').choices([
         'periodic',
         'revision',
       ]),
     )
-    .option('--auto-compaction-retention <n>', 'what it keeps: 1h, or a number of revisions')
+    .option(
+      '--auto-compaction-retention <n>',
+      'history to keep: a duration such as 1h, or a number of revisions',
+    )
     .option('--tls', TLS_HELP)
-    .option('--strict-capability', 'bundled nodes: serve only once every member has joined')
-    .option('--enable-v2', 'serve the API of etcd 2 under /v2/, too, for old tools')
+    .option(
+      '--strict-capability',
+      'bundled nodes serve requests only after every member has joined',
+    )
+    .option('--enable-v2', 'also serve the etcd v2 API under /v2/')
     .addOption(
-      new Option('--throw-away', 'delete the data when the cluster ends').conflicts([
+      new Option('--throw-away', 'delete the data when the cluster stops').conflicts([
         'dataDir',
         'databaseUrl',
       ]),
     );
 }
 
-/** What the flags come to. Throws EngineUnusable, DefinitionInvalid. */
+/** Converts the flags to settings. Throws EngineUnusable, DefinitionInvalid. */
 export async function clusterSettings(flags: ClusterFlags): Promise<StandaloneSettings> {
   const { autoCompactionMode: mode, autoCompactionRetention: retention } = flags;
   if ((mode === undefined) !== (retention === undefined)) {
     throw new CodedError<SupervisorErrorCode>(
       'DefinitionInvalid',
-      '--auto-compaction-mode and --auto-compaction-retention belong together',
+      '--auto-compaction-mode and --auto-compaction-retention must be given together',
     );
   }
   const settings: StandaloneSettings = {};

@@ -15,21 +15,19 @@ import { Shutdown } from './shutdown.ts';
 import { table } from './table.ts';
 
 export interface UpOptions {
-  /** Absolute. */
+  /** An absolute path. */
   dataDir?: string;
   nodes?: number;
   basePort?: number;
   json: boolean;
   settings?: StandaloneSettings;
-  /** Its password is not part of the settings. */
+  /** The URL with its password, which `settings` omits. */
   databaseUrl?: string;
-  /** In a folder of its own that is deleted at the end. */
+  /** Use a temporary folder, and delete it on exit. */
   throwAway?: boolean;
 }
 
-/**
- * `raftdeck up`: a cluster in the foreground until a signal ends it. Resolves with the exit code.
- */
+/** Runs `raftdeck up`, a cluster in the foreground, until a signal stops it. Resolves with the exit code. */
 export async function runUp(options: UpOptions, output: Output): Promise<number> {
   const shutdown = new Shutdown();
   const temporary =
@@ -44,7 +42,7 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
         followLogs: false,
         databasePassword: () => parseDatabaseUrl(options.databaseUrl ?? '')?.password,
       });
-      return await superviseUntilAsked(supervisor, options, output, shutdown);
+      return await superviseUntilStopped(supervisor, options, output, shutdown);
     } finally {
       await lock.release();
     }
@@ -54,14 +52,14 @@ export async function runUp(options: UpOptions, output: Output): Promise<number>
   }
 }
 
-/** Below the app's folder, which is marked as such so that the app accepts it later. */
+/** Returns a folder inside the app's data folder, and marks that folder so that the app accepts it later. */
 async function defaultUpDir(): Promise<string> {
   const parent = defaultDataDir();
   await prepareDataDir(parent, 'app');
   return join(parent, 'up');
 }
 
-async function superviseUntilAsked(
+async function superviseUntilStopped(
   supervisor: ClusterSupervisor,
   options: UpOptions,
   output: Output,
@@ -69,15 +67,15 @@ async function superviseUntilAsked(
 ): Promise<number> {
   const startedAtMs = performance.now();
   const notices = supervisor.onChange(crashNotices(output));
-  const asked = new AbortController();
+  const stopping = new AbortController();
   let failure: unknown;
   try {
     const [{ waitForLeader }] = await Promise.all([import('./leader.ts'), supervisor.start()]);
-    const isAsked = shutdown.asked.then(() => {
-      asked.abort();
+    const isRequested = shutdown.requested.then(() => {
+      stopping.abort();
       return null;
     });
-    const overview = await Promise.race([isAsked, waitForLeader(supervisor, asked.signal)]);
+    const overview = await Promise.race([isRequested, waitForLeader(supervisor, stopping.signal)]);
     if (overview !== null) {
       const tookMs = performance.now() - startedAtMs;
       const certificates = localCertificates(supervisor);
@@ -86,7 +84,7 @@ async function superviseUntilAsked(
           ? `${JSON.stringify({ ...summary(supervisor.snapshot().nodes), certificates })}\n`
           : readyText(supervisor, overview, tookMs, options.throwAway === true),
       );
-      await Promise.race([shutdown.asked, supervisor.waitFor(failIfAllCrashed)]);
+      await Promise.race([shutdown.requested, supervisor.waitFor(failIfAllCrashed)]);
     }
   } catch (error) {
     failure = error;
@@ -103,7 +101,7 @@ async function superviseUntilAsked(
     return EXIT_FAILURE;
   }
   if (!shutdown.isForced) return EXIT_OK;
-  output.err('raftdeck: the nodes were killed before they had stopped\n');
+  output.err('raftdeck: the nodes were killed before they could shut down\n');
   return EXIT_FAILURE;
 }
 
@@ -111,19 +109,19 @@ function failIfAllCrashed({ nodes }: ClusterProcesses): boolean {
   const last = nodes[0]?.lastExit;
   if (!nodes.every((node) => node.state === 'crashed')) return false;
   const why = last ? `; ${nodes[0]?.name} ${describeExit(last)}` : '';
-  throw new CodedError('AllNodesCrashed', `all nodes have crashed and stay down${why}`);
+  throw new CodedError('AllNodesCrashed', `all nodes have crashed and will not be restarted${why}`);
 }
 
-/** Says once per crash what becomes of the node. */
+/** Returns a listener that reports each crash once, and whether the node will be restarted. */
 function crashNotices(output: Output): (processes: ClusterProcesses) => void {
-  const told = new Map<string, number>();
+  const reported = new Map<string, number>();
   return ({ nodes }) => {
     for (const node of nodes) {
       const exit = node.lastExit;
-      if (exit?.cause !== 'crash' || told.get(node.name) === exit.atMs) continue;
+      if (exit?.cause !== 'crash' || reported.get(node.name) === exit.atMs) continue;
       if (node.state !== 'backoff' && node.state !== 'crashed') continue;
-      told.set(node.name, exit.atMs);
-      const next = node.state === 'backoff' ? 'starting it again' : 'it stays down';
+      reported.set(node.name, exit.atMs);
+      const next = node.state === 'backoff' ? 'restarting it' : 'it will not be restarted';
       const why = describeExit(exit).replaceAll('\n', ' ');
       output.err(`raftdeck: node ${node.name} ${why}; ${next}\n`);
     }

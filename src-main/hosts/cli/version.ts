@@ -1,9 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { assert } from '../../base/assert.ts';
 
-/**
- * From package.json at the root of the package, whether this runs from dist or from the sources.
- */
+/** Reads the version from package.json, whether this runs from dist or from the sources. */
 export function packageVersion(): string {
   for (const path of ['../../../package.json', '../../../../package.json']) {
     const file = new URL(path, import.meta.url);

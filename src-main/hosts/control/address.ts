@@ -1,6 +1,6 @@
 /**
- * <data folder>/control.json: where the app that holds the folder listens for the command line.
- * Readable by its owner alone, for who has the token has the app. For example
+ * <data folder>/control.json records where the app that holds the folder listens for the command line. Only its owner may
+ * read it, because the token gives full control of the app. For example:
  *
  *     {"version":1,"pid":4711,"path":"/home/…/raftdeck/control.sock","token":"q3…"}
  */
@@ -13,7 +13,7 @@ import { systemErrorCode, writeFileAtomic } from '../../supervisor/atomic-file.t
 
 const FILE = 'control.json';
 const SOCKET = 'control.sock';
-/** sockaddr_un holds 108 bytes on Linux and 104 on macOS, with a zero at the end. */
+/** sockaddr_un holds 108 bytes on Linux and 104 on macOS, including the terminating zero. */
 const MAX_SOCKET_PATH_BYTES = 100;
 const TOKEN_BYTES = 32;
 
@@ -27,15 +27,15 @@ const addressSchema = z.object({
 export type ControlAddress = z.infer<typeof addressSchema>;
 
 const appAddressSchema = z.object({ url: z.string(), urlToOpen: z.string() });
-/** Of the app in a browser, with a token; one for people, and one that works once. */
+/** The browser addresses of the app: one with the permanent token, and one with a single-use token. */
 export type AppAddress = z.infer<typeof appAddressSchema>;
 
-/** null where the app has none. */
+/** Returns null if the app has no browser address. */
 export function parseAppAddress(text: string): AppAddress | null {
   return text === '' ? null : appAddressSchema.parse(JSON.parse(text));
 }
 
-/** A place to listen at, not yet written down. The caller holds the data folder's lock. */
+/** Returns a new control address without writing it. The caller must hold the data folder's lock. */
 export async function newAddress(
   dataDir: string,
   platform: NodeJS.Platform = process.platform,
@@ -48,14 +48,14 @@ export function writeAddress(dataDir: string, address: ControlAddress): Promise<
   return writeFileAtomic(join(dataDir, FILE), `${JSON.stringify(address)}\n`);
 }
 
-/** null where no app has said so. What it names may be gone. */
+/** Returns null if no app has written an address. The app that wrote it may have exited. */
 export async function readAddress(dataDir: string): Promise<ControlAddress | null> {
   try {
     const text = await readFile(join(dataDir, FILE), 'utf8');
     const parsed = addressSchema.safeParse(JSON.parse(text));
     return parsed.success ? parsed.data : null;
   } catch (error) {
-    // A folder that is a file is told by whoever opens it.
+    // If the data folder is a file, the code that opens the folder reports that.
     const isMissing = ['ENOENT', 'ENOTDIR'].includes(systemErrorCode(error) ?? '');
     if (error instanceof SyntaxError || isMissing) return null;
     throw error;
@@ -76,7 +76,7 @@ async function socketPath(dataDir: string, platform: NodeJS.Platform): Promise<s
   }
   const path = join(dataDir, SOCKET);
   if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES) {
-    // Whoever left it is gone: the lock is ours.
+    // A leftover socket is stale, because this process holds the lock.
     await rm(path, { force: true });
     return path;
   }

@@ -1,4 +1,4 @@
-/** The contract as a program without a page speaks it: to an app of its own, or to one that runs. */
+/** A contract client for the command line, connected to an app in this process or to a running one. */
 import { request } from 'node:http';
 import { connect as connectSocket } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -24,7 +24,7 @@ interface Waiting {
 }
 
 export class ContractClient {
-  /** Sent with every call and stream: the name of the guarded cluster that it may harm. */
+  /** The name of a guarded cluster, sent with every call and stream to confirm destructive ones. */
   confirm: string | undefined;
   readonly #send: (frame: ClientFrame) => void;
   readonly #close: () => void;
@@ -38,7 +38,7 @@ export class ContractClient {
   }
 
   call<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
-    return this.#ask(
+    return this.#request(
       (id) => ({ t: 'call', id, name, input, confirm: this.confirm }),
       (frame, resolve, reject) => {
         if (frame.t === 'result') resolve(frame.output as CallOutput<N>);
@@ -48,8 +48,8 @@ export class ContractClient {
   }
 
   /**
-   * Hands each item to `take` until the stream ends, or `take` answers true. Items wait while
-   * `take` is busy. Resolves with whether `take` ended it.
+   * Passes each item to `take` until the stream ends or `take` returns true. Items are queued while `take` is busy.
+   * Resolves with whether `take` stopped the stream.
    */
   async follow<N extends StreamName>(
     name: N,
@@ -58,7 +58,7 @@ export class ContractClient {
   ): Promise<boolean> {
     let taking: Promise<boolean> = Promise.resolve(false);
     let streamId = 0;
-    return this.#ask<boolean>(
+    return this.#request<boolean>(
       (id) => {
         streamId = id;
         return { t: 'open', id, name, input, credits: STREAM_CREDITS, confirm: this.confirm };
@@ -92,7 +92,7 @@ export class ContractClient {
     this.#waiting.get(frame.id)?.onFrame(frame);
   }
 
-  /** The other side is gone, or this one wants no more. */
+  /** Closes the connection and rejects all pending calls. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -100,7 +100,7 @@ export class ContractClient {
     for (const waiting of [...this.#waiting.values()]) waiting.onClose();
   }
 
-  #ask<T>(
+  #request<T>(
     frameOf: (id: number) => ClientFrame,
     onFrame: (
       frame: ServerFrame,
@@ -111,7 +111,9 @@ export class ContractClient {
     const id = this.#nextId++;
     return new Promise<T>((resolve, reject) => {
       const onClose = () =>
-        reject(new CodedError<ContractErrorCode>('Unavailable', 'the app ended meanwhile'));
+        reject(
+          new CodedError<ContractErrorCode>('Unavailable', 'the app exited during the request'),
+        );
       if (this.#isClosed) return onClose();
       this.#waiting.set(id, { onFrame: (frame) => onFrame(frame, resolve, reject), onClose });
       this.#send(frameOf(id));
@@ -119,7 +121,7 @@ export class ContractClient {
   }
 }
 
-/** Within this process. */
+/** Connects to an app in this process. */
 export function clientOf(app: App): ContractClient {
   const session = app.openSession((frame) => client.receive(frame));
   const client = new ContractClient(
@@ -129,13 +131,15 @@ export function clientOf(app: App): ContractClient {
   return client;
 }
 
-/** To the app that holds this data folder; null where none answers. */
+/** Connects to the app that holds this data folder. Returns null if none responds. */
 export async function connectToApp(dataDir: string): Promise<ContractClient | null> {
   const address = await readAddress(dataDir);
   return address === null ? null : connect(address);
 }
 
-/** Where a browser finds the app that holds this data folder; null where there is none, or one with a window. */
+/**
+ * Returns the browser address of the app that holds this data folder, or null if there is no app or it uses Electron.
+ */
 export async function runningAddress(dataDir: string): Promise<AppAddress | null> {
   const address = await readAddress(dataDir);
   if (address === null) return null;
@@ -160,7 +164,7 @@ function connect({ path, token }: ControlAddress): Promise<ContractClient | null
     perMessageDeflate: false,
   });
   return new Promise((resolve) => {
-    // Nobody listens there any more, or somebody else does.
+    // The address is stale: nothing listens there, or another process does.
     socket.once('error', () => resolve(null));
     socket.once('open', () => {
       const client = new ContractClient(

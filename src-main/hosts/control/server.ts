@@ -1,6 +1,6 @@
 /**
- * The app's door for the command line: the contract over a WebSocket on a local socket, whose place
- * and token stand in the data folder.
+ * Serves the contract to the command line, over a WebSocket on a local socket. The socket's path and token are stored
+ * in the data folder.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
@@ -21,7 +21,7 @@ import {
 } from './address.ts';
 
 const MAX_CLIENTS = 16;
-const LOOK_AGAIN_MS = 20;
+const POLL_MS = 20;
 
 export class ControlServer {
   readonly #app: App;
@@ -55,8 +55,8 @@ export class ControlServer {
   }
 
   /**
-   * null where it cannot listen: the app works without it, and the command line says that it
-   * cannot reach it. `page` tells where a browser finds the app.
+   * Returns null if it cannot listen. The app then still works, and commands report that it does not respond. `page`
+   * returns the app's browser address.
    */
   static async open(
     app: App,
@@ -77,11 +77,11 @@ export class ControlServer {
     }
   }
 
-  /** Before the data folder is given back. Whoever is here is cut off, or waited for. */
+  /** Disconnects the clients, or waits for them. Call it before the data folder is unlocked. */
   async close({ waits = false } = {}): Promise<void> {
     await removeAddress(this.#dataDir, this.#address);
     const { clients } = this.#sockets;
-    while (waits && clients.size > 0) await sleep(LOOK_AGAIN_MS);
+    while (waits && clients.size > 0) await sleep(POLL_MS);
     for (const client of clients) client.terminate();
     this.#http.closeAllConnections();
     await new Promise<void>((resolve) => this.#http.close(() => resolve()));

@@ -1,2 +1,2 @@
-/** As the packages have it: Windows shows notifications and groups windows by it. */
+/** Must match the installers. Windows uses it for notifications and to group windows. */
 export const APP_ID = 'dev.raftdeck.app';

@@ -1,6 +1,6 @@
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 
-/** Clusters to which nothing can be written: an alarm is in force, or the quorum or the database is away. */
+/** Counts the clusters that cannot accept writes: they have an alarm, no quorum or no database. */
 export function alarmedClusters(
   clusters: readonly Pick<ClusterSummary, 'alarms' | 'health'>[],
 ): number {
@@ -9,10 +9,10 @@ export function alarmedClusters(
   ).length;
 }
 
-/** --danger-fill, as Windows has its bitmaps: blue, green, red, and how opaque. */
+/** The --danger-fill colour in the BGRA order of Windows bitmaps. */
 const RED = [0x2a, 0x30, 0xb3, 0xff];
 
-/** A dot for the corner of the icon in Windows' taskbar, which shows no numbers. */
+/** Draws a dot for the taskbar icon on Windows, which cannot show a number. */
 export function alarmDot(pixels: number): Buffer {
   const bitmap = Buffer.alloc(pixels * pixels * RED.length);
   const middle = (pixels - 1) / 2;

@@ -16,7 +16,7 @@ function menuOf(target: Partial<ContextTarget>, options: Partial<ContextMenuOpti
   const done: string[] = [];
   const note = (word: string) => (text?: string) => void done.push(`${word} ${text ?? ''}`.trim());
   const items = contextMenu({
-    ...{ words: nativeMessages('en', ''), isMac: false, target: { ...nothing, ...target } },
+    ...{ messages: nativeMessages('en', ''), isMac: false, target: { ...nothing, ...target } },
     ...{ openLink: note('open'), copyText: note('copy'), replace: note('replace') },
     ...{ learn: note('learn'), lookUp: note('look up') },
     ...options,
@@ -41,7 +41,7 @@ describe('a right click', () => {
   it('edits a field, with what is possible in it now', () => {
     const editFlags = { ...all, canCut: false, canCopy: false };
     const items = contextMenu({
-      ...{ words: nativeMessages('zh', ''), isMac: false },
+      ...{ messages: nativeMessages('zh', ''), isMac: false },
       target: { ...nothing, isEditable: true, editFlags },
       ...{ openLink() {}, copyText() {}, replace() {}, learn() {}, lookUp() {} },
     });

@@ -1,9 +1,9 @@
-/** What a right click in the page offers, where the page has no menu of its own. */
+/** Builds the native context menu, which appears wherever the renderer has no menu of its own. */
 import { externalUrl } from '../security/window-policy.ts';
 import { type MenuItem, type Role, SEPARATOR } from './menus.ts';
 import type { NativeMessages } from './messages.ts';
 
-/** The part of Electron's ContextMenuParams that matters. */
+/** The fields of Electron's ContextMenuParams that are used. */
 export interface ContextTarget {
   linkURL: string;
   selectionText: string;
@@ -17,19 +17,19 @@ export interface ContextTarget {
 }
 
 export interface ContextMenuOptions {
-  words: NativeMessages;
+  messages: NativeMessages;
   isMac: boolean;
   target: ContextTarget;
   openLink(url: string): void;
   copyText(text: string): void;
-  /** In the place of the misspelled word. */
+  /** Replaces the misspelled word. */
   replace(word: string): void;
   learn(word: string): void;
-  /** macOS: the system's dictionary, for what is selected. */
+  /** Looks the selection up in the macOS dictionary. */
   lookUp(): void;
 }
 
-/** Nothing to offer: an empty list. */
+/** Returns an empty list if there is nothing to offer. */
 export function contextMenu(options: ContextMenuOptions): MenuItem[] {
   const groups = [spelling(options), lookingUp(options), link(options), editing(options)];
   return groups
@@ -37,48 +37,48 @@ export function contextMenu(options: ContextMenuOptions): MenuItem[] {
     .flatMap((group, index) => (index === 0 ? group : [SEPARATOR, ...group]));
 }
 
-function spelling({ words, target, replace, learn }: ContextMenuOptions): MenuItem[] {
+function spelling({ messages, target, replace, learn }: ContextMenuOptions): MenuItem[] {
   const { misspelledWord, dictionarySuggestions } = target;
   if (misspelledWord === '') return [];
-  const none = { label: words.noSuggestions, enabled: false };
+  const none = { label: messages.noSuggestions, enabled: false };
   const suggestions = dictionarySuggestions.map((word) => ({
     label: word,
     click: () => replace(word),
   }));
   return [
     ...(suggestions.length === 0 ? [none] : suggestions),
-    { label: words.learnWord, click: () => learn(misspelledWord) },
+    { label: messages.learnWord, click: () => learn(misspelledWord) },
   ];
 }
 
-function lookingUp({ words, isMac, target, lookUp }: ContextMenuOptions): MenuItem[] {
+function lookingUp({ messages, isMac, target, lookUp }: ContextMenuOptions): MenuItem[] {
   return isMac && target.selectionText.trim() !== ''
-    ? [{ label: words.lookUp, click: () => lookUp() }]
+    ? [{ label: messages.lookUp, click: () => lookUp() }]
     : [];
 }
 
-/** Links within the app lead nowhere from elsewhere. */
-function link({ words, target, openLink, copyText }: ContextMenuOptions): MenuItem[] {
+/** Offers external links only, because links within the app do not work elsewhere. */
+function link({ messages, target, openLink, copyText }: ContextMenuOptions): MenuItem[] {
   const url = externalUrl(target.linkURL);
   if (url === null) return [];
   return [
-    { label: words.openLink, click: () => openLink(url) },
-    { label: words.copyLink, click: () => copyText(url) },
+    { label: messages.openLink, click: () => openLink(url) },
+    { label: messages.copyLink, click: () => copyText(url) },
   ];
 }
 
-function editing({ words, target }: ContextMenuOptions): MenuItem[] {
+function editing({ messages, target }: ContextMenuOptions): MenuItem[] {
   const { editFlags: can, isEditable } = target;
   const item = (role: Role, label: string, enabled: boolean) => ({ role, label, enabled });
-  const copy = item('copy', words.copy, can.canCopy);
+  const copy = item('copy', messages.copy, can.canCopy);
   if (!isEditable) return target.selectionText === '' ? [] : [copy];
   return [
-    item('undo', words.undo, can.canUndo),
-    item('redo', words.redo, can.canRedo),
+    item('undo', messages.undo, can.canUndo),
+    item('redo', messages.redo, can.canRedo),
     SEPARATOR,
-    item('cut', words.cut, can.canCut),
+    item('cut', messages.cut, can.canCut),
     copy,
-    item('paste', words.paste, can.canPaste),
-    item('selectAll', words.selectAll, can.canSelectAll),
+    item('paste', messages.paste, can.canPaste),
+    item('selectAll', messages.selectAll, can.canSelectAll),
   ];
 }

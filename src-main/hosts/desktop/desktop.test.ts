@@ -45,7 +45,7 @@ describe('the native menu', () => {
   it.each([true, false])('offers what the page offers, by the same keys (mac: %s)', (isMac) => {
     const sent: AppCommand[] = [];
     const menu = appMenu({
-      ...{ words: en, isMac, isPackaged: true, openDocs: () => {} },
+      ...{ messages: en, isMac, isPackaged: true, openDocs: () => {} },
       command: (command) => sent.push(command),
     });
     const items = flat(menu);
@@ -64,7 +64,7 @@ describe('the native menu', () => {
 
   it('speaks the language of the app', () => {
     const options = { isMac: false, isPackaged: false, command: () => {}, openDocs: () => {} };
-    const labels = flat(appMenu({ ...options, words: zh })).map((item) => item.label ?? '');
+    const labels = flat(appMenu({ ...options, messages: zh })).map((item) => item.label ?? '');
     expect(labels).toContain('命令面板…');
     for (const label of labels) expect(label).toMatch(/^$|[\u4e00-\u9fff]/);
     expect(nativeMessages('system', 'zh-CN')).toBe(zh);
@@ -72,13 +72,20 @@ describe('the native menu', () => {
     expect(Object.keys(zh).sort()).toEqual(Object.keys(en).sort());
   });
 
-  it('shows the local clusters in the tray, to be started and stopped', () => {
+  it('lists local clusters in the tray with Start and Stop', () => {
     const kind = 'local' as const;
-    const cluster = { id: 'dev', name: 'dev', kind, health: 'healthy' as const, readOnly: false };
+    const cluster = {
+      id: 'dev',
+      name: 'dev',
+      kind,
+      engine: null,
+      health: 'healthy' as const,
+      readOnly: false,
+    };
     const done: string[] = [];
     const note = (word: string) => (id?: string) => void done.push(`${word} ${id ?? ''}`.trim());
     const menu = trayMenu({
-      words: en,
+      messages: en,
       clusters: [
         cluster,
         { ...cluster, id: 'old', name: 'old', health: 'stopped' },

@@ -1,8 +1,10 @@
-/** The native menus as plain data, which Electron takes as they are. */
+/** The native menus as plain data, in the format of Electron's menu templates. */
+
 import type { AppCommand } from '../../contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../contract/app/shared.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
-import { healthWord, type NativeMessages } from './messages.ts';
+import { healthLabel, type NativeMessages } from './messages.ts';
 
 export type Role =
   | 'close'
@@ -34,7 +36,7 @@ export interface MenuItem {
   role?: Role;
   type?: 'separator';
   accelerator?: string;
-  /** false: the page listens for it, and would hear it twice. */
+  /** False if the renderer handles the shortcut, which would otherwise fire twice. */
   registerAccelerator?: boolean;
   enabled?: boolean;
   submenu?: MenuItem[];
@@ -42,7 +44,7 @@ export interface MenuItem {
 }
 
 export interface MenuOptions {
-  words: NativeMessages;
+  messages: NativeMessages;
   isMac: boolean;
   isPackaged: boolean;
   command(command: AppCommand): void;
@@ -52,63 +54,63 @@ export interface MenuOptions {
 export const SEPARATOR: MenuItem = { type: 'separator' };
 
 export function appMenu(options: MenuOptions): MenuItem[] {
-  const { words, isMac, isPackaged } = options;
+  const { messages, isMac, isPackaged } = options;
   const role = (name: Role, label: string): MenuItem => ({ role: name, label });
   const command = (name: SimpleCommand, label: string): MenuItem => ({
     label,
     ...shortcutOf(name),
     click: () => options.command({ name }),
   });
-  const settings = command('settings', words.settings);
-  const about = command('about', words.about);
-  const quit = role('quit', words.quit);
+  const settings = command('settings', messages.settings);
+  const about = command('about', messages.about);
+  const quit = role('quit', messages.quit);
   const own: MenuItem = {
     label: 'Raftdeck',
     submenu: [
-      ...[about, SEPARATOR, settings, SEPARATOR, role('services', words.services), SEPARATOR],
-      ...[role('hide', words.hide), role('hideOthers', words.hideOthers)],
-      ...[role('unhide', words.unhide), SEPARATOR, quit],
+      ...[about, SEPARATOR, settings, SEPARATOR, role('services', messages.services), SEPARATOR],
+      ...[role('hide', messages.hide), role('hideOthers', messages.hideOthers)],
+      ...[role('unhide', messages.unhide), SEPARATOR, quit],
     ],
   };
-  const file = [command('addCluster', words.addCluster), role('close', words.close)];
+  const file = [command('addCluster', messages.addCluster), role('close', messages.close)];
   return [
     ...(isMac ? [own] : []),
     {
-      label: words.file,
+      label: messages.file,
       submenu: isMac ? file : [...file, SEPARATOR, settings, SEPARATOR, quit],
     },
     {
-      label: words.edit,
+      label: messages.edit,
       submenu: [
-        ...[role('undo', words.undo), role('redo', words.redo), SEPARATOR],
-        ...[role('cut', words.cut), role('copy', words.copy), role('paste', words.paste)],
-        ...[role('selectAll', words.selectAll), SEPARATOR, command('find', words.find)],
+        ...[role('undo', messages.undo), role('redo', messages.redo), SEPARATOR],
+        ...[role('cut', messages.cut), role('copy', messages.copy), role('paste', messages.paste)],
+        ...[role('selectAll', messages.selectAll), SEPARATOR, command('find', messages.find)],
       ],
     },
     {
-      label: words.view,
+      label: messages.view,
       submenu: [
-        ...[command('palette', words.palette), SEPARATOR, role('reload', words.reload)],
-        ...(isPackaged ? [] : [role('toggleDevTools', words.tools)]),
-        ...[SEPARATOR, role('resetZoom', words.zoomReset), role('zoomIn', words.zoomIn)],
-        ...[role('zoomOut', words.zoomOut), SEPARATOR],
-        role('togglefullscreen', words.fullscreen),
+        ...[command('palette', messages.palette), SEPARATOR, role('reload', messages.reload)],
+        ...(isPackaged ? [] : [role('toggleDevTools', messages.tools)]),
+        ...[SEPARATOR, role('resetZoom', messages.zoomReset), role('zoomIn', messages.zoomIn)],
+        ...[role('zoomOut', messages.zoomOut), SEPARATOR],
+        role('togglefullscreen', messages.fullscreen),
       ],
     },
     {
-      // By these roles macOS lists the windows, and searches the menus.
-      ...role('window', words.window),
+      // macOS uses these roles to list the windows and to add its menu search.
+      ...role('window', messages.window),
       submenu: [
-        role('minimize', words.minimize),
-        ...(isMac ? [role('zoom', words.zoom), SEPARATOR, role('front', words.toFront)] : []),
+        role('minimize', messages.minimize),
+        ...(isMac ? [role('zoom', messages.zoom), SEPARATOR, role('front', messages.toFront)] : []),
       ],
     },
     {
-      ...role('help', words.help),
+      ...role('help', messages.help),
       submenu: [
-        command('shortcuts', words.shortcuts),
-        { label: words.etcdDocs, click: () => options.openDocs() },
-        ...[SEPARATOR, command('diagnostics', words.diagnostics)],
+        command('shortcuts', messages.shortcuts),
+        { label: messages.etcdDocs, click: () => options.openDocs() },
+        ...[SEPARATOR, command('diagnostics', messages.diagnostics)],
         ...(isMac ? [] : [about]),
       ],
     },
@@ -116,10 +118,10 @@ export function appMenu(options: MenuOptions): MenuItem[] {
 }
 
 export interface TrayOptions {
-  words: NativeMessages;
+  messages: NativeMessages;
   clusters: readonly Pick<
     ClusterSummary,
-    'id' | 'name' | 'kind' | 'health' | 'isLeaderUnknown' | 'readOnly'
+    'id' | 'name' | 'kind' | 'engine' | 'health' | 'isLeaderUnknown' | 'readOnly'
   >[];
   show(): void;
   showCluster(id: string): void;
@@ -129,25 +131,25 @@ export interface TrayOptions {
 }
 
 export function trayMenu(options: TrayOptions): MenuItem[] {
-  const { words } = options;
-  const locals = options.clusters.filter((cluster) => cluster.kind === 'local');
+  const { messages } = options;
+  const locals = options.clusters.filter((cluster) => can(cluster, 'processes'));
   return [
-    { label: words.show, click: () => options.show() },
+    { label: messages.show, click: () => options.show() },
     SEPARATOR,
-    ...(locals.length === 0 ? [{ label: words.allDown, enabled: false }] : []),
+    ...(locals.length === 0 ? [{ label: messages.allDown, enabled: false }] : []),
     ...locals.map(
       ({ id, name, health, isLeaderUnknown, readOnly }): MenuItem => ({
-        label: `${name}: ${healthWord(words, health, isLeaderUnknown)}`,
+        label: `${name}: ${healthLabel(messages, health, isLeaderUnknown)}`,
         submenu: [
-          { label: words.showCluster, click: () => options.showCluster(id) },
+          { label: messages.showCluster, click: () => options.showCluster(id) },
           health === 'stopped'
-            ? { label: words.start, click: () => options.start(id) }
-            : { label: words.stop, enabled: !readOnly, click: () => options.stop(id) },
+            ? { label: messages.start, click: () => options.start(id) }
+            : { label: messages.stop, enabled: !readOnly, click: () => options.stop(id) },
         ],
       }),
     ),
     SEPARATOR,
-    { label: words.quit, click: () => options.quit() },
+    { label: messages.quit, click: () => options.quit() },
   ];
 }
 
@@ -159,7 +161,7 @@ function shortcutOf(name: SimpleCommand): Pick<MenuItem, 'accelerator' | 'regist
   return { accelerator: toAccelerator(keys), registerAccelerator: false };
 }
 
-/** "mod+k" as Electron writes it: "CmdOrCtrl+K". */
+/** Converts "mod+k" to Electron's "CmdOrCtrl+K". */
 export function toAccelerator(keys: string): string {
   return keys
     .split('+')

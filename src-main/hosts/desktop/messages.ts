@@ -1,11 +1,11 @@
 import type { Settings } from '../../contract/app/app.ts';
 import type { ClusterHealth } from '../../contract/clusters/summary.ts';
 
-/** The words of native menus: the page has its own, which do not come to main. */
+/** The messages of native menus and dialogs. The renderer's catalogues are not available in the main process. */
 const en = {
   about: 'About Raftdeck',
   addCluster: 'Add cluster…',
-  alarms: 'A cluster has an alarm, or takes no writes',
+  alarms: 'A cluster has an alarm or cannot accept writes',
   allDown: 'No local clusters',
   cannotStart: 'Raftdeck cannot start',
   close: 'Close window',
@@ -53,16 +53,16 @@ const en = {
   zoomIn: 'Zoom in',
   zoomOut: 'Zoom out',
   zoomReset: 'Actual size',
-  pageEnded: 'The window’s page ended again and again.',
+  pageEnded: 'The window has crashed repeatedly.',
   pageEndedDetail:
-    'The clusters go on. Reload it, or quit and look into app.log in the data folder.',
+    'Your clusters are still running. Reload the window, or quit and check app.log in the data folder.',
   health_healthy: 'healthy',
   health_degraded: 'degraded',
   notResponding: 'not responding',
   health_noQuorum: 'no quorum',
   health_noDatabase: 'no database',
   health_stopped: 'stopped',
-  health_unreachable: 'not reachable',
+  health_unreachable: 'unreachable',
   health_starting: 'starting',
 };
 
@@ -119,29 +119,29 @@ const zh: NativeMessages = {
   zoomIn: '放大',
   zoomOut: '缩小',
   zoomReset: '实际大小',
-  pageEnded: '窗口的页面反复结束。',
+  pageEnded: '窗口反复崩溃。',
   pageEndedDetail: '集群仍在运行。请重新加载，或退出后查看数据文件夹中的 app.log。',
   health_healthy: '正常',
   health_degraded: '降级',
   notResponding: '无响应',
-  health_noQuorum: '无法定人数',
+  health_noQuorum: '未达到法定人数',
   health_noDatabase: '数据库无响应',
   health_stopped: '已停止',
   health_unreachable: '无法连接',
   health_starting: '正在启动',
 };
 
-/** `locale` is the system's, as "zh-CN". */
+/** `locale` is the system locale, such as "zh-CN". */
 export function nativeMessages(language: Settings['language'], locale: string): NativeMessages {
   const wanted = language === 'system' ? locale : language;
   return /^zh\b/i.test(wanted) ? zh : en;
 }
 
-export function healthWord(
-  words: NativeMessages,
+export function healthLabel(
+  messages: NativeMessages,
   health: ClusterHealth,
   isLeaderUnknown = false,
 ): string {
-  if (isLeaderUnknown) return words.notResponding;
-  return words[`health_${health}`];
+  if (isLeaderUnknown) return messages.notResponding;
+  return messages[`health_${health}`];
 }

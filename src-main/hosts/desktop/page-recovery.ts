@@ -1,12 +1,12 @@
-/** So many times within the window of time a page that ended is loaded again without a question. */
+/** A crashed renderer is reloaded without asking at most this many times within WINDOW_MS. */
 const MAX_RELOADS = 3;
 const WINDOW_MS = 60_000;
 
-/** Whether a page whose process ended is loaded again: once more helps, for ever does not. */
+/** Decides whether to reload a crashed renderer, so that a crash loop ends in a prompt. */
 export class PageRecovery {
   #reloadsAtMs: number[] = [];
 
-  /** `reason` is Electron's. A page that ended in order was closed. */
+  /** `reason` comes from Electron. A clean exit means that the window was closed. */
   next(reason: string, nowMs: number): 'reload' | 'ask' | 'nothing' {
     if (reason === 'clean-exit') return 'nothing';
     this.#reloadsAtMs = this.#reloadsAtMs.filter((atMs) => nowMs - atMs < WINDOW_MS);

@@ -8,7 +8,7 @@ import { alarmDot, alarmedClusters } from './badge.ts';
 import { nativeMessages } from './messages.ts';
 import { clusterIn, dockMenu, jumpList, RecentClusters } from './recent-clusters.ts';
 
-const words = nativeMessages('en', '');
+const messages = nativeMessages('en', '');
 const clusters = ['a', 'b', 'c'].map((id) => ({
   id,
   name: `cluster ${id}`,
@@ -40,14 +40,14 @@ it('offers them in the dock', () => {
   const done: string[] = [];
   const showCluster = (id: string) => void done.push(id);
   const addCluster = () => void done.push('add');
-  const menu = dockMenu({ words, recents: clusters, showCluster, addCluster });
+  const menu = dockMenu({ messages, recents: clusters, showCluster, addCluster });
   for (const item of menu) item.click?.();
   expect(done).toEqual(['a', 'b', 'c', 'add']);
 });
 
 it('offers them in the jump list, without those that the user took out', () => {
   const program = 'C:\\Program Files\\Raftdeck\\Raftdeck.exe';
-  const options = { words, recents: clusters, program, args: ['C:\\my app'], removed: [] };
+  const options = { messages, recents: clusters, program, args: ['C:\\my app'], removed: [] };
   const [category] = jumpList(options);
   const items = category?.items ?? [];
   expect(category).toMatchObject({ type: 'custom', name: 'Recent clusters' });
@@ -74,7 +74,7 @@ it('counts clusters that cannot be written to', () => {
 
 it('marks a connection that does not verify TLS in the dock and in the jump list', () => {
   const recents = [{ id: 'a', name: 'far', skipsTlsVerification: true }];
-  const [item] = dockMenu({ words, recents, showCluster: () => {}, addCluster: () => {} });
-  const [category] = jumpList({ words, recents, program: 'app', args: [], removed: [] });
+  const [item] = dockMenu({ messages, recents, showCluster: () => {}, addCluster: () => {} });
+  const [category] = jumpList({ messages, recents, program: 'app', args: [], removed: [] });
   expect([item?.label, category?.items[0]?.title]).toEqual(Array(2).fill('far (TLS not verified)'));
 });

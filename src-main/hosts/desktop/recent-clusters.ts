@@ -1,4 +1,4 @@
-/** The clusters that were shown last: in the menu of the dock, and in Windows' jump list. */
+/** Tracks recently viewed clusters for the dock menu and the Windows jump list. */
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
@@ -17,8 +17,8 @@ const schema = z.object({ clusterIds: z.array(z.string()) });
 
 type Named = Pick<ClusterSummary, 'id' | 'name' | 'skipsTlsVerification'>;
 
-function labelOf({ name, skipsTlsVerification }: Named, words: NativeMessages): string {
-  return skipsTlsVerification ? words.unverifiedName.replace('{name}', () => name) : name;
+function labelOf({ name, skipsTlsVerification }: Named, messages: NativeMessages): string {
+  return skipsTlsVerification ? messages.unverifiedName.replace('{name}', () => name) : name;
 }
 
 export class RecentClusters {
@@ -40,53 +40,53 @@ export class RecentClusters {
     this.#changes.on(listener);
   }
 
-  /** The page went there. */
+  /** Records a navigation to this URL. */
   note(url: string): void {
     const id = new RegExp(`#/c/(${ID})(?:[/?]|$)`).exec(url)?.[1];
     if (id === undefined || id === this.#ids[0]) return;
     this.#ids = [id, ...this.#ids.filter((other) => other !== id)].slice(0, MAX_RECENTS);
-    // Only a convenience is lost with it.
+    // A failed write only loses the order of the list.
     this.#file.write({ clusterIds: [...this.#ids] }).catch(() => {});
     this.#changes.emit();
   }
 
-  /** Those that there still are, the newest first. */
+  /** Returns the recent clusters that still exist, newest first. */
   of<T extends Named>(clusters: readonly T[]): T[] {
     return this.#ids.flatMap((id) => clusters.find((cluster) => cluster.id === id) ?? []);
   }
 }
 
 export interface DockOptions {
-  words: NativeMessages;
+  messages: NativeMessages;
   recents: readonly Named[];
   showCluster(id: string): void;
   addCluster(): void;
 }
 
-/** macOS adds the window and "Quit" by itself. */
-export function dockMenu({ words, recents, showCluster, addCluster }: DockOptions): MenuItem[] {
+/** macOS adds the window list and "Quit" automatically. */
+export function dockMenu({ messages, recents, showCluster, addCluster }: DockOptions): MenuItem[] {
   const items = recents.map((cluster) => ({
-    label: labelOf(cluster, words),
+    label: labelOf(cluster, messages),
     click: () => showCluster(cluster.id),
   }));
-  return [...items, { label: words.addCluster, click: () => addCluster() }];
+  return [...items, { label: messages.addCluster, click: () => addCluster() }];
 }
 
 export interface JumpOptions {
-  words: NativeMessages;
+  messages: NativeMessages;
   recents: readonly Named[];
-  /** The app's own executable, and what it needs to open the app. */
+  /** The app's executable, and the arguments that open the app. */
   program: string;
   args: readonly string[];
-  /** Arguments of entries that the user took out: Windows refuses the whole list if they come back. */
+  /** The arguments of entries that the user removed. Windows rejects the entire list if it contains them. */
   removed: readonly string[];
 }
 
-/** For Windows, which starts the app anew with the arguments of what was chosen. */
-export function jumpList({ words, recents, program, args, removed }: JumpOptions) {
+/** Builds the Windows jump list. Windows starts a new process with the arguments of the chosen entry. */
+export function jumpList({ messages, recents, program, args, removed }: JumpOptions) {
   const items = recents
     .map((cluster) => {
-      const name = labelOf(cluster, words);
+      const name = labelOf(cluster, messages);
       const quoted = [...args.map((arg) => `"${arg}"`), `${FLAG}${cluster.id}`].join(' ');
       const icon = { iconPath: program, iconIndex: 0 };
       return {
@@ -99,10 +99,12 @@ export function jumpList({ words, recents, program, args, removed }: JumpOptions
       };
     })
     .filter((item) => !removed.includes(item.args));
-  return items.length === 0 ? [] : [{ type: 'custom' as const, name: words.recentClusters, items }];
+  return items.length === 0
+    ? []
+    : [{ type: 'custom' as const, name: messages.recentClusters, items }];
 }
 
-/** What an app that was started from the jump list is to show. */
+/** Returns the cluster that a start from the jump list selects. */
 export function clusterIn(argv: readonly string[], clusters: readonly Named[]): string | null {
   const wanted = argv.find((arg) => arg.startsWith(FLAG))?.slice(FLAG.length);
   return clusters.find(({ id }) => id === wanted)?.id ?? null;

@@ -1,45 +1,45 @@
 /**
- * An app that the Finder starts has the PATH of the system alone, without what the user's shell adds:
- * Homebrew's etcdctl, say. Only the shell knows it, and its start files may ask, hang or talk.
+ * An app started from the Finder has only the system's PATH, without additions such as Homebrew's etcdctl. The full
+ * PATH has to come from the user's shell, whose startup files may prompt, hang or print.
  */
 import { spawn } from 'node:child_process';
 
 const MARK = '~raftdeck-path~';
 const MAX_OUTPUT_CHARS = 1024 * 1024;
-/** Nobody waits for it: it is only from then on that programs are found. */
+/** Startup does not wait for the shell. Programs on its PATH are found once it has responded. */
 const TIMEOUT_MS = 15_000;
-/** Where Homebrew and most installers put programs, for a shell that does not answer. */
+/** The folders that Homebrew and most installers use. They are the fallback if the shell does not respond. */
 const USUAL = '/opt/homebrew/bin:/usr/local/bin';
-/** Start files that know these neither update themselves nor open a terminal within. */
+/** These variables stop common startup files from updating themselves or starting tmux. */
 const QUIET = { TERM: 'dumb', DISABLE_AUTO_UPDATE: 'true', ZSH_TMUX_AUTOSTART: 'false' };
 
-/** A shell counts its level, so without one nobody's terminal started the app. */
+/** Every shell sets SHLVL, so its absence means that the app was not started from a terminal. */
 export function lacksShellPath(platform: NodeJS.Platform, env: NodeJS.ProcessEnv): boolean {
   return platform === 'darwin' && env.SHLVL === undefined;
 }
 
-/** What the shell has, then what is there already. */
+/** Returns the shell's PATH followed by the current one. */
 export async function fullPath(env: NodeJS.ProcessEnv, timeoutMs = TIMEOUT_MS): Promise<string> {
   const found = (await askShell(env, timeoutMs)) ?? USUAL;
   const folders = `${found}:${env.PATH ?? ''}`.split(':').filter((folder) => folder !== '');
   return [...new Set(folders)].join(':');
 }
 
-/** null where it says nothing in time. */
+/** Resolves with null if the shell prints no PATH in time. */
 function askShell(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string | null> {
-  // A program tells it, since shells differ in how they write lists.
+  // printenv is used because shells differ in how they format lists.
   const script = `echo '${MARK}'; /usr/bin/printenv PATH; echo '${MARK}'`;
-  // In a session of its own no start file can ask anybody, or stop for want of a terminal.
+  // In a separate session, startup files cannot prompt the user or block on a terminal.
   const child = spawn(env.SHELL || '/bin/zsh', ['-i', '-l', '-c', script], {
     env: { ...env, ...QUIET },
     stdio: ['ignore', 'pipe', 'ignore'],
     detached: true,
   });
   return new Promise((resolve) => {
-    let said = '';
+    let output = '';
     const finish = (path: string | null) => {
       clearTimeout(timer);
-      // What the start files left running may hold it open.
+      // A background process of the startup files may hold the pipe open.
       child.stdout.destroy();
       child.unref();
       resolve(path);
@@ -49,8 +49,8 @@ function askShell(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string | n
       finish(null);
     }, timeoutMs);
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      said = (said + text).slice(-MAX_OUTPUT_CHARS);
-      const [, path, rest] = said.split(MARK);
+      output = (output + text).slice(-MAX_OUTPUT_CHARS);
+      const [, path, rest] = output.split(MARK);
       if (rest !== undefined) finish(path?.trim() || null);
     });
     child.once('error', () => finish(null));
@@ -62,6 +62,6 @@ function endGroup(pid: number | undefined): void {
   try {
     if (pid !== undefined) process.kill(-pid, 'SIGKILL');
   } catch {
-    // It has just ended by itself.
+    // The shell has already exited.
   }
 }

@@ -1,12 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
 
-/** A page that cannot be painted, without a working GPU say, must not leave the user without a window. */
+/** The window is shown after this time even if it never paints, for example without a working GPU. */
 const PAINT_MS = 5_000;
 
-/** The page's ground (--bg-0), so that the window has its colour before the page and while it grows. */
+/** The UI's background colour (--bg-0), which the window shows before the first paint and while it is resized. */
 export const GROUND = { light: '#fcfcfb', dark: '#1b1b1a' } as const;
 
-/** What is asked of Electron's window. */
+/** The methods of Electron's window that are used. */
 export interface FrontWindow {
   once(event: 'ready-to-show' | 'leave-full-screen' | 'closed', listener: () => void): unknown;
   isMinimized(): boolean;
@@ -19,7 +19,9 @@ export interface FrontWindow {
   focus(): void;
 }
 
-/** Brings the window to the front, the first time as soon as its page is painted: it is blank before. */
+/**
+ * Brings the window to the front. The first time, it waits for the first paint, because the window is blank until then.
+ */
 export class WindowFront {
   readonly #window: FrontWindow;
   #isPainted = false;
@@ -30,7 +32,7 @@ export class WindowFront {
       cancel();
       if (this.#isPainted) return;
       this.#isPainted = true;
-      // This shows it as well: the other way round it would be seen to grow.
+      // maximize() also shows the window. In the opposite order, the user would see it grow.
       if (isMaximized) window.maximize();
       this.show();
     };
@@ -46,7 +48,7 @@ export class WindowFront {
     this.#window.focus();
   }
 
-  /** A Mac would leave a black screen where a window filled it. */
+  /** Leaves full screen first, because macOS would otherwise leave a black screen. */
   hide(): void {
     const window = this.#window;
     if (window.isFullScreen()) {

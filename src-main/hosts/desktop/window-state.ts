@@ -18,11 +18,11 @@ export type WindowState = z.infer<typeof windowStateSchema>;
 
 export const MIN_SIZE = { width: 800, height: 560 };
 const DEFAULT_SIZE = { width: 1280, height: 832 };
-/** So much of the window's upper edge must be seen for somebody to take hold of it. */
+/** This much of the title bar must be visible, so that the user can drag the window. */
 const MIN_SEEN = { width: 120, height: 32 };
 
 export interface Placement {
-  /** Absent: in the middle of the main screen. */
+  /** If absent, the window is centred on the main screen. */
   x?: number;
   y?: number;
   width: number;
@@ -31,8 +31,8 @@ export interface Placement {
 }
 
 /**
- * Where the window was, if that is still on a screen and fits; a screen may have been unplugged, or
- * be smaller now. `screens` are the areas that the system leaves to windows, the main one first.
+ * Returns the saved position if it is still on a screen, shrunk to fit: a screen may have been unplugged or resized.
+ * `screens` are the work areas, with the main one first.
  */
 export function placeWindow(saved: WindowState | null, screens: readonly Area[]): Placement {
   const screen = saved === null ? undefined : screens.find((area) => isSeen(saved, area));

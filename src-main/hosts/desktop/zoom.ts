@@ -1,6 +1,6 @@
 export type ZoomStep = 'in' | 'out' | 'reset';
 
-/** Electron's levels: each is a fifth larger than the last; these are a half and two and a half. */
+/** Each of Electron's zoom levels is 20% larger than the previous one. These limits are about 50% and 250%. */
 const MIN_LEVEL = -4;
 const MAX_LEVEL = 5;
 const STEP = 0.5;
@@ -10,7 +10,7 @@ export function nextZoom(level: number, step: ZoomStep): number {
   return Math.min(MAX_LEVEL, Math.max(MIN_LEVEL, level + (step === 'in' ? STEP : -STEP)));
 }
 
-/** The part of Electron's Input that matters. */
+/** The fields of Electron's Input that are used. */
 export interface KeyInput {
   type: string;
   key: string;
@@ -28,8 +28,8 @@ const STEPS: Readonly<Record<string, ZoomStep>> = {
 };
 
 /**
- * As browsers have it: "+" with and without Shift, and on the number pad. A menu's shortcut would
- * be one of them.
+ * Accepts the same keys as browsers: "+" with or without Shift, and on the number pad. A menu accelerator could cover
+ * only one of them.
  */
 export function zoomStepOf(input: KeyInput, isMac: boolean): ZoomStep | null {
   const isMod = isMac ? input.meta && !input.control : input.control && !input.meta;

@@ -8,17 +8,17 @@ import { dockMenu, jumpList } from '../desktop/recent-clusters.ts';
 const DOT_PIXELS = 16;
 
 export interface IconState {
-  words: NativeMessages;
+  messages: NativeMessages;
   clusters: readonly ClusterSummary[];
-  /** The newest first. */
+  /** Newest first. */
   recents: readonly ClusterSummary[];
 }
 
-/** The app's icon outside of its window: its badge, and what a right click on it offers. */
+/** Updates the badge and the context menu of the dock or taskbar icon. */
 export function updateAppIcon(state: IconState, command: (command: AppCommand) => void): void {
   const alarmed = alarmedClusters(state.clusters);
   if (process.platform === 'win32') {
-    markTaskbar(alarmed > 0, state.words);
+    markTaskbar(alarmed > 0, state.messages);
     updateJumpList(state);
     return;
   }
@@ -31,22 +31,22 @@ export function updateAppIcon(state: IconState, command: (command: AppCommand) =
   app.dock?.setMenu(Menu.buildFromTemplate(template));
 }
 
-function markTaskbar(isAlarmed: boolean, words: NativeMessages): void {
+function markTaskbar(isAlarmed: boolean, messages: NativeMessages): void {
   const size = { width: DOT_PIXELS, height: DOT_PIXELS };
   const dot = isAlarmed ? nativeImage.createFromBitmap(alarmDot(DOT_PIXELS), size) : null;
   for (const window of BrowserWindow.getAllWindows()) {
-    window.setOverlayIcon(dot, isAlarmed ? words.alarms : '');
+    window.setOverlayIcon(dot, isAlarmed ? messages.alarms : '');
   }
 }
 
 let lastJumps = '';
 
-function updateJumpList({ words, recents }: IconState): void {
-  // Windows starts the app without this, and so with another data folder.
+function updateJumpList({ messages, recents }: IconState): void {
+  // A jump list entry would start the app without this variable, and so with another data folder.
   if (process.env.RAFTDECK_DATA_DIR !== undefined) return;
   const removed = app.getJumpListSettings().removedItems.flatMap(({ args }) => args ?? []);
   const args = app.isPackaged ? [] : [app.getAppPath()];
-  const jumps = jumpList({ words, recents, program: process.execPath, args, removed });
+  const jumps = jumpList({ messages, recents, program: process.execPath, args, removed });
   if (JSON.stringify(jumps) === lastJumps) return;
   lastJumps = JSON.stringify(jumps);
   app.setJumpList(jumps.length === 0 ? null : jumps);

@@ -5,16 +5,13 @@ import type { Session } from '../../services/session/dispatcher.ts';
 import { CHANNELS, type IpcSender, isTrustedSender } from '../security/window-policy.ts';
 import { toCloneable } from './cloneable.ts';
 
-/** What the bridge needs of a window. */
+/** The part of a window that the bridge uses. */
 export interface Page {
   readonly id: number;
   send(channel: string, ...values: unknown[]): void;
 }
 
-/**
- * Between the windows' IPC and their sessions: one session per loaded page. Knows nothing of
- * Electron.
- */
+/** Connects each window's IPC to a session, one per page load. It does not depend on Electron. */
 export class Bridge {
   readonly #app: Pick<App, 'openSession'>;
   readonly #logger: Logger;
@@ -25,7 +22,7 @@ export class Bridge {
     this.#logger = logger;
   }
 
-  /** A page was loaded, for the first time or anew. */
+  /** Handles a page load or reload. */
   onHello(page: Page, sender: IpcSender): void {
     if (!this.#isTrusted(sender)) return;
     this.drop(page.id);
@@ -37,12 +34,12 @@ export class Bridge {
     if (!this.#isTrusted(sender)) return;
     const session = this.#sessions.get(page.id);
     if (session === undefined || session.receive(frame)) return;
-    // A page that sends what is no frame is not ours any more.
+    // A renderer that sends a malformed frame is no longer trusted.
     this.drop(page.id);
     page.send(CHANNELS.closed);
   }
 
-  /** The page is gone, or is about to be. */
+  /** Disposes of the session of a renderer that has closed or crashed. */
   drop(pageId: number): void {
     this.#sessions.get(pageId)?.dispose();
     this.#sessions.delete(pageId);
@@ -50,7 +47,7 @@ export class Bridge {
 
   #isTrusted(sender: IpcSender): boolean {
     if (isTrustedSender(sender)) return true;
-    this.#logger.warn('message of an untrusted frame dropped', { url: sender.frameUrl });
+    this.#logger.warn('dropped a message from an untrusted frame', { url: sender.frameUrl });
     return false;
   }
 }

@@ -1,11 +1,15 @@
 import { dialog } from 'electron';
 
-/** Says once what the app waits for: a command that works in its data folder. It opens by itself after that. */
-export function busyTeller(): (message: string) => true {
-  let isTold = false;
+/**
+ * Returns a callback that reports, once, that a command is using the data folder. The app opens when the command
+ * finishes.
+ */
+export function busyNotifier(): (message: string) => true {
+  let isReported = false;
   return (detail) => {
-    if (!isTold) void dialog.showMessageBox({ type: 'info', message: 'Raftdeck waits', detail });
-    isTold = true;
+    if (!isReported)
+      void dialog.showMessageBox({ type: 'info', message: 'Raftdeck is waiting', detail });
+    isReported = true;
     return true;
   };
 }

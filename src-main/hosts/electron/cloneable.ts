@@ -1,7 +1,6 @@
 /**
- * A value whose bytes may cross by structured clone. A Buffer is a window onto a larger pool, and
- * cloning it would copy the whole pool over, other people's bytes included: each gets a buffer of
- * its own, exactly as long as it is.
+ * Prepares a value for structured cloning. A Buffer is a view of a larger pool, and cloning it would copy the entire
+ * pool, including unrelated data, so each Buffer is copied to an array of its exact size.
  */
 export function toCloneable(value: unknown): unknown {
   if (value instanceof Uint8Array) return new Uint8Array(value);

@@ -1,17 +1,17 @@
 import { app, dialog, type Session } from 'electron';
 import type { NativeMessages } from '../desktop/messages.ts';
 
-/** The page's exports: the system asks where to, and what went wrong is told, as a browser would. */
-export function followDownloads(session: Session, words: () => NativeMessages): void {
+/** Handles exports as a browser would: it shows a save dialog and reports failures. */
+export function followDownloads(session: Session, messages: () => NativeMessages): void {
   session.on('will-download', (_event, item) => {
-    // The title would be the address, and Linux would replace a file without a question.
+    // By default the title is the URL, and Linux overwrites a file without asking.
     item.setSaveDialogOptions({
-      title: words().saveAs,
+      title: messages().saveAs,
       properties: ['createDirectory', 'showOverwriteConfirmation'],
     });
     item.once('done', (_done, state) => {
       const path = item.getSavePath();
-      if (state === 'interrupted') dialog.showErrorBox(words().notSaved, path);
+      if (state === 'interrupted') dialog.showErrorBox(messages().notSaved, path);
       if (state === 'completed') app.dock?.downloadFinished(path);
     });
   });

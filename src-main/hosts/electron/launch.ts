@@ -1,38 +1,31 @@
-/**
- * Opens the desktop app from plain Node: for the command line, which must not load Electron itself.
- */
+/** Starts the desktop app from plain Node, because the command line must not load Electron itself. */
 import { spawn } from 'node:child_process';
 import { packageRoot } from '../../services/app/package-root.ts';
 
 export interface LaunchOptions {
   /** Electron's executable. */
   electronPath: string;
-  /** Absolute. */
+  /** An absolute path. */
   dataDir: string;
 }
 
 /**
- * A terminal sends these to Electron, too, as a member of its process group. Passed on they would
- * arrive twice, and Chromium takes a second one as the wish to be ended at once.
+ * The terminal also sends these to Electron, which is in its process group. Forwarding them would deliver them twice,
+ * and Chromium exits immediately on the second.
  */
 const SHARED_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGHUP'];
-/**
- * As shells count it: 128 and the signal's number; Electron is never ended by another than these.
- */
+/** The exit code if a signal killed Electron: 128 plus SIGINT, as shells report it. */
 const SIGNAL_EXIT_CODE = 130;
 
-/**
- * Runs until the window is closed. Resolves with Electron's exit code; 1 if it could not be run at
- * all.
- */
+/** Runs until the window is closed. Resolves with Electron's exit code, or 1 if it could not be started. */
 export function startApp(options: LaunchOptions): Promise<number> {
-  // An installed Raftdeck, which this runs in, has its app with it.
+  // An installed Raftdeck's executable already includes the app.
   const app = options.electronPath === process.execPath ? [] : [packageRoot()];
   const child = spawn(options.electronPath, app, {
     env: windowEnvironment(process.env, options.dataDir),
     stdio: 'inherit',
   });
-  // The app stops its nodes in its own time, and its end is awaited.
+  // The app needs time to stop its nodes, so this process waits for it.
   const ignore = () => {};
   const passOn = () => void child.kill('SIGTERM');
   for (const signal of SHARED_SIGNALS) process.on(signal, ignore);
@@ -46,7 +39,9 @@ export function startApp(options: LaunchOptions): Promise<number> {
   });
 }
 
-/** With ELECTRON_RUN_AS_NODE, as some editors' terminals set it, Electron would open no window. */
+/**
+ * Removes ELECTRON_RUN_AS_NODE, which some editors' terminals set and which prevents Electron from opening a window.
+ */
 export function windowEnvironment(env: NodeJS.ProcessEnv, dataDir: string): NodeJS.ProcessEnv {
   const { ELECTRON_RUN_AS_NODE: _, ...rest } = env;
   return { ...rest, RAFTDECK_DATA_DIR: dataDir };

@@ -22,7 +22,7 @@ export interface MainWindowOptions {
   logger: Logger;
 }
 
-/** The one window, its place, and what closing it means. */
+/** Manages the app's single window: its position, and whether closing it hides it. */
 export class MainWindow {
   readonly #raftdeck: App;
   readonly #bridge: Bridge;
@@ -32,7 +32,7 @@ export class MainWindow {
   readonly #stateFile: JsonFile<WindowState>;
   #saved: WindowState | null = null;
   #open: OpenWindow | null = null;
-  /** From now on a close is one. */
+  /** Once true, closing the window really closes it instead of hiding it to the tray. */
   isQuitting = false;
 
   constructor(options: MainWindowOptions) {
@@ -45,12 +45,12 @@ export class MainWindow {
     this.#stateFile = new JsonFile(file, windowStateSchema, options.logger);
   }
 
-  /** Before it is shown for the first time. */
+  /** Loads the saved position. Call it before the first `show`. */
   async load(): Promise<void> {
     this.#saved = await this.#stateFile.read();
   }
 
-  /** A place that is not kept is no reason to stay open. */
+  /** Saves the position. A failure is ignored, so that it cannot prevent the window from closing. */
   async save(): Promise<void> {
     if (this.#open === null) return;
     this.#saved = stateOf(this.#open.window);
@@ -62,7 +62,7 @@ export class MainWindow {
     this.#open.front.show();
   };
 
-  /** At once, while what goes on behind it comes to its end. */
+  /** Hides the window immediately, while the shutdown continues in the background. */
   hide(): void {
     this.#open?.front.hide();
   }
@@ -71,11 +71,11 @@ export class MainWindow {
     const open = createWindow(this.#iconPath, this.#saved);
     const { window } = open;
     const { id } = window.webContents;
-    recoverPage(window, this.words, (reason) => {
-      this.#logger.error('the page ended', { reason });
+    recoverPage(window, this.messages, (reason) => {
+      this.#logger.error('the renderer process exited', { reason });
       this.#bridge.drop(id);
     });
-    addPageTools(window, this.words);
+    addPageTools(window, this.messages);
     window.webContents.on('did-navigate-in-page', (_event, url) => this.#recents.note(url));
     window.on('close', (event) => {
       void this.save();
@@ -90,6 +90,6 @@ export class MainWindow {
     return open;
   }
 
-  readonly words = (): NativeMessages =>
+  readonly messages = (): NativeMessages =>
     nativeMessages(this.#raftdeck.settings.get().language, app.getLocale());
 }

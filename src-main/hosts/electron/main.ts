@@ -1,4 +1,4 @@
-/** The desktop app's entry: its life cycle, and nothing that could be said elsewhere. */
+/** The entry point of the desktop app. It contains only the lifecycle. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -24,7 +24,7 @@ import { streamLogger } from '../security/logger.ts';
 import { StaticFiles } from '../security/static-files.ts';
 import { CHANNELS, type IpcSender } from '../security/window-policy.ts';
 import { Bridge } from './bridge.ts';
-import { busyTeller } from './busy.ts';
+import { busyNotifier } from './busy.ts';
 import { followDownloads } from './downloads.ts';
 import { systemKeychain } from './keychain.ts';
 import { MainWindow } from './main-window.ts';
@@ -69,7 +69,11 @@ async function run(): Promise<void> {
   const showFolder = () => void shell.openPath(dataDir);
   const showWindow = () => window.show();
   const options = { dataDir, hostKind: 'electron', logger, showFolder, showWindow } as const;
-  const raftdeck = await createApp({ ...options, keychain: systemKeychain, onBusy: busyTeller() });
+  const raftdeck = await createApp({
+    ...options,
+    keychain: systemKeychain,
+    onBusy: busyNotifier(),
+  });
   const followTheme = () => {
     nativeTheme.themeSource = raftdeck.settings.get().theme;
   };
@@ -87,8 +91,8 @@ async function run(): Promise<void> {
   const recents = await RecentClusters.open(dataDir, logger);
   const window = new MainWindow({ raftdeck, bridge, recents, dataDir, iconPath, logger });
   await window.load();
-  followDownloads(session.defaultSession, window.words);
-  /** As the jump list asks for. */
+  followDownloads(session.defaultSession, window.messages);
+  /** Shows the window, with the cluster that a jump list entry names. */
   const showAsked = (argv: readonly string[]) => {
     const clusterId = clusterIn(argv, raftdeck.clusters.list());
     if (clusterId !== null) raftdeck.command({ name: 'cluster', clusterId });
@@ -110,7 +114,7 @@ async function run(): Promise<void> {
     window.isQuitting = true;
     const saved = window.save();
     window.hide();
-    // The nodes are stopped first: what they hold is on disk before the app is gone.
+    // Stop the nodes first, so that their data is on disk before the app exits.
     void saved
       .then(() => control?.close())
       .then(() => raftdeck.close())
@@ -125,9 +129,9 @@ async function run(): Promise<void> {
 
 registerScheme();
 if (process.platform === 'win32') app.setAppUserModelId(APP_ID);
-// It would take the switch back, and the pages would not start where the system forbids sandboxes.
+// enableSandbox would override --no-sandbox, and renderers cannot start on systems that forbid sandboxes.
 if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
-// Electron waits for this before it is ready: the profile lies in the data folder, one per folder.
+// Electron waits for this before it becomes ready. Each data folder holds its own Chromium profile.
 await prepareDataDir(dataDir, 'app').catch(fail);
 const profileDir = join(dataDir, 'window');
 mkdirSync(profileDir, { recursive: true, mode: 0o700 });

@@ -6,9 +6,12 @@ import { openExternal } from './window.ts';
 
 const ETCD_DOCS = 'https://etcd.io/docs/';
 
-export function installMenu(words: NativeMessages, command: (command: AppCommand) => void): void {
+export function installMenu(
+  messages: NativeMessages,
+  command: (command: AppCommand) => void,
+): void {
   const template = appMenu({
-    ...{ words, command },
+    ...{ messages, command },
     isMac: process.platform === 'darwin',
     isPackaged: app.isPackaged,
     openDocs: () => openExternal(ETCD_DOCS),

@@ -9,7 +9,7 @@ import type { MainWindow } from './main-window.ts';
 import { installMenu } from './menu.ts';
 import { createTray, setTrayMenu } from './tray.ts';
 
-/** The native menus, in the language and with the clusters of now. */
+/** Keeps the native menus in sync with the language and the clusters. */
 export function followMenus(
   raftdeck: App,
   window: MainWindow,
@@ -23,20 +23,20 @@ export function followMenus(
   };
   const power = (work: Promise<void>) =>
     work.catch((error: unknown) => dialog.showErrorBox('Raftdeck', errorMessage(error)));
-  // Kept by Electron as long as somebody holds it.
+  // Electron removes the tray icon if this reference is garbage-collected.
   const tray = createTray(iconPath, window.show);
   app.on('quit', () => tray.destroy());
   const updateTray = () =>
     setTrayMenu(
       tray,
       trayMenu({
-        words: window.words(),
+        messages: window.messages(),
         clusters: clusters.list(),
         show: window.show,
         showCluster: (clusterId) => command({ name: 'cluster', clusterId }),
         start: (id) => void power(clusters.start(id)),
         stop: (clusterId) => {
-          // What is lost by it, and whether it is guarded, the page asks.
+          // The renderer asks for confirmation, and explains what would be lost.
           const { guarded, throwAway } = clusters.get(clusterId).monitor.summary();
           if (settings.get().confirmStop || guarded || throwAway)
             command({ name: 'stopCluster', clusterId });
@@ -47,7 +47,7 @@ export function followMenus(
     );
   const updateIcon = () => {
     const list = clusters.list();
-    const state = { words: window.words(), clusters: list, recents: recents.of(list) };
+    const state = { messages: window.messages(), clusters: list, recents: recents.of(list) };
     updateAppIcon(state, command);
   };
   const updateClusters = () => {
@@ -55,12 +55,12 @@ export function followMenus(
     updateIcon();
   };
   const updateAll = () => {
-    installMenu(window.words(), command);
+    installMenu(window.messages(), command);
     updateClusters();
   };
   clusters.follow(updateClusters);
   recents.onChange(updateIcon);
-  // Windows forgets the badge of a window that was hidden.
+  // Windows clears the badge of a hidden window.
   app.on('browser-window-focus', updateIcon);
   settings.onChange(updateAll);
   updateAll();

@@ -2,10 +2,10 @@ import { app, type BrowserWindow, dialog } from 'electron';
 import type { NativeMessages } from '../desktop/messages.ts';
 import { PageRecovery } from '../desktop/page-recovery.ts';
 
-/** Loads a page whose process ended again: it finds its place by its address. */
+/** Reloads a crashed renderer, which restores its view from the URL. */
 export function recoverPage(
   window: BrowserWindow,
-  words: () => NativeMessages,
+  messages: () => NativeMessages,
   onGone: (reason: string) => void,
 ): void {
   const recovery = new PageRecovery();
@@ -14,7 +14,7 @@ export function recoverPage(
     const next = recovery.next(reason, Date.now());
     if (next === 'reload') window.webContents.reload();
     if (next !== 'ask') return;
-    const { pageEnded, pageEndedDetail, reload, quit } = words();
+    const { pageEnded, pageEndedDetail, reload, quit } = messages();
     const question = { type: 'error' as const, message: pageEnded, detail: pageEndedDetail };
     void dialog
       .showMessageBox(window, { ...question, buttons: [reload, quit] })

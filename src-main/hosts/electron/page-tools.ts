@@ -6,12 +6,12 @@ import { openExternal } from './window.ts';
 
 const isMac = process.platform === 'darwin';
 
-/** What a browser has around a page, and a window lacks: the menu of a right click, and the zoom. */
-export function addPageTools(window: BrowserWindow, words: () => NativeMessages): void {
+/** Adds the context menu and the zoom shortcuts, which a browser provides but an Electron window lacks. */
+export function addPageTools(window: BrowserWindow, messages: () => NativeMessages): void {
   const { webContents } = window;
   webContents.on('context-menu', (_event, target) => {
     const items = contextMenu({
-      ...{ words: words(), isMac, target },
+      ...{ messages: messages(), isMac, target },
       openLink: openExternal,
       copyText: (text) => void clipboard.writeText(text),
       replace: (word) => webContents.replaceMisspelling(word),

@@ -8,13 +8,13 @@ import {
   isAllowedRequest,
 } from '../security/window-policy.ts';
 
-/** Before the app is ready. */
+/** Must be called before the app is ready. */
 export function registerScheme(): void {
   const privileges = { standard: true, secure: true, supportFetchAPI: true };
   protocol.registerSchemesAsPrivileged([{ scheme: APP_SCHEME, privileges }]);
 }
 
-/** The page gets its own files, and of all permissions that to notify. */
+/** Restricts the renderer to its own files and to the permissions in window-policy.ts. */
 export function secureSession(session: Session, files: StaticFiles): void {
   session.protocol.handle(APP_SCHEME, (request) => appResponse(request, files));
   session.setPermissionRequestHandler((_contents, permission, decide, { requestingUrl }) =>
@@ -27,7 +27,7 @@ export function secureSession(session: Session, files: StaticFiles): void {
   session.webRequest.onBeforeRequest((details, decide) =>
     decide({ cancel: !isAllowedRequest(details.url) }),
   );
-  // Where to is asked by the system's own dialog: see downloads.ts.
+  // downloads.ts shows the save dialog.
   session.on('will-download', (event, item) => {
     if (!isAllowedDownload(item.getURL())) event.preventDefault();
   });

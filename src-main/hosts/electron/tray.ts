@@ -2,7 +2,7 @@ import { Menu, nativeImage, Tray } from 'electron';
 import type { MenuItem } from '../desktop/menus.ts';
 
 const ICON_PIXELS = 18;
-/** Of screens, in physical pixels. */
+/** The scale factors of common screens. */
 const SCALES = [1, 2, 3];
 
 export function createTray(iconPath: string, show: () => void): Tray {
@@ -15,7 +15,7 @@ export function createTray(iconPath: string, show: () => void): Tray {
   }
   const tray = new Tray(small);
   tray.setToolTip('Raftdeck');
-  // On a Mac this click opens the menu.
+  // On macOS a click opens the menu.
   if (process.platform !== 'darwin') tray.on('click', show);
   return tray;
 }

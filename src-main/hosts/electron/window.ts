@@ -11,7 +11,7 @@ import {
   WEB_PREFERENCES,
 } from '../security/window-policy.ts';
 
-/** A file of its own: Electron loads it without this module's bundle. */
+/** The preload script is a separate file, because Electron loads it without this bundle. */
 const PRELOAD = join(packageRoot(), 'dist', 'main', 'app', 'preload.cjs');
 
 export function openExternal(url: string): void {
@@ -63,7 +63,7 @@ export function createWindow(iconPath: string, saved: WindowState | null): OpenW
   return { window, front };
 }
 
-/** Where it is while it is not maximized, for the next start. */
+/** Returns the unmaximized bounds, to be restored at the next start. */
 export function stateOf(window: BrowserWindow): WindowState {
   return { ...window.getNormalBounds(), isMaximized: window.isMaximized() };
 }

@@ -4,7 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 type Level = 'debug' | 'info' | 'warn' | 'error';
 const LEVELS: readonly Level[] = ['debug', 'info', 'warn', 'error'];
 
-/** The app's own log: JSON lines, from this level on. */
+/** Returns a logger that writes JSON lines at `minLevel` and above. */
 export function lineLogger(minLevel: Level, write: (line: string) => void): Logger {
   const min = LEVELS.indexOf(minLevel);
   const log = (level: Level) => (message: string, fields?: Record<string, unknown>) => {
@@ -16,7 +16,7 @@ export function lineLogger(minLevel: Level, write: (line: string) => void): Logg
   return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
 }
 
-/** Into a stream that may be closed at any time, as a terminal is: that is no reason to end. */
+/** Logs to a stream, and ignores errors because a terminal may be closed at any time. */
 export function streamLogger(minLevel: Level, stream: Writable): Logger {
   stream.on('error', () => {});
   return lineLogger(minLevel, (line) => void stream.write(line));

@@ -1,12 +1,9 @@
-/**
- * What the app's page may do, in whichever host it runs. Pure, so that it is tested without either.
- */
+/** The security policy of the renderer in every host. It is pure, so that it can be tested without a host. */
 
 /**
- * The page loads its own files and nothing else: no inline script or style, no eval, no frame, no
- * form, no plug-in. `connect` is 'self' for the browser host's WebSocket and 'none' in Electron,
- * where frames travel over IPC. Svelte builds its nodes from templates through one Trusted Types
- * policy; no other may be made.
+ * The renderer may load only its own files: no inline scripts or styles, eval, frames, forms or plug-ins. `connect` is
+ * 'self' for the browser host's WebSocket, and 'none' in Electron, which uses IPC. Only Svelte's Trusted Types policy
+ * is allowed.
  */
 export function contentSecurityPolicy(connect: "'self'" | "'none'"): string {
   return [
@@ -25,7 +22,7 @@ export function contentSecurityPolicy(connect: "'self'" | "'none'"): string {
   ].join('; ');
 }
 
-/** Sent with every answer. */
+/** Returns the headers for every response. */
 export function securityHeaders(connect: "'self'" | "'none'"): Record<string, string> {
   return {
     'Content-Security-Policy': contentSecurityPolicy(connect),

@@ -20,9 +20,7 @@ export interface StaticFile {
   type: string;
 }
 
-/**
- * The built renderer. Serves what lies in `root`, of the types that a page needs, and nothing else.
- */
+/** Serves the built renderer: only files below `root`, and only of known types. */
 export class StaticFiles {
   readonly #root: string;
 
@@ -30,7 +28,7 @@ export class StaticFiles {
     this.#root = root;
   }
 
-  /** `pathname` as it stands in a URL, still escaped. null: not found, whatever the reason. */
+  /** `pathname` is still URL-encoded. Returns null for any failure. */
   async read(pathname: string): Promise<StaticFile | null> {
     const path = toRelativePath(pathname);
     if (path === null) return null;
@@ -39,7 +37,7 @@ export class StaticFiles {
     try {
       const root = await realpath(this.#root);
       const file = await realpath(join(root, path));
-      // Also a link must not lead out of the folder.
+      // A symbolic link must not lead out of the folder either.
       if (!isInside(root, file)) return null;
       return { content: await readFile(file), type };
     } catch {
@@ -48,10 +46,7 @@ export class StaticFiles {
   }
 }
 
-/**
- * null for what no file of ours can be called: traversal in any disguise, hidden files, drive
- * letters.
- */
+/** Returns null for path traversal in any encoding, hidden files and drive letters. */
 export function toRelativePath(pathname: string): string | null {
   let decoded: string;
   try {

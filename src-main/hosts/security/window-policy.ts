@@ -1,7 +1,6 @@
 /**
- * What Electron's window may do. Pure: hosts/electron only wires these to Electron's events, and
- * the checks of Electron's security checklist (hosts/electron/security-checklist.test.ts) run
- * without it.
+ * The security policy of the Electron window. It is pure: hosts/electron connects these functions to Electron's events,
+ * and hosts/electron/security-checklist.test.ts checks them without Electron.
  */
 import { securityHeaders } from './policy.ts';
 import type { StaticFiles } from './static-files.ts';
@@ -10,15 +9,13 @@ export const APP_SCHEME = 'app';
 export const APP_ORIGIN = `${APP_SCHEME}://raftdeck`;
 export const APP_URL = `${APP_ORIGIN}/index.html`;
 
-/**
- * The IPC channels; the preload script cannot import, so it names them again (checked by a test).
- */
+/** The IPC channels. The preload script cannot import, so it repeats these names, and a test compares them. */
 export const CHANNELS = {
-  /** Page -> main: a page was loaded and wants a session of its own. */
+  /** Renderer to main: the renderer has loaded and requests a session. */
   hello: 'raftdeck:hello',
-  /** Both ways: one ClientFrame or ServerFrame. */
+  /** Both directions: one ClientFrame or ServerFrame. */
   frame: 'raftdeck:frame',
-  /** Main -> page: the session is over. */
+  /** Main to renderer: the session is closed. */
   closed: 'raftdeck:closed',
 } as const;
 
@@ -33,13 +30,11 @@ export const WEB_PREFERENCES = {
   experimentalFeatures: false,
   webviewTag: false,
   navigateOnDragDrop: false,
-  // Elsewhere its dictionaries would be fetched from Google.
+  // On other systems, Chromium would download dictionaries from Google.
   spellcheck: process.platform === 'darwin',
 } as const;
 
-/**
- * Sites that the notes cite and the help menu names. Nothing else is handed to the user's browser.
- */
+/** The sites that the notes and the help menu link to. No other URL is opened in the user's browser. */
 export const EXTERNAL_HOSTS: ReadonlySet<string> = new Set([
   'etcd.io',
   'github.com',
@@ -62,50 +57,50 @@ export const EXTERNAL_HOSTS: ReadonlySet<string> = new Set([
   'kafka.apache.org',
 ]);
 
-/** Whether a URL is of our own pages. */
+/** Returns whether a URL belongs to the app. */
 export function isAppUrl(url: string): boolean {
   const parsed = parse(url);
   return parsed !== null && parsed.protocol === `${APP_SCHEME}:` && parsed.host === 'raftdeck';
 }
 
-/** The window shows one page for all its life: it may be loaded anew, but not left. */
+/** The window may reload the app, but never navigate away from it. */
 export function isAllowedNavigation(url: string): boolean {
   const parsed = parse(url);
   if (parsed === null || !isAppUrl(url)) return false;
   return parsed.pathname === '/' || parsed.pathname === '/index.html';
 }
 
-/** Whether a request of the page may go out at all. DevTools load their own files. */
+/** Returns whether the renderer may send a request. DevTools load their own files. */
 export function isAllowedRequest(url: string): boolean {
   return isAppUrl(url) || url.startsWith('devtools://devtools/') || url.startsWith('data:image/');
 }
 
-/** For the rules of its watches, and for its copy buttons. Nothing of the page reads the clipboard. */
+/** Watch rules need notifications, and copy buttons write to the clipboard. The renderer never reads the clipboard. */
 const PERMISSIONS: ReadonlySet<string> = new Set(['notifications', 'clipboard-sanitized-write']);
 
-/** What our own page may ask the system for. `origin` is that of whoever asks. */
+/** Returns whether `origin` may use a permission. */
 export function isAllowedPermission(permission: string, origin: string): boolean {
   return PERMISSIONS.has(permission) && isAppUrl(origin);
 }
 
-/** Only what our own page made itself may become a file: its exports. Nothing is fetched for it. */
+/** Allows only downloads that the renderer created itself, which are its exports. */
 export function isAllowedDownload(url: string): boolean {
   return url.startsWith(`blob:${APP_ORIGIN}/`);
 }
 
 export interface IpcSender {
-  /** URL of the frame that sent; null once the frame is gone. */
+  /** The URL of the sending frame, or null if the frame is gone. */
   frameUrl: string | null;
   /** Whether it is the window's top frame. */
   isMainFrame: boolean;
 }
 
-/** Only our own page, in the top frame, may say anything to the main process. */
+/** Only the app's own top frame may send messages to the main process. */
 export function isTrustedSender(sender: IpcSender): boolean {
   return sender.isMainFrame && sender.frameUrl !== null && isAppUrl(sender.frameUrl);
 }
 
-/** The address to open in the user's browser, or null where it must not be. */
+/** Returns the URL to open in the user's browser, or null if it is not allowed. */
 export function externalUrl(url: string): string | null {
   const parsed = parse(url);
   if (parsed === null || parsed.protocol !== 'https:') return null;
@@ -113,7 +108,7 @@ export function externalUrl(url: string): string | null {
   return EXTERNAL_HOSTS.has(parsed.hostname) ? parsed.href : null;
 }
 
-/** Answers app://raftdeck/…, the window's only source. */
+/** Responds to requests for app://raftdeck/…, the window's only origin. */
 export async function appResponse(
   request: { method: string; url: string },
   files: StaticFiles,

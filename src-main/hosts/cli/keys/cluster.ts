@@ -1,12 +1,14 @@
 /** Connects a command to the cluster that it names, with the credentials that it gives. */
+
 import { CodedError } from '../../../base/errors.ts';
+import { can } from '../../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { defaultDataDir } from '../../../supervisor/data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { currentOverview, findCluster, requireLocal, runningEndpoints } from '../cluster-state.ts';
 import { withDataFolder } from '../data-folder.ts';
-import { asWord } from '../environment.ts';
+import { shellQuote } from '../environment.ts';
 import type { Output } from '../output.ts';
 import { type Addresses, type AddressFlags, addressOf } from './address.ts';
 import {
@@ -34,7 +36,7 @@ export interface ClusterFlags extends OwnConnectionOptions, AddressFlags {
   isLocalOnly?: boolean;
 }
 
-export interface Place {
+export interface Target {
   client: ContractClient;
   clusterId: string;
   /** The arguments that select the same cluster and user in another command, each after a space. */
@@ -47,7 +49,7 @@ interface Command<T> {
   flags: ClusterFlags;
   given: Credentials;
   output: Output;
-  work: (place: Place) => Promise<T>;
+  work: (target: Target) => Promise<T>;
 }
 
 /** The rest of a command. It runs after the data folder is released, so that the app can open meanwhile. */
@@ -57,7 +59,7 @@ type Rest<T> = () => T | Promise<T>;
 export async function withCluster<T>(
   flags: ClusterFlags,
   output: Output,
-  work: (place: Place) => Promise<T>,
+  work: (target: Target) => Promise<T>,
 ): Promise<T> {
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
@@ -70,7 +72,7 @@ export async function withCluster<T>(
     if (addresses === null) return onSaved(await named(client, command), client, isOwn, command);
     const match = await clusterAt(addresses, client);
     if (match?.isExact) return onSaved(match.cluster, client, isOwn, command);
-    // The addresses may still lead to the saved cluster, so its marks apply. Its credentials are not sent.
+    // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
     return () => atAddresses(addresses, match?.cluster, command);
   });
   return rest();
@@ -98,12 +100,13 @@ async function onSaved<T>(
   command: Command<T>,
 ): Promise<Rest<T>> {
   const { flags, given, output } = command;
-  const { id, name, kind } = cluster;
-  const word = asWord(flags.cluster ?? id) + dataDirArgument(flags);
-  const endpoints =
-    kind === 'local' ? runningEndpoints(await currentOverview(client, id)) : cluster.endpoints;
+  const { id, name } = cluster;
+  const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
+  const endpoints = can(cluster, 'processes')
+    ? runningEndpoints(await currentOverview(client, id))
+    : cluster.endpoints;
   if (endpoints.length === 0) {
-    const hint = `raftdeck clusters start ${word} starts it`;
+    const hint = `to start it, run: raftdeck clusters start ${word}`;
     throw new CodedError<ContractErrorCode>('Unavailable', `${id} is stopped`, { hint });
   }
   if (cluster.skipsTlsVerification && given.ca === undefined && given.skipVerify === undefined) {
@@ -128,7 +131,7 @@ function atAddresses<T>(
   const { flags, given } = command;
   requireTls(given, endpoints);
   const access = { endpoints, tls: tlsOf(given), user: given.user };
-  const named = flags.endpoints === undefined ? '' : ` --endpoints ${asWord(flags.endpoints)}`;
+  const named = flags.endpoints === undefined ? '' : ` --endpoints ${shellQuote(flags.endpoints)}`;
   const again = named + dataDirArgument(flags) + credentialArguments(flags, given);
   const connection = { access, protectedAs, folder: addressFolder(endpoints) };
   return onOwnConnection(connection, { again, byAddress: endpoints.join(',') }, command);
@@ -136,7 +139,7 @@ function atAddresses<T>(
 
 function onOwnConnection<T>(
   connection: OwnConnection,
-  naming: Pick<Place, 'again' | 'byAddress'>,
+  naming: Pick<Target, 'again' | 'byAddress'>,
   command: Command<T>,
 ): Promise<T> {
   return withOwnConnection(connection, command.flags, (client, clusterId) =>
@@ -144,12 +147,12 @@ function onOwnConnection<T>(
   );
 }
 
-function workAndReport<T>(place: Place, { work, output }: Command<T>): Promise<T> {
+function workAndReport<T>(target: Target, { work, output }: Command<T>): Promise<T> {
   // A notice that cannot be fetched must not change the outcome of the command.
-  const report = () => reportIdentity(place.client, place.clusterId, output).catch(() => {});
-  return work(place).finally(report);
+  const report = () => reportIdentity(target.client, target.clusterId, output).catch(() => {});
+  return work(target).finally(report);
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {
-  return dataDir === undefined ? '' : ` --data-dir ${asWord(dataDir)}`;
+  return dataDir === undefined ? '' : ` --data-dir ${shellQuote(dataDir)}`;
 }

@@ -1,7 +1,7 @@
 /** Reads the user and the TLS settings of a command from etcdctl's flags and variables. A flag overrides its variable. */
 import { resolve } from 'node:path';
 import type { AccessInput, PemInput } from '../../../contract/clusters/profiles.ts';
-import { asWord } from '../environment.ts';
+import { shellQuote } from '../environment.ts';
 import { UsageError } from '../output.ts';
 
 export interface CredentialFlags {
@@ -31,7 +31,7 @@ export interface Credentials {
 /** An empty variable counts as unset, as in etcdctl. Throws UsageError for credentials that cannot be used. */
 export function credentialsOf(flags: CredentialFlags, env: NodeJS.ProcessEnv): Credentials {
   if (env.ETCDCTL_AUTH_JWT_TOKEN) {
-    throw new UsageError('ETCDCTL_AUTH_JWT_TOKEN is not supported here', 'sign in with --user');
+    throw new UsageError('ETCDCTL_AUTH_JWT_TOKEN is not supported', 'log in with --user');
   }
   const cert = fileOf(flags.cert ?? env.ETCDCTL_CERT);
   const key = fileOf(flags.key ?? env.ETCDCTL_KEY);
@@ -101,7 +101,7 @@ export function credentialArguments(flags: CredentialFlags, { user }: Credential
   const { cacert, cert, key } = flags;
   const values = { user: flags.user && user?.name, cacert, cert, key };
   const named = Object.entries(values).map(([name, value]) =>
-    value === undefined ? '' : ` --${name} ${asWord(value)}`,
+    value === undefined ? '' : ` --${name} ${shellQuote(value)}`,
   );
   return named.join('') + (flags.insecureSkipTlsVerify ? ' --insecure-skip-tls-verify' : '');
 }

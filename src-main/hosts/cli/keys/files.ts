@@ -1,4 +1,4 @@
-/** `raftdeck keys export` and `import`. */
+/** Implements `raftdeck keys export` and `import`. */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,11 +15,11 @@ import {
 } from '../../../contract/keys/transfer.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, type Place, withCluster } from './cluster.ts';
-import { countKeys, runOperation, StatusLine, type Told } from './operation.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
 import { jsonLine } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
-import { readWord, showWord } from './spelling.ts';
+import { formatBytes, parseArgument } from './spelling.ts';
 
 export interface ExportFlags extends ClusterFlags, ScopeFlags {
   json?: true;
@@ -28,33 +28,33 @@ export interface ExportFlags extends ClusterFlags, ScopeFlags {
   rev?: number;
 }
 
-/** To a new file, or to standard output; without keys, all there are. */
+/** Exports to a new file or to standard output. If no keys are named, all keys are exported. */
 export function exportKeys(
-  words: readonly string[],
+  args: readonly string[],
   flags: ExportFlags,
   output: Output,
 ): Promise<number> {
-  const scope = scopeOf(words, flags) ?? { kind: 'prefix', prefix: new Uint8Array() };
-  return withCluster({ ...flags, isLong: true }, output, async (place) => {
+  const scope = scopeOf(args, flags) ?? { kind: 'prefix', prefix: new Uint8Array() };
+  return withCluster({ ...flags, isLong: true }, output, async (target) => {
     if (flags.output === undefined) {
-      await exportTo((text) => output.write(text), place, scope, flags, output);
+      await exportTo((text) => output.write(text), target, scope, flags, output);
       return EXIT_OK;
     }
     const file = resolve(flags.output);
     const keys = await withNewFile(file, (handle) => {
       const write = (text: string) => handle.writeFile(text).then(() => true);
-      return exportTo(write, place, scope, flags, output);
+      return exportTo(write, target, scope, flags, output);
     });
-    const words = `${countKeys(keys)} written to ${file}\n`;
-    output.out(flags.json === true ? jsonLine({ file, keys }) : words);
+    const summary = `${countKeys(keys)} written to ${file}\n`;
+    output.out(flags.json === true ? jsonLine({ file, keys }) : summary);
     return EXIT_OK;
   });
 }
 
-/** `write` answers false once nobody takes more. */
+/** `write` resolves with false once the reader has gone. */
 async function exportTo(
   write: (text: string) => Promise<boolean>,
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   scope: BulkScope,
   { format, output: file = '', rev }: ExportFlags,
   output: Output,
@@ -77,16 +77,16 @@ async function exportTo(
 export interface ImportFlags extends ClusterFlags, ScopeFlags {
   json?: true;
   dryRun?: true;
-  /** Default: the content tells. */
+  /** By default, the format is detected from the content. */
   format?: ImportFormat;
-  /** Before each key. */
+  /** A prefix for every key. */
   to?: string;
-  skipFaults?: true;
+  skipErrors?: true;
   overwrite?: true;
   except?: string[];
 }
 
-/** Without a file, or with -, from standard input. */
+/** Imports a file, or standard input if the file is absent or "-". */
 export async function importKeys(
   file: string | undefined,
   flags: ImportFlags,
@@ -96,14 +96,14 @@ export async function importKeys(
   const handle = isPiped ? await spoolStandardInput() : await open(file).catch(unreadable);
   try {
     const keeps = flags.dryRun !== true;
-    return await withCluster({ ...flags, isLong: true, keeps }, output, async (place) => {
-      const { client, clusterId } = place;
+    return await withCluster({ ...flags, isLong: true, keeps }, output, async (target) => {
+      const { client, clusterId } = target;
       const { id } = await client.call('keys.importOpen', { clusterId, format: flags.format });
       try {
         for await (const bytes of chunksOf(handle)) {
           await client.call('keys.importChunk', { clusterId, id, bytes });
         }
-        return await importStaged(place, id, flags, output);
+        return await importStaged(target, id, flags, output);
       } finally {
         // The staged copy may contain secrets. A failure here must not hide the import's own result.
         await client.call('keys.importClose', { clusterId, id }).catch(() => {});
@@ -128,36 +128,38 @@ async function spoolStandardInput(): Promise<FileHandle> {
 }
 
 async function importStaged(
-  place: Place,
+  target: Target,
   id: string,
   flags: ImportFlags,
   output: Output,
 ): Promise<number> {
-  const { overwrite = false, skipFaults = false } = flags;
-  const except = (flags.except ?? []).map((word) => readWord(word, flags));
-  const prefix = readWord(flags.to ?? '', flags);
-  const check = await checked(place, { id, overwrite, prefix }, output);
+  const { overwrite = false, skipErrors: skipFaults = false } = flags;
+  const except = (flags.except ?? []).map((word) => parseArgument(word, flags));
+  const prefix = parseArgument(flags.to ?? '', flags);
+  const check = await checked(target, { id, overwrite, prefix }, output);
   // An ambiguous file may have keys in another format.
   if (check.total === 0 && !check.file?.choices.length) throw noKeys(check);
-  if (check.file !== null) output.err(`${takenFor(check.file)}\n`);
+  if (check.file !== null) output.err(`${describeFormat(check.file)}\n`);
   if (check.faultCount > 0) {
-    if (!skipFaults) throw faulty(check);
-    output.err(`Left out: ${faultsOf(check)}\n`);
+    if (!skipFaults) throw invalidFile(check);
+    output.err(`Skipped: ${errorsOf(check)}\n`);
   }
   if (flags.dryRun === true) {
     output.out(flags.json === true ? jsonLine(planJson(check)) : planText(check, flags));
     return EXIT_OK;
   }
   const { revision, adds, changes } = check;
-  const input = { clusterId: place.clusterId, id, overwrite, except, revision, skipFaults };
+  const input = { clusterId: target.clusterId, id, overwrite, except, revision, skipFaults };
   // Without --overwrite, the keys in `except` are the ones that are overwritten.
   const chosen = overwrite ? 0 : except.length;
   const kept = Math.max(0, check.kept - chosen);
   if (kept > 0) {
-    output.err(`There with another value: ${countKeys(kept)}. --overwrite replaces it.\n`);
+    output.err(
+      `Skipped ${countKeys(kept)} with a different existing value. Add --overwrite to replace existing values.\n`,
+    );
   }
-  const told: Told = { total: adds + changes + chosen, places: 1, done: 'written', kept };
-  return runOperation(place, 'keys.importRun', input, told, flags, output);
+  const plan: OperationPlan = { total: adds + changes + chosen, places: 1, done: 'written', kept };
+  return runOperation(target, 'keys.importRun', input, plan, flags, output);
 }
 
 async function* chunksOf(file: FileHandle): AsyncGenerator<Uint8Array> {
@@ -173,39 +175,42 @@ function unreadable(error: unknown): never {
 }
 
 function noKeys(check: ImportCheck): CodedError {
-  const message = check.faultCount > 0 ? faultsOf(check) : 'the input contains no keys';
+  const message = check.faultCount > 0 ? errorsOf(check) : 'the input contains no keys';
   const hint = 'nothing was written; check the file, or the command that produced it';
   return new CodedError('InvalidArgument', message, { hint });
 }
 
 const FORMATS: Readonly<Record<ImportFormat, string>> = {
-  jsonl: 'JSON with texts',
-  etcdctl: 'JSON with base64, as of etcdctl',
-  lines: 'lines of keys and values in turn, as of etcdctl',
-  consul: 'JSON of Consul',
+  jsonl: 'JSON with text keys and values',
+  etcdctl: "etcdctl's JSON with base64",
+  lines: "etcdctl's alternating key and value lines",
+  consul: "Consul's JSON",
   json: 'nested JSON',
   yaml: 'YAML',
-  kubernetes: 'objects of Kubernetes',
-  csv: 'a table whose first row names the columns',
+  kubernetes: 'Kubernetes objects',
+  csv: 'a table with a header row',
   rows: 'a table',
-  env: 'variables, as in .env',
+  env: '.env variables',
   properties: 'properties',
 };
 
-/** Throws where it may be something else. */
-function takenFor({ format, choices, encoding, isPacked, leftOut }: ImportedFile): string {
+/** Describes the detected format. Throws UsageError if it is ambiguous. */
+function describeFormat({ format, choices, encoding, isPacked, leftOut }: ImportedFile): string {
   if (choices.length > 0) {
     const ways = choices.map((one) => `--format ${one} (${FORMATS[one]})`).join(' or ');
-    throw new UsageError('the file can be read in several ways, to other keys', `say ${ways}`);
+    throw new UsageError(
+      'the file format is ambiguous, and each reading gives different keys',
+      `add ${ways}`,
+    );
   }
   const how = [...(isPacked ? ['compressed'] : []), ...(encoding === 'utf-8' ? [] : ['in UTF-16'])];
   const what = format === null ? 'a text file' : FORMATS[format];
-  const rest = leftOut.length === 0 ? '' : ` Columns left out: ${leftOut.join(', ')}.`;
+  const rest = leftOut.length === 0 ? '' : ` Ignored columns: ${leftOut.join(', ')}.`;
   return `Read as ${[what, ...how].join(', ')}.${rest}`;
 }
 
 async function checked(
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   input: { id: string; overwrite: boolean; prefix: Uint8Array },
   output: Output,
 ): Promise<ImportCheck> {
@@ -221,32 +226,32 @@ async function checked(
   return check as ImportCheck;
 }
 
-function faulty(check: ImportCheck): CodedError {
-  const hint = 'nothing was written; --skip-faults writes the rest';
-  return new CodedError('InvalidArgument', faultsOf(check), { hint });
+function invalidFile(check: ImportCheck): CodedError {
+  const hint = 'nothing was written; add --skip-errors to import the valid entries';
+  return new CodedError('InvalidArgument', errorsOf(check), { hint });
 }
 
-function faultsOf({ faults, faultCount }: ImportCheck): string {
-  const told = faults.map(({ line, message }) => `line ${line}: ${message}`).join('; ');
-  return `${told}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
+function errorsOf({ faults, faultCount }: ImportCheck): string {
+  const listed = faults.map(({ line, message }) => `line ${line}: ${message}`).join('; ');
+  return `${listed}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
 }
 
-/** Of the keys that differ. */
+/** How many differing keys a dry run lists. */
 const MAX_SHOWN = 20;
 
 function planText(check: ImportCheck, { overwrite, ...spelling }: ImportFlags): string {
   const { adds, changes, conflicts, same, kept, revision } = check;
   const rows: [number, string][] = [
     [adds, 'new'],
-    [changes, 'there with another value, which would be overwritten'],
-    [kept, 'there with another value, and left alone without --overwrite'],
-    [overwrite === true ? conflicts : 0, 'of these written after the file was'],
-    [same, 'there with the same value'],
+    [changes, 'with a different value, to be overwritten'],
+    [kept, 'with a different value, skipped without --overwrite'],
+    [overwrite === true ? conflicts : 0, 'of these modified after the file was exported'],
+    [same, 'unchanged'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
   const keys = check.sample.slice(0, MAX_SHOWN).map(({ key, value, what }) => {
-    const text = showWord(value, spelling) + (value.length === IMPORT_SAMPLE_BYTES ? '…' : '');
-    return `  ${what === 'add' ? 'new' : 'there'}  ${showWord(key, spelling)}: ${text}\n`;
+    const text = formatBytes(value, spelling) + (value.length === IMPORT_SAMPLE_BYTES ? '…' : '');
+    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, spelling)}: ${text}\n`;
   });
   const total = adds + changes + kept + same;
   const more = total - same > keys.length ? '  …\n' : '';
@@ -263,6 +268,6 @@ function formatOf(file: string): ExportFormat {
   const formats: Record<string, ExportFormat> = {
     ...{ '.yaml': 'yaml', '.yml': 'yaml', '.csv': 'csv', '.env': 'env' },
   };
-  // Of a file called .env that is the whole name.
+  // extname() is empty for a file named ".env".
   return formats[(extname(file) || basename(file)).toLowerCase()] ?? 'jsonl';
 }

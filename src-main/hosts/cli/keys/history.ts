@@ -1,4 +1,4 @@
-/** `raftdeck keys history` and `restore`: what a key was, and the way back. */
+/** Implements `raftdeck keys history` and `restore`. */
 import { equalBytes } from '../../../base/bytes.ts';
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
@@ -7,9 +7,9 @@ import type { KeyDetail } from '../../../contract/keys/rows.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
-import { type ClusterFlags, type Place, withCluster } from './cluster.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { jsonLine, noSuchKey, OLDER_MISSING } from './read.ts';
-import { readWord, type Spelling, showWord } from './spelling.ts';
+import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_CHARS = 60;
@@ -22,23 +22,23 @@ export interface HistoryFlags extends ClusterFlags, Spelling {
 /** A version of a key, or its deletion. */
 type Event = { revision: number; was: KeyDetail | null };
 
-/** Newest first, deletions among them. */
+/** Prints the versions and deletions of a key, newest first. */
 export function keyHistory(word: string, flags: HistoryFlags, output: Output): Promise<number> {
-  const key = readWord(word, flags);
-  return withCluster(flags, output, async (place) => {
+  const key = parseArgument(word, flags);
+  return withCluster(flags, output, async (target) => {
     const limit = flags.limit ?? DEFAULT_VERSIONS;
-    const { events, isCompacted, isComplete } = await eventsOf(place, key, limit);
+    const { events, isCompacted, isComplete } = await eventsOf(target, key, limit);
     if (events.length === 0) throw neverSeen(key, isComplete, flags);
     if (flags.json === true) output.out(events.map((event) => eventJson(key, event)).join(''));
     else output.out(table([['REVISION', 'LEASE', 'VALUE'], ...events.map(eventRow(flags))]));
-    if (isCompacted) output.err('What came before is compacted.\n');
+    if (isCompacted) output.err('Older versions have been compacted.\n');
     else if (!isComplete && events.length < limit) output.err(OLDER_MISSING);
     return EXIT_OK;
   });
 }
 
 async function eventsOf(
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   key: Uint8Array,
   limit: number,
 ): Promise<{ events: Event[]; isCompacted: boolean; isComplete: boolean }> {
@@ -57,7 +57,7 @@ async function eventsOf(
     isCompacted = page.end === 'compacted';
     before = page.next ?? undefined;
     if (before !== undefined) continue;
-    // An earlier life ended with a deletion.
+    // The key may have existed before, until a deletion.
     const oldest = events.at(-1)?.revision ?? Number.POSITIVE_INFINITY;
     const deleted = revisions.find((revision) => revision < oldest);
     if (deleted === undefined || events.length >= limit) break;
@@ -71,9 +71,9 @@ async function eventsOf(
 function neverSeen(key: Uint8Array, isComplete: boolean, flags: Spelling): Error {
   const error = noSuchKey([key], flags);
   if (isComplete) return error;
-  const message = `${error.message}, and the search ended before it found a deletion`;
+  const message = `${error.message}, and the search reached its limit before it found a deletion`;
   const hint =
-    'if it was deleted longer ago, name a revision at which it was there: raftdeck keys restore --rev';
+    'if it was deleted earlier, give a revision at which it existed: raftdeck keys restore --rev';
   return new CodedError<ContractErrorCode>('NotFound', message, { hint });
 }
 
@@ -88,7 +88,7 @@ function eventJson(key: Uint8Array, { revision, was }: Event): string {
 function eventRow(flags: Spelling): (event: Event) => string[] {
   return ({ revision, was }) => {
     if (was === null) return [String(revision), '', '(deleted)'];
-    const text = showWord(was.value, flags);
+    const text = formatBytes(was.value, flags);
     const value = text.length > SHOWN_CHARS ? `${text.slice(0, SHOWN_CHARS)}…` : text;
     return [String(revision), was.lease ?? '-', value];
   };
@@ -100,13 +100,13 @@ export interface RestoreFlags extends ClusterFlags, Spelling {
   rev?: number;
 }
 
-/** A key as it was at a revision; without one, what it held before it was deleted. */
+/** Restores the value that a key had at a revision, by default the one before its deletion. */
 export function restoreKey(word: string, flags: RestoreFlags, output: Output): Promise<number> {
-  const key = readWord(word, flags);
-  return withCluster(flags, output, async (place) => {
-    const { client, clusterId } = place;
+  const key = parseArgument(word, flags);
+  return withCluster(flags, output, async (target) => {
+    const { client, clusterId } = target;
     const now = await client.call('keys.get', { clusterId, key });
-    const rev = flags.rev ?? (await revisionBeforeDeletion(place, key, now, flags));
+    const rev = flags.rev ?? (await revisionBeforeDeletion(target, key, now, flags));
     const was = await client.call('keys.get', { clusterId, key, revision: rev });
     if (was === null) throw noSuchKey([key], { ...flags, rev });
     const isSame = now !== null && equalBytes(now.value, was.value);
@@ -118,10 +118,10 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
       isSame || flags.dryRun === true
         ? null
         : (await client.call('keys.put', { clusterId, key, value: was.value, ...found })).revision;
-    const name = showWord(key, flags);
+    const name = formatBytes(key, flags);
     const done = isSame
-      ? `${name} has the value of revision ${rev} already`
-      : `${name} ${revision === null ? 'would be' : 'is'} as it was at revision ${rev}`;
+      ? `${name} already has the value of revision ${rev}`
+      : `${name} ${revision === null ? 'would be' : 'was'} restored to revision ${rev}`;
     const result = { ...asText('key', key), from: rev, revision };
     output.out(flags.json === true ? jsonLine(result) : `${done}\n`);
     return EXIT_OK;
@@ -129,14 +129,14 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
 }
 
 async function revisionBeforeDeletion(
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   key: Uint8Array,
   now: KeyDetail | null,
   flags: Spelling,
 ): Promise<number> {
   if (now !== null) {
-    const message = `${showWord(key, flags)} is there, as of revision ${now.modRevision}`;
-    const hint = 'raftdeck keys history shows what it was; name one of these with --rev';
+    const message = `${formatBytes(key, flags)} exists, last modified at revision ${now.modRevision}`;
+    const hint = 'choose a revision from raftdeck keys history, and pass it in --rev';
     throw new CodedError<ContractErrorCode>('AlreadyExists', message, { hint });
   }
   const { revisions, isComplete } = await client.call('keys.deletions', { clusterId, key });

@@ -1,15 +1,15 @@
-/** `raftdeck keys copy`, `move`, `delete` and `lease`: what the app does to many keys at once. */
+/** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
 import { createInterface } from 'node:readline';
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { BulkAction, BulkCheck, BulkScope } from '../../../contract/keys/bulk.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
-import { type ClusterFlags, type Place, withCluster } from './cluster.ts';
-import { countKeys, runOperation, StatusLine, type Told } from './operation.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
-import { readWord, type Spelling, showWord } from './spelling.ts';
+import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
 
 export interface ManyFlags extends ClusterFlags, ScopeFlags {
   json?: true;
@@ -21,7 +21,7 @@ const DONE: Readonly<Record<BulkAction['kind'], string>> = {
   copy: 'copied',
   move: 'moved',
   delete: 'deleted',
-  lease: 'put on another lease',
+  lease: 'moved to another lease',
 };
 
 export interface RenameFlags extends ManyFlags {
@@ -32,24 +32,29 @@ export interface RenameFlags extends ManyFlags {
 
 export function renameKeys(
   kind: 'copy' | 'move',
-  words: readonly string[],
+  args: readonly string[],
   flags: RenameFlags,
   output: Output,
 ): Promise<number> {
-  const named = scopeOf(words, flags);
-  const from = flags.from === undefined ? onlyPlace(named) : readWord(flags.from, flags);
+  const named = scopeOf(args, flags);
+  const from = flags.from === undefined ? singleSource(named) : parseArgument(flags.from, flags);
   if (from === null) {
-    const hint = 'say with --from what their names begin with, which --to replaces';
-    throw new UsageError('more than one folder or key is named', hint);
+    const hint = 'pass their common prefix in --from; --to replaces it';
+    throw new UsageError('more than one prefix or key was given', hint);
   }
   if (named === null && from.length === 0) throw nothingNamed();
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
-  const action = { kind, from, to: readWord(flags.to, flags), replace: flags.overwrite === true };
+  const action = {
+    kind,
+    from,
+    to: parseArgument(flags.to, flags),
+    replace: flags.overwrite === true,
+  };
   return changeKeys(scope, action, flags, output);
 }
 
-/** The folder or the key that is all of it; null: there is more than one. */
-function onlyPlace(scope: BulkScope | null): Uint8Array | null {
+/** Returns the single prefix or key of a scope, or null if it has several. */
+function singleSource(scope: BulkScope | null): Uint8Array | null {
   if (scope === null) throw nothingNamed();
   if (scope.kind === 'prefix') return scope.rangeEnd === undefined ? scope.prefix : null;
   return scope.kind === 'keys' && scope.keys.length === 1 ? (scope.keys[0] ?? null) : null;
@@ -57,41 +62,41 @@ function onlyPlace(scope: BulkScope | null): Uint8Array | null {
 
 export function leaseKeys(
   lease: string | null,
-  words: readonly string[],
+  args: readonly string[],
   flags: ManyFlags,
   output: Output,
 ): Promise<number> {
-  return changeKeys(named(words, flags), { kind: 'lease', lease }, flags, output);
+  return changeKeys(named(args, flags), { kind: 'lease', lease }, flags, output);
 }
 
 export function deleteKeys(
-  words: readonly string[],
+  args: readonly string[],
   flags: ManyFlags,
   output: Output,
 ): Promise<number> {
-  const scope = named(words, flags);
+  const scope = named(args, flags);
   const [key, second] = scope.kind === 'keys' ? scope.keys : [];
   if (key === undefined || second !== undefined || flags.dryRun === true) {
     return changeKeys(scope, { kind: 'delete' }, flags, output);
   }
-  // The history has what it was, so that nothing need be kept for its way back.
+  // A single key can be restored from the history, so no undo data is stored.
   return withCluster(flags, output, async ({ client, clusterId }) => {
     const { deleted, revision } = await client.call('keys.delete', { clusterId, keys: [key] });
     if (deleted === 0) throw noSuchKey([key], flags);
     output.out(flags.json === true ? jsonLine({ changed: 1, revision }) : '1 key deleted\n');
-    output.err('raftdeck keys restore brings it back.\n');
+    output.err('To undo, run raftdeck keys restore with this key.\n');
     return EXIT_OK;
   });
 }
 
-function named(words: readonly string[], flags: ScopeFlags): BulkScope {
-  const scope = scopeOf(words, flags);
+function named(args: readonly string[], flags: ScopeFlags): BulkScope {
+  const scope = scopeOf(args, flags);
   if (scope === null) throw nothingNamed();
   return scope;
 }
 
 function nothingNamed(): UsageError {
-  return new UsageError('no key is named', 'name keys, folders with --prefix, or --all');
+  return new UsageError('no key was given', 'pass keys, --prefix or --all');
 }
 
 async function changeKeys(
@@ -111,23 +116,23 @@ async function changeKeys(
       return EXIT_OK;
     }
     if (changes > 1 && action.kind === 'delete') await confirmed(check, action, flags, output);
-    output.err(`${notes(check)}${missing === 0 ? '' : `Not there: ${countKeys(missing)}.\n`}`);
+    output.err(`${notes(check)}${missing === 0 ? '' : `Not found: ${countKeys(missing)}.\n`}`);
     const input = { clusterId: place.clusterId, scope, action, revision };
     const places = action.kind === 'move' ? 2 : 1;
     const kept = check.occupied + missing;
-    const told: Told = { total: changes * places, places, done: DONE[action.kind], kept };
-    return runOperation(place, 'keys.bulkRun', input, told, flags, output);
+    const plan: OperationPlan = { total: changes * places, places, done: DONE[action.kind], kept };
+    return runOperation(place, 'keys.bulkRun', input, plan, flags, output);
   });
 }
 
-/** Keys that are named one by one and do not exist. */
+/** Counts the individually named keys that do not exist. */
 function missingOf(scope: BulkScope, { looked }: BulkCheck): number {
   if (scope.kind !== 'keys') return 0;
   return new Set(scope.keys.map((key) => Buffer.from(key).toString('latin1'))).size - looked;
 }
 
 async function checked(
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   scope: BulkScope,
   action: BulkAction,
   output: Output,
@@ -136,14 +141,14 @@ async function checked(
   let check: BulkCheck | undefined;
   await client.follow('keys.bulkCheck', { clusterId, scope, action }, (item) => {
     check = item;
-    status.show(`Looking at ${countKeys(item.total)}`, item.looked, item.total);
+    status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);
     return false;
   });
   status.clear();
   return check as BulkCheck;
 }
 
-/** Asks on a terminal; elsewhere --yes must have said it. Throws UsageError. */
+/** Prompts on a terminal, and otherwise requires --yes. Throws UsageError. */
 async function confirmed(
   check: BulkCheck,
   action: BulkAction,
@@ -153,21 +158,21 @@ async function confirmed(
   if (flags.yes === true) return;
   const plan = planText(check, action, flags);
   if (process.stdin.isTTY && process.stderr.isTTY) {
-    output.err(`${plan}Do it? (yes/no) `);
+    output.err(`${plan}Continue? (yes/no) `);
     for await (const answer of createInterface({ input: process.stdin, terminal: false })) {
       if (/^y(es)?$/i.test(answer.trim())) return;
       break;
     }
     throw new CodedError<ContractErrorCode>('Cancelled', 'nothing was deleted');
   }
-  throw new UsageError(`${countKeys(check.changes)} would be deleted`, 'add --yes to do it');
+  throw new UsageError(`${countKeys(check.changes)} would be deleted`, 'add --yes to confirm');
 }
 
 function planText(check: BulkCheck, action: BulkAction, spelling: Spelling): string {
   const { changes, sample, revision } = check;
   const lines = sample.map(({ key, target }) => {
-    const to = target === null ? '' : ` -> ${showWord(target, spelling)}`;
-    return `  ${showWord(key, spelling)}${to}\n`;
+    const to = target === null ? '' : ` -> ${formatBytes(target, spelling)}`;
+    return `  ${formatBytes(key, spelling)}${to}\n`;
   });
   const more = check.looked - check.same > sample.length ? '  …\n' : '';
   const what = `${countKeys(changes)} would be ${DONE[action.kind]}, as of revision ${revision}`;
@@ -176,11 +181,11 @@ function planText(check: BulkCheck, action: BulkAction, spelling: Spelling): str
 
 function notes({ replaces, occupied, same }: BulkCheck): string {
   return [
-    replaces === 0 ? '' : `Of these, ${countKeys(replaces)} at the new place: overwritten.\n`,
+    replaces === 0 ? '' : `This overwrites ${countKeys(replaces)} at the destination.\n`,
     occupied === 0
       ? ''
-      : `Left alone, since there is a key at the new place: ${countKeys(occupied)}. --overwrite replaces it.\n`,
-    same === 0 ? '' : `As asked for already: ${countKeys(same)}.\n`,
+      : `Skipped ${countKeys(occupied)} whose destination exists. Add --overwrite to replace existing keys.\n`,
+    same === 0 ? '' : `Already up to date: ${countKeys(same)}.\n`,
   ].join('');
 }
 

@@ -1,28 +1,28 @@
-/** An operation on many keys under way: its progress, its end, and the way on and back. */
+/** Runs a bulk operation: shows its progress, prints its result, and suggests how to resume or undo it. */
 import { errorMessage } from '../../../base/errors.ts';
 import type { BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { StreamInput } from '../../../contract/streams.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output.ts';
 import { Shutdown } from '../shutdown.ts';
-import type { Place } from './cluster.ts';
+import type { Target } from './cluster.ts';
 import { jsonLine } from './read.ts';
 
 type OperationStream = 'keys.bulkRun' | 'keys.importRun' | 'keys.bulkUndo' | 'keys.goOn';
 
-export interface Told {
-  /** Places to be changed, where that is known. */
+export interface OperationPlan {
+  /** The number of writes, if it is known. */
   total?: number;
-  /** A key that moves is changed at two. */
+  /** Writes per key. A move writes twice. */
   places: 1 | 2;
-  /** What has become of the keys: deleted. */
+  /** The past participle for the result, such as "deleted". */
   done: string;
-  /** Keys that are not as asked, and are left so by what was asked. */
+  /** The number of keys that the flags exclude, such as existing keys without --overwrite. */
   kept: number;
 }
 
 const SHOW_EVERY_MS = 100;
 
-/** A line of a terminal that is written anew; elsewhere nothing is said. */
+/** A progress line that is redrawn in target. It prints nothing unless stderr is a terminal. */
 export class StatusLine {
   readonly #output: Output;
   #shownAtMs = Number.NEGATIVE_INFINITY;
@@ -43,39 +43,43 @@ export class StatusLine {
   }
 }
 
-/** Resolves with 0 if every key is as it was asked for. */
+/** Resolves with exit code 0 only if no key was skipped. */
 export async function runOperation<N extends OperationStream>(
-  place: Place,
+  target: Target,
   name: N,
   input: StreamInput<N>,
-  told: Told,
+  plan: OperationPlan,
   flags: { json?: true },
   output: Output,
 ): Promise<number> {
-  if (told.total === 0) return nothingDone(told, flags, output);
-  const { last, error } = await followToEnd(place, name, input, told, output);
+  if (plan.total === 0) return nothingDone(plan, flags, output);
+  const { last, error } = await followToEnd(target, name, input, plan, output);
   if (error !== null) output.err(`raftdeck: ${errorMessage(error).replaceAll('\n', ' ')}\n`);
-  const keys = last.changed / told.places;
-  const words = `${countKeys(keys)} ${told.done}\n`;
-  output.out(flags.json === true ? jsonLine(outcomeJson(last, keys)) : words);
-  output.err(waysOn(last, place.again));
+  const keys = last.changed / plan.places;
+  const summary = `${countKeys(keys)} ${plan.done}\n`;
+  output.out(flags.json === true ? jsonLine(outcomeJson(last, keys)) : summary);
+  output.err(nextSteps(last, target.again));
   const { ended, conflicts, leaseEnded } = last;
-  const others = conflicts + leaseEnded + told.kept;
+  const others = conflicts + leaseEnded + plan.kept;
   return ended === 'done' && others === 0 ? EXIT_OK : EXIT_FAILURE;
 }
 
-function nothingDone({ kept, done }: Told, { json }: { json?: true }, output: Output): number {
+function nothingDone(
+  { kept, done }: OperationPlan,
+  { json }: { json?: true },
+  output: Output,
+): number {
   const outcome = { id: null, ended: 'done', changed: 0, conflicts: 0 };
   output.out(json === true ? jsonLine(outcome) : `0 keys ${done}\n`);
   return kept === 0 ? EXIT_OK : EXIT_FAILURE;
 }
 
-/** Ctrl-C ends it between two transactions. Throws what kept it from beginning. */
+/** Ctrl-C cancels the operation between two transactions. Throws if the operation could not start. */
 async function followToEnd<N extends OperationStream>(
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   name: N,
   input: StreamInput<N>,
-  told: Told,
+  plan: OperationPlan,
   output: Output,
 ): Promise<{ last: BulkProgress; error: unknown }> {
   const status = new StatusLine(output);
@@ -84,17 +88,17 @@ async function followToEnd<N extends OperationStream>(
   const cancel = async () => {
     if (last !== undefined) await client.call('keys.bulkCancel', { clusterId, id: last.id });
   };
-  void shutdown.asked.then(cancel);
-  // It is on disk, so that it can be gone on with all the same.
+  void shutdown.requested.then(cancel);
+  // The journal is on disk, so the operation can be resumed even after a forced exit.
   void shutdown.forced.then(() => process.exit(EXIT_FAILURE));
   let error: unknown = null;
   try {
     await client.follow(name, input, async (item) => {
       const isFirst = last === undefined;
       last = item as BulkProgress;
-      if (isFirst && shutdown.isAsked) await cancel();
+      if (isFirst && shutdown.isRequested) await cancel();
       const { changed } = last;
-      status.show(`${countKeys(changed / told.places)} ${told.done}`, changed, told.total);
+      status.show(`${countKeys(changed / plan.places)} ${plan.done}`, changed, plan.total);
       return false;
     });
   } catch (thrown) {
@@ -103,7 +107,7 @@ async function followToEnd<N extends OperationStream>(
     shutdown.dispose();
     status.clear();
   }
-  if (last === undefined) throw error ?? new Error('the app told nothing of the operation');
+  if (last === undefined) throw error ?? new Error('the app did not report on the operation');
   return { last, error };
 }
 
@@ -112,16 +116,18 @@ export function outcomeJson(progress: BulkProgress, changed: number) {
   return { id, ended, changed, conflicts, uncertain, revision, leaseEnded, canUndo };
 }
 
-export function waysOn(
+export function nextSteps(
   { id, ended, conflicts, canUndo, leaseEnded }: BulkProgress,
   again: string,
 ): string {
   const command = (verb: string) => `raftdeck keys ${verb} ${id}${again}`;
   const others = conflicts + leaseEnded;
   return [
-    others === 0 ? '' : `${countKeys(others)} left alone: ${command('operations')} says why.\n`,
-    ended === 'done' ? '' : `It ended early: ${command('go-on')} does the rest.\n`,
-    canUndo ? `${command('undo')} takes it back.\n` : '',
+    others === 0
+      ? ''
+      : `Skipped ${countKeys(others)}. For the reasons, run: ${command('operations')}\n`,
+    ended === 'done' ? '' : `The operation was interrupted. To resume, run: ${command('resume')}\n`,
+    canUndo ? `To undo, run: ${command('undo')}\n` : '',
   ].join('');
 }
 

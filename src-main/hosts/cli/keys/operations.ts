@@ -1,48 +1,57 @@
-/** `raftdeck keys operations`, `cancel`, `undo`, `go-on` and `put-away`: what was done to many keys, and the way back. */
+/** Implements `raftdeck keys operations`, `cancel`, `undo`, `resume` and `forget`. */
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
-import { type ClusterFlags, type Place, withCluster } from './cluster.ts';
-import { countKeys, outcomeJson, runOperation, type Told, waysOn } from './operation.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import {
+  countKeys,
+  nextSteps,
+  type OperationPlan,
+  outcomeJson,
+  runOperation,
+} from './operation.ts';
 import { jsonLine } from './read.ts';
-import { type Spelling, showWord } from './spelling.ts';
+import { formatBytes, type Spelling } from './spelling.ts';
 
 export interface OperationFlags extends ClusterFlags, Spelling {
   json?: true;
 }
 
 const WHY: Readonly<Record<LeftKey['why'], string>> = {
-  changed: 'changed by somebody else meanwhile',
-  leaseEnded: 'its lease has ended',
+  changed: 'modified by another client',
+  leaseEnded: 'its lease has expired or was revoked',
   tooLarge: 'too large for the cluster',
 };
 
-/** All there are; of one, the keys that it left alone. */
+/** Lists all operations or, given an id, the keys that this operation skipped. */
 export function listOperations(
   id: string | undefined,
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, output, async (place) => {
-    if (id !== undefined) return listLeftAlone(place, id, flags, output);
-    const all = await operationsOf(place);
+  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+    if (id !== undefined) return listSkipped(target, id, flags, output);
+    const all = await operationsOf(target);
     if (flags.json === true) output.out(all.map((one) => operationLine(one)).join(''));
-    else if (all.length === 0) output.err(nothingDone(place));
-    else output.out(table([['ID', 'WHAT', 'CHANGED', 'BEGUN', 'STATE'], ...all.map(rowOf(flags))]));
+    else if (all.length === 0) output.err(nothingDone(target));
+    else
+      output.out(
+        table([['ID', 'OPERATION', 'CHANGED', 'STARTED', 'STATE'], ...all.map(rowOf(flags))]),
+      );
     return EXIT_OK;
   });
 }
 
-function nothingDone({ byAddress }: Place): string {
-  if (byAddress === undefined) return 'Nothing has been done to many keys here.\n';
-  return `Nothing has been done to many keys by way of ${byAddress}. Other addresses have a list of their own.\n`;
+function nothingDone({ byAddress }: Target): string {
+  if (byAddress === undefined) return 'This cluster has no bulk operations.\n';
+  return `There are no bulk operations for ${byAddress}. Each set of endpoints has its own list.\n`;
 }
 
-async function listLeftAlone(
-  { client, clusterId }: Place,
+async function listSkipped(
+  { client, clusterId }: Target,
   id: string,
   flags: OperationFlags,
   output: Output,
@@ -51,30 +60,31 @@ async function listLeftAlone(
     const lines = keys.map(({ key, why }) =>
       flags.json === true
         ? jsonLine({ ...asText('key', key), why })
-        : `${showWord(key, flags)}: ${WHY[why]}\n`,
+        : `${formatBytes(key, flags)}: ${WHY[why]}\n`,
     );
     return !(await output.write(lines.join('')));
   });
   return EXIT_OK;
 }
 
-/** The one that runs, between two transactions. It is over when this resolves. */
+/** Cancels the running operation between two transactions, and waits until it has stopped. */
 export function cancelOperation(
   wanted: string | undefined,
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, output, async (place) => {
-    const { client, clusterId, again } = place;
-    const running = (await operationsOf(place)).find(({ isRunning }) => isRunning);
+  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+    const { client, clusterId, again } = target;
+    const running = (await operationsOf(target)).find(({ isRunning }) => isRunning);
     if (running === undefined || running.id !== (wanted ?? running.id)) {
-      const message = `${wanted ?? 'an operation on many keys'} does not run`;
-      const hint = `raftdeck keys operations${again} shows what does`;
+      const message =
+        wanted === undefined ? 'no bulk operation is running' : `${wanted} is not running`;
+      const hint = `to list the operations, run: raftdeck keys operations${again}`;
       throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
     }
     const { id, writesPerKey } = running;
     await client.call('keys.bulkCancel', { clusterId, id });
-    output.err(`${id} ends with its transaction.\n`);
+    output.err(`${id} will stop after its current transaction.\n`);
     let { progress } = running;
     await client.follow('keys.operations', { clusterId }, (all) => {
       const now = all.find((one) => one.id === id);
@@ -82,43 +92,53 @@ export function cancelOperation(
       return now?.isRunning !== true;
     });
     const keys = progress.changed / writesPerKey;
-    const words = `${id} has changed ${countKeys(keys)}\n`;
-    output.out(flags.json === true ? jsonLine(outcomeJson(progress, keys)) : words);
-    output.err(waysOn(progress, again));
+    const summary = `${id} changed ${countKeys(keys)}\n`;
+    output.out(flags.json === true ? jsonLine(outcomeJson(progress, keys)) : summary);
+    output.err(nextSteps(progress, again));
     return EXIT_OK;
   });
 }
 
 export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (place) => {
-    const { kind, progress, writesPerKey: places } = await operation(place, id);
+  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
+    const { kind, progress, writesPerKey: places } = await operation(target, id);
     // The app refuses an unreadable operation, which must not look like one that changed nothing.
     const total = kind === 'unreadable' ? {} : { total: progress.changed };
-    const told: Told = { ...total, places, done: 'put back', kept: 0 };
-    const input = { clusterId: place.clusterId, id };
-    return runOperation(place, 'keys.bulkUndo', input, told, flags, output);
+    const plan: OperationPlan = { ...total, places, done: 'restored', kept: 0 };
+    const input = { clusterId: target.clusterId, id };
+    return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
 }
 
-export function goOn(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (place) => {
-    const { writesPerKey: places } = await operation(place, id);
-    const told: Told = { places, done: 'changed', kept: 0 };
-    const input = { clusterId: place.clusterId, id };
-    return runOperation(place, 'keys.goOn', input, told, flags, output);
+export function resumeOperation(
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
+    const { writesPerKey: places } = await operation(target, id);
+    const plan: OperationPlan = { places, done: 'changed', kept: 0 };
+    const input = { clusterId: target.clusterId, id };
+    return runOperation(target, 'keys.goOn', input, plan, flags, output);
   });
 }
 
-export function putAway(id: string, flags: OperationFlags, output: Output): Promise<number> {
-  return withCluster({ ...flags, keeps: true }, output, async (place) => {
-    await operation(place, id);
-    await place.client.call('keys.putAway', { clusterId: place.clusterId, id });
-    output.out(flags.json === true ? jsonLine({ putAway: id }) : `${id} is put away\n`);
+export function forgetOperation(
+  id: string,
+  flags: OperationFlags,
+  output: Output,
+): Promise<number> {
+  return withCluster({ ...flags, keeps: true }, output, async (target) => {
+    await operation(target, id);
+    await target.client.call('keys.putAway', { clusterId: target.clusterId, id });
+    output.out(
+      flags.json === true ? jsonLine({ putAway: id }) : `Deleted ${id} and its undo data\n`,
+    );
     return EXIT_OK;
   });
 }
 
-async function operationsOf({ client, clusterId }: Place): Promise<KeyOperation[]> {
+async function operationsOf({ client, clusterId }: Target): Promise<KeyOperation[]> {
   let all: KeyOperation[] = [];
   await client.follow('keys.operations', { clusterId }, (operations) => {
     all = operations;
@@ -128,15 +148,15 @@ async function operationsOf({ client, clusterId }: Place): Promise<KeyOperation[
 }
 
 /** Throws NotFound. */
-async function operation(place: Place, id: string): Promise<KeyOperation> {
-  const all = await operationsOf(place);
+async function operation(target: Target, id: string): Promise<KeyOperation> {
+  const all = await operationsOf(target);
   const found = all.find((one) => one.id === id);
   if (found !== undefined) return found;
-  const { again, byAddress } = place;
+  const { again, byAddress } = target;
   const hint =
     byAddress === undefined
-      ? `raftdeck keys operations${again} shows those that there are`
-      : `name the --endpoints that it was made with; ${byAddress} has a list of its own`;
+      ? `to list the operations, run: raftdeck keys operations${again}`
+      : `pass the same --endpoints as when it was started; ${byAddress} has its own list`;
   throw new CodedError<ContractErrorCode>('NotFound', `there is no operation ${id}`, { hint });
 }
 
@@ -144,7 +164,7 @@ function rowOf(flags: Spelling): (operation: KeyOperation) => string[] {
   return (one) => {
     const { id, kind, undoes, places, placeCount, progress, startedAtMs } = one;
     const [first] = places.map(
-      ({ key, isPrefix }) => `${showWord(key, flags)}${isPrefix ? '…' : ''}`,
+      ({ key, isPrefix }) => `${formatBytes(key, flags)}${isPrefix ? '…' : ''}`,
     );
     const more = placeCount > 1 ? ` and ${placeCount - 1} more` : '';
     const what = [kind, undoes ?? first].filter((part) => part !== undefined).join(' ') + more;
@@ -157,7 +177,7 @@ function rowOf(flags: Spelling): (operation: KeyOperation) => string[] {
 function stateOf({ kind, error, isRunning, canGoOn, progress }: KeyOperation): string {
   if (kind === 'unreadable') return error ?? kind;
   if (isRunning) return 'running';
-  const state = canGoOn ? 'ended early' : 'done';
+  const state = canGoOn ? 'interrupted' : 'done';
   return progress.canUndo ? `${state}, can be undone` : state;
 }
 

@@ -28,7 +28,7 @@ const SEPARATE_IDS = 100_000;
 
 export interface OwnConnection {
   access: AccessInput;
-  /** The saved cluster whose read-only and guard marks apply. */
+  /** The saved cluster whose read-only and confirmation settings apply. */
   protectedAs: ClusterSummary | undefined;
   /** The folder for operations and their undo data, relative to the data folder. */
   folder: string;
@@ -75,14 +75,14 @@ export async function withOwnConnection<T>(
       },
     );
   };
-  if (options.keeps !== true) return inThrowAwayFolder(inFolder);
+  if (options.keeps !== true) return inTemporaryFolder(inFolder);
   const { dataDir = defaultDataDir() } = options;
   // The marker file lets the app accept this data folder later.
   await prepareDataDir(dataDir, 'app');
   return inFolder(join(dataDir, connection.folder));
 }
 
-/** Replaces the settings and marks that the previous command left in the private app. */
+/** Replaces the settings and protections that the previous command left in the private app. */
 async function configure(
   client: ContractClient,
   connection: OwnConnection,
@@ -97,7 +97,7 @@ async function configure(
       : await client.call('profiles.edit', { ...access, name, clusterId: known.id });
   if (isSaved)
     await new OperationFolder(join(dataDir, 'operations', clusterId)).numberFrom(SEPARATE_IDS);
-  // A read-only cluster refuses to have its guard removed, so that mark is cleared first.
+  // A read-only cluster rejects the removal of its guard, so read-only is cleared first.
   if (marks.readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly: false });
   client.confirm = name;
   if (marks.guarded) await client.call('clusters.unguard', { clusterId });
@@ -106,7 +106,9 @@ async function configure(
   if (readOnly) await client.call('clusters.setReadOnly', { clusterId, readOnly });
 }
 
-/** Another command owns the private app. Its connection may only be shared with the same credentials and marks. */
+/**
+ * Another command owns the private app. Its connection may only be shared with the same credentials and protections.
+ */
 async function requireSameAccess(
   client: ContractClient,
   running: ClusterSummary,
@@ -135,10 +137,10 @@ async function requireSameAccess(
 }
 
 /** A command that keeps nothing does not have to wait for the lock of a shared folder. */
-async function inThrowAwayFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
+async function inTemporaryFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
   const dataDir = await makeScratchFolder();
   const shutdown = new Shutdown();
-  void shutdown.asked.then(() => {
+  void shutdown.requested.then(() => {
     try {
       rmSync(dataDir, { recursive: true, force: true });
     } finally {

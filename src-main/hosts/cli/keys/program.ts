@@ -1,7 +1,14 @@
-/** The words after `raftdeck keys`. */
+/** Defines the subcommands and flags of `raftdeck keys`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../../contract/keys/file-formats.ts';
-import { addCredentials, DATA_DIR_HELP, folder, integer, nonEmpty } from '../options.ts';
+import {
+  addCredentials,
+  CONFIRM_HELP,
+  DATA_DIR_HELP,
+  folder,
+  integer,
+  nonEmpty,
+} from '../options.ts';
 import type { Output } from '../output.ts';
 import type { ExportFlags, ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
@@ -12,9 +19,9 @@ import type { GetFlags, ListFlags, SearchFlags } from './read.ts';
 import type { Piece } from './scope.ts';
 
 const KEYS_HELP = `
-Without --cluster or an address it is about the only cluster that the app knows. Addresses, users and
-certificates are taken from etcdctl's variables, too: ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_PASSWORD,
-ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY.
+Without --cluster or --endpoints, commands use the only saved cluster. They also read etcdctl's
+variables: ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_CACERT, ETCDCTL_CERT and
+ETCDCTL_KEY.
 
 Examples:
   raftdeck keys list /app/
@@ -24,13 +31,14 @@ Examples:
   raftdeck keys copy --prefix /app/ --to /backup/ --dry-run
   raftdeck keys delete --prefix /backup/ --yes
   raftdeck keys export --prefix /app/ -o app.jsonl
-  raftdeck keys undo b3                               what was copied, moved, deleted or imported
+  raftdeck keys undo b3                               undo a copy, move, delete or import
 
-Exit codes: 0 every key is as asked, 1 failure or keys left alone, 2 wrong usage.`;
+Exit codes: 0 success, 1 failure or some keys were skipped, 2 invalid usage.`;
 
-const KEY_HELP = 'its whole name';
-const OPERATION_HELP = 'as raftdeck keys operations shows it, e.g. b12';
-const PREFIX_HELP = 'only keys that begin with this';
+const KEY_HELP = 'the full key';
+const OPERATION_HELP = 'an operation id from raftdeck keys operations, e.g. b12';
+const DRY_RUN_HELP = 'show what would change, without writing';
+const PREFIX_HELP = 'only keys with this prefix';
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 const count = integer(1, Number.MAX_SAFE_INTEGER);
 
@@ -39,7 +47,7 @@ type Report = (exitCode: number) => void;
 export function addKeys(program: Command, output: Output, report: Report): void {
   const keys = program
     .command('keys')
-    .description('read, write, copy, move, delete, save and restore keys of any cluster')
+    .description('read, write, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
   addReaders(keys, output, report);
   addWriters(keys, output, report);
@@ -51,37 +59,37 @@ export function addKeys(program: Command, output: Output, report: Report): void 
 function addReaders(keys: Command, output: Output, report: Report): void {
   const load = () => import('./read.ts');
   ranged(common(keys.command('list')))
-    .description('the names of keys, in their order')
+    .description('list keys in sorted order')
     .argument('[prefix]', PREFIX_HELP)
-    .option('--limit <n>', 'no more than so many', count)
-    .option('--rev <revision>', 'as of this revision', revision)
-    .option('--deleted', 'keys that were deleted and can be restored, newest first')
+    .option('--limit <n>', 'maximum number of keys', count)
+    .option('--rev <revision>', 'read at this revision', revision)
+    .option('--deleted', 'list deleted keys that can be restored, newest first')
     .action(async (prefix: string | undefined, flags: ListFlags) => {
       report(await (await load()).listKeys(prefix, flags, output));
     });
   common(keys.command('get'))
-    .description('the value of a key')
+    .description('print the value of a key')
     .argument('<key>', KEY_HELP, nonEmpty)
-    .option('--rev <revision>', 'as of this revision', revision)
-    .option('--raw', 'its bytes alone, without a line break behind them')
+    .option('--rev <revision>', 'read at this revision', revision)
+    .option('--raw', 'print only the bytes, without a trailing newline')
     .action(async (key: string, flags: GetFlags) => {
       report(await (await load()).getKey(key, flags, output));
     });
   ranged(common(keys.command('search')))
-    .description('keys whose name has a text in it')
-    .argument('<text>', 'what to look for')
+    .description('find keys that contain a text')
+    .argument('<text>', 'the text to search for')
     .argument('[prefix]', PREFIX_HELP)
-    .option('--values', 'look into the values as well')
-    .option('--regex', 'the text is a regular expression')
-    .option('-i, --ignore-case', 'take capital and small letters for the same')
-    .option('--rev <revision>', 'as of this revision', revision)
+    .option('--values', 'also search in values')
+    .option('--regex', 'treat the text as a regular expression')
+    .option('-i, --ignore-case', 'ignore case')
+    .option('--rev <revision>', 'read at this revision', revision)
     .action(async (text: string, prefix: string | undefined, flags: SearchFlags) => {
       report(await (await load()).searchKeys(text, prefix, flags, output));
     });
   common(keys.command('history'))
-    .description('what a key was, newest first')
+    .description('list the versions of a key, newest first')
     .argument('<key>', KEY_HELP, nonEmpty)
-    .option('--limit <n>', 'no more than so many versions (default: 20)', count)
+    .option('--limit <n>', 'maximum number of versions (default: 20)', count)
     .action(async (key: string, flags: HistoryFlags) => {
       const { keyHistory } = await import('./history.ts');
       report(await keyHistory(key, flags, output));
@@ -92,11 +100,15 @@ function addWriters(keys: Command, output: Output, report: Report): void {
   common(keys.command('put'))
     .description('write a key')
     .argument('<key>', KEY_HELP, nonEmpty)
-    .argument('[value]', 'what it gets (default: what is read from standard input)')
-    .option('--lease <id>', 'put it on this lease, or on none (default: it keeps its lease)', lease)
+    .argument('[value]', 'the value (default: standard input)')
+    .option(
+      '--lease <id>',
+      'attach to this lease, or "none" (default: keep the current lease)',
+      lease,
+    )
     .option(
       '--if-rev <revision>',
-      'only if it was last written at this one; 0: if it is new',
+      'write only if the mod revision matches; 0 means that the key must not exist',
       revision,
     )
     .action(async (key: string, value: string | undefined, flags: PutFlags) => {
@@ -104,10 +116,14 @@ function addWriters(keys: Command, output: Output, report: Report): void {
       report(await putKey(key, value, flags, output));
     });
   common(keys.command('restore'))
-    .description('bring back a deleted key, or an older value')
+    .description('restore a deleted key or an older value')
     .argument('<key>', KEY_HELP, nonEmpty)
-    .option('--rev <revision>', 'as it was then (default: before it was deleted)', revision)
-    .option('--dry-run', 'only say what would be done')
+    .option(
+      '--rev <revision>',
+      'revision to restore (default: the last before the deletion)',
+      revision,
+    )
+    .option('--dry-run', DRY_RUN_HELP)
     .action(async (key: string, flags: RestoreFlags) => {
       const { restoreKey } = await import('./history.ts');
       report(await restoreKey(key, flags, output));
@@ -118,52 +134,59 @@ function addMany(keys: Command, output: Output, report: Report): void {
   const load = () => import('./many.ts');
   for (const kind of ['copy', 'move'] as const) {
     many(keys.command(kind))
-      .description(`${kind} keys to names that begin with something else`)
-      .requiredOption('--to <prefix>', 'what their names are to begin with')
-      .option('--from <prefix>', 'what --to replaces (default: the folder or key that is named)')
-      .option('--overwrite', 'replace keys that are there')
-      .action(async (words: string[], flags: RenameFlags) => {
-        report(await (await load()).renameKeys(kind, words, flags, output));
+      .description(`${kind} keys to another prefix`)
+      .requiredOption('--to <prefix>', 'the new prefix')
+      .option('--from <prefix>', 'the prefix that --to replaces (default: the given prefix or key)')
+      .option('--overwrite', 'replace existing keys')
+      .action(async (args: string[], flags: RenameFlags) => {
+        report(await (await load()).renameKeys(kind, args, flags, output));
       });
   }
   many(keys.command('delete'))
     .description('delete keys')
-    .option('--yes', 'do not ask before more than one is deleted')
-    .action(async (words: string[], flags: ManyFlags) => {
-      report(await (await load()).deleteKeys(words, flags, output));
+    .option('--yes', 'delete several keys without prompting')
+    .action(async (args: string[], flags: ManyFlags) => {
+      report(await (await load()).deleteKeys(args, flags, output));
     });
-  many(keys.command('lease').argument('<id>', 'id of a lease, or none', lease))
-    .description('put keys on a lease, or take them off theirs')
-    .action(async (id: string | null, words: string[], flags: ManyFlags) => {
-      report(await (await load()).leaseKeys(id, words, flags, output));
+  many(keys.command('lease').argument('<id>', 'a lease id, or "none"', lease))
+    .description('attach keys to a lease, or detach them')
+    .action(async (id: string | null, args: string[], flags: ManyFlags) => {
+      report(await (await load()).leaseKeys(id, args, flags, output));
     });
 }
 
 function addFiles(keys: Command, output: Output, report: Report): void {
   const load = () => import('./files.ts');
-  const exported = new Option('--format <format>', 'default: as the file is called, else jsonl');
-  const imported = new Option('--format <format>', 'what the file is (default: its content tells)');
+  const exported = new Option(
+    '--format <format>',
+    'file format (default: from the extension, else jsonl)',
+  );
+  const imported = new Option(
+    '--format <format>',
+    'file format (default: detected from the content)',
+  );
   scoped(common(keys.command('export')))
-    .description('write keys with their values to a file (default: all keys)')
+    .description('export keys and values to a file (default: all keys)')
     .option('-o, --output <file>', 'a new file (default: standard output)', nonEmpty)
     .addOption(exported.choices(EXPORT_FORMATS))
-    .option('--rev <revision>', 'as of this revision', revision)
-    .action(async (words: string[], flags: ExportFlags) => {
-      report(await (await load()).exportKeys(words, flags, output));
+    .option('--rev <revision>', 'read at this revision', revision)
+    .action(async (args: string[], flags: ExportFlags) => {
+      report(await (await load()).exportKeys(args, flags, output));
     });
   common(keys.command('import'))
-    .description('write the keys of a file')
+    .description('import keys from a file')
     .argument(
       '[file]',
       'a file of keys in any supported format (default: standard input)',
       nonEmpty,
     )
     .addOption(imported.choices(IMPORT_FORMATS))
-    .option('--to <prefix>', 'put this before the name of each key')
-    .option('--skip-faults', 'write the rest of a file with faults')
-    .option('--overwrite', 'replace values that are there')
-    .option('--except <key>', 'for this key the other way round; may be repeated', severalKeys)
-    .option('--dry-run', 'only say what would be done')
+    .option('--to <prefix>', 'add this prefix to every key')
+    .option('--skip-errors', 'import the valid entries of a file that has errors')
+    .addOption(new Option('--skip-faults').implies({ skipErrors: true }).hideHelp())
+    .option('--overwrite', 'replace existing values')
+    .option('--except <key>', 'invert --overwrite for this key; may be repeated', severalKeys)
+    .option('--dry-run', DRY_RUN_HELP)
     .action(async (file: string | undefined, flags: ImportFlags) => {
       report(await (await load()).importKeys(file, flags, output));
     });
@@ -172,61 +195,66 @@ function addFiles(keys: Command, output: Output, report: Report): void {
 function addOperations(keys: Command, output: Output, report: Report): void {
   const load = () => import('./operations.ts');
   common(keys.command('operations'))
-    .description('what was done to many keys at once')
-    .argument('[id]', 'name the keys that this one left alone')
+    .description('list bulk operations')
+    .argument('[id]', 'list the keys that this operation skipped')
     .action(async (id: string | undefined, flags: OperationFlags) => {
       report(await (await load()).listOperations(id, flags, output));
     });
   common(keys.command('cancel'))
-    .description('end the one that runs where it can go on')
-    .argument('[id]', 'only if it is this one')
+    .description('cancel the running operation; it can be resumed')
+    .argument('[id]', 'cancel only if this operation is the running one')
     .action(async (id: string | undefined, flags: OperationFlags) => {
       report(await (await load()).cancelOperation(id, flags, output));
     });
   common(keys.command('undo'))
-    .description('put back what such an operation changed')
+    .description('undo a bulk operation')
     .argument('<id>', OPERATION_HELP)
     .action(async (id: string, flags: OperationFlags) => {
       report(await (await load()).undoOperation(id, flags, output));
     });
-  common(keys.command('go-on'))
-    .description('do the rest of one that ended early')
-    .argument('<id>', OPERATION_HELP)
-    .action(async (id: string, flags: OperationFlags) => {
-      report(await (await load()).goOn(id, flags, output));
-    });
-  common(keys.command('put-away'))
-    .description('forget one, and the way back')
-    .argument('<id>', OPERATION_HELP)
-    .action(async (id: string, flags: OperationFlags) => {
-      report(await (await load()).putAway(id, flags, output));
-    });
+  // The second name of each pair is the released one. It keeps working, but the help does not show it.
+  for (const name of ['resume', 'go-on']) {
+    common(keys.command(name, { hidden: name !== 'resume' }))
+      .description('resume an interrupted operation')
+      .argument('<id>', OPERATION_HELP)
+      .action(async (id: string, flags: OperationFlags) => {
+        report(await (await load()).resumeOperation(id, flags, output));
+      });
+  }
+  for (const name of ['forget', 'put-away']) {
+    common(keys.command(name, { hidden: name !== 'forget' }))
+      .description('delete an operation and its undo data')
+      .argument('<id>', OPERATION_HELP)
+      .action(async (id: string, flags: OperationFlags) => {
+        report(await (await load()).forgetOperation(id, flags, output));
+      });
+  }
 }
 
-/** How a cluster is named and reached, and how bytes are written. */
+/** Adds the flags that select a cluster, its credentials and the output format. */
 function common(command: Command): Command {
-  const endpoints = new Option('--endpoints <list>', 'addresses of any etcd, with commas between');
+  const endpoints = new Option('--endpoints <list>', 'comma-separated addresses of any etcd');
   command
-    .option('--cluster <cluster>', 'id or name of a cluster of the app', nonEmpty)
+    .option('--cluster <cluster>', 'id or name of a saved cluster', nonEmpty)
     .addOption(endpoints.argParser(nonEmpty).conflicts('cluster'));
   return addCredentials(command)
-    .option('--confirm <name>', 'name of the cluster, where it is guarded')
-    .option('--escapes', 'keys and values are written with \\n, \\t, \\\\ and \\xNN')
-    .option('--json', 'print JSON, as in exported files')
+    .option('--confirm <name>', CONFIRM_HELP)
+    .option('--escapes', 'read and print keys and values with \\n, \\t, \\\\ and \\xNN escapes')
+    .option('--json', 'print JSON lines, as in exported files')
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .allowExcessArguments(false);
 }
 
-/** Keys, folders and ranges. */
+/** Adds the arguments that select keys, prefixes and ranges. */
 function scoped(command: Command): Command {
   return ranged(command)
-    .argument('[keys...]', 'whole names of keys')
-    .option('--prefix <prefix>', 'all keys that begin with this; may be repeated', several)
-    .option('--all', 'all keys there are');
+    .argument('[keys...]', 'full keys')
+    .option('--prefix <prefix>', 'all keys with this prefix; may be repeated', several)
+    .option('--all', 'all keys');
 }
 
 function many(command: Command): Command {
-  return scoped(common(command)).option('--dry-run', 'only say what would be done');
+  return scoped(common(command)).option('--dry-run', DRY_RUN_HELP);
 }
 
 function several(value: string, before: string[] = []): string[] {
@@ -237,30 +265,26 @@ function severalKeys(value: string, before?: string[]): string[] {
   return several(nonEmpty(value), before);
 }
 
-/** The command is made anew for each run, so that what is collected here is of one run. */
+/** Adds --start and --end. The command is rebuilt for each run, so `pieces` never holds ranges of an earlier one. */
 function ranged(command: Command): Command {
   const pieces: Piece[] = [];
   return command
-    .option('--start <key>', 'keys from this one on', (start) => {
+    .option('--start <key>', 'start of a range (inclusive)', (start) => {
       pieces.push({ start });
       return pieces;
     })
-    .option(
-      '--end <key>',
-      'until this one, without it; belongs to the --start before it',
-      (end) => {
-        const piece = pieces.at(-1);
-        if (piece === undefined || piece.end !== undefined) {
-          throw new InvalidArgumentError('It must not come before its --start.');
-        }
-        piece.end = end;
-        return end;
-      },
-    );
+    .option('--end <key>', 'end of the range of the preceding --start (exclusive)', (end) => {
+      const piece = pieces.at(-1);
+      if (piece === undefined || piece.end !== undefined) {
+        throw new InvalidArgumentError('It must follow a --start.');
+      }
+      piece.end = end;
+      return end;
+    });
 }
 
 function lease(value: string): string | null {
   if (value === 'none') return null;
   if (/^[0-9a-f]{1,16}$/.test(value)) return value;
-  throw new InvalidArgumentError('It must be an id in hex, as etcdctl prints it, or none.');
+  throw new InvalidArgumentError('It must be a hexadecimal id, as etcdctl prints it, or "none".');
 }

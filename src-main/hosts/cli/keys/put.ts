@@ -1,27 +1,27 @@
-/** `raftdeck keys put`. */
+/** Implements `raftdeck keys put`. */
 import { buffer } from 'node:stream/consumers';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, withCluster } from './cluster.ts';
 import { jsonLine } from './read.ts';
-import { readWord, type Spelling } from './spelling.ts';
+import { parseArgument, type Spelling } from './spelling.ts';
 
 export interface PutFlags extends ClusterFlags, Spelling {
   json?: true;
-  /** null: none. Absent: the key keeps the one it has. */
+  /** null detaches the key from its lease. If absent, the key keeps its lease. */
   lease?: string | null;
-  /** 0: it must not exist. */
+  /** 0 means that the key must not exist. */
   ifRev?: number;
 }
 
-/** Without a value it is read from standard input, as it is. */
+/** Without a value argument, writes standard input byte for byte. */
 export async function putKey(
   word: string,
   value: string | undefined,
   flags: PutFlags,
   output: Output,
 ): Promise<number> {
-  const key = readWord(word, flags);
-  const bytes = value === undefined ? await readStandardInput() : readWord(value, flags);
+  const key = parseArgument(word, flags);
+  const bytes = value === undefined ? await readStandardInput() : parseArgument(value, flags);
   const { lease, ifRev } = flags;
   return withCluster(flags, output, async ({ client, clusterId }) => {
     const { revision } = await client.call('keys.put', {

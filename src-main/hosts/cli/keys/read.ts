@@ -1,4 +1,4 @@
-/** `raftdeck keys list`, `get`, `search` and `history`: what changes nothing. */
+/** Implements the read-only commands `raftdeck keys list`, `get` and `search`. */
 import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { MAX_PAGE_ROWS } from '../../../contract/keys/keys.ts';
@@ -6,13 +6,13 @@ import type { KeyRow } from '../../../contract/keys/rows.ts';
 import type { SearchHit } from '../../../contract/keys/search.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output.ts';
-import { type ClusterFlags, type Place, withCluster } from './cluster.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
-import { readWord, type Spelling, showValue, showWord } from './spelling.ts';
+import { formatBytes, parseArgument, type Spelling, showValue } from './spelling.ts';
 
 export interface ReadFlags extends ClusterFlags, Spelling {
   json?: true;
-  /** 0 or absent: now. */
+  /** 0 or absent means the current revision. */
   rev?: number;
 }
 
@@ -21,21 +21,21 @@ export interface ListFlags extends ReadFlags, RangeFlags {
   deleted?: true;
 }
 
-/** Key after key; whoever has read enough may go. */
+/** Prints keys page by page, and stops if the reader closes the pipe. */
 export function listKeys(
   prefix: string | undefined,
   flags: ListFlags,
   output: Output,
 ): Promise<number> {
   const range = oneRange(prefix, flags);
-  return withCluster({ ...flags, isLong: true }, output, async (place) => {
-    if (flags.deleted === true) return listDeleted(place, range.prefix, flags, output);
+  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+    if (flags.deleted === true) return listDeleted(target, range.prefix, flags, output);
     let left = flags.limit ?? Number.POSITIVE_INFINITY;
     let revision = flags.rev ?? 0;
     let after: Uint8Array | null | undefined;
     while (after !== null && left > 0) {
-      const page = await place.client.call('keys.list', {
-        ...{ clusterId: place.clusterId, ...range, revision },
+      const page = await target.client.call('keys.list', {
+        ...{ clusterId: target.clusterId, ...range, revision },
         ...{ limit: Math.min(left, MAX_PAGE_ROWS), mayCountLater: true },
         ...(after === undefined ? {} : { after }),
       });
@@ -48,10 +48,10 @@ export function listKeys(
   });
 }
 
-export const OLDER_MISSING = 'The search ended early: older deletions may be missing.\n';
+export const OLDER_MISSING = 'The search reached its limit, so older deletions may be missing.\n';
 
 async function listDeleted(
-  { client, clusterId }: Place,
+  { client, clusterId }: Target,
   prefix: Uint8Array,
   flags: ListFlags,
   output: Output,
@@ -59,7 +59,7 @@ async function listDeleted(
   const { keys, isComplete } = await client.call('keys.trash', { clusterId, prefix });
   const lines = keys.slice(0, flags.limit).map(({ key, deletedRevision }) => {
     if (flags.json === true) return jsonLine({ ...asText('key', key), deletedRevision });
-    return `${showWord(key, flags)}\n`;
+    return `${formatBytes(key, flags)}\n`;
   });
   await output.write(lines.join(''));
   if (!isComplete) output.err(OLDER_MISSING);
@@ -67,10 +67,10 @@ async function listDeleted(
 }
 
 function rowLine(row: KeyRow, flags: ReadFlags): string {
-  return flags.json === true ? jsonLine(rowJson(row)) : `${showWord(row.key, flags)}\n`;
+  return flags.json === true ? jsonLine(rowJson(row)) : `${formatBytes(row.key, flags)}\n`;
 }
 
-/** As in a file that was exported. */
+/** Returns a key in the format of exported files. */
 function rowJson({ key, lease, createRevision, modRevision, version }: KeyRow, value?: Uint8Array) {
   return {
     ...asText('key', key),
@@ -85,14 +85,14 @@ export interface GetFlags extends ReadFlags {
 }
 
 export function getKey(word: string, flags: GetFlags, output: Output): Promise<number> {
-  const key = readWord(word, flags);
+  const key = parseArgument(word, flags);
   return withCluster(flags, output, async ({ client, clusterId }) => {
     const detail = await client.call('keys.get', { clusterId, key, revision: flags.rev ?? 0 });
     if (detail === null) throw noSuchKey([key], flags);
     const { value } = detail;
     if (flags.json === true) await output.write(jsonLine(rowJson(detail, value)));
     else if (flags.raw === true) await output.write(value);
-    else if (flags.escapes === true) await output.write(`${showWord(value, flags)}\n`);
+    else if (flags.escapes === true) await output.write(`${formatBytes(value, flags)}\n`);
     else if (process.stdout.isTTY) await output.write(`${showValue(value)}\n`);
     else await output.write(Buffer.concat([value, Buffer.from('\n')]));
     return EXIT_OK;
@@ -104,7 +104,7 @@ export function noSuchKey(
   flags: Spelling & { rev?: number },
 ): CodedError<ContractErrorCode> {
   const when = flags.rev ? ` at revision ${flags.rev}` : '';
-  const names = keys.map((key) => showWord(key, flags)).join(', ');
+  const names = keys.map((key) => formatBytes(key, flags)).join(', ');
   return new CodedError('NotFound', `there is no key ${names}${when}`);
 }
 
@@ -114,7 +114,7 @@ export interface SearchFlags extends ReadFlags, RangeFlags {
   values?: true;
 }
 
-/** As grep does, it ends with 1 where nothing is found. */
+/** Exits with 1 if nothing is found, as grep does. */
 export function searchKeys(
   text: string,
   prefix: string | undefined,
@@ -131,7 +131,7 @@ export function searchKeys(
     let found = 0;
     await client.follow('keys.search', { clusterId, ...input }, async ({ hits, isCapped }) => {
       found += hits.length;
-      if (isCapped) output.err(`There are more: these are the first ${found}.\n`);
+      if (isCapped) output.err(`Showing only the first ${found} matches.\n`);
       if (hits.length === 0) return false;
       return !(await output.write(hits.map((hit) => hitLine(hit, flags)).join('')));
     });
@@ -142,8 +142,8 @@ export function searchKeys(
 function hitLine({ row, inValue }: SearchHit, flags: SearchFlags): string {
   const around = inValue === null ? null : inValue.before + inValue.match + inValue.after;
   if (flags.json === true) return jsonLine({ ...rowJson(row), found: inValue?.match ?? null });
-  const value = around === null ? '' : `: ${showWord(Buffer.from(around), flags)}`;
-  return `${showWord(row.key, flags)}${value}\n`;
+  const value = around === null ? '' : `: ${formatBytes(Buffer.from(around), flags)}`;
+  return `${formatBytes(row.key, flags)}${value}\n`;
 }
 
 export function jsonLine(value: unknown): string {

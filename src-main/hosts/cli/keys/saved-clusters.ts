@@ -1,5 +1,7 @@
 /** Decides which saved cluster a command refers to if it has no --cluster. */
+
 import { silentLogger } from '../../../base/logger.ts';
+import { can } from '../../../contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import { hostAndPort, parseEndpoint } from '../../../remote/endpoint.ts';
 import { readProfiles } from '../../../services/clusters/profiles.ts';
@@ -18,12 +20,12 @@ export function onlyCluster(
 ): ClusterSummary {
   const [first, second] = clusters;
   if (first === undefined) {
-    const hint = 'name an etcd with --endpoints, or make one: raftdeck clusters create dev';
-    throw new UsageError('the app knows no cluster', hint);
+    const hint = 'pass --endpoints, or create a cluster: raftdeck clusters create dev';
+    throw new UsageError('there are no saved clusters', hint);
   }
   if (second !== undefined) {
     const message = `there are ${clusters.length} clusters: ${clusters.map(title).join(', ')}`;
-    throw new UsageError(message, 'name one with --cluster');
+    throw new UsageError(message, 'select one with --cluster');
   }
   // etcdctl falls back to this machine if the variable is empty, and never to a remote cluster.
   if (first.kind === 'remote' && env.ETCDCTL_ENDPOINTS === '') {
@@ -73,13 +75,13 @@ export async function clusterAt(
   const names = matches.map(({ cluster }) => title(cluster)).join(', ');
   throw new UsageError(
     `the addresses match ${matches.length} saved clusters: ${names}`,
-    'name one with --cluster',
+    'select one with --cluster',
   );
 }
 
 /** Returns the addresses of a cluster that cannot lead to a different server from this machine. */
 async function directEndpoints(cluster: ClusterSummary, client: ContractClient): Promise<string[]> {
-  if (cluster.kind === 'remote') return cluster.via === undefined ? cluster.endpoints : [];
+  if (!can(cluster, 'processes')) return cluster.via === undefined ? cluster.endpoints : [];
   const running = runningEndpoints(await currentOverview(client, cluster.id));
   const own: string[] = [];
   for (const url of cluster.endpoints) {

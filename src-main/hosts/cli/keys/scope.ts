@@ -1,4 +1,4 @@
-/** Which keys a command is about, as words say it. */
+/** Converts the arguments of a command to the set of keys that it applies to. */
 import { equalBytes } from '../../../base/bytes.ts';
 import {
   type BulkRange,
@@ -7,12 +7,12 @@ import {
   MAX_BULK_RANGES,
 } from '../../../contract/keys/bulk.ts';
 import { UsageError } from '../output.ts';
-import { readWord, type Spelling } from './spelling.ts';
+import { parseArgument, type Spelling } from './spelling.ts';
 
-/** To the end of the key space. */
+/** The range end that means "to the end of the key space". */
 const NO_END = Uint8Array.of(0);
 
-/** --start A --end B: from A on until B, which is not among them. */
+/** `--start A --end B` is the half-open range [A, B). */
 export interface Piece {
   start: string;
   end?: string;
@@ -27,24 +27,24 @@ export interface ScopeFlags extends RangeFlags {
   all?: true;
 }
 
-/** null: nothing is named. Throws UsageError. */
-export function scopeOf(words: readonly string[], flags: ScopeFlags): BulkScope | null {
-  const keys = words.map((word) => readWord(word, flags));
+/** Returns null if the arguments select nothing. Throws UsageError. */
+export function scopeOf(args: readonly string[], flags: ScopeFlags): BulkScope | null {
+  const keys = args.map((word) => parseArgument(word, flags));
   const ranges: BulkRange[] = [
     ...(flags.all === true ? [{ prefix: new Uint8Array() }] : []),
-    ...(flags.prefix ?? []).map((prefix) => ({ prefix: readWord(prefix, flags) })),
+    ...(flags.prefix ?? []).map((prefix) => ({ prefix: parseArgument(prefix, flags) })),
     ...(flags.start ?? []).map((piece) => rangeOf(piece, flags)),
   ];
   if (flags.all !== true && ranges.some(isEveryKey)) {
-    throw new UsageError('an empty name stands for all keys', 'say --all if that is what you want');
+    throw new UsageError('an empty prefix selects all keys', 'pass --all if that is what you want');
   }
-  if (words.includes('')) throw new UsageError('a key is empty', 'check for an unset variable');
+  if (args.includes('')) throw new UsageError('a key is empty', 'check for an unset variable');
   if (flags.start?.some(({ end }) => end === '')) {
     throw new UsageError('--end is empty', 'omit --end for no upper bound');
   }
   if (keys.length > MAX_BULK_KEYS || ranges.length > MAX_BULK_RANGES) {
-    const message = `more than ${MAX_BULK_KEYS} keys or ${MAX_BULK_RANGES} folders and ranges`;
-    throw new UsageError(message, 'name a folder that they are in, or run it several times');
+    const message = `more than ${MAX_BULK_KEYS} keys or ${MAX_BULK_RANGES} prefixes and ranges were given`;
+    throw new UsageError(message, 'use a common prefix, or run the command several times');
   }
   const [first, second] = ranges;
   if (first === undefined) return keys.length === 0 ? null : { kind: 'keys', keys };
@@ -52,21 +52,23 @@ export function scopeOf(words: readonly string[], flags: ScopeFlags): BulkScope 
   return { kind: 'several', ranges, keys };
 }
 
-/** As a variable that is not set would say by accident. */
+/** An unset shell variable would produce this range by accident. */
 function isEveryKey({ prefix, rangeEnd = NO_END }: BulkRange): boolean {
   return prefix.length === 0 && equalBytes(rangeEnd, NO_END);
 }
 
-/** For commands that read one prefix or one range; all keys where none is named. */
+/** Returns the single prefix or range of a read command, or all keys if none is given. */
 export function oneRange(prefix: string | undefined, flags: RangeFlags): BulkRange {
   const [first, second] = flags.start ?? [];
   if (second !== undefined || (first !== undefined && prefix !== undefined)) {
-    throw new UsageError('this reads one prefix or one range', 'run it once for each');
+    throw new UsageError('this command reads only one prefix or range', 'run it once for each');
   }
-  return first === undefined ? { prefix: readWord(prefix ?? '', flags) } : rangeOf(first, flags);
+  return first === undefined
+    ? { prefix: parseArgument(prefix ?? '', flags) }
+    : rangeOf(first, flags);
 }
 
 function rangeOf({ start, end }: Piece, flags: Spelling): BulkRange {
-  const rangeEnd = end === undefined ? NO_END : readWord(end, flags);
-  return { prefix: readWord(start, flags), rangeEnd };
+  const rangeEnd = end === undefined ? NO_END : parseArgument(end, flags);
+  return { prefix: parseArgument(start, flags), rangeEnd };
 }

@@ -57,14 +57,14 @@ test('a killed leader is replaced within seconds while the app stays usable, and
   await expect(page.getByTestId(`start-${before}`)).toHaveText('Resume');
   // A question that stands meanwhile stays true.
   await withNode(page, before === 'n1' ? 'n2' : 'n1', 'stop');
-  await expect(page.getByTestId('confirm')).toContainText('Leaves 1 of 3');
+  await expect(page.getByTestId('confirm')).toContainText('will lose quorum: 1 of 3');
   await page.getByTestId('primary-start-node').click();
   await healthy(page);
-  await expect(page.getByTestId('confirm')).not.toContainText('Leaves 1 of 3');
+  await expect(page.getByTestId('confirm')).not.toContainText('will lose quorum: 1 of 3');
 });
 
 test(
-  'without a quorum the app says what works and how to get out, and one start brings it back',
+  'without quorum the overview shows recovery steps, and starting one node restores it',
   inFull,
   async ({ page }) => {
     await createKey(page, '/before/it', 'kept');
@@ -89,7 +89,7 @@ test(
     await page.getByTestId('primary-start-node').click();
     await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
     // The time without a leader is still to be seen, and who led when stands with Raft.
-    await expect(page.getByTestId('service-note')).toContainText('break');
+    await expect(page.getByTestId('service-note')).toContainText(/with (one|\d+) outage/);
     await page.getByTestId('service').getByRole('button').click();
     await expect(page.getByTestId('raft-timeline')).toBeVisible();
   },

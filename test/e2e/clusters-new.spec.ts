@@ -76,7 +76,7 @@ test(
     await goTo(page, 'raft');
     await expect(page.getByTestId('raft-status-only')).toBeVisible();
     await page.getByTestId('open-lab').click();
-    await expect(page.getByTestId('fault-lab')).toContainText('run etcd, which has no fault lab');
+    await expect(page.getByTestId('fault-lab')).toContainText('does not support fault injection');
     await goTo(page, 'logs');
     await expect(page.getByTestId('view-logs')).toContainText(/ready to serve|serving/);
 
@@ -106,8 +106,10 @@ test(
     };
     await ask('five', '5');
     await healthy(page);
-    await expect(page.getByTestId('overview-sentence')).toContainText('2 more nodes may fail');
-    await expect(page.getByTestId('service-note')).toContainText('without a break');
+    await expect(page.getByTestId('overview-sentence')).toContainText(
+      'can tolerate 2 node failures',
+    );
+    await expect(page.getByTestId('service-note')).toContainText('no outages');
     await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(4);
     await ask('late', '1');
     await expect(page.getByRole('alert')).toContainText(String(port));

@@ -20,7 +20,7 @@ test.describe('nodes on a database', () => {
   test('are shown with their database, and without Raft', async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await expect(page.getByTestId('overview-sentence')).toHaveText(
-      /^Healthy\.\s+The database answers/,
+      /^Healthy\.\s+The database is online/,
     );
     await expect(page.getByTestId('ring-database')).toBeVisible();
     for (const view of ['raft', 'members']) {
@@ -85,7 +85,7 @@ test.describe('nodes on a database', () => {
     const health = page.getByTestId('cluster-health');
     await expect(health).toHaveAttribute('data-health', 'noDatabase', { timeout: 60_000 });
     await expect(page.getByTestId('overview-sentence')).toContainText(
-      'The database does not answer.',
+      'The database is not responding.',
     );
     await expect(page.getByTestId('view-overview')).not.toContainText(/leader|quorum/i);
     await screenshots(page, 'database-away');

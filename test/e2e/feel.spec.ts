@@ -47,7 +47,7 @@ test('the palette: everything from the keyboard', async ({ page }) => {
   await page.keyboard.press('Control+k');
   await page.keyboard.type('stop n3');
   await page.keyboard.press('Enter');
-  await expect(page.getByTestId('confirm')).toContainText('n1 and n2 go on without n3');
+  await expect(page.getByTestId('confirm')).toContainText('n1 and n2 stay available without n3');
   await expect(page.getByTestId('confirm').getByRole('button', { name: /Cancel/ })).toBeFocused();
   await page.keyboard.press('Enter');
   await expect(page.getByTestId('confirm')).toBeHidden();
@@ -197,7 +197,7 @@ test('the watch by keyboard alone', inFull, async ({ page, target: { client } })
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
   await expect(pane.getByTestId('watch-detail')).toContainText('/k/1');
-  await expect(pane.getByTestId('watch-status')).toHaveText('Held');
+  await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
   await client.put('/k/later', 'x');
   await expect(pane.getByTestId('watch-held')).toContainText('1 ');
   expect(await stumbles(page)).toEqual([]);

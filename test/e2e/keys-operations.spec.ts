@@ -87,7 +87,9 @@ test('a move whose app was killed is gone on with', inFull, async () => {
   await expect(page.getByTestId('status-leader')).toHaveText('not known now');
   await page.keyboard.press('Escape');
   await goTo(page, 'overview');
-  await expect(page.getByTestId('overview-sentence')).toContainText(/^\s*Not known now\. As of/);
+  await expect(page.getByTestId('overview-sentence')).toContainText(
+    /^\s*Current status unknown\. As of/,
+  );
   await page.context().close();
 
   const app = await openInBrowser(await serve(dataDir));

@@ -53,7 +53,7 @@ test(
     },
   }) => {
     await goTo(page, 'members');
-    await expect(page.getByTestId('members-sentence')).toContainText('3 voters, 2 must agree');
+    await expect(page.getByTestId('members-sentence')).toContainText('3 voters, quorum is 2');
     await page.getByTestId('member-add').click();
     await expectAccessible(page, 'member-dialog');
     // Nobody has to wait for it. Both at once, or it might be done in between.
@@ -100,13 +100,13 @@ test(
   },
 );
 
-test('what would break the quorum is refused unless insisted on', inFull, async ({ page }) => {
+test('a change that would lose quorum needs explicit confirmation', inFull, async ({ page }) => {
   await goTo(page, 'overview');
   await withNode(page, 'n3', 'kill');
   await goTo(page, 'members');
   await expect(row(page, 'n3')).toHaveAttribute('data-role', 'down');
   await act(page, 'n2', /Remove/);
-  await expect(page.getByTestId('member-refusal')).toContainText('Only 1 of 2');
+  await expect(page.getByTestId('member-refusal')).toContainText('1 of 2 voters would be online');
   await expect(page.getByTestId('member-submit')).toBeDisabled();
   await page.getByTestId('member-insist').click();
   await expect(page.getByTestId('member-submit')).toBeEnabled();

@@ -146,7 +146,7 @@ async function tryOut(page: Page, key: string): Promise<void> {
     timeout: 60_000,
   });
   await expect(page.getByTestId('experiment-check').first()).toBeVisible();
-  await expect(page.getByTestId('experiment-cleaned')).toContainText('Removed again');
+  await expect(page.getByTestId('experiment-cleaned')).toContainText('Cleaned up');
   expect(await page.getByTestId('experiment-answer').count()).toBeGreaterThan(2);
   const text = (await page.getByTestId('experiment').textContent()) ?? '';
   expect(text).not.toMatch(/\{\w+\}|undefined|NaN/);
@@ -170,9 +170,9 @@ test('an experiment runs on the local cluster, and shows that its claim holds', 
   await tryOut(page, 'watch-missed');
   // A run is still there after another row was looked at; its words follow the language.
   await row(page, 'watch-missed').click();
-  await expect(page.getByTestId('experiment-verdict')).toContainText('Seen to hold: 2 of 2');
+  await expect(page.getByTestId('experiment-verdict')).toContainText('Confirmed: 2 of 2');
   await command(page, '>中文');
-  await expect(page.getByTestId('experiment-verdict')).toContainText('观察到成立');
+  await expect(page.getByTestId('experiment-verdict')).toContainText('已验证');
   await page.getByTestId('experiment').scrollIntoViewIfNeeded();
   await screenshots(page, 'notes-try-zh');
   // Nothing of them is left in the cluster.
@@ -181,7 +181,7 @@ test('an experiment runs on the local cluster, and shows that its claim holds', 
 });
 
 test(
-  'one that would disturb a cluster runs on one of its own, and leaves none behind',
+  'a disruptive experiment runs on a temporary cluster and deletes it',
   inFull,
   async ({ page }) => {
     await tryOut(page, 'security-rights');

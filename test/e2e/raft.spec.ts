@@ -56,7 +56,7 @@ test('a leader that is isolated is replaced; healed, it follows', async ({ page 
   await page.getByTestId('fault-heal').click();
   await expect(page.getByTestId('faults-active')).toContainText('No active faults');
   await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
-  await expect(page.getByTestId('raft-sentence')).toContainText('All others follow');
+  await expect(page.getByTestId('raft-sentence')).toContainText('All followers are in sync');
 });
 
 test('a leader that is killed: the timeline has the crash and the election, and it is started again', {
@@ -68,7 +68,9 @@ test('a leader that is killed: the timeline has the crash and the election, and 
   await expect(page.getByTestId(`raft-${leader}`).getByTestId('wal')).toHaveText(/B$/);
   await page.getByTestId('open-lab').click();
   await choose(page, 'kill', leader);
-  await expect(page.getByTestId('fault-consequence')).toContainText('leads and ends at once');
+  await expect(page.getByTestId('fault-consequence')).toContainText(
+    'is killed immediately and its pending requests fail',
+  );
   await page.getByTestId('fault-inject').click();
   const active = page.getByTestId('faults-active');
   await expect(active).toContainText(`${leader} is not running`);
@@ -84,7 +86,7 @@ test('a leader that is killed: the timeline has the crash and the election, and 
   await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
 });
 
-test('a leader that is stopped: its stop stands first, and both views tell one time without a leader', {
+test('a stopped leader: the stop precedes the election, and both views report the same outage', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
   await goTo(page, 'overview');
@@ -105,18 +107,18 @@ test('a leader that is stopped: its stop stands first, and both views tell one t
   await goTo(page, 'raft');
   await expect(page.getByTestId('raft-events')).toContainText(gap);
   await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
-    'not running',
+    'Not running',
   );
   // Its next process knows nothing of that.
   await goTo(page, 'overview');
   await page.getByTestId(`start-${leader}`).click();
   await goTo(page, 'raft');
-  await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText('in step');
+  await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText('In sync');
   await expect(page.getByTestId(`lane-${leader}`).locator('.leader')).not.toHaveCount(0);
   await expect(page.getByTestId('raft-events')).toContainText(gap);
 });
 
-test('links are cut, slowed and made lossy, a disk is slowed: each ends alone', {
+test('link and disk faults can be healed individually', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page }) => {
   await goTo(page, 'raft');
@@ -126,10 +128,10 @@ test('links are cut, slowed and made lossy, a disk is slowed: each ends alone', 
   await page.getByTestId('fault-lab').getByRole('radio', { name: 'Until healed' }).click();
   const active = page.getByTestId('faults-active');
   const faults = [
-    ['cutBoth', `${a} and ${b} cut off from each other`],
-    ['delay', `${a} and ${b}: 100 ms slower`],
-    ['loss', `${a} and ${b}: 100 of a thousand lost`],
-    ['slowDisk', `${a}: each sync 200 ms later`],
+    ['cutBoth', `link between ${a} and ${b} cut`],
+    ['delay', `${a} and ${b}: 100 ms delay`],
+    ['loss', `${a} and ${b}: 100 per 1,000 dropped`],
+    ['slowDisk', `${a}: 200 ms sync delay`],
   ] as const;
   for (const [kind, text] of faults) {
     await choose(page, kind, a);
@@ -147,7 +149,7 @@ test('links are cut, slowed and made lossy, a disk is slowed: each ends alone', 
   await choose(page, 'cutOut', a);
   await page.getByTestId('fault-peer').selectOption(leader);
   await page.getByTestId('fault-inject').click();
-  await expect(active).toContainText(`nothing from ${a} to ${leader}`);
+  await expect(active).toContainText(`link from ${a} to ${leader} cut`);
   await page.getByTestId('fault-heal').click();
   await expect(active).toContainText('No active faults');
   const starts = page.locator('[data-testid="raft-events"] [data-kind="started"]');
@@ -159,7 +161,7 @@ test('links are cut, slowed and made lossy, a disk is slowed: each ends alone', 
 });
 
 test(
-  'a node whose disk breaks ends itself and comes back; one that is paused goes on when healed',
+  'a node crashes and restarts on disk failure, and a paused node resumes when healed',
   inFull,
   async ({ page }) => {
     await goTo(page, 'raft');
@@ -169,11 +171,11 @@ test(
     await choose(page, 'pause', follower);
     await page.getByTestId('fault-inject').click();
     await expect(page.getByTestId('faults-active')).toContainText(`${follower} paused`);
-    await expect(page.getByTestId(`follower-${follower}`)).toContainText('silent');
+    await expect(page.getByTestId(`follower-${follower}`)).toContainText('inactive');
     await page.getByTestId('fault-heal').click();
-    await expect(page.getByTestId(`follower-${follower}`)).not.toContainText('silent');
+    await expect(page.getByTestId(`follower-${follower}`)).not.toContainText('inactive');
     await choose(page, 'brokenDisk', leader);
-    await expect(page.getByTestId('fault-consequence')).toContainText('ends itself');
+    await expect(page.getByTestId('fault-consequence')).toContainText('the node crashes');
     await page.getByTestId('fault-inject').click();
     // The next write is an election's, or a lease's: one is made by hand.
     await goTo(page, 'leases');
@@ -197,7 +199,7 @@ test(
 );
 
 test(
-  'a scenario plays, says what was seen, and puts everything right',
+  'a scenario runs, reports its observations and heals the cluster',
   inFull,
   async ({ page }) => {
     test.setTimeout(240_000);
@@ -224,7 +226,7 @@ test(
     await page.getByRole('button', { name: 'Run: The quorum is lost' }).click();
     await expect(steps.nth(1)).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
     await page.getByTestId('scenario-stop').click();
-    await expect(page.getByTestId('scenario-status')).toContainText('being restored');
+    await expect(page.getByTestId('scenario-status')).toContainText('Stopped. Healing all faults');
     await expect(members(page, 'leader')).toHaveCount(1, { timeout: 60_000 });
     await expect(members(page, 'follower')).toHaveCount(2, { timeout: 60_000 });
   },
@@ -241,23 +243,25 @@ test(
     await page.getByRole('tab', { name: 'Reads' }).click();
     await page.getByTestId('reads-write').click();
     const verdict = page.getByTestId('reads-verdict');
-    await expect(verdict).toContainText('All that answer agree');
+    await expect(verdict).toContainText('All responding nodes return the same value');
     await page.getByRole('tab', { name: 'Faults' }).click();
     await choose(page, 'isolate', follower);
     await page.getByTestId('fault-lab').getByRole('radio', { name: 'Until healed' }).click();
     await page.getByTestId('fault-inject').click();
     await expect(page.getByTestId('faults-active').locator('li')).toHaveCount(2);
     await page.getByRole('tab', { name: 'Reads' }).click();
-    await expect(verdict).toContainText(`${follower} cannot agree with a quorum`);
+    await expect(verdict).toContainText(`${follower} cannot reach a quorum`);
     await expect(async () => {
       await page.getByTestId('reads-write').click();
-      await expect(verdict).toContainText(`${follower} may be read stale`, { timeout: 2_000 });
+      await expect(verdict).toContainText(`Stale serializable reads on ${follower}`, {
+        timeout: 2_000,
+      });
     }).toPass({ timeout: 60_000 });
     await screenshots(page, 'raft-reads');
     await page.getByRole('tab', { name: 'Faults' }).click();
     await page.getByTestId('fault-heal').click();
     await page.getByRole('tab', { name: 'Reads' }).click();
-    await expect(verdict).toHaveText(/All that answer agree\.\s*$/);
+    await expect(verdict).toHaveText(/All responding nodes return the same value\.\s*$/);
   },
 );
 
@@ -269,13 +273,13 @@ test.describe('a remote etcd of three members', inFull, () => {
   });
   test.afterAll(() => etcd.dispose());
 
-  test('shows what Status and /metrics give, says what is missing, and sees a leader fall', async ({
+  test('shows Status and /metrics, explains the missing details, and detects a leader failure', async ({
     page,
   }) => {
     await addRemote(page, etcd.endpoints.join(','));
     await goTo(page, 'raft');
     await expect(page.getByTestId('raft-status-only')).toContainText(
-      'by Raftdeck’s own nodes alone',
+      'need Raftdeck’s built-in nodes',
     );
     await expect(page.getByTestId('open-lab')).toHaveCount(0);
     const leader = await leaderOf(page);
@@ -291,7 +295,7 @@ test.describe('a remote etcd of three members', inFull, () => {
     const next = await leaderOf(page);
     expect(next).not.toBe(leader);
     const events = page.getByTestId('raft-events');
-    await expect(events).toContainText(`${leader} does not answer any more`);
+    await expect(events).toContainText(`${leader} became unreachable`);
     await expect(events).toContainText(`${next} won the election of term`);
     // From here a killed member looks the same as one behind a cut connection.
     const lane = page.getByTestId(`lane-${leader}`);

@@ -85,12 +85,12 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   await page.getByRole('radio', { name: 'To a time' }).click();
   await page.getByTestId('compact-time').fill('1d');
   await expectAccessible(page, 'compact-dialog');
-  await expect(page.getByTestId('compact-problem')).toContainText('not known');
+  await expect(page.getByTestId('compact-problem')).toContainText('is unknown');
   await page.getByTestId('compact-time').fill('nonsense');
   await expect(page.getByTestId('compact-problem')).toContainText('13:05');
   await page.getByTestId('compact-time').fill('0s');
   // 60 writes of 40 keys.
-  await expect(page.getByTestId('compact-effect')).toContainText('at least 20 go');
+  await expect(page.getByTestId('compact-effect')).toContainText('at least 20 are removed');
   await expect(page.getByTestId('compact-effect')).toContainText('40 keys');
   await screenshots(page, 'storage-compact');
   await page.getByTestId('compact-submit').click();
@@ -200,7 +200,7 @@ async function leadOut(page: Page): Promise<void> {
   await healthy(page);
 }
 
-test('a local cluster that is full is led out of NOSPACE', inFull, async ({ page }) => {
+test('guides a full local cluster through NOSPACE recovery', inFull, async ({ page }) => {
   await page.getByTestId('add-cluster').click();
   await page.getByTestId('local-name').fill('tiny');
   await page.getByTestId('local-nodes').getByText('1', { exact: true }).click();
@@ -274,7 +274,7 @@ test.describe('a remote etcd that is full', inFull, () => {
   });
   test.afterAll(() => etcd.dispose());
 
-  test('is led out of NOSPACE step by step, each with its command', async ({ page }) => {
+  test('recovers from NOSPACE step by step, with a command for each step', async ({ page }) => {
     const client = new TestClient(`http://${etcd.address}`);
     await fillUp(client);
     await addRemote(page, etcd.address, 'full', 'degraded');

@@ -3,7 +3,7 @@ import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
 
 test(
-  'users and roles are made, switched on, explained and taken away',
+  'creates users and roles, enables authentication, shows permissions and revokes them',
   ownApp,
   async ({ page }) => {
     const nodes = await endpoints(page);
@@ -11,7 +11,7 @@ test(
       etcdctl(nodes, 'put', `/${key}`, '1');
     }
     await goTo(page, 'users');
-    await expect(page.getByTestId('users-sentence')).toContainText('Access control is off');
+    await expect(page.getByTestId('users-sentence')).toContainText('Authentication is disabled');
     await expect(page.getByTestId('users-empty')).toBeVisible();
 
     const dialog = page.getByTestId('users-dialog');
@@ -23,13 +23,13 @@ test(
     await page.getByTestId('role-name').fill('invoices');
     await expectAccessible(page, 'users-dialog');
     await page.getByTestId('role-key').fill('/billing/');
-    await page.getByRole('button', { name: 'Add keys' }).click();
+    await page.getByRole('button', { name: 'Add permission' }).click();
     const second = page.getByTestId('role-permission').nth(1);
     await second.getByTestId('role-key').fill('/config/limits');
     // Without its end a range would be one key.
     await second.getByTestId('role-reach').selectOption('range');
     await page.getByTestId('users-do').click();
-    await expect(second).toContainText('Give a key after the first.');
+    await expect(second).toContainText('The end must sort after the start key.');
     await second.getByTestId('role-reach').selectOption('one');
     await screenshots(page, 'users-role');
     await save();
@@ -41,9 +41,7 @@ test(
     // Somebody else may be given everything, too, though no such role is listed yet.
     await expect(page.getByTestId('role-root')).not.toBeChecked();
     await save();
-    await expect(page.getByTestId('permissions')).toContainText(
-      'every key that begins with /billing/',
-    );
+    await expect(page.getByTestId('permissions')).toContainText('keys with prefix /billing/');
 
     await page.getByTestId('access-switch').click();
     await expect(page.getByTestId('access-who')).toHaveText('One other user can log in.');
@@ -51,7 +49,9 @@ test(
     await page.getByTestId('root-password').fill('secret');
     await screenshots(page, 'users-on');
     await save();
-    await expect(page.getByTestId('users-sentence')).toHaveText(/is on\.\s+You are root\./);
+    await expect(page.getByTestId('users-sentence')).toHaveText(
+      /is enabled\.\s+Logged in as root\./,
+    );
     expect(etcdctl(nodes, 'get', '/billing/a').stderr).toContain('user name is empty');
     expect(etcdctl(nodes, '--user=billing:word', 'get', '/billing/a').stdout).toContain(
       '/billing/a',
@@ -60,7 +60,7 @@ test(
     await page.getByTestId('user-row').filter({ hasText: 'billing' }).click();
     await page.getByTestId('who-key').fill('/config/limits');
     await expect(page.getByTestId('who-answers')).toContainText(
-      /root.*billing.*may read and change it/s,
+      /root.*billing.*can read and write/s,
     );
     await expect(page.getByTestId('key-space')).toContainText('/billing/');
     etcdctl(nodes, '--user=root:secret', 'put', '/zzz/a', '1');
@@ -71,14 +71,14 @@ test(
     await page.getByTestId('users-login').click();
     await page.getByTestId('login-name').fill('billing');
     await page.getByTestId('login-name').press('Enter');
-    await expect(page.getByTestId('login')).toContainText('Give a password');
+    await expect(page.getByTestId('login')).toContainText('Enter a password');
     await page.getByTestId('login-password').fill('wrong');
     await page.getByTestId('login-password').press('Enter');
     await expect(page.getByTestId('login')).toContainText('refused this user name or password');
     await page.getByTestId('login-password').fill('word');
     await page.getByTestId('login-password').press('Enter');
     await expect(page.getByTestId('users-sentence')).toContainText(
-      'You are billing. Only root sees all',
+      'Logged in as billing. Only root can list all',
     );
     await expect(page.getByTestId('user-new')).toHaveCount(0);
     await expect(page.getByTestId('nav-keys')).toHaveText(/^\s*Keys\s*$/);
@@ -131,9 +131,9 @@ test(
     await page.getByTestId('role-row').click();
     await page.getByTestId('holder-edit').click();
     ctl(`role grant-permission gateway write ${range}`);
-    const right = dialog.getByLabel('Right');
+    const right = dialog.getByLabel('Access');
     await right.selectOption('read');
-    await expect(page.getByTestId('role-loses')).toContainText('Change, not read');
+    await expect(page.getByTestId('role-loses')).toContainText('Write only');
     await save.click();
     await expect(dialog.getByRole('alert')).toContainText(
       `The permission on ${range} has changed since the role was loaded`,

@@ -83,10 +83,7 @@ test.describe('watches', () => {
     await expect.poll(() => names(of(/app/))).toEqual(['/app/a', '/app/a', '/app/meanwhile']);
   });
 
-  test('a long list goes on after a pause, by the key that paused it', async ({
-    page,
-    target: { client },
-  }) => {
+  test('a long list pauses and resumes with the same key', async ({ page, target: { client } }) => {
     await goTo(page, 'watch');
     const pane = await openWatch(page, '/');
     const write = (from: number) => putMany(client, 100, (i) => [`/long/${from + i}`, 'x']);
@@ -106,7 +103,7 @@ test.describe('watches', () => {
     // The keys begin at the newest event, and hold the list as the wheel does.
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('ArrowUp');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Held');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
     await expect(pane.locator('.row.active')).toContainText('/long/298');
     await page.keyboard.press('End');
     await expect(pane.getByTestId('watch-status')).toHaveText('Live');
@@ -138,7 +135,7 @@ test.describe('watches', () => {
     await pane.getByRole('radio', { name: 'All' }).click();
     await page.keyboard.press('/');
     await page.keyboard.type('in no event');
-    await expect(pane.getByTestId('watch-none')).toContainText('No event matches');
+    await expect(pane.getByTestId('watch-none')).toContainText('No matching events');
     await page.keyboard.press('Enter');
     await expect(pane).toBeFocused();
     await page.keyboard.press('/');
@@ -161,7 +158,7 @@ test.describe('watches', () => {
     expect(last).toMatchObject({ type: 'put', key: '/job/9', version: 3 });
   });
 
-  test('from a revision; a compacted one says so and goes on from the earliest', async ({
+  test('starts from a revision, or resumes from the earliest one after a compaction', async ({
     page,
     target: { client },
   }) => {
@@ -219,7 +216,7 @@ test.describe('watches', () => {
     const shown = () => page.evaluate<string[]>('window.shown');
     await expect
       .poll(shown)
-      .toEqual(['3 events within 10 s: PUT /alarm/3', '1 event meets a rule: DEL /gone/1']);
+      .toEqual(['3 events within 10 s: PUT /alarm/3', '1 event matched a rule: DEL /gone/1']);
     await goTo(page, 'watch');
     await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
     // Rules stay over a reload, and so do watches, from where they were.
@@ -231,7 +228,7 @@ test.describe('watches', () => {
 });
 
 onEachKind('a watch on', () => {
-  test('goes on after a break without a gap or a repetition', async ({
+  test('resumes after an interruption without missing or repeating events', async ({
     page,
     target: { nodes, client, etcd },
   }) => {
@@ -249,7 +246,7 @@ onEachKind('a watch on', () => {
       await goTo(page, 'watch');
     } else {
       await etcd.kill();
-      await expect(pane.getByTestId('watch-reconnecting')).toContainText('nothing is lost');
+      await expect(pane.getByTestId('watch-reconnecting')).toContainText('without missing events');
       await screenshots(page, 'watch-reconnecting');
       await etcd.start();
     }

@@ -139,7 +139,7 @@ test('members', async () => {
   await page.getByTestId('member-add').click();
   await page.getByTestId('member-submit').click();
   const joined = page.locator('[data-testid="member-row"][data-name="n4"]');
-  await expect(joined).toContainText('reachable', { timeout: 90_000 });
+  await expect(joined).toContainText('Online', { timeout: 90_000 });
   await withoutToasts();
   await take('members', 400);
 });

@@ -19,14 +19,14 @@ interface Props {
   kind: ChangeKind;
   member: MemberRow | null;
   table: MemberTable;
-  isLocal: boolean;
+  managesNodes: boolean;
   reach: Reach;
   run: (input: ChangeInput) => Promise<void>;
   ondone: () => void;
   onclose: () => void;
 }
 
-const { kind, member, table, isLocal, reach, run, ondone, onclose }: Props = $props();
+const { kind, member, table, managesNodes, reach, run, ondone, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(membersMessages);
@@ -38,14 +38,14 @@ let deleteData = $state(false);
 let running = $state(false);
 let problem = $state('');
 /** The user closed the dialog early: the result is shown in a toast. */
-let wasLeft = false;
+let wasClosed = false;
 onDestroy(() => {
-  wasLeft = true;
+  wasClosed = true;
 });
 
 const label = $derived(member === null ? '' : member.name || member.id);
-const wantsUrls = $derived(kind === 'update' || (kind === 'add' && !isLocal));
-const urls = $derived(wantsUrls ? parseUrls(urlText) : []);
+const needsUrls = $derived(kind === 'update' || (kind === 'add' && !managesNodes));
+const urls = $derived(needsUrls ? parseUrls(urlText) : []);
 const isSame = $derived(kind === 'update' && urls?.join() === member?.peerUrls.join());
 // A leadership transfer does not affect quorum.
 const effect = $derived(
@@ -68,11 +68,11 @@ const WAITS = {
 const RISKS = { upgrade: 'riskUpgrade', crash: 'riskCrash' } as const;
 const promotionRisks = $derived(kind === 'promote' ? (table.promotionRisks ?? []) : []);
 const wait = $derived(running ? table.waiting : null);
-const words = $derived(
+const texts = $derived(
   {
     add: {
       title: w('addTitle'),
-      text: isLocal ? w('addTextLocal') : w('addTextRemote'),
+      text: managesNodes ? w('addTextLocal') : w('addTextRemote'),
       button: w('doAdd'),
     },
     promote: {
@@ -119,19 +119,19 @@ async function submit(): Promise<void> {
     finish();
   } catch (error) {
     problem = w('refused', { error: errorText(error) });
-    if (wasLeft) app.toasts.failed(problem);
+    if (wasClosed) app.toasts.failed(problem);
   } finally {
     running = false;
   }
 }
 </script>
 
-<Dialog open title={words.title} intro={words.text} locked={running} testid="member-dialog" {onclose}>
+<Dialog open title={texts.title} intro={texts.text} locked={running} testid="member-dialog" {onclose}>
   <div class="parts">
-    {#if kind === 'add' && !isLocal}
+    {#if kind === 'add' && !managesNodes}
       <TextField bind:value={name} label={w('fieldName')} width="240px" testid="member-name" />
     {/if}
-    {#if wantsUrls}
+    {#if needsUrls}
       <TextField
         bind:value={urlText}
         label={w('fieldUrls')}
@@ -176,7 +176,7 @@ async function submit(): Promise<void> {
         <p class="sm dim">{w('keepData')}</p>
       </div>
     {/if}
-    {#if urls !== null && !(kind === 'add' && isLocal)}
+    {#if urls !== null && !(kind === 'add' && managesNodes)}
       <p class="sm dim">{w('command')}</p>
       <CommandLine command={changeCommand(reach, table, { kind, member, name, urls })} />
       {#if kind === 'add'}
@@ -199,7 +199,7 @@ async function submit(): Promise<void> {
       busyLabel={w('working')}
       testid="member-submit"
       onclick={() => void submit()}
-    >{words.button}</Button>
+    >{texts.button}</Button>
   {/snippet}
 </Dialog>
 

@@ -11,13 +11,13 @@ import { membersMessages } from './messages.ts';
 
 interface Props {
   table: MemberTable;
-  isLocal: boolean;
+  managesNodes: boolean;
   /** The reason why membership changes are disabled, if they are. */
   refusal: string | null;
   onchange: (kind: ChangeKind, member: MemberRow) => void;
 }
 
-const { table, isLocal, refusal, onchange }: Props = $props();
+const { table, managesNodes, refusal, onchange }: Props = $props();
 const t = useT();
 const w = useMessages(membersMessages);
 
@@ -39,7 +39,7 @@ const items = $derived.by(() => {
     ...(!member.isLearner && member.isUp && member.id !== table.leaderId
       ? [item('move', w('moveLeader'))]
       : []),
-    ...(isLocal ? [] : [item('update', w('update'))]),
+    ...(managesNodes ? [] : [item('update', w('update'))]),
     item('remove', w('remove'), true),
   ];
 });

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { MemberRow } from '../../../src-main/contract/members/members.ts';
 import { quorumEffect } from '../../../src-main/contract/members/quorum.ts';
 import { errorText } from '../../api/client.ts';
@@ -34,7 +35,7 @@ let dialog = $state.raw<{ kind: ChangeKind; member: MemberRow | null } | null>(n
 /** The last member list is hidden while the cluster is unreachable, because it may be out of date. */
 const isLost = $derived(cluster.health === 'unreachable' && model.problem !== null);
 const table = $derived(isLost ? null : model.table);
-const isLocal = $derived(cluster.kind === 'local');
+const managesNodes = $derived(can(cluster, 'processes'));
 const isStopped = $derived(cluster.health === 'stopped');
 const quorum = $derived(table === null ? null : quorumEffect(table.members, 'add', null).before);
 const spare = $derived.by(() => {
@@ -71,12 +72,12 @@ function doneWith(kind: ChangeKind, member: MemberRow | null): () => void {
     <h1>{w('title')}</h1>
     <p class="say ell" role="status" data-testid="members-sentence">
       {table?.isPartial
-        ? w('sayPartial')
+        ? w('summaryPartial')
         : quorum === null
         ? isStopped || model.problem !== null
           ? ''
-          : w('sayLoading')
-        : w('say', { voters: w('voters', { n: quorum.voters }), quorum: quorum.quorum, spare })}
+          : w('summaryLoading')
+        : w('summary', { voters: w('voters', { n: quorum.voters }), quorum: quorum.quorum, spare })}
     </p>
     <div class="acts">
       <Button
@@ -102,7 +103,7 @@ function doneWith(kind: ChangeKind, member: MemberRow | null): () => void {
   {#if table !== null}
     <MembersTable
       {table}
-      {isLocal}
+      {managesNodes}
       {refusal}
       onchange={(kind, member) => {
         dialog = { kind, member };
@@ -121,7 +122,7 @@ function doneWith(kind: ChangeKind, member: MemberRow | null): () => void {
     {kind}
     {member}
     {table}
-    {isLocal}
+    {managesNodes}
     reach={cluster}
     run={(input) => model.change(kind, member, input)}
     ondone={doneWith(kind, member)}

@@ -8,25 +8,25 @@ import { clusterLabel } from '../../lib/cluster-label.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { fill } from '../../lib/i18n/catalogue.ts';
 import ExperimentSteps from './ExperimentSteps.svelte';
-import type { ExperimentDesk } from './experiment-desk.svelte.ts';
 import { experimentMessages } from './experiment-messages.ts';
+import type { ExperimentRunner } from './experiment-runner.svelte.ts';
 
 /** The number of steps that fill the pane. */
-const STEPS_IN_SIGHT = 12;
+const VISIBLE_STEPS = 12;
 
-const { desk, experiment }: { desk: ExperimentDesk; experiment: NoteExperiment } = $props();
+const { runner, experiment }: { runner: ExperimentRunner; experiment: NoteExperiment } = $props();
 const app = useApp();
 const w = useMessages(experimentMessages);
 const language = $derived(app.i18n.language);
 
 let section: HTMLElement | undefined = $state();
 /** True once the user has started a run from this panel. */
-let wasAsked = $state(false);
+let wasStarted = $state(false);
 
-const run = $derived(desk.runOf(experiment.id));
-const hasSteps = $derived((run?.steps.length ?? 0) > STEPS_IN_SIGHT);
+const run = $derived(runner.runOf(experiment.id));
+const hasSteps = $derived((run?.steps.length ?? 0) > VISIBLE_STEPS);
 const isRunning = $derived(run?.state === 'running');
-const cluster = $derived(desk.cluster);
+const cluster = $derived(runner.cluster);
 const seconds = $derived(((run?.tookMs ?? 0) / 1_000).toFixed(1));
 const isAlone = $derived(experiment.isAlone);
 const runLabel = $derived.by(() => {
@@ -37,13 +37,13 @@ const held = $derived(run?.checks.filter((check) => check.held).length ?? 0);
 
 /** Starts the experiment and scrolls it into view. */
 export function start(): void {
-  desk.start(experiment);
-  wasAsked = true;
+  runner.start(experiment);
+  wasStarted = true;
 }
 // Scrolls again as steps arrive, because the panel cannot reach the top until there is content below it.
 $effect(() => {
   void [run?.state, hasSteps];
-  if (wasAsked) section?.scrollIntoView({ block: 'start' });
+  if (wasStarted) section?.scrollIntoView({ block: 'start' });
 });
 
 /** The result of the cleanup: what was deleted, or what remains. */
@@ -84,7 +84,7 @@ const cleaned = $derived.by(() => {
           {w(runLabel, { cluster: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
         </Button>
       {/if}
-      {#if cluster !== null && desk.usable.length > 1 && !isAlone}
+      {#if cluster !== null && runner.usable.length > 1 && !isAlone}
         <Select
           value={cluster.id}
           label={w('ui.cluster')}
@@ -92,9 +92,9 @@ const cleaned = $derived.by(() => {
           width="140px"
           disabled={isRunning}
           testid="experiment-cluster"
-          options={desk.usable.map(({ id, name }) => ({ value: id, label: name }))}
+          options={runner.usable.map(({ id, name }) => ({ value: id, label: name }))}
           onchange={(id) => {
-            desk.chosenId = id;
+            runner.chosenId = id;
           }}
         />
       {/if}

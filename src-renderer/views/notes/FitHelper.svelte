@@ -5,11 +5,11 @@ import { useMessages } from '../../lib/context.ts';
 import {
   type Answers,
   advise,
-  asked,
   type Option,
   optionsOf,
   type Question,
   REASONS,
+  relevantQuestions,
 } from './fit.ts';
 import { fitMessages } from './fit-messages.ts';
 
@@ -26,7 +26,7 @@ let list: HTMLOListElement | undefined = $state();
 /** A question that the user has reopened to change the choice. */
 let reopened = $state<Question | null>(null);
 
-const questions = $derived(asked(answers));
+const questions = $derived(relevantQuestions(answers));
 const current = $derived(reopened ?? questions.find((one) => answers[one] === undefined) ?? null);
 const advice = $derived(advise(answers));
 
@@ -73,20 +73,20 @@ async function focusOnButton(): Promise<void> {
         {@const option = answers[question]}
         {#if question === current}
           <li class="now">
-            <h3 id="fit-now">{w(`ask.${question}`)}</h3>
+            <h3 id="fit-now">{w(`question.${question}`)}</h3>
             <div class="options" role="group" aria-labelledby="fit-now">
               {#each optionsOf(question) as one (one)}
-                <Button size="sm" testid="fit-{one}" onclick={() => void choose(question, one)}>{w(`say.${one}`)}</Button>
+                <Button size="sm" testid="fit-{one}" onclick={() => void choose(question, one)}>{w(`option.${one}`)}</Button>
               {/each}
             </div>
           </li>
         {:else if option !== undefined}
           <li>
-            <span>{w(`ask.${question}`)}</span>
-            <button type="button" class="given" onclick={() => void reopen(question)}>{w(`say.${option}`)}</button>
+            <span>{w(`question.${question}`)}</span>
+            <button type="button" class="given" onclick={() => void reopen(question)}>{w(`option.${option}`)}</button>
           </li>
         {:else}
-          <li class="next"><span>{w(`ask.${question}`)}</span></li>
+          <li class="next"><span>{w(`question.${question}`)}</span></li>
         {/if}
       {/each}
     </ol>
@@ -112,7 +112,7 @@ async function focusOnButton(): Promise<void> {
         {#if advice.change !== null}
           {@const { question, option, pick } = advice.change}
           <dt>{w('ui.change')}</dt>
-          <dd>{w('ui.changeTo', { n: questions.indexOf(question) + 1, option: w(`say.${option}`), pick: w(`pick.${pick}`) })}</dd>
+          <dd>{w('ui.changeTo', { n: questions.indexOf(question) + 1, option: w(`option.${option}`), pick: w(`pick.${pick}`) })}</dd>
         {/if}
       </dl>
     {/if}

@@ -4,14 +4,14 @@ import type { NoteSystem } from '../../../src-main/contract/notes/notes.ts';
 import Icon from '../../components/Icon.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { notesMessages } from './messages.ts';
-import { type NotesModel, type Place, SYSTEM_NAMES } from './notes-model.svelte.ts';
+import { type NotesModel, SYSTEM_NAMES, type TopicRow } from './notes-model.svelte.ts';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
 
 interface Props {
   model: NotesModel;
   own: OwnNotesModel;
-  shown: readonly Place[];
-  open: Place;
+  shown: readonly TopicRow[];
+  open: TopicRow;
   /** Called when the user presses Enter on a row, to focus its details. */
   onenter: () => void;
   /** Content above the table that scrolls with it. */
@@ -27,11 +27,11 @@ let pane: HTMLDivElement | undefined = $state();
 
 /** Consecutive rows, grouped by topic. */
 const groups = $derived.by(() => {
-  const list: { topic: Place['topic']; places: Place[] }[] = [];
-  for (const place of shown) {
+  const list: { topic: TopicRow['topic']; entries: TopicRow[] }[] = [];
+  for (const entry of shown) {
     const last = list.at(-1);
-    if (last?.topic === place.topic) last.places.push(place);
-    else list.push({ topic: place.topic, places: [place] });
+    if (last?.topic === entry.topic) last.entries.push(entry);
+    else list.push({ topic: entry.topic, entries: [entry] });
   }
   return list;
 });
@@ -70,7 +70,7 @@ $effect(() => {
 });
 
 /** Returns the cells of a row. Adjacent systems with identical text share a cell. */
-function cellsOf({ row }: Place) {
+function cellsOf({ row }: TopicRow) {
   const cells: { system: NoteSystem; text: string; span: number }[] = [];
   for (const system of model.systems) {
     const text = row[system][language];
@@ -113,15 +113,15 @@ export async function focusOpen(): Promise<void> {
             <p>{group.topic.summary[language]}</p>
           </th>
         </tr>
-        {#each group.places as place (place.key)}
-          {@const isOpen = place.key === open.key}
+        {#each group.entries as entry (entry.key)}
+          {@const isOpen = entry.key === open.key}
           <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions (the button in it has the keys) -->
           <tr
             class="row"
             class:on={isOpen}
-            data-testid="note-{place.topic.id}-{place.row.id}"
+            data-testid="note-{entry.topic.id}-{entry.row.id}"
             onclick={() => {
-              model.openKey = place.key;
+              model.openKey = entry.key;
             }}
           >
             <th scope="row">
@@ -129,14 +129,14 @@ export async function focusOpen(): Promise<void> {
                 type="button"
                 aria-current={isOpen}
                 tabindex={isOpen ? 0 : -1}
-                {onkeydown}>{place.row.label[language]}</button>
+                {onkeydown}>{entry.row.label[language]}</button>
             </th>
-            {#each cellsOf(place) as { system, text, span } (system)}
+            {#each cellsOf(entry) as { system, text, span } (system)}
               <td class:own={system === 'etcd'} colspan={span}>{text}</td>
             {/each}
             <td class="marks">
-              {#if own.textOf(place.key).trim() !== ''}
-                <span title={own.textOf(place.key)} data-testid="has-own">
+              {#if own.textOf(entry.key).trim() !== ''}
+                <span title={own.textOf(entry.key)} data-testid="has-own">
                   <Icon name="edit" size={14} /><span class="sr-only">{w('hasOwn')}</span>
                 </span>
               {/if}

@@ -13,7 +13,7 @@ let area: HTMLTextAreaElement | undefined = $state();
 const text = $derived(own.textOf(noteKey));
 const saving = $derived(own.stateOf(noteKey));
 const isBad = $derived(saving === 'failed' || saving === 'tooLong');
-const said = $derived.by(() => {
+const statusText = $derived.by(() => {
   if (own.loadError !== null) return w('ownLoadFailed', { error: own.loadError });
   if (saving === 'tooLong') return w('ownLong', { n: text.length - MAX_OWN_NOTE_CHARS });
   if (saving === 'failed') return w('ownFailed', { error: own.errorOf(noteKey) ?? '' });
@@ -31,7 +31,7 @@ export function focus(): void {
   <div class="head">
     <label for={id}>{w('ownTitle')}</label>
     <span class={['state', isBad && 't-danger']} role="status" data-testid="own-state" data-state={saving}>
-      {said}
+      {statusText}
     </span>
   </div>
   <textarea

@@ -1,29 +1,29 @@
 <script lang="ts">
 import { useApp, useMessages } from '../../lib/context.ts';
 import ExperimentPanel from './ExperimentPanel.svelte';
-import type { ExperimentDesk } from './experiment-desk.svelte.ts';
 import { experimentMessages } from './experiment-messages.ts';
+import type { ExperimentRunner } from './experiment-runner.svelte.ts';
 import { notesMessages } from './messages.ts';
-import { type NotesModel, type Place, SYSTEM_NAMES } from './notes-model.svelte.ts';
+import { type NotesModel, SYSTEM_NAMES, type TopicRow } from './notes-model.svelte.ts';
 import OwnNoteField from './OwnNoteField.svelte';
 import type { OwnNotesModel } from './own-notes.svelte.ts';
 
 interface Props {
   model: NotesModel;
   own: OwnNotesModel;
-  desk: ExperimentDesk;
-  place: Place;
+  runner: ExperimentRunner;
+  entry: TopicRow;
   /** Called on Escape, to return focus to the row. */
   onleave: () => void;
 }
 
-const { model, own, desk, place, onleave }: Props = $props();
+const { model, own, runner, entry, onleave }: Props = $props();
 const app = useApp();
 const w = useMessages(notesMessages);
 const language = $derived(app.i18n.language);
-const experiment = $derived(place.row.etcd.tryIt);
-const noTry = $derived(place.row.etcd.noTry);
-const experimentWord = useMessages(experimentMessages);
+const experiment = $derived(entry.row.etcd.tryIt);
+const noTry = $derived(entry.row.etcd.noTry);
+const experimentText = useMessages(experimentMessages);
 
 let pane: HTMLElement | undefined = $state();
 let field: OwnNoteField | undefined = $state();
@@ -31,7 +31,7 @@ let panel: ExperimentPanel | undefined = $state();
 
 // Scrolls to the top when another row opens.
 $effect(() => {
-  void place.key;
+  void entry.key;
   pane?.scrollTo({ top: 0 });
 });
 
@@ -59,17 +59,17 @@ export function run(): void {
   bind:this={pane}
   class="detail"
   tabindex="0"
-  aria-label={w('detail', { row: place.row.label[language] })}
+  aria-label={w('detail', { row: entry.row.label[language] })}
   data-testid="note-detail"
   {onkeydown}
 >
   <header>
-    <p>{place.topic.title[language]}</p>
-    <h2 data-testid="note-title">{place.row.label[language]}</h2>
+    <p>{entry.topic.title[language]}</p>
+    <h2 data-testid="note-title">{entry.row.label[language]}</h2>
   </header>
   <div class="claims">
     {#each model.systems as system (system)}
-      {@const claim = place.row[system]}
+      {@const claim = entry.row[system]}
       <div class="claim" data-testid="claim-{system}">
         <h3>{SYSTEM_NAMES[system]}</h3>
         <p>{claim[language]}</p>
@@ -88,13 +88,13 @@ export function run(): void {
       </div>
     {/each}
   </div>
-  {#key place.key}
-    <OwnNoteField bind:this={field} {own} noteKey={place.key} />
+  {#key entry.key}
+    <OwnNoteField bind:this={field} {own} noteKey={entry.key} />
     {#if experiment !== undefined && model.systems.includes('etcd')}
-      <ExperimentPanel bind:this={panel} {desk} {experiment} />
+      <ExperimentPanel bind:this={panel} {runner} {experiment} />
     {:else if noTry !== undefined && model.systems.includes('etcd')}
       <p class="no-try" data-testid="no-experiment">
-        {experimentWord('ui.noTry', { why: noTry[language] })}
+        {experimentText('ui.noTry', { why: noTry[language] })}
       </p>
     {/if}
   {/key}

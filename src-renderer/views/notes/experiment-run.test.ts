@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '../../api/client.ts';
 import { FakeClient, summary } from '../../testing/fake-client.ts';
-import { ExperimentDesk } from './experiment-desk.svelte.ts';
+import { ExperimentRunner } from './experiment-runner.svelte.ts';
 
 const CAS = { id: 'cas-loses', isAlone: false };
 const text = { en: 'a', zh: '甲' };
@@ -14,13 +14,13 @@ const answer = (call: number, ok = true) => ({
 
 function begun() {
   const fake = new FakeClient();
-  const desk = new ExperimentDesk(fake.client, 'c1');
+  const runner = new ExperimentRunner(fake.client, 'c1');
   fake.lastStream('clusters.follow').push([summary(), summary({ id: 'c2', name: 'other' })]);
-  desk.start(CAS);
+  runner.start(CAS);
   const stream = fake.lastStream('notes.try');
-  const run = desk.runOf('cas-loses');
+  const run = runner.runOf('cas-loses');
   if (run === null) throw new Error('no run');
-  return { fake, desk, stream, run };
+  return { fake, runner, stream, run };
 }
 
 describe('ExperimentRun', () => {
@@ -68,35 +68,35 @@ describe('ExperimentRun', () => {
 
 describe('ExperimentDesk', () => {
   it('runs one of a kind at a time, and a new one after that', () => {
-    const { fake, desk, stream, run } = begun();
-    desk.start(CAS);
+    const { fake, runner, stream, run } = begun();
+    runner.start(CAS);
     expect(fake.streams.filter(({ name }) => name === 'notes.try')).toHaveLength(1);
     stream.end(null);
-    desk.start(CAS);
-    expect(desk.runOf('cas-loses')).not.toBe(run);
-    desk.start({ ...CAS, id: 'lease-expiry' });
+    runner.start(CAS);
+    expect(runner.runOf('cas-loses')).not.toBe(run);
+    runner.start({ ...CAS, id: 'lease-expiry' });
     expect(fake.streams.filter(({ name }) => name === 'notes.try')).toHaveLength(3);
-    desk.dispose();
+    runner.dispose();
     expect(fake.streams.every(({ closed }) => closed)).toBe(true);
   });
 
   it('offers local clusters that take writes, the current one first', () => {
-    const { fake, desk } = begun();
+    const { fake, runner } = begun();
     const follow = fake.lastStream('clusters.follow');
-    expect(desk.cluster?.id).toBe('c1');
+    expect(runner.cluster?.id).toBe('c1');
     follow.push([
       summary({ id: 'far', kind: 'remote' }),
       summary({ id: 'down', health: 'noQuorum' }),
       summary({ id: 'c2', name: 'other' }),
     ]);
-    expect(desk.usable.map(({ id }) => id)).toEqual(['c2']);
-    expect(desk.cluster?.id).toBe('c2');
+    expect(runner.usable.map(({ id }) => id)).toEqual(['c2']);
+    expect(runner.cluster?.id).toBe('c2');
     follow.push([summary({ id: 'far', kind: 'remote' })]);
-    expect(desk.cluster).toBeNull();
-    desk.start({ ...CAS, id: 'watch-history' });
-    expect(desk.runOf('watch-history')).toBeNull();
+    expect(runner.cluster).toBeNull();
+    runner.start({ ...CAS, id: 'watch-history' });
+    expect(runner.runOf('watch-history')).toBeNull();
     // What has a cluster of its own runs all the same.
-    desk.start({ id: 'learner', isAlone: true });
+    runner.start({ id: 'learner', isAlone: true });
     expect(fake.lastStream('notes.try').input).toEqual({ experiment: 'learner' });
   });
 });

@@ -5,12 +5,12 @@ import type { NoteSystem, NoteTopic } from '../../../src-main/contract/notes/not
 import {
   type Answers,
   advise,
-  asked,
   type Option,
   optionsOf,
   QUESTIONS,
   REASONS,
   type Reason,
+  relevantQuestions,
 } from './fit.ts';
 
 /** `job.state changes.no` */
@@ -23,7 +23,7 @@ const SOFT = `${STATE} changes.no takeover.no`;
 
 /** Every way through the questions, and each as far as any of them. */
 function pathsFrom(answers: Answers): Answers[] {
-  const next = asked(answers).find((question) => answers[question] === undefined);
+  const next = relevantQuestions(answers).find((question) => answers[question] === undefined);
   if (next === undefined) return [answers];
   const further = optionsOf(next).flatMap((option) => pathsFrom({ ...answers, [next]: option }));
   return [answers, ...further];
@@ -106,13 +106,19 @@ describe('advise', () => {
   });
 
   it('asks no more once an answer has settled it', () => {
-    expect(asked({})).toEqual(QUESTIONS);
-    expect(asked({ needs: 'needs.yes', job: 'job.state' })).toEqual(['needs']);
-    expect(asked(answered(`${STATE} changes.yes`))).toEqual(['needs', 'job', 'changes']);
+    expect(relevantQuestions({})).toEqual(QUESTIONS);
+    expect(relevantQuestions({ needs: 'needs.yes', job: 'job.state' })).toEqual(['needs']);
+    expect(relevantQuestions(answered(`${STATE} changes.yes`))).toEqual([
+      'needs',
+      'job',
+      'changes',
+    ]);
   });
 
   it('gives reasons that belong to what was answered, and three where it chose a store', () => {
-    expect(paths.filter((answers) => asked(answers).every((one) => answers[one]))).toHaveLength(53);
+    expect(
+      paths.filter((answers) => relevantQuestions(answers).every((one) => answers[one])),
+    ).toHaveLength(53);
     const wrong = paths.filter((answers) => {
       const { pick, reasons = [] } = advise(answers) ?? {};
       const given = Object.values(answers);

@@ -108,7 +108,7 @@ export const QUESTIONS = Object.keys(EFFECTS) as Question[];
 
 const REASONS_SHOWN = 3;
 /** Initial scores. etcd wins a tie, because it is the simplest to operate. */
-const AT_FIRST: Record<NoteSystem, number> = { etcd: 1, zookeeper: 0, consul: 0 };
+const INITIAL_POINTS: Record<NoteSystem, number> = { etcd: 1, zookeeper: 0, consul: 0 };
 
 export interface Advice {
   pick: Pick;
@@ -125,7 +125,7 @@ export function optionsOf(question: Question): Option[] {
 }
 
 /** Returns the questions up to and including the first one whose choice is decisive. */
-export function asked(answers: Answers): Question[] {
+export function relevantQuestions(answers: Answers): Question[] {
   const end = QUESTIONS.findIndex((question) => effectOf(answers[question]).settles !== undefined);
   return end === -1 ? QUESTIONS : QUESTIONS.slice(0, end + 1);
 }
@@ -137,10 +137,10 @@ export function advise(answers: Answers): Advice | null {
 }
 
 function judge(answers: Answers): Omit<Advice, 'change'> | null {
-  const effects = asked(answers).map((question) => effectOf(answers[question]));
+  const effects = relevantQuestions(answers).map((question) => effectOf(answers[question]));
   const settled = effects.at(-1)?.settles;
   if (settled === undefined && answers.job === undefined) return null;
-  const points = { ...AT_FIRST };
+  const points = { ...INITIAL_POINTS };
   for (const effect of effects) {
     for (const system of systems) points[system] += effect.points?.[system] ?? 0;
   }
@@ -158,11 +158,11 @@ function judge(answers: Answers): Omit<Advice, 'change'> | null {
   };
 }
 
-const systems = Object.keys(AT_FIRST) as NoteSystem[];
+const systems = Object.keys(INITIAL_POINTS) as NoteSystem[];
 
 /** Searches from the last question, because the later choices are the most likely to be negotiable. */
 function changeOf(answers: Answers, pick: Pick): Advice['change'] {
-  const given = asked(answers).filter((question) => answers[question] !== undefined);
+  const given = relevantQuestions(answers).filter((question) => answers[question] !== undefined);
   for (const question of given.reverse()) {
     for (const option of optionsOf(question)) {
       const other = judge({ ...answers, [question]: option })?.pick ?? pick;

@@ -9,7 +9,7 @@ import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
 import { registerAll, useApp, useMessages } from '../../lib/context.ts';
 import type { ViewProps } from '../../lib/view.ts';
-import { ExperimentDesk } from './experiment-desk.svelte.ts';
+import { ExperimentRunner } from './experiment-runner.svelte.ts';
 import FitHelper from './FitHelper.svelte';
 import type { Answers } from './fit.ts';
 import { fitMessages } from './fit-messages.ts';
@@ -23,10 +23,10 @@ const { cluster, client, params }: Omit<ViewProps, 'cluster'> & { cluster: Clust
   $props();
 const app = useApp();
 const w = useMessages(notesMessages);
-const fitWord = useMessages(fitMessages);
+const fitText = useMessages(fitMessages);
 const own = untrack(() => new OwnNotesModel(client));
 const model = untrack(() => new NotesModel(client, own));
-const desk = untrack(() => new ExperimentDesk(client, cluster?.id ?? null));
+const runner = untrack(() => new ExperimentRunner(client, cluster?.id ?? null));
 
 let search: HTMLInputElement | undefined = $state();
 let matrix: Matrix | undefined = $state();
@@ -43,7 +43,7 @@ onMount(() => {
   void own.load();
   return () => {
     own.flush();
-    desk.dispose();
+    runner.dispose();
   };
 });
 
@@ -100,7 +100,7 @@ async function backToRow(): Promise<void> {
   <dl class="short" data-testid="notes-short">
     {#each SYSTEMS as system (system)}
       <dt>{SYSTEM_NAMES[system]}</dt>
-      <dd>{fitWord(`short.${system}`)}</dd>
+      <dd>{fitText(`short.${system}`)}</dd>
     {/each}
   </dl>
   {#if isFitting}
@@ -119,7 +119,7 @@ async function backToRow(): Promise<void> {
     <p class="say ell" role="status" data-testid="notes-say">
       {model.isFiltered && model.loaded
         ? w('found', { n: shown.length, total: model.total })
-        : w('say')}
+        : w('summary')}
     </p>
     <div class="acts">
       <TextField
@@ -194,7 +194,7 @@ async function backToRow(): Promise<void> {
             isFitting = !isFitting;
           }}
         >
-          {fitWord('ui.title')}
+          {fitText('ui.title')}
         </Button>
       {/if}
     </div>
@@ -217,8 +217,8 @@ async function backToRow(): Promise<void> {
           bind:this={detail}
           {model}
           {own}
-          {desk}
-          place={open}
+          {runner}
+          entry={open}
           onleave={() => void backToRow()}
         />
       </div>

@@ -10,14 +10,14 @@ export const SYSTEMS: readonly NoteSystem[] = ['etcd', 'zookeeper', 'consul'];
 export const SYSTEM_NAMES = { etcd: 'etcd', zookeeper: 'ZooKeeper', consul: 'Consul' } as const;
 
 /** A row with its topic. */
-export interface Place {
+export interface TopicRow {
   topic: NoteTopic;
   row: NoteRow;
   /** The unique key `topic/row`. */
   key: string;
 }
 
-const NO_WORDS = { en: '', zh: '' };
+const NO_KEYWORDS = { en: '', zh: '' };
 
 /** The topics, the filters and the open row. */
 export class NotesModel {
@@ -64,7 +64,7 @@ export class NotesModel {
   }
 
   /** Returns the rows that pass the filters. Every search term must occur in the current language or in English. */
-  shown(language: Language): Place[] {
+  shown(language: Language): TopicRow[] {
     const words = this.query
       .toLowerCase()
       .split(/\s+/u)
@@ -72,32 +72,32 @@ export class NotesModel {
     const topics = this.topics.filter(({ id }) => this.topicId === '' || id === this.topicId);
     return topics.flatMap((topic) =>
       topic.rows.flatMap((row) => {
-        const place = { topic, row, key: noteKey(topic.id, row.id) };
-        return this.#fits(place, words, language) ? [place] : [];
+        const entry = { topic, row, key: noteKey(topic.id, row.id) };
+        return this.#fits(entry, words, language) ? [entry] : [];
       }),
     );
   }
 
   /** Returns the open row, or the first visible row if the filters hide it. */
-  open(shown: readonly Place[]): Place | null {
+  open(shown: readonly TopicRow[]): TopicRow | null {
     return shown.find(({ key }) => key === this.openKey) ?? shown[0] ?? null;
   }
 
   /** Moves the selection by this many rows, stopping at either end. */
-  step(shown: readonly Place[], by: number): Place | null {
+  step(shown: readonly TopicRow[], by: number): TopicRow | null {
     const at = shown.findIndex(({ key }) => key === this.open(shown)?.key);
     const next = shown[Math.max(0, Math.min(shown.length - 1, at + by))] ?? null;
     if (next !== null) this.openKey = next.key;
     return next;
   }
 
-  #fits({ topic, row, key }: Place, words: readonly string[], language: Language): boolean {
+  #fits({ topic, row, key }: TopicRow, words: readonly string[], language: Language): boolean {
     const own = this.#own.textOf(key);
     if (this.show === 'own' && own.trim() === '') return false;
     if (words.length === 0) return true;
     const claims = this.systems.map((system) => row[system]);
     // Technical terms can be searched in English in either language.
-    const cells = [topic.title, row.label, row.words ?? NO_WORDS, ...claims];
+    const cells = [topic.title, row.label, row.words ?? NO_KEYWORDS, ...claims];
     const texts = cells.map((cell) => `${cell[language]} ${cell.en}`);
     const text = [...texts, own].join(' ').toLowerCase();
     return words.every((word) => text.includes(word));

@@ -17,13 +17,18 @@ const BAD = new Set<ClusterEvent['kind']>([
   'alarm',
   'unreachable',
 ]);
+/** An alarm event that names a `type` reports that the alarm was disarmed. */
+function isFailure({ kind, detail }: ClusterEvent): boolean {
+  return BAD.has(kind) && !(kind === 'alarm' && detail.type !== undefined);
+}
+
 const lines = $derived(
   events.map(
     (event): EventLine => ({
       ...event,
       node: event.node ?? '',
       text: eventText(event, w, app.i18n.language),
-      tone: BAD.has(event.kind) ? 'danger' : undefined,
+      tone: isFailure(event) ? 'danger' : undefined,
     }),
   ),
 );

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { type ContractClient, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -55,10 +56,10 @@ async function addSamples(): Promise<void> {
       <p class="dim">{w('firstAppText')}</p>
     </li>
     <li>
-      <Button testid="first-program" onclick={steps.connectProgram}>{w('firstProgram')}</Button>
-      <p class="dim">{w('firstProgramText')}</p>
+      <Button testid="first-program" onclick={steps.connectProgram}>{w('firstClient')}</Button>
+      <p class="dim">{w('firstClientText')}</p>
     </li>
-    {#if cluster.store !== 'database'}
+    {#if can(cluster, 'raft')}
       <li>
         <Button testid="first-fail" onclick={() => app.navigate('raft', { lab: 'scenarios' })}>
           {w('firstFail')}

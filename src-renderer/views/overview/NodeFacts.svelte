@@ -13,14 +13,14 @@ interface Props {
 const { overview, node }: Props = $props();
 const w = useMessages(overviewMessages);
 
-const figure = (value: number | null) => (value === null ? null : formatInteger(value));
+const formatCount = (value: number | null) => (value === null ? null : formatInteger(value));
 const facts = $derived(
   [
     // The node table already shows the version of a remote member.
     { id: 'version', label: w('factVersion'), value: node.process && node.version },
     { id: 'pid', label: w('factProcess'), value: node.process?.pid?.toString() ?? null },
-    { id: 'revision', label: w('factRevision'), value: figure(overview.revision) },
-    { id: 'applied', label: w('factApplied'), value: figure(node.appliedIndex) },
+    { id: 'revision', label: w('factRevision'), value: formatCount(overview.revision) },
+    { id: 'applied', label: w('factApplied'), value: formatCount(node.appliedIndex) },
     {
       id: 'inUse',
       label: w('factInUse'),

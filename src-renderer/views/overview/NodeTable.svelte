@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
@@ -9,8 +10,8 @@ import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatLatency } from '../../lib/format.ts';
 import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
-import { goesOnWithout, nodeMenu } from './node-menu.ts';
-import { isBad, stateText, wayBack, whyText } from './node-state.ts';
+import { impactOfStopping, nodeMenu } from './node-menu.ts';
+import { detailText, isBad, recoveryAction, stateText } from './node-state.ts';
 import { isLagging, lagOf } from './overview-model.ts';
 
 interface Props {
@@ -26,11 +27,11 @@ const w = useMessages(overviewMessages);
 let menuOf = $state<string | null>(null);
 let anchor = $state<HTMLElement>();
 
-const isLocal = $derived(overview.cluster.kind === 'local');
+const managesNodes = $derived(can(overview.cluster, 'processes'));
 const isStopped = $derived(overview.cluster.health === 'stopped');
-const isOnDatabase = $derived(overview.cluster.store === 'database');
+const isOnDatabase = $derived(can(overview.cluster, 'database'));
 const chosen = $derived(overview.nodes.find(({ name }) => name === menuOf) ?? null);
-const busyWords = {
+const busyLabels = {
   start: 'busyStart',
   stop: 'busyStop',
   kill: 'busyKill',
@@ -57,7 +58,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
 
 <div
   class="tbl nodes"
-  class:remote={!isLocal}
+  class:remote={!managesNodes}
   class:shared={isOnDatabase}
   class:few={overview.nodes.length < 3}
   role="table"
@@ -69,13 +70,13 @@ function openMenu(event: MouseEvent, node: NodeView): void {
     <span role="columnheader">{isOnDatabase ? w('colDatabase') : w('colRole')}</span>
     <span role="columnheader">{w('colAddress')}</span>
     {#if !isOnDatabase}<span role="columnheader" class="num">{w('colSize')}</span>{/if}
-    {#if !isLocal}<span role="columnheader" class="num">{w('colLatency')}</span>{/if}
+    {#if !managesNodes}<span role="columnheader" class="num">{w('colLatency')}</span>{/if}
     <span role="columnheader" class="state">{w('colState')}</span>
-    {#if isLocal}<span role="columnheader"><span class="sr-only">{w('colActions')}</span></span>{/if}
+    {#if managesNodes}<span role="columnheader"><span class="sr-only">{w('colActions')}</span></span>{/if}
   </div>
   {#each overview.nodes as node (node.name)}
-    {@const why = whyText(node, w)}
-    {@const back = wayBack(node)}
+    {@const why = detailText(node, w)}
+    {@const back = recoveryAction(node)}
     {@const running = actions.running.get(node.name)}
     <div
       class="tr"
@@ -105,7 +106,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
             : w('inUse', { size: formatBytes(node.dbSizeInUseBytes) })}
         >{node.dbSizeBytes === null ? '' : formatBytes(node.dbSizeBytes)}</span>
       {/if}
-      {#if !isLocal}
+      {#if !managesNodes}
         <span role="cell" class="num">
           {node.latencyMs === null ? '' : formatLatency(node.latencyMs)}
         </span>
@@ -122,14 +123,14 @@ function openMenu(event: MouseEvent, node: NodeView): void {
           <div class="faint xs ell" title={why}>{why}</div>
         {/if}
       </div>
-      {#if isLocal}
+      {#if managesNodes}
         <div role="cell" class="acts">
           {#if running !== undefined || back !== null}
             {@const action = back ?? 'start'}
             <Button
               size="sm"
               busy={running !== undefined}
-              busyLabel={w(busyWords[running ?? action])}
+              busyLabel={w(busyLabels[running ?? action])}
               label="{w(action)} {node.name}"
               testid="start-{node.name}"
               onclick={({ currentTarget }) => {
@@ -137,7 +138,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
                 if (currentTarget instanceof HTMLElement && currentTarget.nextElementSibling instanceof HTMLElement) {
                   currentTarget.nextElementSibling.focus();
                 }
-                actions.ask(action, node.name, overview);
+                actions.request(action, node.name, overview);
               }}>{w(action)}</Button>
           {/if}
           <IconButton
@@ -159,7 +160,7 @@ function openMenu(event: MouseEvent, node: NodeView): void {
   {anchor}
   label={w('nodeMenu', { node: menuOf ?? '' })}
   items={chosen === null ? [] : nodeMenu(chosen, overview, actions, app)}
-  note={chosen === null ? null : goesOnWithout(chosen.name, overview, app)}
+  note={chosen === null ? null : impactOfStopping(chosen.name, overview, app)}
   align="end"
   testid="node-menu"
   onclose={() => {

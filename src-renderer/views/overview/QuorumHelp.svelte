@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
@@ -6,7 +7,7 @@ import Icon from '../../components/Icon.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
-import { capabilities, recoverySteps } from './quorum-help.ts';
+import { operationStatuses, recoverySteps } from './quorum-help.ts';
 
 interface Props {
   cluster: ClusterSummary;
@@ -18,11 +19,11 @@ const { cluster, overview, actions }: Props = $props();
 const app = useApp();
 const w = useMessages(overviewMessages);
 
-const works = $derived(capabilities(overview, w));
+const works = $derived(operationStatuses(overview, w));
 const steps = $derived(recoverySteps(cluster, overview, w));
 
 function startAll(nodes: readonly string[]): void {
-  for (const node of nodes) actions.ask('start', node, overview);
+  for (const node of nodes) actions.request('start', node, overview);
 }
 </script>
 
@@ -49,7 +50,7 @@ function startAll(nodes: readonly string[]): void {
   {/if}
   <section aria-labelledby="back-title" class="pad">
     <div class="section-head"><h2 id="back-title">
-      {cluster.kind === 'local' && cluster.health === 'noQuorum' ? w('backTitle') : w('backTitleRemote')}
+      {can(cluster, 'processes') && cluster.health === 'noQuorum' ? w('backTitle') : w('backTitleRemote')}
     </h2></div>
     <ol class="steps">
       {#each steps as step, index (step.title)}

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { isServed } from '../../../src-main/contract/overview/served.ts';
 import { ICONS } from '../../components/icons.ts';
@@ -20,7 +21,7 @@ const MAX_NAME_CHARS = 9;
 /** Position and size of the database icon in the centre. */
 const HUB = { ...CENTRE, scale: 2, radius: 20 };
 
-const isOnDatabase = $derived(overview.cluster.store === 'database');
+const isOnDatabase = $derived(can(overview.cluster, 'database'));
 const isReached = $derived(isServed(overview));
 const isCrowded = $derived(overview.nodes.length > 3);
 const radius = $derived(isCrowded ? 15 : 20);
@@ -112,7 +113,7 @@ function note(node: NodeView): string {
   }
   if (node.reach === 'unseen') return w('ringUnseen');
   if (node.reach === 'refuses') return w('ringRefuses');
-  if (node.process === null && node.role === 'down') return w('noAnswer');
+  if (node.process === null && node.role === 'down') return w('unreachableState');
   return t(`role.${node.role}`).toLowerCase();
 }
 

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import { isServed } from '../../../src-main/contract/overview/served.ts';
 import Button from '../../components/Button.svelte';
 import CodeLine from '../../components/CodeLine.svelte';
@@ -12,6 +13,7 @@ import { formatClock, formatDateTime, joinSentences } from '../../lib/format.ts'
 import { holdFocus } from '../../lib/hold-focus.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import ActivityPane from './ActivityPane.svelte';
+import AvailabilityLane from './AvailabilityLane.svelte';
 import { Activity } from './activity.svelte.ts';
 import EventList from './EventList.svelte';
 import FirstSteps from './FirstSteps.svelte';
@@ -19,14 +21,13 @@ import { overviewMessages } from './messages.ts';
 import NodeFacts from './NodeFacts.svelte';
 import NodeTable from './NodeTable.svelte';
 import { NodeActions, startFailureOf, votersWithout } from './node-actions.svelte.ts';
-import { goesOnWithout, nodeActions } from './node-menu.ts';
-import { wayBack } from './node-state.ts';
+import { impactOfStopping, nodeActions } from './node-menu.ts';
+import { recoveryAction } from './node-state.ts';
 import { isAlive } from './overview-model.ts';
 import QuorumHelp from './QuorumHelp.svelte';
 import { diagnosis, startOrder } from './quorum-help.ts';
-import ServiceLane from './ServiceLane.svelte';
-import { type Sentence } from './saying.ts';
 import { sentenceOf } from './sentence.ts';
+import { type Sentence } from './sentence-context.ts';
 import Topology from './Topology.svelte';
 
 const { cluster, overview, client }: ViewProps = $props();
@@ -39,27 +40,27 @@ const activity = untrack(() => new Activity(client, cluster.id));
 const sentence = $derived.by((): Sentence | null => {
   if (overview === null) return null;
   const { nowMs, lostSinceMs, i18n } = app;
-  const said = sentenceOf({ cluster, overview, w, nowMs, language: i18n.language });
-  if (lostSinceMs === null) return said;
-  const rest = w('sayLost', {
+  const current = sentenceOf({ cluster, overview, w, nowMs, language: i18n.language });
+  if (lostSinceMs === null) return current;
+  const rest = w('summaryLost', {
     at: formatClock(lostSinceMs),
-    said: joinSentences(said.lead, said.rest),
+    status: joinSentences(current.lead, current.rest),
   });
   return { tone: 'plain', lead: w('leadLost'), rest };
 });
-const isLocal = $derived(cluster.kind === 'local');
+const managesNodes = $derived(can(cluster, 'processes'));
 const isStopped = $derived(cluster.health === 'stopped');
 /** The cluster serves reads, but this user may not see its leader or member status. */
-const isUntold = $derived(
+const isStatusHidden = $derived(
   cluster.health === 'healthy' && (overview === null || !isServed(overview)),
 );
-const isOnDatabase = $derived(cluster.store === 'database');
+const isOnDatabase = $derived(can(cluster, 'database'));
 /** The failure of the last user action, or of the automatic start at app launch. */
 const failure = $derived(
   actions.failure ?? (actions.clusterBusy === null ? startFailureOf(cluster) : null),
 );
 const isTrouble = $derived(['noQuorum', 'noDatabase', 'unreachable'].includes(cluster.health));
-const hasActivity = $derived(!isTrouble && !isStopped && !isUntold);
+const hasActivity = $derived(!isTrouble && !isStopped && !isStatusHidden);
 const firstToStart = $derived(
   overview === null || isStopped ? null : (startOrder(overview)[0] ?? null),
 );
@@ -79,13 +80,18 @@ const confirmation = $derived.by(() => {
   const { node } = pending;
   const left = votersWithout(node, overview);
   const had = overview.voting.up >= overview.quorum;
-  const figures = { left, n: overview.nodes.length, quorum: overview.quorum };
-  const words = { stop: 'doStop', kill: 'doKill', restart: 'doRestart', pause: 'doPause' } as const;
-  const lost = had ? w('confirmBreaks', figures) : w('confirmNoQuorum', figures);
+  const params = { left, n: overview.nodes.length, quorum: overview.quorum };
+  const labels = {
+    stop: 'doStop',
+    kill: 'doKill',
+    restart: 'doRestart',
+    pause: 'doPause',
+  } as const;
+  const lost = had ? w('confirmBreaks', params) : w('confirmNoQuorum', params);
   const loss = isOnDatabase ? w('confirmLast') : lost;
   return {
-    text: left < overview.quorum ? loss : goesOnWithout(node, overview, app),
-    button: w(words[pending.action], { node }),
+    text: left < overview.quorum ? loss : impactOfStopping(node, overview, app),
+    button: w(labels[pending.action], { node }),
   };
 });
 
@@ -102,7 +108,7 @@ $effect(() => {
 });
 $effect(() =>
   app.offer(() => {
-    if (overview === null || !isLocal) return [];
+    if (overview === null || !managesNodes) return [];
     return nodeActions(overview, actions, w);
   }),
 );
@@ -151,7 +157,7 @@ function onkeydown(event: KeyboardEvent): void {
           {w('makeSpace')}
         </Button>
       {/if}
-      {#if isLocal && isStopped}
+      {#if managesNodes && isStopped}
         <Button
           variant="primary"
           icon="play"
@@ -159,16 +165,16 @@ function onkeydown(event: KeyboardEvent): void {
           busyLabel={w('starting')}
           testid="start-cluster"
           onclick={() => void actions.power(true)}>{w('startCluster')}</Button>
-      {:else if isLocal}
+      {:else if managesNodes}
         <Button
           icon="stop"
           busy={actions.clusterBusy === 'stop'}
           busyLabel={w('stopping')}
           testid="stop-cluster"
-          onclick={() => actions.askStopCluster()}>{w('stopCluster')}</Button>
+          onclick={() => actions.requestStopCluster()}>{w('stopCluster')}</Button>
         {#if firstToStart !== null}
           {@const node = firstToStart.name}
-          {@const action = wayBack(firstToStart) ?? 'start'}
+          {@const action = recoveryAction(firstToStart) ?? 'start'}
           <Button
             variant="primary"
             busy={actions.running.get(node) === action}
@@ -226,7 +232,7 @@ function onkeydown(event: KeyboardEvent): void {
   {/if}
 
   <div class="content">
-  {#if app.firstSteps !== null && isLocal && !isTrouble && !isStopped}
+  {#if app.firstSteps !== null && managesNodes && !isTrouble && !isStopped}
     <FirstSteps {cluster} {client} steps={app.firstSteps} />
   {/if}
 
@@ -240,8 +246,8 @@ function onkeydown(event: KeyboardEvent): void {
       <NodeTable {overview} {actions} />
       {#if isAlone && only !== undefined}<NodeFacts {overview} node={only} />{/if}
     </div>
-    {#if !isTrouble && !isUntold && overview.nodes.length > 0}
-      <ServiceLane {overview} />
+    {#if !isTrouble && !isStatusHidden && overview.nodes.length > 0}
+      <AvailabilityLane {overview} />
     {/if}
     {#if isAlone && hasActivity}
       <ActivityPane samples={activity.samples} {isOnDatabase} isAcross />
@@ -252,7 +258,7 @@ function onkeydown(event: KeyboardEvent): void {
         <div class="section-head">
           <h2 id="events-title">{w('eventsTitle')}</h2>
           <span class="note">{w('eventsNote')}</span>
-          {#if isLocal}
+          {#if managesNodes}
             <div class="acts">
               <Button variant="quiet" size="sm" onclick={() => app.navigate('logs')}>
                 {w('openLogs')}

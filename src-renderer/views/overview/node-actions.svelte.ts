@@ -8,12 +8,12 @@ import {
 } from '../../api/client.ts';
 
 /** Actions that bring a node online. All other actions take it offline. */
-type Giving = 'start' | 'resume';
-type Taking = 'stop' | 'kill' | 'restart' | 'pause';
-export type NodeAction = Giving | Taking;
+type StartAction = 'start' | 'resume';
+type StopAction = 'stop' | 'kill' | 'restart' | 'pause';
+export type NodeAction = StartAction | StopAction;
 
 /** An action awaiting confirmation: it would lose quorum, stops the cluster, or may have been chosen by mistake. */
-export type Pending = { kind: 'node'; action: Taking; node: string } | { kind: 'cluster' };
+export type Pending = { kind: 'node'; action: StopAction; node: string } | { kind: 'cluster' };
 
 /** A failed action. */
 export interface Failure {
@@ -58,7 +58,7 @@ export class NodeActions {
    * Runs the action, or leaves it pending if it would lose quorum. With `isTyped` (the command palette), any action
    * that takes a node offline needs confirmation, because a name is easily mistyped.
    */
-  ask(action: NodeAction, node: string, overview: ClusterOverview, isTyped = false): void {
+  request(action: NodeAction, node: string, overview: ClusterOverview, isTyped = false): void {
     if (this.running.has(node)) return;
     if (action !== 'start' && action !== 'resume') {
       if (isTyped || votersWithout(node, overview) < overview.voting.quorum) {
@@ -70,7 +70,7 @@ export class NodeActions {
     void this.run(action, node);
   }
 
-  askStopCluster(): void {
+  requestStopCluster(): void {
     this.pending = { kind: 'cluster' };
   }
 

@@ -1,11 +1,12 @@
 /** The actions available for a node, and their effect on the cluster. */
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import type { IconName } from '../../components/icons.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
 import type { AppContext } from '../../lib/context.ts';
 import { overviewMessages } from './messages.ts';
 import { type NodeAction, type NodeActions, votersWithout } from './node-actions.svelte.ts';
-import { wayBack } from './node-state.ts';
+import { recoveryAction } from './node-state.ts';
 import { isAlive, isUp, type OverviewLookup } from './overview-model.ts';
 
 const ICONS: Readonly<Record<NodeAction, IconName>> = {
@@ -17,7 +18,7 @@ const ICONS: Readonly<Record<NodeAction, IconName>> = {
   kill: 'close',
 };
 
-const WORDS = {
+const ACTION_LABELS = {
   start: 'doStart',
   resume: 'doResume',
   pause: 'doPause',
@@ -27,7 +28,7 @@ const WORDS = {
 } as const;
 
 function possibleActions(node: NodeView): readonly NodeAction[] {
-  const back = wayBack(node);
+  const back = recoveryAction(node);
   if (back === 'resume') return ['resume', 'kill'];
   return back === 'start' ? ['start'] : ['pause', 'restart', 'stop', 'kill'];
 }
@@ -37,10 +38,10 @@ export function nodeActions(overview: ClusterOverview, actions: NodeActions, w: 
   return overview.nodes.flatMap((node) =>
     possibleActions(node).map((action) => ({
       id: `${action}-${node.name}`,
-      label: () => w(WORDS[action], { node: node.name }),
+      label: () => w(ACTION_LABELS[action], { node: node.name }),
       icon: ICONS[action],
       danger: action !== 'start' && action !== 'resume',
-      run: () => actions.ask(action, node.name, overview, true),
+      run: () => actions.request(action, node.name, overview, true),
     })),
   );
 }
@@ -67,14 +68,14 @@ export function nodeMenu(
         danger: action === 'kill',
         separated: index === 0,
         refusal: actions.running.has(node.name) ? w('nodeBusy') : null,
-        run: () => actions.ask(action, node.name, overview),
+        run: () => actions.request(action, node.name, overview),
       }),
     ),
   ];
 }
 
 /** Describes whether the cluster stays available without this node. Returns null if the node is not running. */
-export function goesOnWithout(
+export function impactOfStopping(
   name: string,
   overview: ClusterOverview,
   { i18n }: AppContext,
@@ -84,10 +85,10 @@ export function goesOnWithout(
   const w = i18n.messages(overviewMessages);
   const { quorum } = overview.voting;
   if (votersWithout(name, overview) < quorum) {
-    const isOnDatabase = overview.cluster.store === 'database';
+    const isOnDatabase = can(overview.cluster, 'database');
     return w(isOnDatabase ? 'menuStopsLast' : 'menuStops', { node: name });
   }
   const others = overview.nodes.filter((other) => other !== node && isUp(other));
   const nodes = new Intl.ListFormat(i18n.language).format(others.map(({ name }) => name));
-  return w('menuGoesOn', { n: others.length, nodes, node: name });
+  return w('menuStaysAvailable', { n: others.length, nodes, node: name });
 }

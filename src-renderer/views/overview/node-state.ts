@@ -8,7 +8,7 @@ import { isAlive, type OverviewLookup } from './overview-model.ts';
 /** The exit reason after a requested stop, which is not shown. */
 const CLEAN_EXIT = 'exited with code 0';
 
-const STATE_WORDS = {
+const STATE_LABELS = {
   stopped: 'stateStopped',
   starting: 'stateStarting',
   running: 'stateRunning',
@@ -17,11 +17,11 @@ const STATE_WORDS = {
   crashed: 'stateCrashed',
 } as const;
 
-const REACH_WORDS = {
+const REACH_LABELS = {
   answers: 'answers',
-  silent: 'noAnswer',
+  silent: 'unreachableState',
   unseen: 'notSeen',
-  refuses: 'tellsNothing',
+  refuses: 'accessDenied',
 } as const;
 
 /** Returns whether a node that should respond does not: its process hangs, or the network path is down. */
@@ -35,8 +35,8 @@ export function stateText(
   { nowMs, i18n }: Pick<AppContext, 'nowMs' | 'i18n'>,
 ): string {
   const { process, reach } = node;
-  if (isSilent(node)) return w('noAnswer');
-  if (process === null) return w(REACH_WORDS[reach]);
+  if (isSilent(node)) return w('unreachableState');
+  if (process === null) return w(REACH_LABELS[reach]);
   if (process.state === 'backoff') {
     const inMs = (process.nextRestartAtMs ?? nowMs) - nowMs;
     if (inMs < 1_000) return w('stateBackoffNow');
@@ -45,11 +45,11 @@ export function stateText(
   if (process.state === 'running' && process.startedAtMs !== null) {
     return w('upFor', { for: formatDuration(nowMs - process.startedAtMs, i18n.language) });
   }
-  return w(STATE_WORDS[process.state]);
+  return w(STATE_LABELS[process.state]);
 }
 
 /** Returns the second line of the state: warnings, restarts, the last error, and a remote member's version. */
-export function whyText(node: NodeView, w: OverviewLookup): string {
+export function detailText(node: NodeView, w: OverviewLookup): string {
   const { process, version } = node;
   const parts: string[] = [...node.warnings];
   if (process === null && version !== null) parts.push(w('version', { version }));
@@ -70,7 +70,7 @@ export function isBad(node: NodeView): boolean {
 }
 
 /** Returns the action that brings a local node back online, or null if it is running or remote. */
-export function wayBack(node: NodeView): 'start' | 'resume' | null {
+export function recoveryAction(node: NodeView): 'start' | 'resume' | null {
   if (node.process === null || isAlive(node)) return null;
   return node.process.state === 'paused' ? 'resume' : 'start';
 }

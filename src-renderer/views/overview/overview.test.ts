@@ -9,13 +9,13 @@ import { ContractCallError } from '../../api/client.ts';
 import { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import { downNode, FakeClient, node, overview, summary } from '../../testing/fake-client.ts';
 import { Activity } from './activity.svelte.ts';
+import { availabilityOf, MAX_SPAN_MS, MIN_SPAN_MS } from './availability.ts';
 import { overviewMessages } from './messages.ts';
 import { NodeActions, startFailureOf, votersWithout } from './node-actions.svelte.ts';
 import { nodeActions } from './node-menu.ts';
 import { eventText, isLagging, LAG_ENTRIES, shortAddress } from './overview-model.ts';
-import { capabilities, diagnosis, recoverySteps, startOrder } from './quorum-help.ts';
+import { diagnosis, operationStatuses, recoverySteps, startOrder } from './quorum-help.ts';
 import { sentenceOf } from './sentence.ts';
-import { MAX_SPAN_MS, MIN_SPAN_MS, serviceOf } from './service.ts';
 
 const w = new I18n('en').messages(overviewMessages);
 const leader = node('n1', { role: 'leader' });
@@ -33,25 +33,27 @@ function say(cluster: ClusterSummary, o: ClusterOverview): string {
   return `${lead} ${rest}`;
 }
 
-describe('the sentence', () => {
-  it('says how things are', () => {
+describe('the health sentence', () => {
+  it('reports the leader and the failure tolerance', () => {
     expect(sentence('healthy')).toBe(
-      'Healthy. n1 has been leader for 42 s, term 7. One more node may fail without loss of service.',
+      'Healthy. n1 has been leader for 42 s, term 7. The cluster can tolerate 1 node failure.',
     );
     expect(sentence('degraded', overview([leader, node('n2'), downNode('n3')]))).toBe(
-      '2 of 3 up. n1 has been leader for 42 s, term 7. If another node fails, the cluster is down.',
+      'Degraded: 2 of 3 nodes online. n1 has been leader for 42 s, term 7. One more node failure will take the cluster down.',
     );
-    expect(sentence('healthy', overview([leader]))).toContain('It is the only node');
+    expect(sentence('healthy', overview([leader]))).toContain('This is the only node');
     const five = [leader, ...['n2', 'n3', 'n4', 'n5'].map((name) => node(name))];
-    expect(sentence('healthy', overview(five))).toContain('2 more nodes may fail');
+    expect(sentence('healthy', overview(five))).toContain('can tolerate 2 node failures');
   });
 
-  it('does not say for how long somebody leads who may have done so before', () => {
+  it('omits the tenure if the election was not observed', () => {
     const o = overview([leader, node('n2'), node('n3')], { isLeaderSinceExact: false });
-    expect(sentence('healthy', o)).toMatch(/^Healthy\. n1 is leader, term 7\. One more/);
+    expect(sentence('healthy', o)).toMatch(
+      /^Healthy\. n1 is leader, term 7\. The cluster can tolerate/,
+    );
   });
 
-  it('speaks of the database, and of no leader, where nodes share one', () => {
+  it('describes the database instead of a leader for nodes on SQL', () => {
     const serving = (name: string) => node(name, { role: 'serving', process: null });
     const shared = { kind: 'remote', store: 'database' } as const;
     const tell = (
@@ -61,50 +63,56 @@ describe('the sentence', () => {
     ) => say(summary({ ...shared, health }), overview(nodes, change));
     const [n1, n2] = [serving('n1'), serving('n2')];
     expect(tell('healthy', [n1, n2])).toBe(
-      'Healthy. The database answers. Each node serves alone.',
+      'Healthy. The database is online. Each node serves requests independently.',
     );
     const gone = { ...downNode('n2'), process: null };
     expect(tell('degraded', [n1, gone])).toBe(
-      'n2 does not answer. Only its own clients are cut off.',
+      'n2 is unreachable. Clients of other nodes are not affected.',
     );
-    expect(tell('degraded', [n1, { ...n2, role: 'waiting' }])).toMatch(/^n2 gets no answer from/);
+    expect(tell('degraded', [n1, { ...n2, role: 'waiting' }])).toMatch(
+      /^n2 cannot reach the database/,
+    );
     const waiting = [n1, n2].map((one) => ({ ...one, role: 'waiting' as const }));
     expect(tell('noDatabase', waiting, { noLeaderSinceMs: 2_000 })).toMatch(
-      /^The database does not answer\. Since [\d:]+, for 40 s\. 2 of 2 nodes are up and wait for it\.$/,
+      /^The database is not responding\. No response since [\d:]+ \(40 s\)\. 2 of 2 nodes are online and waiting for it\.$/,
     );
   });
 
-  it('says what is missing without quorum, and since when', () => {
+  it('reports the missing nodes and the outage time without quorum', () => {
     const lost = overview([node('n1', { role: 'candidate' }), downNode('n2'), downNode('n3')], {
       noLeaderSinceMs: 2_000,
     });
     expect(sentence('noQuorum', lost)).toMatch(
-      /^No quorum\. 1 of 3 nodes is up, and quorum is 2\. No leader since [\d:]+, for 40 s\.$/,
+      /^No quorum: writes fail\. 1 of 3 nodes is online, but quorum needs 2\. No leader since [\d:]+ \(40 s\)\.$/,
     );
     const split = overview([node('n1'), node('n2'), node('n3')], { noLeaderSinceMs: 2_000 });
-    expect(sentence('noQuorum', split)).toContain('3 of 3 nodes are up, but no leader was elected');
+    expect(sentence('noQuorum', split)).toContain(
+      '3 of 3 nodes are online, but no leader has been elected',
+    );
   });
 
-  it('tells an election, an alarm, and that nothing runs', () => {
+  it('reports an election, an alarm and a stopped cluster', () => {
     const o = overview([node('n2', { role: 'candidate' }), node('n3'), downNode('n1')], {
       noLeaderSinceMs: 41_000,
     });
-    expect(sentence('degraded', o)).toContain('Electing. No leader since');
+    expect(sentence('degraded', o)).toContain('Electing a leader. No leader since');
     expect(sentence('degraded', undefined, ['NOSPACE'])).toContain(
-      'Database full: writes are refused. n1',
+      'Database full: writes are rejected. n1',
     );
-    expect(sentence('stopped')).toBe('Stopped. No node runs. Their data is kept.');
-    expect(sentence('unreachable', overview([]))).toContain('No endpoint answers');
+    expect(sentence('stopped')).toBe('Stopped. No nodes are running. Their data is preserved.');
+    expect(sentence('unreachable', overview([]))).toContain('No endpoint is responding');
   });
 
-  it('promises nothing of whom no quorum can count on', () => {
-    const none = 'If another node fails';
+  it('counts only online voters towards the failure tolerance', () => {
+    const none = 'One more node failure will take the cluster down';
     const learner = node('n3', { role: 'learner' });
     expect(sentence('healthy', overview([leader, node('n2'), learner]))).toContain(none);
     const cutOff = node('n3', { role: 'candidate' });
     expect(sentence('healthy', overview([leader, node('n2'), cutOff]))).toContain(none);
     const added = ['n2', 'n3', 'n4'].map((name) => node(name));
-    expect(sentence('healthy', overview([leader, ...added]))).toContain('One more node may fail');
+    expect(sentence('healthy', overview([leader, ...added]))).toContain(
+      'can tolerate 1 node failure',
+    );
   });
 });
 
@@ -114,87 +122,90 @@ describe('the sentence of a remote cluster', () => {
   const unseen = (name: string) => far(name, { role: 'unknown', reach: 'unseen', clientUrl: '' });
   const remote = (health: ClusterHealth) => summary({ kind: 'remote', health });
 
-  it('tells how much of it is seen, and promises nothing of the rest', () => {
+  it('reports the reachable members and claims no tolerance', () => {
     const o = overview([unseen('m1'), far('m2'), unseen('m3')], { leader: 'm1' });
     expect(say(remote('healthy'), o)).toBe(
-      'Healthy. m1 has been leader for 42 s, term 7. Seen through 1 of 3 members.',
+      'Healthy. m1 has been leader for 42 s, term 7. Members reachable from this computer: 1 of 3.',
     );
   });
 
-  it('calls it healthy for a user who is told nothing of its members', () => {
+  it('is healthy for a user who may not see the member status', () => {
     const o = overview([far('m1', { role: 'unknown', reach: 'refuses' })], { leader: null });
     expect(say(remote('healthy'), o)).toBe(
-      'Healthy. It answers reads. This user may not see which member leads.',
+      'Healthy. Reads succeed. This user has no permission to see the leader.',
     );
   });
 
-  it('says that it does not let this user in, and why', () => {
+  it('reports denied access with its reason', () => {
     const refused = {
       role: 'unknown',
       reach: 'refuses',
       error: 'the cluster refused this',
     } as const;
     const o = overview([far('m1', refused)], { leader: null });
-    expect(say(remote('unreachable'), o)).toBe('Access refused. The cluster refused this.');
+    expect(say(remote('unreachable'), o)).toBe('Access denied. The cluster refused this.');
     for (const cluster of [remote('unreachable'), summary({ health: 'unreachable' })]) {
-      expect(recoverySteps(cluster, o, w)[0]?.title).toContain('Give a user');
+      expect(recoverySteps(cluster, o, w)[0]?.title).toContain('Log in with valid credentials');
     }
   });
 
   it.each([
-    ['locked', 'The key that was pasted for it is locked.', 'Unlock passwords and keys'],
-    ['lost', 'The key that was pasted for it was not kept.', 'Paste the key again'],
-  ] as const)('blames no network for a key that is %s', (missingKey, why, title) => {
-    const cluster = { ...remote('unreachable'), missingKey };
-    const o = overview([far('m1', { role: 'down', reach: 'silent' })], { leader: null });
-    expect(say(cluster, o)).toBe(`Unreachable from here. ${why}`);
-    expect(recoverySteps(cluster, o, w).map((step) => step.title)).toEqual([title]);
-  });
+    ['locked', 'The private key for this connection is locked.', 'Unlock passwords and keys'],
+    ['lost', 'The private key for this connection was not saved.', 'Paste the private key again'],
+  ] as const)(
+    'does not blame the network for a private key that is %s',
+    (missingKey, why, title) => {
+      const cluster = { ...remote('unreachable'), missingKey };
+      const o = overview([far('m1', { role: 'down', reach: 'silent' })], { leader: null });
+      expect(say(cluster, o)).toBe(`Cluster unreachable. ${why}`);
+      expect(recoverySteps(cluster, o, w).map((step) => step.title)).toEqual([title]);
+    },
+  );
 
-  it('is of no use through a learner alone, and still counts on the voters beside one', () => {
+  it('reports a lone learner, and ignores learners in the tolerance', () => {
     const learner = far('m4', { role: 'learner' });
     expect(say(remote('unreachable'), overview([learner], { leader: 'm1' }))).toMatch(
-      /^Only a learner answers\./,
+      /^Only a learner is reachable\./,
     );
     // One that has yet to start is seen by nobody, and has no vote.
     const voting = { voters: 3, quorum: 2, up: 3, unseen: 0, spare: 1 };
     const o = overview([far('m1', { role: 'leader' }), far('m2'), far('m3'), unseen('m4')], {
       voting,
     });
-    expect(say(remote('healthy'), o)).toContain('One more node may fail');
+    expect(say(remote('healthy'), o)).toContain('can tolerate 1 node failure');
   });
 
-  it('knows no members behind a proxy that names none', () => {
+  it('mentions a proxy that does not list members', () => {
     const cluster = { ...remote('healthy'), isMemberListKnown: false };
     const o = overview([far('8e9e', { role: 'leader' })]);
-    expect(say(cluster, o)).toContain('Seen through a proxy');
+    expect(say(cluster, o)).toContain('Connected through a proxy');
   });
 
-  it('reports silence as silence, with its cause if that is known', () => {
+  it('reports timeouts as not responding, with the cause if it is known', () => {
     const cluster = { ...remote('noQuorum'), isLeaderUnknown: true };
     const silent = (isDefragmenting: boolean) =>
       overview([far('m1', { reach: 'silent', isDefragmenting })], { leader: null });
     expect(say(cluster, silent(false))).toBe(
-      'Not responding. No member reports that the leader is missing.',
+      'Not responding. No member has reported losing the leader.',
     );
     expect(say(remote('unreachable'), silent(true))).toContain('Raftdeck is defragmenting m1');
   });
 
-  it('does not say that a quorum is lost, nor how to give the cluster up', () => {
+  it('neither claims lost quorum nor suggests destructive recovery', () => {
     const o = overview([unseen('m1'), far('m2', { role: 'candidate' }), unseen('m3')], {
       ...{ leader: null, noLeaderSinceMs: 2_000 },
     });
     expect(say(remote('noQuorum'), o)).toMatch(
-      /^No leader\. No read has succeeded since [\d:]+, for 40 s\. Seen through 1 of 3/,
+      /^No leader\. No read has succeeded since [\d:]+ \(40 s\)\. Members reachable from this computer: 1 of 3/,
     );
-    expect(say(remote('unreachable'), o)).toContain('Whether the cluster runs is not known.');
+    expect(say(remote('unreachable'), o)).toContain('The cluster itself may still be running.');
     for (const health of ['noQuorum', 'unreachable'] as const) {
       const steps = recoverySteps(remote(health), o, w).map(({ title, text }) => title + text);
-      expect(steps.join()).not.toMatch(/force-new-cluster|snapshot|lost for good/);
+      expect(steps.join()).not.toMatch(/force-new-cluster|snapshot|lost permanently/);
     }
   });
 
-  it('says why nobody answers, once for all', () => {
+  it('shows a shared connection error once', () => {
     const error = 'there is no context "prod" in config';
     const o = overview([far('m1', { error }), far('m2', { error })]);
     const [first] = recoverySteps(remote('unreachable'), o, w);
@@ -202,7 +213,7 @@ describe('the sentence of a remote cluster', () => {
   });
 });
 
-it('asks for the password of a database that was not kept, and for no leader', () => {
+it('suggests entering a database password that was not saved', () => {
   const ended = (lastExit: string | null) =>
     node('n1', {
       ...{ role: 'down', reach: 'silent' },
@@ -213,7 +224,7 @@ it('asks for the password of a database that was not kept, and for no leader', (
     });
   const cluster = summary({ health: 'unreachable', engine: 'database', store: 'database' });
   const [first] = recoverySteps(cluster, overview([ended('it wants a password')]), w);
-  expect(first?.title).toBe('Give the password of the database');
+  expect(first?.title).toBe('Enter the database password');
   const [other] = recoverySteps(cluster, overview([ended('it was killed')]), w);
   expect(other).toMatchObject({ title: 'Start n1', start: ['n1'], logs: true });
   expect(other?.text).not.toContain('leader');
@@ -292,7 +303,7 @@ describe('help without quorum', () => {
     expect(recoverySteps(summary(), o, w)[0]?.text).toContain('disk full');
   });
 
-  it('does not start what is up, nor what is not ours', () => {
+  it('does not offer to start running or remote nodes', () => {
     const split = overview([node('n1'), node('n2'), node('n3')]);
     expect(recoverySteps(summary(), split, w)[0]).toMatchObject({ start: [], logs: true });
     const remote = overview([
@@ -300,14 +311,17 @@ describe('help without quorum', () => {
       ...['b', 'c'].map((name) => node(name, { process: null, role: 'down' })),
     ]);
     const steps = recoverySteps(summary({ kind: 'remote' }), remote, w);
-    expect(steps[0]?.title).toBe('Look at the members where they run');
+    expect(steps[0]?.title).toBe('Check each member on its host');
     expect(steps.every((step) => step.start.length === 0)).toBe(true);
   });
 
   it('promises reads only where a node is up', () => {
-    expect(capabilities(lost, w)[0]).toMatchObject({ works: true, text: 'from n1; may be stale' });
+    expect(operationStatuses(lost, w)[0]).toMatchObject({
+      works: true,
+      text: 'from n1; may be stale',
+    });
     const none = overview([downNode('n1')]);
-    expect(capabilities(none, w).some((item) => item.works)).toBe(false);
+    expect(operationStatuses(none, w).some((item) => item.works)).toBe(false);
   });
 
   it('can be told to others', () => {
@@ -335,7 +349,7 @@ describe('NodeActions', () => {
 
   it('runs what leaves a quorum at once', async () => {
     const { fake, actions } = setup();
-    actions.ask('kill', 'n1', healthy);
+    actions.request('kill', 'n1', healthy);
     expect(actions.pending).toBeNull();
     expect(actions.running.get('n1')).toBe('kill');
     expect(fake.lastCall('nodes.kill').input).toEqual({ clusterId: 'c1', node: 'n1' });
@@ -356,7 +370,7 @@ describe('NodeActions', () => {
   it('asks before it breaks the quorum, and runs after a yes', () => {
     const { fake, actions } = setup();
     const two = overview([leader, node('n2'), downNode('n3')]);
-    actions.ask('stop', 'n2', two);
+    actions.request('stop', 'n2', two);
     expect(actions.pending).toEqual({
       kind: 'node',
       action: 'stop',
@@ -366,37 +380,37 @@ describe('NodeActions', () => {
     expect(fake.calls).toEqual([]);
     actions.cancel();
     expect(actions.pending).toBeNull();
-    actions.ask('stop', 'n2', two);
+    actions.request('stop', 'n2', two);
     actions.confirm();
     expect(fake.lastCall('nodes.stop').input).toMatchObject({ node: 'n2' });
   });
 
   it('asks for a restart that interrupts service, never for a start', () => {
     const { fake, actions } = setup();
-    actions.ask('restart', 'n1', overview([leader]));
+    actions.request('restart', 'n1', overview([leader]));
     expect(actions.pending).toMatchObject({ action: 'restart' });
     expect(votersWithout('n1', overview([leader]))).toBe(0);
-    actions.ask('start', 'n2', overview([downNode('n2')]));
+    actions.request('start', 'n2', overview([downNode('n2')]));
     expect(fake.lastCall('nodes.start').input).toMatchObject({ node: 'n2' });
   });
 
   it('does one thing to a node at a time, and tells a failure', async () => {
     const { fake, actions } = setup();
-    actions.ask('stop', 'n1', healthy);
-    actions.ask('kill', 'n1', healthy);
+    actions.request('stop', 'n1', healthy);
+    actions.request('kill', 'n1', healthy);
     expect(fake.calls).toHaveLength(1);
     fake.lastCall('nodes.stop').reject(new ContractCallError('FailedPrecondition', 'not running'));
     await expect
       .poll(() => actions.failure)
       .toMatchObject({ action: 'stop', text: 'Not running.' });
     expect(actions.running.size).toBe(0);
-    actions.ask('kill', 'n1', healthy);
+    actions.request('kill', 'n1', healthy);
     expect(actions.failure).toBeNull();
   });
 
   it('asks before the cluster is stopped', async () => {
     const { fake, actions } = setup();
-    actions.askStopCluster();
+    actions.requestStopCluster();
     expect(fake.calls).toEqual([]);
     actions.confirm();
     expect(actions.clusterBusy).toBe('stop');
@@ -412,7 +426,7 @@ describe('the service', () => {
   });
   /** Oldest first, as they are read here. */
   const at = (atMs: number, events: ClusterEvent[], leaderName: string | null = 'n1') =>
-    serviceOf(
+    availabilityOf(
       overview([leader], {
         ...{ atMs, events: events.toReversed(), leader: leaderName, leaderSinceMs: null },
       }),
@@ -430,10 +444,10 @@ describe('the service', () => {
         { fromMs: 4_000, toMs: 50_000 },
         { fromMs: 50_700, toMs: 60_000 },
       ],
-      breaks: [{ fromMs: 50_000, toMs: 50_700 }],
+      outages: [{ fromMs: 50_000, toMs: 50_700 }],
     });
     const lost = at(60_000, [...events, event(5, 58_000, 'noLeader')], null);
-    expect(lost.breaks.at(-1)).toEqual({ fromMs: 58_000, toMs: 60_000, isMeasured: true });
+    expect(lost.outages.at(-1)).toEqual({ fromMs: 58_000, toMs: 60_000, isMeasured: true });
   });
 
   it('does not call it a break when the cluster was stopped', () => {
@@ -442,8 +456,8 @@ describe('the service', () => {
       event(2, 20_000, 'stopped'),
       event(3, 41_000, 'leader', 1_000),
     ];
-    const { served, breaks } = at(60_000, events);
-    expect(breaks).toEqual([]);
+    const { served, outages } = at(60_000, events);
+    expect(outages).toEqual([]);
     expect(served).toEqual([
       { fromMs: 1_000, toMs: 20_000 },
       { fromMs: 41_000, toMs: 60_000 },
@@ -461,7 +475,7 @@ describe('the service', () => {
         { fromMs: 1_000, toMs: 19_900 },
         { fromMs: 23_500, toMs: 60_000 },
       ],
-      breaks: [{ fromMs: 19_900, toMs: 23_500 }],
+      outages: [{ fromMs: 19_900, toMs: 23_500 }],
     });
   });
 
@@ -472,13 +486,13 @@ describe('the service', () => {
         { fromMs: 1_000, toMs: 29_100 },
         { fromMs: 30_000, toMs: 60_000 },
       ],
-      breaks: [{ fromMs: 29_100, toMs: 30_000 }],
+      outages: [{ fromMs: 29_100, toMs: 30_000 }],
     });
   });
 
   it('does not measure a break during which the cluster was not observed', () => {
     const late = { ...event(2, 50_000, 'leader'), detail: { electedWithinMs: 40_000 } };
-    expect(at(60_000, [event(1, 1_000, 'leader'), late]).breaks).toEqual([
+    expect(at(60_000, [event(1, 1_000, 'leader'), late]).outages).toEqual([
       { fromMs: 10_000, toMs: 50_000, isMeasured: false },
     ]);
   });

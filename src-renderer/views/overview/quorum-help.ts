@@ -1,12 +1,13 @@
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { ClusterOverview, NodeView } from '../../../src-main/contract/overview/overview.ts';
 import { asSentence, localize } from '../../api/errors.ts';
 import { joinSentences } from '../../lib/format.ts';
-import { wayBack } from './node-state.ts';
+import { recoveryAction } from './node-state.ts';
 import { isAlive, type OverviewLookup, upNodes } from './overview-model.ts';
-import { refusalOf } from './saying.ts';
+import { refusalOf } from './sentence-context.ts';
 
-export interface Capability {
+export interface OperationStatus {
   name: string;
   works: boolean;
   text: string;
@@ -22,8 +23,8 @@ export interface RecoveryStep {
 }
 
 /** Lists which operations still work without quorum (per etcd's API guarantees) or without the SQL database. */
-export function capabilities(overview: ClusterOverview, w: OverviewLookup): Capability[] {
-  if (overview.cluster.store === 'database') {
+export function operationStatuses(overview: ClusterOverview, w: OverviewLookup): OperationStatus[] {
+  if (can(overview.cluster, 'database')) {
     return [
       { name: w('wkReads'), works: false, text: w('wkWait') },
       { name: w('wkWrites'), works: false, text: w('wkWait') },
@@ -55,8 +56,8 @@ export function startOrder(overview: ClusterOverview): NodeView[] {
 }
 
 function startTitle(nodes: readonly NodeView[], w: OverviewLookup): string {
-  const paused = names(nodes.filter((node) => wayBack(node) === 'resume'));
-  const ended = names(nodes.filter((node) => wayBack(node) === 'start'));
+  const paused = names(nodes.filter((node) => recoveryAction(node) === 'resume'));
+  const ended = names(nodes.filter((node) => recoveryAction(node) === 'start'));
   if (paused === '') return w('stepStart', { nodes: ended });
   return ended === ''
     ? w('stepResume', { nodes: paused })
@@ -76,14 +77,14 @@ export function recoverySteps(
 ): RecoveryStep[] {
   if (refusalOf(overview) !== null) return [step(w('stepUser'), w('stepUserText'))];
   if (cluster.health === 'noDatabase') {
-    const isLocal = cluster.kind === 'local';
-    return [{ ...step(w('stepDatabase'), w('stepDatabaseText')), logs: isLocal }];
+    const managesNodes = can(cluster, 'processes');
+    return [{ ...step(w('stepDatabase'), w('stepDatabaseText')), logs: managesNodes }];
   }
   if (overview.nodes.some(({ isDefragmenting }) => isDefragmenting)) {
     return [step(w('stepDefragment'), w('stepDefragmentText'))];
   }
-  if (cluster.engine === 'database') return databaseSteps(overview, w);
-  return cluster.kind === 'local'
+  if (can(cluster, 'database') && can(cluster, 'processes')) return databaseSteps(overview, w);
+  return can(cluster, 'processes')
     ? localSteps(overview, w)
     : remoteSteps(cluster, overview.nodes, w);
 }
@@ -148,8 +149,10 @@ function remoteSteps(
   if (missingKey === 'locked') return [step(w('stepUnlock'), w('stepUnlockText'))];
   if (missingKey === 'lost') return [step(w('stepPaste'), w('stepPasteText'))];
   if (health === 'unreachable') {
-    const said = new Set(nodes.flatMap(({ error }) => (error === null ? [] : [asSentence(error)])));
-    return [step(w('stepWay'), joinSentences(...said, w('stepWayText')))];
+    const errors = new Set(
+      nodes.flatMap(({ error }) => (error === null ? [] : [asSentence(error)])),
+    );
+    return [step(w('stepNetwork'), joinSentences(...errors, w('stepNetworkText')))];
   }
   return [step(w('stepRemote'), w('stepRemoteText')), step(w('stepBack'), w('stepBackText'))];
 }
@@ -178,7 +181,7 @@ export function diagnosis(
       ...(node.warnings.length === 0 ? [] : [`warnings: ${node.warnings.join(', ')}`]),
     ].join('; ');
   });
-  const isOnDatabase = cluster.store === 'database';
+  const isOnDatabase = can(cluster, 'database');
   const rule = isOnDatabase
     ? `${overview.nodes.length} nodes on a database`
     : `quorum ${overview.quorum} of ${overview.nodes.length}`;

@@ -5,7 +5,7 @@ import { useApp, useMessages } from '../../lib/context.ts';
 import { type ActiveFault, activeFaults } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import type { RaftModel } from './raft-model.svelte.ts';
-import { activeText } from './say.ts';
+import { activeText } from './status-text.ts';
 
 const { model, view }: { model: RaftModel; view: RaftView } = $props();
 const app = useApp();
@@ -17,7 +17,7 @@ async function heal(): Promise<void> {
   if (await model.heal()) app.toasts.done(w('healed'));
 }
 
-function undoWord({ kind }: ActiveFault): string {
+function undoLabel({ kind }: ActiveFault): string {
   if (kind === 'paused') return w('undoPaused');
   return kind === 'down' ? w('undoDown') : w('undo');
 }
@@ -54,10 +54,10 @@ function endsIn(endsAtMs: number | null): string {
           <Button
             size="sm"
             variant="quiet"
-            label={w('undoLabel', { what: undoWord(fault), fault: text })}
+            label={w('undoLabel', { what: undoLabel(fault), fault: text })}
             disabled={model.busy !== null}
             testid="fault-undo"
-            onclick={() => void model.undo(fault)}>{undoWord(fault)}</Button>
+            onclick={() => void model.undo(fault)}>{undoLabel(fault)}</Button>
         </li>
       {/each}
     </ul>

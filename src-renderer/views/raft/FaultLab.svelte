@@ -16,9 +16,9 @@ import ReadsPane from './ReadsPane.svelte';
 import { DURATIONS, type Duration, type LabTab, type RaftModel } from './raft-model.svelte.ts';
 import type { ReadsModel } from './reads-model.svelte.ts';
 import ScenarioPane from './ScenarioPane.svelte';
-import { consequences } from './say.ts';
 import { scenarioMessages } from './scenario-messages.ts';
 import type { ScenarioModel } from './scenario-model.svelte.ts';
+import { consequences } from './status-text.ts';
 
 interface Props {
   model: RaftModel;
@@ -35,7 +35,7 @@ const app = useApp();
 const w = useMessages(raftMessages);
 const s = useMessages(scenarioMessages);
 
-const KIND_WORDS = {
+const KIND_LABELS = {
   isolate: 'kindIsolate',
   cutBoth: 'kindCutBoth',
   cutOut: 'kindCutOut',
@@ -48,12 +48,12 @@ const KIND_WORDS = {
   kill: 'kindKill',
   restart: 'kindRestart',
 } as const;
-const AMOUNT_WORDS = { delay: 'amountDelay', loss: 'amountLoss', slowDisk: 'amountSync' } as const;
+const AMOUNT_LABELS = { delay: 'amountDelay', loss: 'amountLoss', slowDisk: 'amountSync' } as const;
 
 const nodes = $derived(view.members.map(({ name }) => ({ value: name, label: name })));
 const peers = $derived(nodes.filter(({ value }) => value !== model.node));
-const amountWord = $derived(
-  model.kind in AMOUNT_WORDS ? AMOUNT_WORDS[model.kind as keyof typeof AMOUNT_WORDS] : null,
+const amountLabel = $derived(
+  model.kind in AMOUNT_LABELS ? AMOUNT_LABELS[model.kind as keyof typeof AMOUNT_LABELS] : null,
 );
 const limits = $derived(amountOf(model.kind));
 /** Only network and disk faults can expire automatically. */
@@ -93,7 +93,7 @@ async function inject(): Promise<void> {
           <Select
             label={w('what')}
             value={model.kind}
-            options={FAULT_KINDS.map((kind) => ({ value: kind, label: w(KIND_WORDS[kind]) }))}
+            options={FAULT_KINDS.map((kind) => ({ value: kind, label: w(KIND_LABELS[kind]) }))}
             testid="fault-kind"
             onchange={(kind: FaultKind) => model.chooseKind(kind)}
           />
@@ -107,9 +107,9 @@ async function inject(): Promise<void> {
           {#if isLinkKind(model.kind)}
             <Select label={w('peer')} bind:value={model.peer} options={peers} testid="fault-peer" />
           {/if}
-          {#if amountWord !== null}
+          {#if amountLabel !== null}
             <TextField
-              label={w(amountWord)}
+              label={w(amountLabel)}
               type="number"
               value={String(model.amount)}
               testid="fault-amount"
@@ -133,7 +133,7 @@ async function inject(): Promise<void> {
         {/if}
         <div class="expect" data-testid="fault-consequence">
           <span class="field-label">{w('consequence')}</span>
-          {#each consequences(view, model.wish, w) as text (text)}<p class="sm">{text}</p>{/each}
+          {#each consequences(view, model.request, w) as text (text)}<p class="sm">{text}</p>{/each}
         </div>
         <Button
           variant="danger"

@@ -10,7 +10,7 @@ import RoleMark from '../../components/RoleMark.svelte';
 import { useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
 import { raftMessages } from './messages.ts';
-import { stateOf } from './say.ts';
+import { stateOf } from './status-text.ts';
 
 interface Props {
   view: RaftView;
@@ -23,8 +23,8 @@ const t = useT();
 const w = useMessages(raftMessages);
 
 /** False for etcd, which reports only role, term and indexes and would leave the other columns empty. */
-const tells = $derived(view.members.some(({ source }) => source === 'inspect'));
-const figure = (value: number | null) => (value === null ? '' : formatInteger(value));
+const hasDetails = $derived(view.members.some(({ source }) => source === 'inspect'));
+const formatCount = (value: number | null) => (value === null ? '' : formatInteger(value));
 
 /** The index of the persisted state from which a restart replays the log. */
 const snapshotIndex = ({ compactedIndex, snapshotIndex: installed }: RaftLogView) =>
@@ -44,19 +44,19 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
 }
 </script>
 
-<div class={['tbl members', { narrow, brief: !tells }]} role="table" aria-label={w('members')} data-testid="raft-members">
+<div class={['tbl members', { narrow, brief: !hasDetails }]} role="table" aria-label={w('members')} data-testid="raft-members">
   <div class="tr th" role="row">
     <span role="columnheader">{w('colNode')}</span>
     <span role="columnheader">{w('colRole')}</span>
     <span role="columnheader" class="num">{w('colTerm')}</span>
-    {#if tells}<span role="columnheader" class="vote">{w('colVote')}</span>{/if}
+    {#if hasDetails}<span role="columnheader" class="vote">{w('colVote')}</span>{/if}
     <span role="columnheader" class="num">{w('colCommit')}</span>
     <span role="columnheader" class="num applied">{w('colApplied')}</span>
-    {#if tells}
+    {#if hasDetails}
       <span role="columnheader" class="num last">{w('colLast')}</span>
       <span role="columnheader">{w('colElection')}</span>
     {/if}
-    {#if tells && !narrow}
+    {#if hasDetails && !narrow}
       <span role="columnheader" class="num" title={w('snapshotTitle2')}>{w('colSnapshot')}</span>
       <span role="columnheader" class="num">{w('colLog')}</span>
     {/if}
@@ -77,15 +77,15 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
         <span class="med ell" title={member.memberId ?? undefined}>{member.name}</span>
       </span>
       <span role="cell" class="t-{member.role}">{t(`role.${member.role}`)}</span>
-      <span role="cell" class="num" class:faint={off}>{figure(member.term)}</span>
-      {#if tells}
+      <span role="cell" class="num" class:faint={off}>{formatCount(member.term)}</span>
+      {#if hasDetails}
         <span role="cell" class="vote" class:faint={member.vote === null}>
           {member.vote ?? (member.source === 'inspect' ? w('voteNobody') : '')}
         </span>
       {/if}
-      <span role="cell" class="num">{figure(member.commit)}</span>
-      <span role="cell" class="num applied">{figure(member.applied)}</span>
-      {#if tells}
+      <span role="cell" class="num">{formatCount(member.commit)}</span>
+      <span role="cell" class="num applied">{formatCount(member.applied)}</span>
+      {#if hasDetails}
       <span role="cell" class="num last" title={w('lastEntryTitle')}>
         {#if member.lastIndex !== null}
           {w('lastEntry', { index: member.lastIndex, term: String(member.lastTerm ?? 0) })}
@@ -111,9 +111,9 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
         {/if}
       </span>
       {/if}
-      {#if tells && !narrow}
+      {#if hasDetails && !narrow}
         <span role="cell" class="num" title={snapshotTitle(member)} data-testid="snapshot-at">
-          {member.log === null ? '' : figure(snapshotIndex(member.log))}
+          {member.log === null ? '' : formatCount(snapshotIndex(member.log))}
         </span>
         <span role="cell" class="num" title={logTitle(member)} data-testid="wal">
           {member.log === null ? '' : formatBytes(member.log.walBytes)}

@@ -10,7 +10,7 @@ const w = useMessages(raftMessages);
 const rows = $derived(
   view.members.flatMap(({ name, metrics }) => (metrics === null ? [] : [{ name, metrics }])),
 );
-const figure = (value: number | null) => (value === null ? '' : formatInteger(value));
+const formatCount = (value: number | null) => (value === null ? '' : formatInteger(value));
 </script>
 
 <section aria-labelledby="metrics-title" data-testid="raft-metrics">
@@ -34,10 +34,10 @@ const figure = (value: number | null) => (value === null ? '' : formatInteger(va
         <span role="cell" class="num">
           {metrics.walSyncMs === null ? '' : formatLatency(metrics.walSyncMs)}
         </span>
-        <span role="cell" class="num">{figure(metrics.pendingProposals)}</span>
-        <span role="cell" class="num">{figure(metrics.failedProposals)}</span>
-        <span role="cell" class="num">{figure(metrics.slowApplies)}</span>
-        <span role="cell" class="num">{figure(metrics.leaderChanges)}</span>
+        <span role="cell" class="num">{formatCount(metrics.pendingProposals)}</span>
+        <span role="cell" class="num">{formatCount(metrics.failedProposals)}</span>
+        <span role="cell" class="num">{formatCount(metrics.slowApplies)}</span>
+        <span role="cell" class="num">{formatCount(metrics.leaderChanges)}</span>
         <span role="cell" class="ell">
           {metrics.roundTrips.map((trip) => `${trip.name} ${formatLatency(trip.ms)}`).join(', ')}
         </span>

@@ -3,7 +3,7 @@ import type { RaftEventView } from '../../../src-main/contract/raft/raft.ts';
 import EventLines, { type EventLine } from '../../components/EventLines.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { raftMessages } from './messages.ts';
-import { eventText } from './say.ts';
+import { eventText } from './status-text.ts';
 
 const { events }: { events: readonly RaftEventView[] } = $props();
 const app = useApp();

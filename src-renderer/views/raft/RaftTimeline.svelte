@@ -6,7 +6,7 @@ import Segments from '../../components/Segments.svelte';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatClockMs } from '../../lib/format.ts';
 import { raftMessages } from './messages.ts';
-import { eventText } from './say.ts';
+import { eventText } from './status-text.ts';
 import { lanesOf, type MarkKind, SPANS, type Span, type Stretch, spanOf } from './timeline.ts';
 
 const { view }: { view: RaftView } = $props();
@@ -15,7 +15,7 @@ const t = useT();
 const w = useMessages(raftMessages);
 
 const GLYPHS: Record<MarkKind, string> = { crash: '✕', snapshot: '▾', members: '◆', faults: '⌁' };
-const MARK_WORDS = {
+const MARK_LABELS = {
   crash: 'markCrash',
   snapshot: 'markSnapshot',
   members: 'markMembers',
@@ -51,7 +51,7 @@ const kinds = $derived(
         <span><RoleMark {role} size={11} label="" />{t(`role.${role}`)}</span>
       {/each}
       {#each kinds as kind (kind)}
-        <span><b class={kind}>{GLYPHS[kind]}</b>{w(MARK_WORDS[kind])}</span>
+        <span><b class={kind}>{GLYPHS[kind]}</b>{w(MARK_LABELS[kind])}</span>
       {/each}
     </span>
     <div class="acts">

@@ -7,7 +7,13 @@ import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayShort } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
-import { isAnswer, judge, newestOf, type Read, type ReadsModel } from './reads-model.svelte.ts';
+import {
+  findInconsistentNodes,
+  isResponse,
+  newestOf,
+  type Read,
+  type ReadsModel,
+} from './reads-model.svelte.ts';
 import { scenarioMessages } from './scenario-messages.ts';
 
 const { model }: { model: ReadsModel } = $props();
@@ -16,7 +22,7 @@ const w = useMessages(scenarioMessages);
 const MAX_VALUE_CHARS = 24;
 const view = $derived(model.view);
 const newest = $derived(view === null ? 0 : newestOf(view));
-const verdict = $derived(view === null ? null : judge(view));
+const verdict = $derived(view === null ? null : findInconsistentNodes(view));
 const names = (list: readonly string[]) => list.join(', ');
 
 onMount(() => {
@@ -28,7 +34,7 @@ onMount(() => {
 {#snippet cell(read: Read)}
   {#if read === null}
     <span class="faint">{w('asking')}</span>
-  {:else if isAnswer(read)}
+  {:else if isResponse(read)}
     {@const isStale = read.modRevision < newest}
     <span class="value">
       {#if read.value === null}
@@ -68,11 +74,11 @@ onMount(() => {
   <p class="sm" role="status" data-testid="reads-verdict">
     {#if verdict !== null && verdict.stale.length > 0}
       <span class="t-warn">{w('differ', { nodes: names(verdict.stale) })}</span>
-    {:else if verdict !== null && view?.members.some((one) => isAnswer(one.serializable))}
+    {:else if verdict !== null && view?.members.some((one) => isResponse(one.serializable))}
       {w('agree')}
     {/if}
-    {#if verdict !== null && verdict.apart.length > 0}
-      <span class="t-danger">{w('refused', { nodes: names(verdict.apart) })}</span>
+    {#if verdict !== null && verdict.withoutQuorum.length > 0}
+      <span class="t-danger">{w('refused', { nodes: names(verdict.withoutQuorum) })}</span>
     {/if}
   </p>
 </div>

@@ -14,7 +14,7 @@ const w = useMessages(scenarioMessages);
 
 const language = $derived(app.i18n.language);
 const words = $derived(model.progress?.words ?? {});
-const STATE_WORDS = {
+const STATE_LABELS = {
   waiting: 'stepWaiting',
   doing: 'stepDoing',
   watching: 'stepWatching',
@@ -26,7 +26,7 @@ const SECOND_MS = 1_000;
 onMount(() => void model.load());
 
 /** Keeps the current step visible in a short window. */
-const inSight = (isNow: boolean) => (element: HTMLElement) => {
+const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
   if (isNow) element.scrollIntoView({ block: 'nearest' });
 };
 
@@ -75,7 +75,7 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
       role="status"
       data-testid="scenario-status"
       data-state={model.progress?.state ?? 'none'}
-      {@attach inSight(!model.isPlaying)}
+      {@attach keepVisible(!model.isPlaying)}
     >
       {#if model.playError !== null}
         <Notice tone="danger">{w('failed', { error: errorText(model.playError) })}</Notice>
@@ -97,7 +97,7 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
       <li
         class={['step', state]}
         aria-current={isNow ? 'step' : undefined}
-        {@attach inSight(isNow)}
+        {@attach keepVisible(isNow)}
         data-testid="scenario-step"
         data-state={state}
       >
@@ -112,7 +112,7 @@ const stateOf = (i: number) => model.progress?.steps[i] ?? { state: 'waiting', t
           {/if}
         </div>
         <span class="state xs" class:t-danger={state === 'missed'}>
-          {w(STATE_WORDS[state])}
+          {w(STATE_LABELS[state])}
           {#if tookMs !== null}<span class="faint">{w('seenAfter', { s: seconds(tookMs) })}</span>{/if}
         </span>
       </li>

@@ -20,7 +20,7 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 /** Faults that the supervisor applies to a process. The node simulates all other faults itself. */
 export type ProcessKind = 'pause' | 'kill' | 'restart';
 
-export interface FaultWish {
+export interface FaultRequest {
   kind: FaultKind;
   node: string;
   /** The other end of the link, for network faults. */
@@ -80,9 +80,9 @@ class FaultEdit {
 
   /** Cuts or restores the link at both ends, so that it stays cut if one member restarts. */
   both(name: string, peer: string, isCut: boolean): void {
-    const canBeDisturbed = this.#members.some((one) => one.name === peer && one.faults !== null);
+    const supportsFaults = this.#members.some((one) => one.name === peer && one.faults !== null);
     this.link(name, peer, { cutOutgoing: isCut, cutIncoming: isCut });
-    if (canBeDisturbed) this.link(peer, name, { cutOutgoing: isCut, cutIncoming: isCut });
+    if (supportsFaults) this.link(peer, name, { cutOutgoing: isCut, cutIncoming: isCut });
   }
 
   disk(name: string, change: NodeFaults['disk']): void {
@@ -96,9 +96,9 @@ class FaultEdit {
 }
 
 /** Returns the per-node settings that add this fault to the active ones. */
-export function planOf(members: readonly RaftMemberView[], wish: FaultWish): NodeFaults[] {
+export function planOf(members: readonly RaftMemberView[], request: FaultRequest): NodeFaults[] {
   const edit = new FaultEdit(members);
-  const { kind, node, peer, amount } = wish;
+  const { kind, node, peer, amount } = request;
   if (kind === 'isolate') {
     for (const { name } of members) if (name !== node) edit.both(node, name, true);
   } else if (kind === 'cutBoth') edit.both(node, peer, true);
@@ -178,7 +178,7 @@ export function activeFaults({ members }: Pick<RaftView, 'members'>): ActiveFaul
 }
 
 /** Returns the size of the largest fully connected group of members after this fault is injected. */
-export function reachableAfter(view: RaftView, { kind, node }: FaultWish): number {
+export function reachableAfter(view: RaftView, { kind, node }: FaultRequest): number {
   const up = view.members.filter(({ source, process }) => source !== null && process !== 'paused');
   const goes = ['isolate', 'pause', 'kill', 'fullDisk', 'brokenDisk'].includes(kind);
   return up.filter(({ name }) => !goes || name !== node).length;

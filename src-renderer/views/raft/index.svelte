@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
@@ -18,9 +19,9 @@ import RaftEvents from './RaftEvents.svelte';
 import RaftTimeline from './RaftTimeline.svelte';
 import { type LabTab, RaftModel } from './raft-model.svelte.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
-import { sentenceOf } from './say.ts';
 import { scenarioMessages } from './scenario-messages.ts';
 import { ScenarioModel } from './scenario-model.svelte.ts';
+import { sentenceOf } from './status-text.ts';
 
 const { cluster, client, params }: ViewProps = $props();
 /** The width that the member table needs for all its columns. */
@@ -44,14 +45,14 @@ let tab = $state<LabTab>(
 let isLabOpen = $state(untrack(() => params.lab !== undefined || scenarios.isPlaying));
 
 const view = $derived(model.view);
-const isLocal = $derived(cluster.kind === 'local');
+const managesNodes = $derived(can(cluster, 'processes'));
 const sentence = $derived.by((): ReturnType<typeof sentenceOf> | null => {
   if (view === null) return null;
   // A deliberately stopped cluster is not an error.
-  if (cluster.health === 'stopped') return { lead: w('sayStopped'), rest: '', tone: 'plain' };
+  if (cluster.health === 'stopped') return { lead: w('summaryStopped'), rest: '', tone: 'plain' };
   return sentenceOf(view, w, cluster.isMemberListKnown);
 });
-const disturbed = $derived(
+const faultedNodes = $derived(
   view === null
     ? []
     : [...new Set(activeFaults(view).flatMap(({ kind, node }) => (kind === 'down' ? [] : [node])))],
@@ -63,7 +64,7 @@ const isStatusOnly = $derived(
 const hasMetrics = $derived(view?.members.some(({ metrics }) => metrics !== null) ?? false);
 /** Only a leader tracks the progress of the followers. */
 const hasFollowers = $derived(view?.members.some(({ followers }) => followers.length > 0) ?? false);
-const tells = $derived(view?.members.some(({ source }) => source === 'inspect') ?? false);
+const hasDetails = $derived(view?.members.some(({ source }) => source === 'inspect') ?? false);
 
 onMount(() => {
   model.follow();
@@ -75,7 +76,7 @@ onMount(() => {
 
 $effect(() =>
   app.offer(() =>
-    isLocal
+    managesNodes
       ? [
           { id: 'raft.lab', label: () => w('lab'), icon: 'activity', run: () => toggle(true) },
           {
@@ -114,7 +115,7 @@ async function heal(): Promise<void> {
         {sentence.rest}
       {/if}
     </p>
-    {#if isLocal}
+    {#if managesNodes}
       <div class="acts">
         <Button pressed={isLabOpen} testid="open-lab" onclick={() => toggle(!isLabOpen)}>
           {w('lab')}
@@ -122,9 +123,9 @@ async function heal(): Promise<void> {
       </div>
     {/if}
   </header>
-  {#if disturbed.length > 0 && !isLabOpen}
+  {#if faultedNodes.length > 0 && !isLabOpen}
     <Notice tone="warn" testid="raft-disturbed">
-      {w('sayDisturbed', { names: disturbed.join(', ') })}
+      {w('summaryFaults', { names: faultedNodes.join(', ') })}
       {#snippet action()}
         <Button
           size="sm"
@@ -147,7 +148,7 @@ async function heal(): Promise<void> {
         {/if}
       {:else}
         <MemberTable {view} narrow={widthPx < NARROW_PX} />
-        {#if tells && hasFollowers}<FollowerTable {view} />{/if}
+        {#if hasDetails && hasFollowers}<FollowerTable {view} />{/if}
         {#if hasMetrics}<MetricsTable {view} />{/if}
         <RaftTimeline {view} />
         <RaftEvents events={view.events} />
@@ -159,7 +160,7 @@ async function heal(): Promise<void> {
           {view}
           {scenarios}
           {reads}
-          runsEtcd={cluster.engine === 'binary'}
+          runsEtcd={!can(cluster, 'faults')}
           bind:tab
           onclose={() => toggle(false)}
         /></div>

@@ -5,7 +5,7 @@ import {
   type ActiveFault,
   amountOf,
   type FaultKind,
-  type FaultWish,
+  type FaultRequest,
   isLinkKind,
   isProcessKind,
   planOf,
@@ -69,7 +69,7 @@ export class RaftModel {
     this.#keepPeer();
   }
 
-  get wish(): FaultWish {
+  get request(): FaultRequest {
     const { kind, node, peer, amount, duration } = this;
     return { kind, node, peer, amount, durationMs: DURATIONS[duration] };
   }
@@ -84,13 +84,13 @@ export class RaftModel {
   /** Injects the selected fault. Returns whether it succeeded. */
   inject(): Promise<boolean> {
     return this.#do('inject', async () => {
-      const { kind, node, durationMs } = this.wish;
+      const { kind, node, durationMs } = this.request;
       const clusterId = this.#clusterId;
       if (isProcessKind(kind)) {
         await this.#client.call(`nodes.${kind}`, { clusterId, node });
         return;
       }
-      const nodes = planOf(this.view?.members ?? [], this.wish);
+      const nodes = planOf(this.view?.members ?? [], this.request);
       const duration = durationMs === null ? {} : { durationMs };
       await this.#client.call('faults.set', { clusterId, nodes, ...duration });
     });

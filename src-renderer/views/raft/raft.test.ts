@@ -6,9 +6,9 @@ import type {
   RaftView,
 } from '../../../src-main/contract/raft/raft.ts';
 import { fill } from '../../lib/i18n/catalogue.ts';
-import { activeFaults, type FaultWish, planOf, planWithout } from './fault-plan.ts';
+import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
-import { consequences, eventText, type RaftTranslate, sentenceOf, stateOf } from './say.ts';
+import { consequences, eventText, type RaftTranslate, sentenceOf, stateOf } from './status-text.ts';
 import { lanesOf, spanOf } from './timeline.ts';
 
 const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | number>) =>
@@ -34,44 +34,48 @@ function view(changes: Partial<RaftView> = {}): RaftView {
   };
 }
 const link = { cutOutgoing: false, cutIncoming: false, delayMs: 0, lossPerMille: 0 };
-const wish = (changes: Partial<FaultWish>): FaultWish => ({
+const request = (changes: Partial<FaultRequest>): FaultRequest => ({
   ...{ kind: 'isolate', node: 'n1', peer: 'n2', amount: 0, durationMs: null },
   ...changes,
 });
 
 describe('the sentence', () => {
-  test('says who leads, who is astray and who is behind', () => {
+  test('names the leader, and members that lag or do not follow', () => {
     expect(sentenceOf(view(), w)).toMatchObject({ tone: 'plain', lead: 'n1 is leader, term 4.' });
     const [n1, n2] = view().members as [RaftMemberView, RaftMemberView];
-    const astray = view({ members: [n1, n2, member('n3', { leader: null, role: 'candidate' })] });
-    expect(sentenceOf(astray, w)).toMatchObject({ tone: 'warn', rest: 'Not following: n3.' });
+    const notFollowing = view({
+      members: [n1, n2, member('n3', { leader: null, role: 'candidate' })],
+    });
+    expect(sentenceOf(notFollowing, w)).toMatchObject({ tone: 'warn', rest: 'Not following: n3.' });
     const late = view({ members: [n1, n2, member('n3', { applied: 12 })] });
-    expect(sentenceOf(late, w)).toMatchObject({ tone: 'warn', rest: 'Behind: n3.' });
+    expect(sentenceOf(late, w)).toMatchObject({ tone: 'warn', rest: 'Lagging: n3.' });
   });
 
-  test('says that nobody leads, or answers', () => {
+  test('reports a missing leader and unreachable members', () => {
     const down = {
       ...{ source: null, term: null, leader: null, commit: null, applied: null },
       reach: 'silent',
     } as const;
     const alone = [member('n1', { leader: null, role: 'candidate' }), member('n2', down)];
     expect(sentenceOf(view({ members: alone, leader: null }), w).rest).toBe(
-      '1 of 2 members answers, and quorum is 2.',
+      '1 of 2 members is online, but quorum needs 2.',
     );
     const split = alone.map(({ name }) => member(name, { leader: null, role: 'candidate' }));
     expect(sentenceOf(view({ members: split, leader: null }), w).rest).toContain('term 4');
-    expect(sentenceOf(view({ members: [member('n1', down)] }), w).lead).toBe('No member answers.');
+    expect(sentenceOf(view({ members: [member('n1', down)] }), w).lead).toBe(
+      'No member is reachable.',
+    );
   });
 
-  test('takes nobody for lost who cannot be seen from here, or tells this user nothing', () => {
+  test('does not warn about members that are not visible or deny access', () => {
     const gone = { source: null, term: null, leader: null, commit: null, applied: null } as const;
     const unseen = member('n3', { ...gone, reach: 'unseen', process: null });
     expect(sentenceOf(view({ members: [member('n1'), member('n2'), unseen] }), w)).toMatchObject({
-      ...{ tone: 'plain', rest: 'Not seen from here: n3.' },
+      ...{ tone: 'plain', rest: 'Status unknown: n3.' },
     });
     const refuses = member('n1', { ...gone, reach: 'refuses', process: null });
     expect(sentenceOf(view({ members: [refuses], leader: null }), w)).toMatchObject({
-      ...{ tone: 'plain', lead: expect.stringContaining('only root may call Status') },
+      ...{ tone: 'plain', lead: expect.stringContaining('only root can call Status') },
     });
   });
 });
@@ -87,23 +91,23 @@ describe('the state of a member', () => {
     return stateOf(n3, view({ members: [leader, member('n2'), n3] }), w);
   };
 
-  test('is told where all is well, too', () => {
-    expect(stateIn({})).toEqual({ text: 'in step', tone: 'plain' });
-    expect(stateIn({ role: 'leader' })).toEqual({ text: 'leads', tone: 'plain' });
-    expect(stateIn({ source: 'status', process: null }).text).toBe('in step');
+  test('is shown for healthy members too', () => {
+    expect(stateIn({})).toEqual({ text: 'In sync', tone: 'plain' });
+    expect(stateIn({ role: 'leader' })).toEqual({ text: 'Leading', tone: 'plain' });
+    expect(stateIn({ source: 'status', process: null }).text).toBe('In sync');
   });
 
-  test('says that it hangs as soon as its leader misses it', () => {
-    expect(stateIn({}, false)).toEqual({ text: 'unreachable', tone: 'danger' });
+  test('is Unreachable as soon as the leader reports it inactive', () => {
+    expect(stateIn({}, false)).toEqual({ text: 'Unreachable', tone: 'danger' });
     const silent = { source: null, reach: 'silent' } as const;
-    expect(stateIn(silent)).toEqual({ text: 'unreachable', tone: 'danger' });
-    expect(stateIn({ ...silent, process: 'stopped' }).text).toBe('not running');
-    expect(stateIn({ process: 'paused' }, false).text).toBe('paused');
+    expect(stateIn(silent)).toEqual({ text: 'Unreachable', tone: 'danger' });
+    expect(stateIn({ ...silent, process: 'stopped' }).text).toBe('Not running');
+    expect(stateIn({ process: 'paused' }, false).text).toBe('Paused');
   });
 
-  test('says what it lacks', () => {
+  test('shows lag and a missing leader', () => {
     expect(stateIn({ applied: 12 })).toEqual({ text: '488 behind', tone: 'warn' });
-    expect(stateIn({ leader: null, role: 'candidate' }).text).toBe('hears no leader');
+    expect(stateIn({ leader: null, role: 'candidate' }).text).toBe('No leader');
   });
 });
 
@@ -112,7 +116,7 @@ describe('a plan', () => {
     const slow = { ...none, links: [{ ...link, peer: 'n1', delayMs: 5 }] };
     const members = [member('n1'), member('n2', { faults: slow }), member('n3', { faults: null })];
     const cut = { cutOutgoing: true, cutIncoming: true };
-    expect(planOf(members, wish({}))).toEqual([
+    expect(planOf(members, request({}))).toEqual([
       {
         node: 'n1',
         links: [
@@ -127,7 +131,7 @@ describe('a plan', () => {
 
   test('cuts, slows, loses and breaks at one node', () => {
     const { members } = view();
-    const of = (changes: Partial<FaultWish>) => planOf(members, wish(changes))[0];
+    const of = (changes: Partial<FaultRequest>) => planOf(members, request(changes))[0];
     expect(of({ kind: 'cutOut' })?.links).toEqual([{ peer: 'n2', cutOutgoing: true }]);
     expect(of({ kind: 'delay', amount: 70 })?.links).toEqual([{ peer: 'n2', delayMs: 70 }]);
     expect(of({ kind: 'loss', amount: 70 })?.links).toEqual([{ peer: 'n2', lossPerMille: 70 }]);
@@ -285,19 +289,23 @@ describe('the timeline', () => {
 });
 
 describe('consequences', () => {
-  test('tell the leader from a follower, and the loss of the quorum', () => {
-    expect(consequences(view(), wish({}), w).join()).toContain('n1 leads. The other 2 elect');
-    expect(consequences(view(), wish({ node: 'n2' }), w).join()).toContain('forces no election');
+  test('differ for leader and follower, and warn of lost quorum', () => {
+    expect(consequences(view(), request({}), w).join()).toContain(
+      'n1 is the leader. The other 2 nodes elect',
+    );
+    expect(consequences(view(), request({ node: 'n2' }), w).join()).toContain(
+      'does not trigger an election',
+    );
     const [n1, n2] = view().members as [RaftMemberView, RaftMemberView];
     const two = view({ members: [n1, n2, member('n3', { source: null })] });
-    expect(consequences(two, wish({}), w)).toEqual([
-      'Only 1 of 3 can reach each other, 2 are needed: writes and linearizable reads wait or fail until it is healed.',
+    expect(consequences(two, request({}), w)).toEqual([
+      'The cluster loses quorum: only 1 of 3 nodes stay connected, but quorum needs 2. Writes and linearizable reads block or fail until the fault is healed.',
     ]);
   });
 
   test('warn of elections where a link is slower than the timeout', () => {
-    expect(consequences(view(), wish({ kind: 'delay', amount: 200 }), w)).toHaveLength(1);
-    expect(consequences(view(), wish({ kind: 'delay', amount: 400 }), w)[1]).toContain('300 ms');
+    expect(consequences(view(), request({ kind: 'delay', amount: 200 }), w)).toHaveLength(1);
+    expect(consequences(view(), request({ kind: 'delay', amount: 400 }), w)[1]).toContain('300 ms');
   });
 });
 

@@ -8,7 +8,7 @@ export const READS_KEY = 'raftdeck-reads';
 
 export type Read = ReadView | { error: string } | null;
 
-export function isAnswer(read: Read): read is ReadView {
+export function isResponse(read: Read): read is ReadView {
   return read !== null && !('error' in read);
 }
 
@@ -71,7 +71,7 @@ export class ReadsModel {
 function numbersIn(view: ConsistencyView | null): number[] {
   const reads = view?.members.flatMap((one) => [one.serializable, one.linearizable]) ?? [];
   return reads
-    .map((read) => (isAnswer(read) && read.value !== null ? utf8Decode(read.value) : null))
+    .map((read) => (isResponse(read) && read.value !== null ? utf8Decode(read.value) : null))
     .map(Number)
     .filter(Number.isSafeInteger);
 }
@@ -79,18 +79,24 @@ function numbersIn(view: ConsistencyView | null): number[] {
 /** Returns the highest mod revision that any node has returned. */
 export function newestOf({ members }: ConsistencyView): number {
   const reads = members.flatMap((one) => [one.serializable, one.linearizable]);
-  return Math.max(0, ...reads.map((read) => (isAnswer(read) ? read.modRevision : 0)));
+  return Math.max(0, ...reads.map((read) => (isResponse(read) ? read.modRevision : 0)));
 }
 
 /** Returns the nodes whose serializable read is stale, and those whose linearizable read fails. */
-export function judge(view: ConsistencyView): { stale: string[]; apart: string[] } {
+export function findInconsistentNodes(view: ConsistencyView): {
+  stale: string[];
+  withoutQuorum: string[];
+} {
   const newest = newestOf(view);
   const stale = view.members.filter(
-    ({ serializable }) => isAnswer(serializable) && serializable.modRevision < newest,
+    ({ serializable }) => isResponse(serializable) && serializable.modRevision < newest,
   );
-  const apart = view.members.filter(
+  const withoutQuorum = view.members.filter(
     ({ linearizable, serializable }) =>
-      isAnswer(serializable) && linearizable !== null && !isAnswer(linearizable),
+      isResponse(serializable) && linearizable !== null && !isResponse(linearizable),
   );
-  return { stale: stale.map(({ name }) => name), apart: apart.map(({ name }) => name) };
+  return {
+    stale: stale.map(({ name }) => name),
+    withoutQuorum: withoutQuorum.map(({ name }) => name),
+  };
 }

@@ -1,15 +1,15 @@
 import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
-/** Words of the scenarios and of the reads side by side, in the fault lab. */
+/** Messages of the fault lab's Scenarios and Reads tabs. */
 const en = {
-  tabs: 'What to do in the fault lab',
+  tabs: 'Fault lab sections',
   tabFaults: 'Faults',
   tabScenarios: 'Scenarios',
   tabReads: 'Reads',
 
-  note: 'Each runs on this cluster by itself, says what to look for, and repairs everything at the end. Its keys are below raftdeck-scenario/.',
-  loadFailed: 'The scenarios could not be read: {error}',
-  needs: 'needs {n} nodes',
+  note: 'Each scenario runs automatically on this cluster, explains what to watch, and heals all faults at the end. It writes keys under raftdeck-scenario/.',
+  loadFailed: 'Could not load the scenarios: {error}',
+  needs: 'Requires {n} nodes',
   play: 'Run',
   playLabel: 'Run: {title}',
   stop: 'Stop',
@@ -17,17 +17,17 @@ const en = {
   stepWaiting: 'waiting',
   stepDoing: 'running',
   stepWatching: 'watching',
-  stepSeen: 'seen',
-  stepMissed: 'not seen',
+  stepSeen: 'observed',
+  stepMissed: 'not observed',
   lookFor: 'Look for',
   seenAfter: '{s} s',
-  healing: 'Restoring everything…',
-  done: 'Finished. Everything is restored.',
-  failed: 'It ended early: {error}',
-  stopped: 'Stopped. Everything is being restored.',
+  healing: 'Healing all faults…',
+  done: 'Finished. All faults are healed.',
+  failed: 'The scenario failed: {error}',
+  stopped: 'Stopped. Healing all faults.',
 
   readsNote:
-    'The same key, read from each node twice a second: from what it has, and as the cluster agrees.',
+    'Reads one key from each node twice a second. A serializable read uses the node’s local data; a linearizable read needs quorum.',
   key: 'Key',
   writeNext: 'Put the next number',
   writeFailed: 'The put failed: {error}',
@@ -35,13 +35,13 @@ const en = {
   serializable: 'Serializable',
   linearizable: 'Linearizable',
   atRevision: 'rev {revision}, {ms} ms',
-  noValue: 'no such key',
-  asking: 'asking',
+  noValue: 'key not found',
+  asking: 'reading',
   stale: 'stale',
   staleTitle: 'Another node has a newer version of this key.',
-  agree: 'All that answer agree.',
-  differ: 'They differ: {nodes} may be read stale.',
-  refused: '{nodes} cannot agree with a quorum.',
+  agree: 'All responding nodes return the same value.',
+  differ: 'Stale serializable reads on {nodes}.',
+  refused: '{nodes} cannot reach a quorum.',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -51,7 +51,7 @@ const zh: Translation<typeof en> = {
   tabReads: '读取',
 
   note: '每个场景都在本集群上自动演示，说明要观察什么，并在结束时恢复一切。它的键位于 raftdeck-scenario/ 之下。',
-  loadFailed: '无法读取场景：{error}',
+  loadFailed: '无法加载场景：{error}',
   needs: '需要 {n} 个节点',
   play: '运行',
   playLabel: '运行：{title}',
@@ -60,16 +60,17 @@ const zh: Translation<typeof en> = {
   stepWaiting: '等待',
   stepDoing: '执行中',
   stepWatching: '观察中',
-  stepSeen: '已看到',
-  stepMissed: '未看到',
+  stepSeen: '已观察到',
+  stepMissed: '未观察到',
   lookFor: '观察',
   seenAfter: '{s} 秒',
-  healing: '正在恢复一切…',
-  done: '运行完毕，一切已恢复原状。',
-  failed: '提前结束：{error}',
-  stopped: '已停止，正在恢复一切。',
+  healing: '正在恢复所有故障…',
+  done: '运行完毕，所有故障均已恢复。',
+  failed: '场景运行失败：{error}',
+  stopped: '已停止，正在恢复所有故障。',
 
-  readsNote: '每秒两次从每个节点读取同一个键：一次凭节点自身的数据，一次以集群共识为准。',
+  readsNote:
+    '每秒两次从每个节点读取同一个键。可串行化读使用节点的本地数据；线性一致读需要法定人数。',
   key: '键',
   writeNext: '写入下一个数字',
   writeFailed: '写入失败：{error}',
@@ -77,13 +78,13 @@ const zh: Translation<typeof en> = {
   serializable: '可串行化',
   linearizable: '线性一致',
   atRevision: '修订版本 {revision}，{ms} ms',
-  noValue: '没有此键',
+  noValue: '键不存在',
   asking: '读取中',
   stale: '过时',
   staleTitle: '另一个节点拥有此键更新的版本。',
-  agree: '所有作答的节点一致。',
-  differ: '它们不一致：在 {nodes} 上可能读到旧值。',
-  refused: '{nodes} 无法与法定人数达成一致。',
+  agree: '所有响应的节点返回相同的值。',
+  differ: '{nodes} 上的可串行化读返回旧值。',
+  refused: '{nodes} 无法连接到法定人数的节点。',
 };
 
 export const scenarioMessages: Messages<typeof en> = { en, zh };

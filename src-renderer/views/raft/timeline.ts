@@ -126,26 +126,26 @@ export function lanesOf(view: RaftView, spanMs: number): Lane[] {
   const startMs = view.atMs - spanMs;
   /** The start of the recorded history. */
   const knownMs = view.events.at(-1)?.atMs ?? startMs;
-  const place = (atMs: number) => Math.min(1, Math.max(0, (atMs - startMs) / spanMs));
+  const fractionAt = (atMs: number) => Math.min(1, Math.max(0, (atMs - startMs) / spanMs));
   return view.members.map(({ name, role }) => {
     const own = view.events.filter(({ node }) => node === name).toReversed();
-    const turns = roleChanges(own);
-    const early = roleBefore(own.at(0), turns.length === 0 ? role : 'follower');
-    if (early !== null) turns.unshift({ id: name, role: early, fromMs: knownMs });
+    const periods = roleChanges(own);
+    const early = roleBefore(own.at(0), periods.length === 0 ? role : 'follower');
+    if (early !== null) periods.unshift({ id: name, role: early, fromMs: knownMs });
     const endMs =
-      role === 'unknown' && turns.at(-1)?.role === 'leader' ? lostMs(view, name) : view.atMs;
-    const stretches = turns.flatMap((turn, i): Stretch[] => {
-      const toMs = turns[i + 1]?.fromMs ?? Math.max(turn.fromMs, endMs);
+      role === 'unknown' && periods.at(-1)?.role === 'leader' ? lostMs(view, name) : view.atMs;
+    const stretches = periods.flatMap((period, i): Stretch[] => {
+      const toMs = periods[i + 1]?.fromMs ?? Math.max(period.fromMs, endMs);
       if (toMs < startMs) return [];
-      const left = place(turn.fromMs);
-      return [{ ...turn, left, width: place(toMs) - left }];
+      const left = fractionAt(period.fromMs);
+      return [{ ...period, left, width: fractionAt(toMs) - left }];
     });
     const marks = own.flatMap((event): Mark[] => {
       const kind = MARKS[event.kind];
       if (kind === undefined || event.atMs < startMs) return [];
-      return [{ id: event.id, kind, event, left: place(event.atMs) }];
+      return [{ id: event.id, kind, event, left: fractionAt(event.atMs) }];
     });
-    const changes = turns.filter(({ fromMs }) => fromMs > startMs).length;
+    const changes = periods.filter(({ fromMs }) => fromMs > startMs).length;
     return { node: name, role, stretches, marks, changes };
   });
 }

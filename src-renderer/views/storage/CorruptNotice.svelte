@@ -10,10 +10,10 @@ import { outliers } from './outliers.ts';
 interface Props {
   alarms: StorageView['alarms'];
   hashes: HashCheck;
-  whyNot: string;
+  disabledReason: string;
 }
 
-const { alarms, hashes, whyNot }: Props = $props();
+const { alarms, hashes, disabledReason }: Props = $props();
 const w = useMessages(storageMessages);
 
 /** etcd uses member ID 0 if it cannot determine which member is corrupt. */
@@ -39,8 +39,8 @@ const text = $derived.by(() => {
       size="sm"
       busy={hashes.running}
       busyLabel={w('corruptComparing')}
-      disabled={whyNot !== ''}
-      title={whyNot}
+      disabled={disabledReason !== ''}
+      title={disabledReason}
       onclick={() => void hashes.run()}
     >{w('corruptDo')}</Button>
   </p>

@@ -60,8 +60,8 @@ function stateText(item: DefragItem): string {
     {/if}
     <dt>{w('defragRowNeeds')}</dt>
     <dd class={{ 't-warn': view.defragNeedsRoom }} data-testid="defrag-room">
-      {w(view.defragNeedsRoom ? 'defragRoomOrEnd' : 'defragRoom', {
-        room: formatBytes(copyBytes(view)),
+      {w(view.defragNeedsRoom ? 'defragDiskSpaceCrash' : 'defragDiskSpace', {
+        size: formatBytes(copyBytes(view)),
       })}
     </dd>
     <dt>{w('defragRowBackups')}</dt>
@@ -106,8 +106,8 @@ function stateText(item: DefragItem): string {
   </p>
   {#snippet footer()}
     {#if run.running}
-      <Button disabled={run.stopAsked} onclick={() => run.stop()}>
-        {run.stopAsked ? w('defragStopping') : w('defragStop')}
+      <Button disabled={run.isStopRequested} onclick={() => run.stop()}>
+        {run.isStopRequested ? w('defragStopping') : w('defragStop')}
       </Button>
       <Button variant="primary" busy busyLabel={w('defragging')}>
         {w('defragStart', { n: count })}

@@ -9,32 +9,32 @@ const { view }: { view: StorageView } = $props();
 const app = useApp();
 const w = useMessages(storageToolMessages);
 const span = (ms: number) => formatDuration(ms, app.i18n.language);
-const seen = $derived(forecast(view.samples, view.quotaBytes));
-const isSoon = $derived(seen.kind === 'hits' && seen.inMs < 24 * 3_600_000);
+const result = $derived(forecast(view.samples, view.quotaBytes));
+const isSoon = $derived(result.kind === 'hits' && result.inMs < 24 * 3_600_000);
 const text = $derived.by(() => {
-  switch (seen.kind) {
+  switch (result.kind) {
     case 'noQuota':
       return w('forecastNone');
     case 'tooEarly':
-      return w('forecastEarly', { wait: span(Math.ceil(seen.waitMs / 1_000) * 1_000) });
+      return w('forecastEarly', { wait: span(Math.ceil(result.waitMs / 1_000) * 1_000) });
     case 'notGrowing':
-      return w('forecastFlat', { span: span(seen.overMs) });
+      return w('forecastFlat', { span: span(result.overMs) });
     case 'full':
       return w('forecastFull');
     case 'hits':
       return w('forecastHits', {
-        rate: formatBytes(seen.bytesPerHour),
-        span: span(seen.overMs),
-        time: span(seen.inMs),
-        at: formatDateTime(view.atMs + seen.inMs),
+        rate: formatBytes(result.bytesPerHour),
+        span: span(result.overMs),
+        time: span(result.inMs),
+        at: formatDateTime(view.atMs + result.inMs),
       });
   }
 });
 </script>
 
-<p class="sm" data-testid="storage-forecast" data-kind={seen.kind}>
+<p class="sm" data-testid="storage-forecast" data-kind={result.kind}>
   <span class="faint">{w('forecast')}</span>
-  <span class={isSoon || seen.kind === 'full' ? 't-warn' : 'dim'}>{text}</span>
+  <span class={isSoon || result.kind === 'full' ? 't-warn' : 'dim'}>{text}</span>
 </p>
 
 <style>

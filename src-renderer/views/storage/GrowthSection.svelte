@@ -4,7 +4,7 @@ import SamplePlot from '../../components/SamplePlot.svelte';
 import { formatRate, rateNow, revisionsPerSecond } from '../../components/samples.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
-import { isQuotaInSight } from './growth.ts';
+import { isQuotaVisible } from './growth.ts';
 import { storageMessages } from './messages.ts';
 
 const { view }: { view: StorageView } = $props();
@@ -13,7 +13,7 @@ const w = useMessages(storageMessages);
 const hasFreePages = $derived(view.store !== 'database');
 const samples = $derived(view.samples);
 const last = $derived(samples[samples.length - 1] ?? null);
-const inSight = $derived(isQuotaInSight(samples, view.quotaBytes));
+const showsQuota = $derived(isQuotaVisible(samples, view.quotaBytes));
 const rateNote = $derived(w('rateNote', { rate: formatRate(rateNow(samples)) }));
 const sizeLabel = $derived(
   w('memberSize', {
@@ -34,7 +34,7 @@ const sizeLabel = $derived(
           <span><i class="second"></i>{w('legendInUse')}</span>
         </span>
       {/if}
-      {#if !inSight && view.quotaBytes !== null}
+      {#if !showsQuota && view.quotaBytes !== null}
         <span class="note wide far">{w('quotaAbove', { quota: formatBytes(view.quotaBytes) })}</span>
       {/if}
     </div>
@@ -47,7 +47,7 @@ const sizeLabel = $derived(
           ? [{ name: 'inUse', figure: (sample: ClusterSample) => sample.inUseBytes }]
           : []),
       ]}
-      limit={inSight && view.quotaBytes !== null
+      limit={showsQuota && view.quotaBytes !== null
         ? { value: view.quotaBytes, label: w('legendQuota') }
         : null}
       formatY={formatBytes}

@@ -9,11 +9,11 @@ import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
   view: StorageView;
-  whyNot: string;
+  disabledReason: string;
   onauto: () => void;
 }
 
-const { view, whyNot, onauto }: Props = $props();
+const { view, disabledReason, onauto }: Props = $props();
 const w = useMessages(storageMessages);
 const t = useMessages(storageToolMessages);
 const auto = $derived.by(() => {
@@ -55,8 +55,8 @@ const figures = $derived(
             size="sm"
             variant="quiet"
             haspopup="dialog"
-            disabled={whyNot !== ''}
-            title={whyNot}
+            disabled={disabledReason !== ''}
+            title={disabledReason}
             label={t('autoChangeLabel')}
             testid="auto-change"
             onclick={onauto}>{t('autoChange')}</Button>

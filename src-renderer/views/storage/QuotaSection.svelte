@@ -10,7 +10,7 @@ import { fullest, gauges, scaleBytes } from './quota.ts';
 const { view }: { view: StorageView } = $props();
 const w = useMessages(storageMessages);
 
-const SILENCE = {
+const OFFLINE_LABELS = {
   stopped: 'silenceStopped',
   paused: 'silencePaused',
   starting: 'silenceStarting',
@@ -76,7 +76,7 @@ const leftBytes = $derived(
         <span class={['gone', isDown ? 't-down' : 'dim']} title={localize(member.error)}>
           {member.why === undefined
             ? w('unreachable', { error: localize(member.error) })
-            : w(SILENCE[member.why])}
+            : w(OFFLINE_LABELS[member.why])}
         </span>
       </li>
     {/each}

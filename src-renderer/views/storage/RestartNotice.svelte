@@ -13,11 +13,11 @@ import { storageToolMessages } from './tool-messages.ts';
 interface Props {
   now: AutoCompactionView;
   nodes: number;
-  whyNot: string;
+  disabledReason: string;
   set: (setting: AutoCompaction | null) => Promise<unknown>;
 }
 
-const { now, nodes, whyNot, set }: Props = $props();
+const { now, nodes, disabledReason, set }: Props = $props();
 const w = useMessages(storageToolMessages);
 let running = $state(false);
 let error = $state.raw<unknown>(null);
@@ -46,8 +46,8 @@ async function restart(): Promise<void> {
     {#snippet action()}
       <Button
         size="sm"
-        disabled={whyNot !== ''}
-        title={whyNot}
+        disabled={disabledReason !== ''}
+        title={disabledReason}
         testid="auto-restart"
         onclick={() => void restart()}>{w('autoRestart')}</Button>
     {/snippet}

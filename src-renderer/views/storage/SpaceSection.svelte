@@ -11,10 +11,10 @@ import { reveal } from '../../lib/reveal.ts';
 import type { SpaceModel } from './space-model.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
-const { model, whyNot }: { model: SpaceModel; whyNot: string } = $props();
+const { model, disabledReason }: { model: SpaceModel; disabledReason: string } = $props();
 const w = useMessages(storageToolMessages);
 const report = $derived(model.report);
-const seen = $derived({ keys: report?.keys ?? 0, total: report?.totalKeys ?? 0 });
+const counts = $derived({ keys: report?.keys ?? 0, total: report?.totalKeys ?? 0 });
 </script>
 
 <section aria-labelledby="storage-space" data-testid="storage-space" data-state={model.state}>
@@ -45,8 +45,8 @@ const seen = $derived({ keys: report?.keys ?? 0, total: report?.totalKeys ?? 0 }
         <Button
           size="sm"
           testid="space-start"
-          disabled={whyNot !== ''}
-          title={whyNot}
+          disabled={disabledReason !== ''}
+          title={disabledReason}
           onclick={() => model.scan(model.prefix)}
         >
           {model.state === 'idle' ? w('spaceStart') : w('spaceAgain')}
@@ -71,13 +71,13 @@ const seen = $derived({ keys: report?.keys ?? 0, total: report?.totalKeys ?? 0 }
   {:else if model.state === 'running'}
     <div class="going" {@attach reveal}>
       <Meter value={model.progress} label={w('space')} tone="plot" />
-      <span class="num sm dim" data-testid="space-progress">{w('spaceRunning', seen)}</span>
+      <span class="num sm dim" data-testid="space-progress">{w('spaceRunning', counts)}</span>
     </div>
   {:else if model.state === 'cancelled'}
-    <p class="sm t-warn" role="status">{w('spaceStopped', seen)}</p>
+    <p class="sm t-warn" role="status">{w('spaceStopped', counts)}</p>
   {:else if model.state === 'failed'}
     <p class="sm t-danger" role="alert">{w('spaceFailed', { error: errorText(model.error) })}</p>
-  {:else if seen.keys === 0}
+  {:else if counts.keys === 0}
     <p class="sm dim">{w('spaceNothing')}</p>
   {/if}
   {#if report !== null && report.keys > 0}

@@ -13,12 +13,12 @@ import { formatBytes, formatInteger, joinSentences } from '../../lib/format.ts';
 import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
 import {
-  outOfReach,
   overQuota,
   type RecoveryStep,
   type StepId,
   stepCommands,
   toDefragment,
+  unreachableMembers,
 } from './recovery.ts';
 import type { StorageModel } from './storage-model.svelte.ts';
 
@@ -41,10 +41,10 @@ const w = useMessages(storageMessages);
 
 const current = $derived(steps.findIndex((step) => step.state === 'next') + 1);
 const waiting = $derived(toDefragment(view, model.facts));
-const away = $derived(outOfReach(view, model.facts));
+const away = $derived(unreachableMembers(view, model.facts));
 const over = $derived(overQuota(view));
 const isCorrupt = $derived(view.alarms.some(({ type }) => type === 'CORRUPT'));
-const room = $derived(formatBytes(copyBytes(view)));
+const size = $derived(formatBytes(copyBytes(view)));
 const commands = $derived(stepCommands(view, model.facts, reach, defragCommands));
 const script = $derived(linesOf(steps.flatMap((step) => commands[step.id] ?? [])));
 const titles = $derived<Record<StepId, string>>({
@@ -60,7 +60,7 @@ const texts = $derived<Record<StepId, string>>({
       ? w('stepCompactText')
       : w('stepCompactDone', { revision: formatInteger(model.facts.compactedTo) }),
   defragment: joinSentences(
-    ...(waiting.length > 0 ? [w('stepDefragText', { names: waiting.join(', '), room })] : []),
+    ...(waiting.length > 0 ? [w('stepDefragText', { names: waiting.join(', '), size })] : []),
     ...(away.length > 0 ? [w('stepDefragAway', { names: away.join(', ') })] : []),
     ...(waiting.length + away.length === 0 ? [w('stepDefragDone')] : []),
   ),
@@ -69,7 +69,7 @@ const texts = $derived<Record<StepId, string>>({
     ...(isCorrupt ? [w('stepDisarmCorrupt')] : []),
   ),
 });
-const words = $derived({ done: w('stepDone'), next: w('stepNext'), later: w('stepLater') });
+const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: w('stepLater') });
 </script>
 
 <section aria-labelledby="storage-recover" data-testid="storage-recovery">
@@ -91,7 +91,7 @@ const words = $derived({ done: w('stepDone'), next: w('stepNext'), later: w('ste
         <span class="mark" aria-hidden="true">
           {#if step.state === 'done'}<Icon name="check" size={11} />{:else}{index + 1}{/if}
         </span>
-        <h3>{titles[step.id]} <span class="sr-only">({words[step.state]})</span></h3>
+        <h3>{titles[step.id]} <span class="sr-only">({stateLabels[step.state]})</span></h3>
         <p>{texts[step.id]}</p>
         {#if command !== null}<CommandLine {command} />{/if}
         {#if step.state === 'next'}
@@ -102,7 +102,7 @@ const words = $derived({ done: w('stepDone'), next: w('stepNext'), later: w('ste
               {#if waiting.length > 0}
                 <Button variant="primary" onclick={ondefragment}>{w('stepDefragDo')}</Button>
               {:else}
-                <Button testid="recovery-elsewhere" onclick={() => model.trustElsewhere()}>
+                <Button testid="recovery-elsewhere" onclick={() => model.markDoneElsewhere()}>
                   {w('stepDefragThere')}
                 </Button>
               {/if}

@@ -32,7 +32,7 @@ export class DefragRun {
   running = $state(false);
   finished = $state(false);
   readonly #defragment: Defragment;
-  #stopAsked = $state(false);
+  #isStopRequested = $state(false);
 
   constructor(members: readonly StorageMember[], defragment: Defragment) {
     this.#defragment = defragment;
@@ -47,8 +47,8 @@ export class DefragRun {
     }));
   }
 
-  get stopAsked(): boolean {
-    return this.#stopAsked;
+  get isStopRequested(): boolean {
+    return this.#isStopRequested;
   }
 
   readonly done = $derived(this.items.filter((item) => item.state === 'done'));
@@ -62,10 +62,10 @@ export class DefragRun {
     if (this.running) return;
     this.running = true;
     this.finished = false;
-    this.#stopAsked = false;
+    this.#isStopRequested = false;
     this.#restoreWaiting();
     for (const { name, memberId } of this.items.filter((item) => item.state === 'waiting')) {
-      if (this.#stopAsked || this.failed !== null) {
+      if (this.#isStopRequested || this.failed !== null) {
         this.#set(memberId, { state: 'skipped' });
         continue;
       }
@@ -85,7 +85,7 @@ export class DefragRun {
 
   /** Lets the current member finish and skips the rest. */
   stop(): void {
-    this.#stopAsked = true;
+    this.#isStopRequested = true;
   }
 
   /** Queues failed and skipped members again for a retry. */

@@ -28,9 +28,10 @@ export function forecast(samples: readonly ClusterSample[], quotaBytes: number |
   if (newest !== undefined && newest.dbSizeBytes >= quotaBytes) return { kind: 'full' };
   const idleMs = sinceWrite(samples);
   if (idleMs >= MIN_FORECAST_MS) return { kind: 'notGrowing', overMs: idleMs };
-  const isRoomy = newest !== undefined && newest.inUseBytes < newest.dbSizeBytes * (1 - FREE_SHARE);
+  const hasFreePages =
+    newest !== undefined && newest.inUseBytes < newest.dbSizeBytes * (1 - FREE_SHARE);
   const run = sinceFall(
-    samples.map((s) => ({ atMs: s.atMs, bytes: isRoomy ? s.inUseBytes : s.dbSizeBytes })),
+    samples.map((s) => ({ atMs: s.atMs, bytes: hasFreePages ? s.inUseBytes : s.dbSizeBytes })),
   );
   const last = run.at(-1);
   const overMs = last === undefined ? 0 : last.atMs - (run[0] as Point).atMs;

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -22,6 +23,7 @@ import ForecastLine from './ForecastLine.svelte';
 import GrowthSection from './GrowthSection.svelte';
 import HistorySection from './HistorySection.svelte';
 import { HashCheck } from './hash-check.svelte.ts';
+import MaintenanceSection from './MaintenanceSection.svelte';
 import { storageMessages } from './messages.ts';
 import QuotaSection from './QuotaSection.svelte';
 import { fullest, gauges, levelOf } from './quota.ts';
@@ -33,7 +35,6 @@ import { SnapshotRun } from './snapshot-run.svelte.ts';
 import { SpaceModel } from './space-model.svelte.ts';
 import { StorageModel } from './storage-model.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
-import UpkeepSection from './UpkeepSection.svelte';
 
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
@@ -64,14 +65,14 @@ const noSpace = $derived(view?.alarms.filter((alarm) => alarm.type === 'NOSPACE'
 const corrupt = $derived(view?.alarms.filter((alarm) => alarm.type === 'CORRUPT') ?? []);
 const isStopped = $derived(cluster.health === 'stopped');
 /** Nodes on a SQL database have no data files and no quota. */
-const isOnDatabase = $derived(cluster.store === 'database');
+const isOnDatabase = $derived(can(cluster, 'database'));
 const canAct = $derived(view !== null && view.members.length > 0 && !isStopped);
-const whyNot = $derived(canAct ? '' : isStopped ? w('stoppedNotice') : w('sayNobody'));
+const disabledReason = $derived(canAct ? '' : isStopped ? w('stoppedNotice') : w('summaryNoSizes'));
 /** Applies to every action except compaction, which some etcd releases allow for all users. */
-const whyNotRoot = $derived(
-  whyNot === '' && rootRights.areMissing
+const rootDisabledReason = $derived(
+  disabledReason === '' && rootRights.areMissing
     ? t('common.rootOnly', { user: cluster.user ?? '' })
-    : whyNot,
+    : disabledReason,
 );
 const isCritical = $derived(noSpace.length > 0 || corrupt.length > 0);
 const isHigh = $derived(
@@ -81,18 +82,18 @@ const isHigh = $derived(
 );
 
 const sentence = $derived.by(() => {
-  if (view === null) return w('sayLoading');
-  if (corrupt.length > 0) return w('sayCorrupt');
-  if (noSpace.length > 0) return w('sayFull');
-  if (most === null) return w('sayNobody');
-  if (isOnDatabase) return w('sayDatabase', { size: formatBytes(most.sizeBytes) });
-  if (view.quotaBytes === null) return w('sayNoQuota', { size: formatBytes(most.sizeBytes) });
+  if (view === null) return w('summaryLoading');
+  if (corrupt.length > 0) return w('summaryCorrupt');
+  if (noSpace.length > 0) return w('summaryFull');
+  if (most === null) return w('summaryNoSizes');
+  if (isOnDatabase) return w('summaryDatabase', { size: formatBytes(most.sizeBytes) });
+  if (view.quotaBytes === null) return w('summaryNoQuota', { size: formatBytes(most.sizeBytes) });
   const quota = formatBytes(view.quotaBytes);
   const percent = formatPercent(most.sizeBytes / view.quotaBytes);
-  if (isHigh) return w('sayNear', { name: most.name, percent, quota });
+  if (isHigh) return w('summaryNear', { name: most.name, percent, quota });
   const size = formatBytes(most.sizeBytes);
-  if (most.freeBytes === 0) return w('sayUsed', { size, quota });
-  return w('sayFine', { size, quota, free: formatBytes(most.freeBytes) });
+  if (most.freeBytes === 0) return w('summaryUsed', { size, quota });
+  return w('summaryFine', { size, quota, free: formatBytes(most.freeBytes) });
 });
 
 const snapshotUrl = $derived(
@@ -187,7 +188,7 @@ function openRestore(): void {
 }
 
 function openDefrag(): void {
-  if (whyNotRoot !== '') return;
+  if (rootDisabledReason !== '') return;
   model.prepareDefrag();
   dialog = 'defragment';
 }
@@ -205,9 +206,9 @@ async function disarm(): Promise<void> {
     </p>
     <div class="acts">
       {#if !isOnDatabase}
-        <Button disabled={whyNotRoot !== ''} title={whyNotRoot} onclick={openDefrag}>{w('defragment')}</Button>
+        <Button disabled={rootDisabledReason !== ''} title={rootDisabledReason} onclick={openDefrag}>{w('defragment')}</Button>
       {/if}
-      <Button disabled={!canAct} title={whyNot} onclick={openCompact}>{w('compact')}</Button>
+      <Button disabled={!canAct} title={disabledReason} onclick={openCompact}>{w('compact')}</Button>
     </div>
   </header>
   {#if isStopped}
@@ -227,7 +228,7 @@ async function disarm(): Promise<void> {
     <RestartNotice
       now={view.autoCompaction}
       nodes={cluster.nodeCount}
-      {whyNot}
+      {disabledReason}
       set={(setting) => model.setAutoCompaction(setting)}
     />
   {/if}
@@ -237,20 +238,20 @@ async function disarm(): Promise<void> {
         <div class="part">
           {#if isOnDatabase}<DatabaseSize {view} />{:else}<QuotaSection {view} />{/if}
         </div>
-        <div class="part"><HistorySection {view} {whyNot} onauto={() => (dialog = 'auto')} /></div>
+        <div class="part"><HistorySection {view} {disabledReason} onauto={() => (dialog = 'auto')} /></div>
         {#if view.samples.length > 1 || (cluster.health !== 'unreachable' && view.members.length > 0)}
           <div class="part"><GrowthSection {view} />{#if !isOnDatabase}<ForecastLine {view} />{/if}</div>
         {/if}
-        <div class="part"><SpaceSection model={space} {whyNot} /></div>
+        <div class="part"><SpaceSection model={space} {disabledReason} /></div>
         <div class="part">
-          <UpkeepSection
+          <MaintenanceSection
             {snapshot}
             hashes={isOnDatabase ? null : hashes}
             clusterName={cluster.name}
             {reach}
             nodeUrl={snapshotUrl}
             revision={view.revision}
-            whyNot={whyNotRoot}
+            disabledReason={rootDisabledReason}
             onrestore={openRestore}
           />
         </div>
@@ -264,7 +265,7 @@ async function disarm(): Promise<void> {
             </Notice>
           {/if}
           {#if corrupt.length > 0}
-            <CorruptNotice alarms={corrupt} {hashes} whyNot={whyNotRoot} />
+            <CorruptNotice alarms={corrupt} {hashes} disabledReason={rootDisabledReason} />
           {/if}
           {#if model.steps !== null}
             <div class="recover">
@@ -292,7 +293,7 @@ async function disarm(): Promise<void> {
       <Button onclick={() => model.follow()}>{w('retry')}</Button>
     </EmptyState>
   {:else}
-    <Skeleton rows={6} columns={['30%', '20%']} label={w('sayLoading')} />
+    <Skeleton rows={6} columns={['30%', '20%']} label={w('summaryLoading')} />
   {/if}
 </div>
 

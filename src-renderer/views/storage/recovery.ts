@@ -37,14 +37,14 @@ export function overQuota(view: StorageView): string[] {
 
 /** Returns the members that are still nearly full and that this view has not defragmented yet. */
 export function toDefragment(view: StorageView, facts: RecoveryFacts): string[] {
-  const isFull = (m: StorageMember) => !leavesRoom(m.dbSizeBytes, view);
+  const isFull = (m: StorageMember) => !hasFreeSpace(m.dbSizeBytes, view);
   return defragOrder(view.members)
     .filter((m) => isFull(m) && !facts.defragmented.has(m.memberId))
     .map((m) => m.name);
 }
 
 /** Returns the unreachable members, which are presumably full too but cannot be defragmented from here. */
-export function outOfReach(view: StorageView, facts: RecoveryFacts): string[] {
+export function unreachableMembers(view: StorageView, facts: RecoveryFacts): string[] {
   if (facts.isDoneElsewhere) return [];
   return view.unreachable.filter(({ why }) => why !== 'notStarted').map(({ name }) => name);
 }
@@ -54,7 +54,7 @@ export function recoverySteps(view: StorageView, facts: RecoveryFacts): Recovery
   if (noSpaceAlarms(view).length === 0) return null;
   const { members } = view;
   const compacted = facts.compactedTo !== null || isCompacted(view);
-  const left = [...toDefragment(view, facts), ...outOfReach(view, facts)];
+  const left = [...toDefragment(view, facts), ...unreachableMembers(view, facts)];
   const done: Record<StepId, boolean> = {
     readRevision: true,
     compact: compacted,
@@ -73,11 +73,11 @@ export function recoverySteps(view: StorageView, facts: RecoveryFacts): Recovery
 /** Infers a compaction by any client: either no history is left, or the sizes show free space. */
 function isCompacted(view: StorageView): boolean {
   const { members, compactRevision, revision } = view;
-  const haveRoom = (size: 'dbSizeBytes' | 'dbSizeInUseBytes') =>
-    members.length > 0 && members.every((member) => leavesRoom(member[size], view));
-  if (haveRoom('dbSizeBytes')) return true;
+  const allHaveFreeSpace = (size: 'dbSizeBytes' | 'dbSizeInUseBytes') =>
+    members.length > 0 && members.every((member) => hasFreeSpace(member[size], view));
+  if (allHaveFreeSpace('dbSizeBytes')) return true;
   const isEver = compactRevision !== null && compactRevision > 0;
-  return isEver && (compactRevision >= revision || haveRoom('dbSizeInUseBytes'));
+  return isEver && (compactRevision >= revision || allHaveFreeSpace('dbSizeInUseBytes'));
 }
 
 /** Returns the etcdctl command for each step, or null if the step has none. */
@@ -97,6 +97,6 @@ export function stepCommands(
   };
 }
 
-function leavesRoom(bytes: number, { quotaBytes }: StorageView): boolean {
+function hasFreeSpace(bytes: number, { quotaBytes }: StorageView): boolean {
   return quotaBytes !== null && bytes < quotaBytes * WARN_SHARE;
 }

@@ -118,7 +118,7 @@ export class StorageModel {
   }
 
   /** Records the user's confirmation that the unreachable members were defragmented. */
-  trustElsewhere(): void {
+  markDoneElsewhere(): void {
     this.facts = { ...this.facts, isDoneElsewhere: true };
   }
 

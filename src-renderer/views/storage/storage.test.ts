@@ -4,10 +4,10 @@ import type { StorageMember, StorageView } from '../../../src-main/contract/stor
 import { points, revisionsPerSecond } from '../../components/samples.ts';
 import { CompactForm, type StoreRange } from './compact-form.svelte.ts';
 import { planCompaction, readableRevisions } from './compact-plan.ts';
-import { isQuotaInSight } from './growth.ts';
+import { isQuotaVisible } from './growth.ts';
 import { outliers } from './outliers.ts';
 import { fullest, gauges, levelOf } from './quota.ts';
-import { outOfReach, overQuota, recoverySteps, stepCommands } from './recovery.ts';
+import { overQuota, recoverySteps, stepCommands, unreachableMembers } from './recovery.ts';
 
 const MIB = 1024 * 1024;
 
@@ -139,7 +139,7 @@ describe('the way out of NOSPACE', () => {
     ];
     const seen = { ...full, members: [member('a', 8, 8)], unreachable };
     expect(states(90, ['id-a'], seen)).toEqual(['done', 'done', 'next', 'later']);
-    expect(outOfReach(seen, facts(90, ['id-a']))).toEqual(['c']);
+    expect(unreachableMembers(seen, facts(90, ['id-a']))).toEqual(['c']);
     expect(recoverySteps(seen, facts(90, ['id-a'], true))?.at(-1)?.state).toBe('next');
   });
 
@@ -200,9 +200,9 @@ describe('the growth plot', () => {
   });
 
   test('shows the quota once it is in sight', () => {
-    const inSight = (bytes: number, quota: number | null = 100 * MIB) =>
-      isQuotaInSight([sample(0, bytes)], quota);
-    expect([inSight(MIB), inSight(30 * MIB), inSight(90 * MIB, null)]).toEqual([
+    const showsQuota = (bytes: number, quota: number | null = 100 * MIB) =>
+      isQuotaVisible([sample(0, bytes)], quota);
+    expect([showsQuota(MIB), showsQuota(30 * MIB), showsQuota(90 * MIB, null)]).toEqual([
       false,
       true,
       false,

@@ -15,7 +15,7 @@ interface Props {
   danger?: boolean;
   width?: string | undefined;
   /** Validates the form. If it returns false, the form shows its errors and is not submitted. */
-  isRight?: () => boolean;
+  validate?: () => boolean;
   /** Disables the submit button because nothing was edited. */
   unchanged?: boolean;
   run: () => Promise<void>;
@@ -32,7 +32,7 @@ const {
   action,
   danger = false,
   width,
-  isRight,
+  validate,
   unchanged = false,
   run,
   onreload,
@@ -47,7 +47,7 @@ let isConflict = $state(false);
 
 async function submit(event?: Event): Promise<void> {
   event?.preventDefault();
-  if (running || unchanged || isRight?.() === false) return;
+  if (running || unchanged || validate?.() === false) return;
   running = true;
   failure = '';
   try {

@@ -44,7 +44,7 @@ const legend = $derived(LEGEND.filter((cover) => shown.some((folder) => folder.c
     {#each legend as cover (cover)}
       <span><i class={['fill', cover]}></i>{w(`map_${cover}`)}</span>
     {/each}
-    <span class="note">{w(map.isCut ? 'mapNoteCut' : 'mapNote')}</span>
+    <span class="note">{w(map.isTruncated ? 'mapNoteCut' : 'mapNote')}</span>
   </figcaption>
 </figure>
 

@@ -75,7 +75,7 @@ const lost = $derived(
   }),
 );
 
-function isRight(): boolean {
+function validate(): boolean {
   touched = true;
   return isComplete && (role !== null || nameError === null);
 }
@@ -95,7 +95,7 @@ async function run(): Promise<void> {
   title={role === null ? w('roleTitle') : w('roleEditTitle', { name: role })}
   action={w('save')}
   width="720px"
-  {isRight}
+  {validate}
   unchanged={isSame}
   {run}
   {onreload}

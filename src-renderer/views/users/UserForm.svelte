@@ -50,7 +50,7 @@ const losesOwnRoot = $derived(
   user !== null && user === table.me && before.includes(ROOT) && !roles.includes(ROOT),
 );
 
-function isRight(): boolean {
+function validate(): boolean {
   touched = true;
   return user !== null || (nameError === null && passwordError === null);
 }
@@ -69,7 +69,7 @@ async function run(): Promise<void> {
 <ChangeForm
   title={user === null ? w('userTitle') : w('rolesTitle', { name: user })}
   action={w('save')}
-  {isRight}
+  {validate}
   unchanged={isSame}
   {run}
   {onclose}

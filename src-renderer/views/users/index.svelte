@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -9,17 +10,17 @@ import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import type { ViewProps } from '../../lib/view.ts';
-import AccessSwitch from './AccessSwitch.svelte';
+import AuthToggleDialog from './AuthToggleDialog.svelte';
 import ChangeForm from './ChangeForm.svelte';
-import Holder from './Holder.svelte';
+import KeyAccess from './KeyAccess.svelte';
 import { KeyMap } from './key-map.svelte.ts';
 import LoginForm from './LoginForm.svelte';
 import { usersMessages } from './messages.ts';
+import PermissionsPane from './PermissionsPane.svelte';
 import { isPassword } from './password-rule.ts';
 import RoleForm from './RoleForm.svelte';
 import UserForm from './UserForm.svelte';
-import { type Chosen, isAnother, UsersModel } from './users-model.svelte.ts';
-import WhoMay from './WhoMay.svelte';
+import { type Chosen, canSwitchToRoot, UsersModel } from './users-model.svelte.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
@@ -33,9 +34,9 @@ let open = $state<Open>(null);
 /** The user or role that the open dialog acts on, even if the list changes meanwhile. */
 let subject = $state.raw<Chosen | null>(null);
 /** The table as it was when the dialog opened. A refresh must not change what a dialog does. */
-let seen = $state.raw<UserTable | null>(null);
+let tableAtOpen = $state.raw<UserTable | null>(null);
 let password = $state('');
-let wanted = $state.raw<Chosen | null>(null);
+let selection = $state.raw<Chosen | null>(null);
 
 const table = $derived(model.table);
 const all = $derived<Chosen[]>([
@@ -51,7 +52,7 @@ const others = $derived(
   (table?.users ?? []).map(({ name }) => name).filter((name) => name !== table?.me),
 );
 /** Falls back to the first entry if nothing is selected or the selection was deleted. */
-const chosen = $derived(all.find((one) => isSame(one, wanted)) ?? all[0] ?? null);
+const chosen = $derived(all.find((one) => isSame(one, selection)) ?? all[0] ?? null);
 
 $effect(() => {
   const now = cluster;
@@ -67,15 +68,15 @@ onDestroy(() => {
   model.dispose();
 });
 
-function ask(dialog: Open): void {
+function openDialog(dialog: Open): void {
   subject = chosen;
-  seen = table;
+  tableAtOpen = table;
   open = dialog;
 }
 
 /** Restarts the open form from the current table, or closes it if its subject is gone. */
 function reload(): void {
-  if (all.some((one) => isSame(one, subject))) seen = table;
+  if (all.some((one) => isSame(one, subject))) tableAtOpen = table;
   else close();
 }
 
@@ -84,7 +85,7 @@ function close(): void {
   password = '';
 }
 
-async function goOnAsRoot(): Promise<void> {
+async function switchToRoot(): Promise<void> {
   try {
     await model.change('users.goOnAsRoot', {});
   } catch (error) {
@@ -109,7 +110,7 @@ async function remove({ kind, name }: Chosen): Promise<void> {
 }
 
 function saved(kind: Chosen['kind'], name: string): void {
-  wanted = { kind, name };
+  selection = { kind, name };
   const forUser = open === 'newUser' ? 'doneUser' : 'doneRoles';
   app.toasts.done(w(kind === 'user' ? forUser : 'doneRole', { name }));
 }
@@ -122,26 +123,26 @@ function saved(kind: Chosen['kind'], name: string): void {
     <h1>{w('title')}</h1>
     <p class="say ell" role="status" data-testid="users-sentence">
       {#if table !== null}
-        {table.enabled ? w('sayOn') : w('sayOff')}
-        {#if table.me !== null}{w('sayMe', { name: table.me })}{/if}
-        {#if table.isPartial}{w('sayPartial')}{/if}
+        {table.enabled ? w('summaryOn') : w('summaryOff')}
+        {#if table.me !== null}{w('summaryMe', { name: table.me })}{/if}
+        {#if table.isPartial}{w('summaryPartial')}{/if}
         {#if cluster.readOnly}{t('cluster.readOnlyWhy')}.{/if}
       {/if}
     </p>
     <div class="acts">
-      {#if isAnother(cluster) && !model.isStopped}
-        <Button testid="users-root" onclick={() => void goOnAsRoot()}>{w('goOnAsRoot')}</Button>
+      {#if canSwitchToRoot(cluster) && !model.isStopped}
+        <Button testid="users-root" onclick={() => void switchToRoot()}>{w('switchToRoot')}</Button>
       {/if}
       {#if table !== null}
         {#if table.enabled && (table.isPartial || others.length > 0)}
-          <Button variant="quiet" testid="users-login" onclick={() => ask('logIn')}>{w('logInAs')}</Button>
+          <Button variant="quiet" testid="users-login" onclick={() => openDialog('logIn')}>{w('logInAs')}</Button>
         {/if}
         {#if mayChange}
-          <Button variant="quiet" testid="access-switch" onclick={() => ask('switch')}>
+          <Button variant="quiet" testid="access-switch" onclick={() => openDialog('switch')}>
             {table.enabled ? w('switchOff') : w('switchOn')}
           </Button>
-          <Button testid="role-new" onclick={() => ask('newRole')}>{w('newRole')}</Button>
-          <Button variant="primary" testid="user-new" onclick={() => ask('newUser')}>{w('newUser')}</Button>
+          <Button testid="role-new" onclick={() => openDialog('newRole')}>{w('newRole')}</Button>
+          <Button variant="primary" testid="user-new" onclick={() => openDialog('newUser')}>{w('newUser')}</Button>
         {/if}
       {/if}
     </div>
@@ -150,10 +151,10 @@ function saved(kind: Chosen['kind'], name: string): void {
     <EmptyState title={w('stoppedTitle')} text={w('stoppedText')} testid="users-stopped">
       <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
     </EmptyState>
-  {:else if model.wantsLogin}
+  {:else if model.needsLogin}
     <EmptyState title={w('logInTitle')} text={w('logInText')} testid="users-wants-login">
       <LoginForm {model} />
-      {#if cluster.kind === 'local' && cluster.certificates === undefined}
+      {#if can(cluster, 'processes') && cluster.certificates === undefined}
         <p class="sm faint" data-testid="login-owner">{w('logInOwner')}</p>
       {/if}
     </EmptyState>
@@ -182,7 +183,7 @@ function saved(kind: Chosen['kind'], name: string): void {
               class:on={isSame(one, chosen)}
               aria-current={isSame(one, chosen)}
               data-testid="{kind}-row"
-              onclick={() => (wanted = one)}
+              onclick={() => (selection = one)}
             >
               <b class="ell">{one.name}</b>
               <span class="xs faint ell">{about(one)}</span>
@@ -191,42 +192,42 @@ function saved(kind: Chosen['kind'], name: string): void {
         {/each}
       </nav>
       <div class="main">
-        <Holder
+        <PermissionsPane
           {table}
           {chosen}
           {mayChange}
           {map}
-          onedit={() => ask('edit')}
-          onpassword={() => ask('password')}
-          onremove={() => ask('remove')}
+          onedit={() => openDialog('edit')}
+          onpassword={() => openDialog('password')}
+          onremove={() => openDialog('remove')}
         />
-        {#if !table.isPartial}<WhoMay {table} />{/if}
+        {#if !table.isPartial}<KeyAccess {table} />{/if}
       </div>
     </div>
   {/if}
 </div>
 
-{#if seen !== null}
+{#if tableAtOpen !== null}
   {#if open === 'switch'}
-    <AccessSwitch
+    <AuthToggleDialog
       {model}
-      table={seen}
-      ondone={() => app.toasts.done(w(seen?.enabled ? 'doneOff' : 'doneOn'))}
+      table={tableAtOpen}
+      ondone={() => app.toasts.done(w(tableAtOpen?.enabled ? 'doneOff' : 'doneOn'))}
       onclose={close}
     />
   {:else if open === 'newUser' || (open === 'edit' && subject?.kind === 'user')}
     <UserForm
       {model}
-      table={seen}
+      table={tableAtOpen}
       user={open === 'edit' ? (subject?.name ?? null) : null}
       ondone={(name) => saved('user', name)}
       onclose={close}
     />
   {:else if open === 'newRole' || (open === 'edit' && subject?.kind === 'role')}
-    {#key seen}
+    {#key tableAtOpen}
       <RoleForm
         {model}
-        table={seen}
+        table={tableAtOpen}
         role={open === 'edit' ? (subject?.name ?? null) : null}
         ondone={(name) => saved('role', name)}
         onreload={reload}
@@ -246,9 +247,9 @@ function saved(kind: Chosen['kind'], name: string): void {
     {@const { name } = subject}
     <ChangeForm
       title={w('passwordTitle', { name })}
-      intro={w(seen.enabled ? 'passwordEffect' : 'passwordRecreates', { name })}
+      intro={w(tableAtOpen.enabled ? 'passwordEffect' : 'passwordRecreates', { name })}
       action={w('save')}
-      isRight={() => isPassword(password)}
+      validate={() => isPassword(password)}
       run={async () => {
         await model.change('users.setPassword', { name, password });
         app.toasts.done(w('donePassword', { name }));
@@ -267,14 +268,14 @@ function saved(kind: Chosen['kind'], name: string): void {
       intro={kind === 'user'
         ? w('removeUserText', { name })
         : w('removeRoleText', {
-            n: (table ?? seen).users.filter(({ roles }) => roles.includes(name)).length,
+            n: (table ?? tableAtOpen).users.filter(({ roles }) => roles.includes(name)).length,
           })}
       action={w('removeDo')}
       danger
       run={() => remove(one)}
       onclose={close}
     >
-      {#if kind === 'user' && name === seen.me && name !== 'root'}
+      {#if kind === 'user' && name === tableAtOpen.me && name !== 'root'}
         <p class="t-warn" data-testid="own-user">{w('ownUser', { name })}</p>
       {/if}
     </ChangeForm>

@@ -23,13 +23,13 @@ export interface Folder {
 export class KeyMap {
   folders = $state.raw<readonly Folder[]>([]);
   /** True if there are more folders than are shown. */
-  isCut = $state(false);
+  isTruncated = $state(false);
   readonly #client: ContractClient;
   readonly #clusterId: string;
   /** The current revision of the cluster, and its revision at the last read. */
   #revision = 0;
   #readRevision = 0;
-  #isResting = false;
+  #isThrottled = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #newest = 0;
 
@@ -41,7 +41,7 @@ export class KeyMap {
   /** Schedules a read if the revision has changed since the last one. */
   follow(revision: number): void {
     this.#revision = revision;
-    if (!this.#isResting && revision !== this.#readRevision) void this.read();
+    if (!this.#isThrottled && revision !== this.#readRevision) void this.read();
   }
 
   /** Reads the folders. The diagram is optional, so an error such as a missing permission leaves it empty. */
@@ -50,16 +50,16 @@ export class KeyMap {
     const reading = ++this.#newest;
     const startedAtMs = performance.now();
     this.#readRevision = this.#revision;
-    this.#isResting = true;
+    this.#isThrottled = true;
     const folders = await this.#read().catch(() => []);
     if (reading !== this.#newest) return;
     this.folders = folders;
     const isLong = folders.reduce((sum, { keys }) => sum + (keys ?? 0), 0) > MANY_KEYS;
-    const restMs = isLong ? (performance.now() - startedAtMs) / READ_SHARE : READ_MS;
+    const delayMs = isLong ? (performance.now() - startedAtMs) / READ_SHARE : READ_MS;
     this.#timer = setTimeout(() => {
-      this.#isResting = false;
+      this.#isThrottled = false;
       this.follow(this.#revision);
-    }, restMs);
+    }, delayMs);
   }
 
   dispose(): void {
@@ -79,15 +79,15 @@ export class KeyMap {
   async #firstFolders(): Promise<{ prefixes: Uint8Array[]; revision: number }> {
     let prefix: Uint8Array = new Uint8Array();
     for (;;) {
-      const { entries, isWhole, revision } = await this.#firstEntries(prefix);
+      const { entries, isComplete, revision } = await this.#firstEntries(prefix);
       const [only] = entries;
       // Descends into a folder that holds all keys, such as "/".
-      if (only?.kind === 'folder' && entries.length === 1 && isWhole) {
+      if (only?.kind === 'folder' && entries.length === 1 && isComplete) {
         prefix = only.prefix;
         continue;
       }
       const folders = entries.flatMap((one) => (one.kind === 'folder' ? [one.prefix] : []));
-      this.isCut = !isWhole || folders.length > MAX_FOLDERS;
+      this.isTruncated = !isComplete || folders.length > MAX_FOLDERS;
       return { prefixes: folders.sort(compareBytes).slice(0, MAX_FOLDERS), revision };
     }
   }
@@ -102,6 +102,6 @@ export class KeyMap {
       page = await this.#client.call('keys.level', { ...input, from: page.next });
       entries.push(...page.entries);
     }
-    return { entries, isWhole: page.next === null, revision: page.revision };
+    return { entries, isComplete: page.next === null, revision: page.revision };
   }
 }

@@ -53,10 +53,10 @@ test('finds folders behind pages that are short, and says if there are more', as
   const map = new KeyMap(fake.client, 'c1');
   await map.read();
   expect(map.folders.map(({ prefix }) => utf8Decode(prefix))).toEqual(['A/', 'B/', 'C/']);
-  expect(map.isCut).toBe(false);
+  expect(map.isTruncated).toBe(false);
   count = 20;
   await map.read();
-  expect(map.isCut).toBe(true);
+  expect(map.isTruncated).toBe(true);
   map.dispose();
 });
 

@@ -28,7 +28,7 @@ export interface Chosen {
 }
 
 /** Returns whether the app has a root certificate for this cluster but has logged in, or tried to, as another user. */
-export function isAnother({ certificates, user, refusedUser }: ClusterSummary): boolean {
+export function canSwitchToRoot({ certificates, user, refusedUser }: ClusterSummary): boolean {
   return certificates !== undefined && (user ?? refusedUser) !== undefined;
 }
 
@@ -39,7 +39,7 @@ export class UsersModel {
   problem = $state.raw<unknown>(null);
   isStopped = $state(false);
   /** Authentication is enabled, and the app's credentials are missing, no longer valid, or lack permission. */
-  readonly wantsLogin = $derived(
+  readonly needsLogin = $derived(
     this.problem !== null &&
       ['Unauthenticated', 'PermissionDenied'].includes(asCallError(this.problem).code),
   );
@@ -81,7 +81,7 @@ export class UsersModel {
 
   /** Reads again, unless the cluster is stopped or has refused the login. */
   refresh(): void {
-    if (!this.isStopped && !this.wantsLogin && !this.#isDisposed) void this.read();
+    if (!this.isStopped && !this.needsLogin && !this.#isDisposed) void this.read();
   }
 
   dispose(): void {

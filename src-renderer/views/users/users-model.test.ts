@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ContractCallError } from '../../api/client.ts';
 import { FakeClient, summary } from '../../testing/fake-client.ts';
-import { isAnother, POLL_MS, UsersModel } from './users-model.svelte.ts';
+import { canSwitchToRoot, POLL_MS, UsersModel } from './users-model.svelte.ts';
 
 test.each([
   ['Unauthenticated', true],
@@ -15,7 +15,7 @@ test.each([
   });
   const model = new UsersModel(fake.client, 'c1');
   await model.read();
-  expect(model.wantsLogin).toBe(isOffered);
+  expect(model.needsLogin).toBe(isOffered);
 });
 
 test('the users are read again when the cluster is secured, and not asked for while it is stopped', async () => {
@@ -55,8 +55,8 @@ test('the table is polled, also after an error, until the view closes', async ()
 
 test('the app can go on as root where its certificate says so, and it is not', () => {
   const certificates = { ca: 'ca.pem', client: 'client.pem', program: 'program.pem' };
-  expect(isAnother(summary({ certificates, user: 'mia' }))).toBe(true);
-  expect(isAnother(summary({ certificates, refusedUser: 'root' }))).toBe(true);
-  expect(isAnother(summary({ certificates }))).toBe(false);
-  expect(isAnother(summary({ user: 'mia' }))).toBe(false);
+  expect(canSwitchToRoot(summary({ certificates, user: 'mia' }))).toBe(true);
+  expect(canSwitchToRoot(summary({ certificates, refusedUser: 'root' }))).toBe(true);
+  expect(canSwitchToRoot(summary({ certificates }))).toBe(false);
+  expect(canSwitchToRoot(summary({ user: 'mia' }))).toBe(false);
 });

@@ -47,15 +47,15 @@ const problem = $derived.by(() => {
   return texts[form.problem];
 });
 
-function say(rule: NoticeRule): string {
+function describeRule(rule: NoticeRule): string {
   const types = { any: w('ruleAny'), put: w('rulePut'), delete: w('ruleDelete') };
   const what = types[rule.type];
   return rule.threshold === 1
-    ? w('ruleSayOne', { what })
-    : w('ruleSayMany', { what, count: rule.threshold, seconds: rule.seconds });
+    ? w('ruleSummaryOne', { what })
+    : w('ruleSummaryMany', { what, count: rule.threshold, seconds: rule.seconds });
 }
 
-async function ask(): Promise<void> {
+async function requestPermission(): Promise<void> {
   permission = await rules.request();
 }
 
@@ -67,7 +67,7 @@ function submit(event: SubmitEvent): void {
   rules.add(rule);
   form.prefix = '';
   onsave();
-  if (permission === 'default') void ask();
+  if (permission === 'default') void requestPermission();
 }
 </script>
 
@@ -79,7 +79,7 @@ function submit(event: SubmitEvent): void {
   {:else if permission === 'default' && rules.list.length > 0}
     <Notice testid="rules-ask">
       {w('rulesAsk')}
-      {#snippet action()}<Button size="sm" onclick={() => void ask()}>{w('rulesAllow')}</Button>{/snippet}
+      {#snippet action()}<Button size="sm" onclick={() => void requestPermission()}>{w('rulesAllow')}</Button>{/snippet}
     </Notice>
   {/if}
   {#if rules.list.length > 0}
@@ -94,7 +94,7 @@ function submit(event: SubmitEvent): void {
           />
           <div class="what">
             <p class="mono ell" title={prefix}>{prefix === '' ? w('everyKey') : `${prefix}*`}</p>
-            <p class="xs faint">{say(running.rule)}</p>
+            <p class="xs faint">{describeRule(running.rule)}</p>
           </div>
           <p class="xs faint met">
             {w('ruleMet', { n: running.met })}

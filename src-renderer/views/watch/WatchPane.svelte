@@ -21,7 +21,7 @@ import PaneHead from './PaneHead.svelte';
 import PaneNotices from './PaneNotices.svelte';
 import RatePlot from './RatePlot.svelte';
 import { scrollIntent } from './scroll-intent.ts';
-import WatchNews from './WatchNews.svelte';
+import WatchAnnouncer from './WatchAnnouncer.svelte';
 import { MAX_REPLAYED_EVENTS } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { targetText } from './watch-target.ts';
@@ -137,7 +137,7 @@ function resume(): void {
 >
   <PaneHead bind:this={head} {session} {isActive} {menu} {ontoggle} onlist={focus} />
   <PaneNotices {session} onresume={resume} />
-  {#if isActive}<WatchNews {session} />{/if}
+  {#if isActive}<WatchAnnouncer {session} />{/if}
   <div class="rate" class:spare={detail !== undefined}><RatePlot seconds={session.rate.seconds} now={session.rate.perSecond} /></div>
   <div class="split" class:open={detail !== undefined}>
     <div class="events" {@attach intent.attach}>

@@ -8,11 +8,11 @@ export interface NoticeMessages {
 
 /** Shows desktop notifications through the Notification API, which needs the user's permission in a browser. */
 export class DesktopNotifier implements Notifier {
-  readonly #words: NoticeMessages;
+  readonly #messages: NoticeMessages;
   readonly #onclick: (notice: Notice) => void;
 
-  constructor(words: NoticeMessages, onclick: (notice: Notice) => void) {
-    this.#words = words;
+  constructor(messages: NoticeMessages, onclick: (notice: Notice) => void) {
+    this.#messages = messages;
     this.#onclick = onclick;
   }
 
@@ -25,7 +25,7 @@ export class DesktopNotifier implements Notifier {
   }
 
   show(notice: Notice): void {
-    const text = { title: this.#words.title(notice), body: this.#words.body(notice) };
+    const text = { title: this.#messages.title(notice), body: this.#messages.body(notice) };
     notify({ ...text, tag: `raftdeck-rule-${notice.ruleId}` }, () => this.#onclick(notice));
   }
 }

@@ -16,7 +16,7 @@ export class EventFilter {
   #seqs: number[] = [];
   #head = 0;
   /** The last sequence number that was scanned. */
-  #lookedTo = 0;
+  #scannedTo = 0;
 
   constructor(type: ShownType, text: string) {
     this.#type = type;
@@ -50,9 +50,9 @@ export class EventFilter {
   }
 
   /** Drops evicted events and scans new ones while the time budget lasts. Returns whether the scan is complete. */
-  follow(log: EventLog, mayGoOn: () => boolean): boolean {
+  follow(log: EventLog, hasTimeLeft: () => boolean): boolean {
     this.#drop(log.firstSeq);
-    let seq = Math.max(this.#lookedTo + 1, log.firstSeq);
+    let seq = Math.max(this.#scannedTo + 1, log.firstSeq);
     while (seq <= log.lastSeq) {
       const run = log.runOf(seq);
       if (run === undefined) break;
@@ -61,10 +61,10 @@ export class EventFilter {
         const index = seq - run.baseSeq;
         if (this.shows(run.batch, index)) this.#seqs.push(seq);
       }
-      this.#lookedTo = seq - 1;
-      if (!mayGoOn()) break;
+      this.#scannedTo = seq - 1;
+      if (!hasTimeLeft()) break;
     }
-    return this.#lookedTo >= log.lastSeq || log.length === 0;
+    return this.#scannedTo >= log.lastSeq || log.length === 0;
   }
 
   /** Returns whether an event matches. A gap always does, because the missing events might have matched. */

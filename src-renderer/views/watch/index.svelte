@@ -25,8 +25,8 @@ import WatchList from './WatchList.svelte';
 import WatchPane from './WatchPane.svelte';
 import { offeredActions, watchShortcuts } from './watch-actions.ts';
 import { MAX_SESSIONS, MAX_SHOWN } from './watch-board.svelte.ts';
-import { keepDesk } from './watch-desk.ts';
 import { WatchForm } from './watch-form.svelte.ts';
+import { keepWatchHost } from './watch-host.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { type Scope, targetEnd, targetText } from './watch-target.ts';
 
@@ -35,8 +35,8 @@ const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
 // The view is remounted when the cluster changes.
-const desk = untrack(() => keepDesk(app, client, cluster.id));
-const { board } = desk;
+const host = untrack(() => keepWatchHost(app, client, cluster.id));
+const { board } = host;
 const form = new WatchForm();
 
 type Layout = 'rows' | 'columns';
@@ -54,16 +54,16 @@ const refusal = $derived.by(() => {
   return board.isFull ? w('tooMany', { max: MAX_SESSIONS }) : null;
 });
 const sentence = $derived.by(() => {
-  if (isEmpty) return w('sayNone');
-  const watches = w('sayMany', { n: board.sessions.length });
+  if (isEmpty) return w('summaryNone');
+  const watches = w('summaryMany', { n: board.sessions.length });
   const [rate, kept, size] = [board.eventsPerSecond, board.kept, formatBytes(board.bytes)];
   return rate === null
-    ? w('saySummaryLate', { watches, kept, size })
-    : w('saySummary', { watches, rate, kept, size });
+    ? w('summaryWithoutRate', { watches, kept, size })
+    : w('summary', { watches, rate, kept, size });
 });
 
 $effect(() => {
-  if (overview?.revision != null) board.seen.see(Date.now(), overview.revision);
+  if (overview?.revision != null) board.seen.observe(Date.now(), overview.revision);
 });
 
 // Another view can request a watch on a key or prefix, even while this view is open.
@@ -107,7 +107,7 @@ const actions = {
   clear: () => active?.clear(),
   close: () => active !== null && board.close(active.id),
   copy: () => active !== null && copyCommand(active),
-  copyProgram: () => active !== null && void copy(program(active)),
+  copyTypeScript: () => active !== null && void copy(typeScriptCode(active)),
 };
 
 // The shortcuts and palette actions are registered while the view is open.
@@ -160,7 +160,7 @@ function actionOf({ target }: WatchSession): KeyAction {
 }
 
 const command = (session: WatchSession) => toEtcdctl(actionOf(session), cluster);
-const program = (session: WatchSession) => toTypeScript(actionOf(session), cluster);
+const typeScriptCode = (session: WatchSession) => toTypeScript(actionOf(session), cluster);
 
 function copyCommand(session: WatchSession): void {
   const text = command(session)(app.shell);
@@ -205,7 +205,7 @@ function menuOf(session: WatchSession): MenuItem[] {
       id: 'copy-typescript',
       label: w('copyTypeScript'),
       icon: 'file',
-      run: () => void copy(program(session)),
+      run: () => void copy(typeScriptCode(session)),
     },
     { id: 'clear', label: w('clear'), icon: 'trash', refusal: nothing, run: () => session.clear() },
     {
@@ -321,7 +321,7 @@ function menuOf(session: WatchSession): MenuItem[] {
 <RulesDialog
   open={areRulesOpen}
   rules={board.rules}
-  onsave={() => desk.saveRules()}
+  onsave={() => host.saveRules()}
   onclose={() => (areRulesOpen = false)}
 />
 

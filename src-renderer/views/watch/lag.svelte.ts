@@ -6,7 +6,7 @@ const HICCUP_MS = 500;
 const QUIET_MS = 3_000;
 
 /** The recent revisions of the store and the times at which they were observed. */
-export class SeenRevisions {
+export class ObservedRevisions {
   /** The first entry is the latest one older than `LATE_MS`. All others are newer. */
   #seen: { atMs: number; revision: number }[] = [];
 
@@ -14,7 +14,7 @@ export class SeenRevisions {
     return this.#seen.at(-1)?.revision ?? 0;
   }
 
-  see(nowMs: number, revision: number): void {
+  observe(nowMs: number, revision: number): void {
     // The store was restored to an earlier state.
     if (revision < this.newest) this.#seen = [];
     if (revision !== this.newest) this.#seen.push({ atMs: nowMs, revision });
@@ -35,14 +35,14 @@ export class SeenRevisions {
 export class Lag {
   /** The revisions of the watch and of the store, or null if the watch is live. */
   behind = $state.raw<{ at: number; of: number } | null>(null);
-  readonly #store: SeenRevisions;
+  readonly #store: ObservedRevisions;
   /** The store's revision when the stream opened. */
   #opened = 0;
   #at = 0;
   #sinceMs: number | null = null;
   #lastMs = 0;
 
-  constructor(store: SeenRevisions) {
+  constructor(store: ObservedRevisions) {
     this.#store = store;
   }
 

@@ -5,7 +5,7 @@ export const MAX_RULES = 20;
 export const MAX_THRESHOLD = 100_000;
 export const MAX_WINDOW_SECONDS = 3_600;
 /** The cooldown after a notification. The rule keeps counting events during it. */
-export const SILENCE_MS = 30_000;
+export const COOLDOWN_MS = 30_000;
 
 export interface NoticeRule {
   /** The key prefix. An empty prefix matches all keys. */
@@ -60,7 +60,7 @@ export class RunningRule {
     this.#times = new Float64Array(rule.threshold);
   }
 
-  meets(key: Uint8Array, isDelete: boolean): boolean {
+  matches(key: Uint8Array, isDelete: boolean): boolean {
     const { type, prefix } = this.rule;
     if (!this.isOn || (type !== 'any' && (type === 'delete') !== isDelete)) return false;
     return startsWith(key, prefix);
@@ -76,7 +76,7 @@ export class RunningRule {
     // Once the ring is full, the next slot holds the oldest time.
     const spanMs = nowMs - (this.#times[this.#at] ?? 0);
     const isMet = this.#filled === threshold && (threshold === 1 || spanMs <= seconds * 1_000);
-    if (!isMet || nowMs - this.notifiedMs < SILENCE_MS) return 0;
+    if (!isMet || nowMs - this.notifiedMs < COOLDOWN_MS) return 0;
     const count = this.#seen - this.#seenAtNotice;
     this.#seenAtNotice = this.#seen;
     this.#filled = 0;
@@ -122,17 +122,17 @@ export class NoticeRules {
     this.list = this.list.filter((rule) => rule.id !== id);
   }
 
-  wants(key: Uint8Array, isDelete: boolean): boolean {
-    return this.list.some((running) => running.meets(key, isDelete));
+  matchesAny(key: Uint8Array, isDelete: boolean): boolean {
+    return this.list.some((running) => running.matches(key, isDelete));
   }
 
   tick(): void {
     for (const running of this.list) running.tick();
   }
 
-  see(key: Uint8Array, isDelete: boolean, sessionId: number): void {
+  observe(key: Uint8Array, isDelete: boolean, sessionId: number): void {
     for (const running of this.list) {
-      if (!running.meets(key, isDelete)) continue;
+      if (!running.matches(key, isDelete)) continue;
       const count = running.count(this.#nowMs());
       if (count === 0 || this.permission !== 'granted') continue;
       const { id, rule } = running;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import {
+  COOLDOWN_MS,
   type Notice,
   type NoticeRule,
   NoticeRules,
   type Permission,
-  SILENCE_MS,
 } from './notice-rules.svelte.ts';
 import { Bench, batch, event, opened, target, utf8 } from './testing/bench.ts';
 
@@ -25,14 +25,14 @@ test('a rule notifies at once, then keeps silent and counts', () => {
   let nowMs = 100_000;
   const rules = new NoticeRules(() => nowMs, desktop);
   rules.add(rule('/a', { type: 'delete' }));
-  rules.see(utf8('/a/1'), false, 1);
-  rules.see(utf8('/b'), true, 1);
+  rules.observe(utf8('/a/1'), false, 1);
+  rules.observe(utf8('/b'), true, 1);
   expect(desktop.shown).toEqual([]);
-  rules.see(utf8('/a/1'), true, 7);
+  rules.observe(utf8('/a/1'), true, 7);
   expect(desktop.shown).toMatchObject([{ count: 1, key: '/a/1', isDelete: true, sessionId: 7 }]);
-  rules.see(utf8('/a/2'), true, 7);
-  nowMs += SILENCE_MS;
-  rules.see(utf8('/a/3'), true, 7);
+  rules.observe(utf8('/a/2'), true, 7);
+  nowMs += COOLDOWN_MS;
+  rules.observe(utf8('/a/3'), true, 7);
   expect(desktop.shown.map(({ count }) => count)).toEqual([1, 2]);
   rules.tick();
   expect(rules.list[0]?.met).toBe(3);
@@ -44,12 +44,12 @@ test('a threshold is met by so many events within the span, not by as many in a 
   const rules = new NoticeRules(() => nowMs, desktop);
   rules.add(rule('', { threshold: 3, seconds: 10 }));
   for (let i = 0; i < 6; i++) {
-    rules.see(utf8('k'), false, 1);
+    rules.observe(utf8('k'), false, 1);
     nowMs += 6_000;
   }
   expect(desktop.shown).toEqual([]);
-  rules.see(utf8('k'), false, 1);
-  rules.see(utf8('k'), false, 1);
+  rules.observe(utf8('k'), false, 1);
+  rules.observe(utf8('k'), false, 1);
   expect(desktop.shown).toHaveLength(1);
 });
 
@@ -61,7 +61,7 @@ test('without leave nothing is shown, but counted; a rule that is off does neith
   rules.add(rule(''));
   const [first, second] = rules.list;
   if (second !== undefined) second.isOn = false;
-  rules.see(utf8('k'), false, 1);
+  rules.observe(utf8('k'), false, 1);
   rules.tick();
   expect([first?.met, second?.met, desktop.shown.length]).toEqual([1, 0, 0]);
   rules.remove(first?.id ?? 0);

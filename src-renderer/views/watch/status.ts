@@ -37,8 +37,8 @@ export function describe(session: WatchSession, w: WatchMessages): string {
   const { scope, startRevision, only } = session.target;
   const parts = [
     { prefix: w('scopePrefix'), range: w('scopeRange'), key: w('scopeKey') }[scope],
-    startRevision > 0 ? w('fromStart', { revision: startRevision }) : w('fromNowSay'),
+    startRevision > 0 ? w('fromStart', { revision: startRevision }) : w('describeFromNow'),
   ];
-  if (only !== null) parts.push(only === 'put' ? w('sayPuts') : w('sayDeletes'));
+  if (only !== null) parts.push(only === 'put' ? w('describePuts') : w('describeDeletes'));
   return parts.join(w('comma'));
 }

@@ -19,7 +19,7 @@ export interface WatchActions {
   clear(): void;
   close(): void;
   copy(): void;
-  copyProgram(): void;
+  copyTypeScript(): void;
 }
 
 /** Space must keep activating a focused button. */
@@ -127,7 +127,7 @@ export function offeredActions(
     add('export', w('export', { n: active.events.length }), 'download', actions.exportEvents, 'e');
   }
   add('copy', w('copyCommand'), 'terminal', actions.copy);
-  add('copy-typescript', w('copyTypeScript'), 'file', actions.copyProgram);
+  add('copy-typescript', w('copyTypeScript'), 'file', actions.copyTypeScript);
   add('stop', active.isOpen ? w('stop') : w('restart'), 'stop', actions.stop, 's');
   add('clear', w('clear'), 'trash', actions.clear);
   add('close', w('close'), 'close', actions.close, 'shift+x');

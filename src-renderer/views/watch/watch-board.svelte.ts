@@ -1,7 +1,7 @@
 import type { ContractClient } from '../../api/client.ts';
 import type { Schedule } from './frame-schedule.ts';
 import type { Arrival } from './hold.svelte.ts';
-import { SeenRevisions } from './lag.svelte.ts';
+import { ObservedRevisions } from './lag.svelte.ts';
 import { NoticeRules, type Notifier } from './notice-rules.svelte.ts';
 import type { SavedWatches } from './saved-watches.ts';
 import { WatchSession } from './watch-session.svelte.ts';
@@ -12,7 +12,7 @@ export const MAX_SESSIONS = 8;
 /** The maximum number of visible watches. More would leave too little space for their rows. */
 export const MAX_SHOWN = 4;
 /** Until this many watches are visible, a new watch opens in its own pane. After that it replaces the active one. */
-const BESIDE_UNASKED = 2;
+const AUTO_SPLIT_PANES = 2;
 /** The number of events per watch that are replayed after a reload. */
 export const MAX_REPLAYED_EVENTS = 1_000;
 
@@ -32,7 +32,7 @@ export class WatchBoard {
   activeId = $state<number | null>(null);
   readonly rules: NoticeRules;
   /** The store's recent revisions, which the view feeds from the overview. */
-  readonly seen = new SeenRevisions();
+  readonly seen = new ObservedRevisions();
 
   readonly #options: BoardOptions;
   #lastId = 0;
@@ -72,7 +72,7 @@ export class WatchBoard {
       observe: (from, arrival) => this.#observe(from, arrival),
     });
     this.sessions = [...this.sessions, session];
-    if (this.shownIds.length < BESIDE_UNASKED) this.showBeside(session.id);
+    if (this.shownIds.length < AUTO_SPLIT_PANES) this.showBeside(session.id);
     else this.showAlone(session.id);
     return session;
   }
@@ -88,9 +88,9 @@ export class WatchBoard {
   /** Activates a watch. If it is not visible yet, it replaces the active one. */
   showAlone(id: number): void {
     if (!this.shownIds.includes(id)) {
-      const place = this.shownIds.indexOf(this.activeId ?? -1);
-      if (place < 0) this.shownIds = [...this.shownIds.slice(0, MAX_SHOWN - 1), id];
-      else this.shownIds = this.shownIds.with(place, id);
+      const index = this.shownIds.indexOf(this.activeId ?? -1);
+      if (index < 0) this.shownIds = [...this.shownIds.slice(0, MAX_SHOWN - 1), id];
+      else this.shownIds = this.shownIds.with(index, id);
     }
     this.activeId = id;
   }
@@ -108,9 +108,9 @@ export class WatchBoard {
   /** Hides a watch without stopping it, unless it is the only visible one. */
   hide(id: number): void {
     if (this.shownIds.length <= 1) return;
-    const place = this.shownIds.indexOf(id);
+    const index = this.shownIds.indexOf(id);
     this.shownIds = this.shownIds.filter((other) => other !== id);
-    if (this.activeId === id) this.activeId = this.shownIds[Math.max(0, place - 1)] ?? null;
+    if (this.activeId === id) this.activeId = this.shownIds[Math.max(0, index - 1)] ?? null;
   }
 
   /** Activates the next or previous watch in the list. */
@@ -193,12 +193,12 @@ export class WatchBoard {
       if (batch.modRevision(i) <= session.openedRevision) continue;
       const key = batch.key(i);
       const isDelete = batch.isDelete(i);
-      if (!this.rules.wants(key, isDelete)) continue;
+      if (!this.rules.matchesAny(key, isDelete)) continue;
       const isSeenBefore = before.some(
         (other) =>
           other.status === 'live' && !other.hold.isFull && covers(other.target, key, isDelete),
       );
-      if (!isSeenBefore) this.rules.see(key, isDelete, session.id);
+      if (!isSeenBefore) this.rules.observe(key, isDelete, session.id);
     }
   }
 }

@@ -6,10 +6,10 @@ import type { EventLog, LogEvent } from './event-log.ts';
 import type { Schedule } from './frame-schedule.ts';
 import { type Gap, gapBatch } from './gap.ts';
 import { type Arrival, Hold, type HoldReason } from './hold.svelte.ts';
-import { Lag, SeenRevisions } from './lag.svelte.ts';
+import { Lag, ObservedRevisions } from './lag.svelte.ts';
 import { RateHistory } from './rate-history.svelte.ts';
 import type { SavedWatch } from './saved-watches.ts';
-import { StreamPlace } from './stream-place.ts';
+import { StreamPosition } from './stream-position.ts';
 import { targetEnd, type WatchTarget } from './watch-target.ts';
 
 /** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
@@ -29,7 +29,7 @@ export interface SessionOptions {
   /** The number of events that were discarded before a reload. */
   dropped?: number | undefined;
   /** The store's revisions as observed outside this watch, for lag detection. */
-  seen?: SeenRevisions | undefined;
+  seen?: ObservedRevisions | undefined;
   observe?: Observe;
 }
 
@@ -70,7 +70,7 @@ export class WatchSession {
   selectedSeq = $state<number | null>(null);
 
   readonly #options: SessionOptions;
-  readonly #place: StreamPlace;
+  readonly #position: StreamPosition;
   #close: (() => void) | null = null;
   #cancelFrame: (() => void) | null = null;
   #incoming: Arrival[] = [];
@@ -84,9 +84,9 @@ export class WatchSession {
     this.target = options.target;
     this.#options = options;
     this.events = new EventList(options.schedule, options.log, options.dropped);
-    this.lag = new Lag(options.seen ?? new SeenRevisions());
+    this.lag = new Lag(options.seen ?? new ObservedRevisions());
     this.rate = new RateHistory(options.nowMs());
-    this.#place = new StreamPlace(options.target.startRevision);
+    this.#position = new StreamPosition(options.target.startRevision);
     this.#connect(options.target.startRevision);
   }
 
@@ -95,12 +95,12 @@ export class WatchSession {
     // Reactive to the status and the list rather than to every batch.
     void this.status;
     void this.events.kept;
-    return this.#place.lastRevision;
+    return this.#position.lastRevision;
   }
 
   /** The store's revision when the watch first opened. Events up to it are history. */
   get openedRevision(): number {
-    return this.#place.openedRevision;
+    return this.#position.openedRevision;
   }
 
   get selected(): LogEvent | undefined {
@@ -148,7 +148,7 @@ export class WatchSession {
     this.selectedSeq = null;
     this.#atEnd = true;
     this.events.push(this.hold.end());
-    if (wasFull) this.#connect(this.#place.resume());
+    if (wasFull) this.#connect(this.#position.resume());
   }
 
   /** Discards the listed and buffered events without stopping the stream. */
@@ -170,22 +170,22 @@ export class WatchSession {
   restart(): void {
     if (this.isOpen) return;
     if (this.status === 'compacted') this.continueFromEarliest();
-    else this.#connect(this.#place.resume());
+    else this.#connect(this.#position.resume());
   }
 
   /** Resumes at the oldest available revision after a compaction, and records the gap. */
   continueFromEarliest(): void {
-    const from = this.#place.next;
+    const from = this.#position.next;
     const to = this.compactRevision - 1;
     if (from <= to) this.#leaveGap({ from, to });
-    this.#place.jump(to);
+    this.#position.jump(to);
     this.#connect(this.compactRevision);
   }
 
   /** Returns the state that reopens this watch and replays about `events` of its latest events. */
   saved(events: number): SavedWatch {
     const { revision, dropped } = this.events.tail(events) ?? {
-      revision: this.#place.next,
+      revision: this.#position.next,
       dropped: this.events.dropped,
     };
     return { ...this.target, startRevision: revision, dropped };
@@ -263,7 +263,7 @@ export class WatchSession {
         this.status = 'live';
         this.node = item.node;
         this.error = '';
-        this.#place.opened(item.revision);
+        this.#position.opened(item.revision);
         this.lag.opened(item.revision);
         this.#pastTo = item.revision;
         return;
@@ -280,7 +280,7 @@ export class WatchSession {
       case 'replaced':
         this.replacedRevision = item.revision;
         this.#leaveGap({ from: 0, to: item.revision });
-        this.#place.replaced(item.revision);
+        this.#position.replaced(item.revision);
         this.#pastTo = item.revision;
         return;
       case 'failed':
@@ -299,11 +299,11 @@ export class WatchSession {
 
   #arrived(batch: EventBatch): void {
     if (this.status === 'reconnecting') this.status = 'live';
-    const arrival = { batch, from: this.#place.take(batch), pastTo: this.#pastTo };
+    const arrival = { batch, from: this.#position.take(batch), pastTo: this.#pastTo };
     const count = batch.length - arrival.from;
     if (count === 0) return;
     const nowMs = this.#options.nowMs();
-    this.rate.add(nowMs, count, this.lag.arrived(nowMs, this.#place.lastRevision));
+    this.rate.add(nowMs, count, this.lag.arrived(nowMs, this.#position.lastRevision));
     this.#options.observe?.(this, arrival);
     this.#keep(arrival);
   }

@@ -298,7 +298,7 @@ describe('a watch', () => {
     second(1_000);
     expect(session.lag.behind).toBeNull();
     // What others see of the store tells that the watch lags.
-    board.seen.see(bench.nowMs, 9_000);
+    board.seen.observe(bench.nowMs, 9_000);
     second(1_010);
     second(1_020);
     expect(session.lag.behind).toBeNull();

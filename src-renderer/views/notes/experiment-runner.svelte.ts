@@ -1,11 +1,12 @@
 import { SvelteMap } from 'svelte/reactivity';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { NoteExperiment } from '../../../src-main/contract/notes/notes.ts';
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { ExperimentRun } from './experiment-run.svelte.ts';
 
 /** Tracks the latest run of each experiment while the view is open, and the cluster to run on. */
-export class ExperimentDesk {
+export class ExperimentRunner {
   clusters = $state.raw<readonly ClusterSummary[]>([]);
   /** The selected cluster. If it is not usable, the first usable cluster is used instead. */
   chosenId = $state<string | null>(null);
@@ -16,7 +17,9 @@ export class ExperimentDesk {
   /** Local clusters that accept writes. Experiments never write to a remote cluster. */
   readonly usable: readonly ClusterSummary[] = $derived.by(() =>
     this.clusters.filter(
-      ({ kind, health }) => kind === 'local' && (health === 'healthy' || health === 'degraded'),
+      (cluster) =>
+        can(cluster, 'processes') &&
+        (cluster.health === 'healthy' || cluster.health === 'degraded'),
     ),
   );
   readonly cluster: ClusterSummary | null = $derived.by(

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { SpokenNews } from './spoken-news.svelte.ts';
+import { Announcer } from './announcer.svelte.ts';
 
 test('a new state is said at once, new events every five seconds, and again if they are as many', () => {
-  const news = new SpokenNews(0, 'Live', 100);
+  const announcer = new Announcer(0, 'Live', 100);
   const said = (nowMs: number, state: string, events: number) => {
-    news.tick(nowMs, state, events, (n) => `${n} new`);
-    return news.text;
+    announcer.tick(nowMs, state, events, (n) => `${n} new`);
+    return announcer.text;
   };
   expect([said(1_000, 'Live', 103), said(5_000, 'Live', 112)]).toEqual(['', '12 new']);
   expect([said(6_000, 'Live', 124), said(10_000, 'Live', 124)]).toEqual(['', '12 new']);

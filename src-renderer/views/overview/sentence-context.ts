@@ -11,7 +11,7 @@ export interface Sentence {
   rest: string;
 }
 
-export interface Saying {
+export interface SentenceContext {
   cluster: ClusterSummary;
   overview: ClusterOverview;
   w: OverviewLookup;
@@ -25,7 +25,7 @@ export function refusalOf({ nodes }: ClusterOverview): string | null {
   return error && asSentence(error);
 }
 
-export function sinceWhen({ overview, nowMs, language }: Saying) {
+export function sinceWhen({ overview, nowMs, language }: SentenceContext) {
   const sinceMs = overview.noLeaderSinceMs ?? nowMs;
   return { since: formatClock(sinceMs), for: formatDuration(nowMs - sinceMs, language) };
 }

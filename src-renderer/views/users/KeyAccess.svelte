@@ -10,8 +10,8 @@ import { usersMessages } from './messages.ts';
 const { table }: { table: UserTable } = $props();
 const w = useMessages(usersMessages);
 let typed = $state('');
-const answers = $derived(typed === '' ? [] : whoMay(typedBytes(typed), table));
-const others = $derived(table.users.length - answers.length);
+const matches = $derived(typed === '' ? [] : whoMay(typedBytes(typed), table));
+const others = $derived(table.users.length - matches.length);
 </script>
 
 <section>
@@ -28,7 +28,7 @@ const others = $derived(table.users.length - answers.length);
   />
   {#if typed !== ''}
     <ul aria-live="polite" data-testid="who-answers">
-      {#each answers as { user, right, by } (user)}
+      {#each matches as { user, right, by } (user)}
         <li>
           <b>{user}</b>
           <span>{w(`may_${right}`)}</span>
@@ -44,7 +44,7 @@ const others = $derived(table.users.length - answers.length);
         </li>
       {/each}
     </ul>
-    {#if answers.length === 0}
+    {#if matches.length === 0}
       <p class="sm faint">{w('whoNone')}</p>
     {:else if others > 0}
       <p class="sm faint">{w('whoNobody', { n: others })}</p>

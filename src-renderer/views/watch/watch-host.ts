@@ -12,25 +12,29 @@ import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
 const TICK_MS = 1_000;
 
 /** Owns a cluster's watch board outside the view, so that watches and rules keep running in other views. */
-export interface WatchDesk extends Kept {
+export interface WatchHost extends Kept {
   readonly board: WatchBoard;
   saveRules(): void;
 }
 
-export function keepDesk(app: AppContext, client: ContractClient, clusterId: string): WatchDesk {
-  return app.keep(clusterId, 'watch', () => makeDesk(app, client, clusterId));
+export function keepWatchHost(
+  app: AppContext,
+  client: ContractClient,
+  clusterId: string,
+): WatchHost {
+  return app.keep(clusterId, 'watch', () => createWatchHost(app, client, clusterId));
 }
 
-function makeDesk(app: AppContext, client: ContractClient, clusterId: string): WatchDesk {
+function createWatchHost(app: AppContext, client: ContractClient, clusterId: string): WatchHost {
   const w = app.i18n.messages(watchMessages);
-  const words = {
+  const messages = {
     title: ({ rule, count }: Notice) =>
       rule.threshold === 1
         ? w('noticeTitleOne', { n: count })
         : w('noticeTitleMany', { n: count, seconds: rule.seconds }),
     body: ({ key, isDelete }: Notice) => `${isDelete ? w('del') : w('put')} ${key}`,
   };
-  const notifier = new DesktopNotifier(words, ({ sessionId }) => {
+  const notifier = new DesktopNotifier(messages, ({ sessionId }) => {
     void client.call('app.showWindow', {}).catch(() => {});
     board.showAlone(sessionId);
     app.goTo(clusterId, 'watch');

@@ -24,12 +24,20 @@ interface Props {
   /** The member that a snapshot would be taken from. */
   nodeUrl: string | undefined;
   revision: number;
-  whyNot: string;
+  disabledReason: string;
   onrestore: () => void;
 }
 
-const { snapshot, hashes, clusterName, reach, nodeUrl, revision, whyNot, onrestore }: Props =
-  $props();
+const {
+  snapshot,
+  hashes,
+  clusterName,
+  reach,
+  nodeUrl,
+  revision,
+  disabledReason,
+  onrestore,
+}: Props = $props();
 const w = useMessages(storageToolMessages);
 
 const snapshotFile = $derived(
@@ -74,8 +82,8 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
         <Button
           size="sm"
           testid="snapshot-start"
-          disabled={!isSaving && whyNot !== ''}
-          title={isSaving ? '' : whyNot}
+          disabled={!isSaving && disabledReason !== ''}
+          title={isSaving ? '' : disabledReason}
           onclick={() => (isSaving ? snapshot.cancel() : snapshot.start(clusterName, Date.now()))}
         >
           {isSaving ? w('snapshotCancel') : w('snapshotStart')}
@@ -85,7 +93,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
     <CommandLine command={saveCommand} />
     {#if isSaving}
       <!-- Outside the live region below, which would announce every progress update. -->
-      <div class="said sm" {@attach reveal}>
+      <div class="result sm" {@attach reveal}>
         <Meter
           value={snapshot.totalBytes === 0 ? 0 : snapshot.gotBytes / snapshot.totalBytes}
           label={w('copies')}
@@ -102,7 +110,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
         </span>
       </div>
     {/if}
-    <div class="said sm" role="status">
+    <div class="result sm" role="status">
       {#if isSaving}
         <span class="sr-only">{w('snapshotAsking')}</span>
       {:else if snapshot.state === 'done'}
@@ -135,8 +143,8 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
           testid="hashes-start"
           busy={hashes.running}
           busyLabel={w('hashesRunning')}
-          disabled={whyNot !== ''}
-          title={whyNot}
+          disabled={disabledReason !== ''}
+          title={disabledReason}
           onclick={() => void hashes.run()}
         >
           {w('hashesStart')}
@@ -144,14 +152,14 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
       </span>
     </div>
     <CommandLine command={hashCommand} />
-    <p class="said sm dim">{w('hashesCost')}</p>
+    <p class="result sm dim">{w('hashesCost')}</p>
     {#if hashes.error !== null}
-      <p class="said sm t-danger" role="alert" {@attach reveal}>
+      <p class="result sm t-danger" role="alert" {@attach reveal}>
         {w('hashesFailed', { error: errorText(hashes.error) })}
       </p>
     {:else if result !== null}
       <p
-        class={['said sm', result.verdict === 'differ' ? 't-danger' : 'dim']}
+        class={['result sm', result.verdict === 'differ' ? 't-danger' : 'dim']}
         role="status"
         data-testid="hashes-verdict"
         data-verdict={result.verdict}
@@ -201,7 +209,7 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
   .section-head {
     align-items: center;
   }
-  .said {
+  .result {
     display: grid;
     gap: var(--s-1);
     margin-top: var(--s-2);

@@ -6,7 +6,7 @@ import type {
 } from '../../../src-main/contract/raft/raft.ts';
 import { formatGap, type Language } from '../../lib/format.ts';
 import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
-import { type ActiveFault, activeFaults, type FaultWish, reachableAfter } from './fault-plan.ts';
+import { type ActiveFault, activeFaults, type FaultRequest, reachableAfter } from './fault-plan.ts';
 import type { raftMessages } from './messages.ts';
 
 export type RaftTranslate = MessageLookup<(typeof raftMessages)['en']>;
@@ -41,44 +41,50 @@ export function sentenceOf(
   view: RaftView,
   w: RaftTranslate,
   /** Whether the member list is complete. */
-  isWhole = true,
+  isMemberListKnown = true,
 ): { lead: string; rest: string; tone: 'plain' | 'warn' | 'danger' } {
-  const answering = view.members.filter(({ source }) => source !== null);
-  if (answering.length === 0) {
-    const isUntold = view.members.some(({ reach }) => reach === 'refuses');
-    if (isUntold) return { lead: w('sayUntold'), rest: '', tone: 'plain' };
-    return { lead: w('sayNobody'), rest: '', tone: 'danger' };
+  const responding = view.members.filter(({ source }) => source !== null);
+  if (responding.length === 0) {
+    const isAccessDenied = view.members.some(({ reach }) => reach === 'refuses');
+    if (isAccessDenied) return { lead: w('summaryAccessDenied'), rest: '', tone: 'plain' };
+    return { lead: w('summaryUnreachable'), rest: '', tone: 'danger' };
   }
-  if (view.isLeaderUnknown) return { lead: w('sayLeaderUnknown'), rest: '', tone: 'warn' };
+  if (view.isLeaderUnknown) return { lead: w('summaryLeaderUnknown'), rest: '', tone: 'warn' };
   if (view.leader === null) {
-    return { lead: w('sayNoLeader'), rest: whyNobodyLeads(view, answering, w), tone: 'danger' };
+    return {
+      lead: w('summaryNoLeader'),
+      rest: noLeaderReason(view, responding, w),
+      tone: 'danger',
+    };
   }
-  const lead = w('sayLeader', { leader: view.leader, term: String(view.term ?? 0) });
+  const lead = w('summaryLeader', { leader: view.leader, term: String(view.term ?? 0) });
   const late = behind(view);
   if (late.length > 0) {
-    return { lead, rest: w('sayBehind', { names: late.join(', ') }), tone: 'warn' };
+    return { lead, rest: w('summaryBehind', { names: late.join(', ') }), tone: 'warn' };
   }
-  if (view.members.length === 1 || !isWhole) return { lead, rest: '', tone: 'plain' };
-  const astray = view.members.filter((one) => one.leader !== view.leader || isMissed(one, view));
-  if (astray.length === 0) return { lead, rest: w('sayFollows'), tone: 'plain' };
-  const lost = astray.filter(({ reach }) => reach === 'answers' || reach === 'silent');
-  const names = (lost.length > 0 ? lost : astray).map(({ name }) => name).join(', ');
-  if (lost.length > 0) return { lead, rest: w('sayLost', { names }), tone: 'warn' };
-  return { lead, rest: w('sayUnseen', { names }), tone: 'plain' };
+  if (view.members.length === 1 || !isMemberListKnown) return { lead, rest: '', tone: 'plain' };
+  const notFollowing = view.members.filter(
+    (one) => one.leader !== view.leader || isMissed(one, view),
+  );
+  if (notFollowing.length === 0) return { lead, rest: w('summaryFollows'), tone: 'plain' };
+  const lost = notFollowing.filter(({ reach }) => reach === 'answers' || reach === 'silent');
+  const names = (lost.length > 0 ? lost : notFollowing).map(({ name }) => name).join(', ');
+  if (lost.length > 0) return { lead, rest: w('summaryLost', { names }), tone: 'warn' };
+  return { lead, rest: w('summaryUnseen', { names }), tone: 'plain' };
 }
 
-function whyNobodyLeads(
+function noLeaderReason(
   { members, quorum, term }: RaftView,
-  answering: readonly RaftMemberView[],
+  responding: readonly RaftMemberView[],
   w: RaftTranslate,
 ): string {
   // Members that are not visible from here may still be voting.
   const voters = members.filter(({ role, reach }) => role !== 'learner' && reach !== 'silent');
   if (voters.length < quorum) {
-    return w('sayTooFew', { n: answering.length, total: members.length, quorum });
+    return w('summaryTooFew', { n: responding.length, total: members.length, quorum });
   }
-  const isElecting = answering.some(({ role }) => role === 'candidate');
-  return isElecting ? w('sayElecting', { term: String(term ?? 0) }) : '';
+  const isElecting = responding.some(({ role }) => role === 'candidate');
+  return isElecting ? w('summaryElecting', { term: String(term ?? 0) }) : '';
 }
 
 export interface MemberState {
@@ -94,13 +100,13 @@ export function stateOf(member: RaftMemberView, view: RaftView, w: RaftTranslate
   if (process === 'paused') return warn(w('paused'));
   if (member.installing) return warn(w('installing'));
   if (reach === 'unseen') return plain(w('notSeen'));
-  if (reach === 'refuses') return plain(w('tellsNothing'));
+  if (reach === 'refuses') return plain(w('accessDenied'));
   const hasEnded = process !== null && process !== 'running';
   if (source === null)
-    return hasEnded ? plain(w('stopped')) : { text: w('noAnswer'), tone: 'danger' };
+    return hasEnded ? plain(w('stopped')) : { text: w('stateUnreachable'), tone: 'danger' };
   const faults = activeFaults({ members: [member] }).map((fault) => activeText(fault, w));
   if (faults.length > 0) return warn(faults.join(', '));
-  if (isMissed(member, view)) return { text: w('noAnswer'), tone: 'danger' };
+  if (isMissed(member, view)) return { text: w('stateUnreachable'), tone: 'danger' };
   if (role === 'leader') return plain(w('stateLeads'));
   if (view.isLeaderUnknown && role !== 'candidate') return plain(w('stateOnline'));
   if (member.leader === null || role === 'candidate') return warn(w('stateAlone'));
@@ -116,7 +122,7 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
     case 'started':
       return w('evStarted');
     case 'role': {
-      const words = {
+      const labels = {
         follower: 'evRoleFollower',
         preCandidate: 'evRolePreCandidate',
         candidate: 'evRoleCandidate',
@@ -127,7 +133,7 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
       if (withinMs !== undefined) return w('evRoleLeaderWithin', lasting(withinMs));
       if (electedWithinMs !== undefined)
         return w('evRoleLeaderUnobserved', lasting(electedWithinMs));
-      return w(words[role], { term });
+      return w(labels[role], { term });
     }
     case 'leaderKnown':
       if (event.isReplaced) return w('evLeaderReplaced', { term });
@@ -163,8 +169,8 @@ export function eventText(event: RaftEventView, w: RaftTranslate, language: Lang
 }
 
 /** Describes the expected effects of a fault before it is injected. */
-export function consequences(view: RaftView, wish: FaultWish, w: RaftTranslate): string[] {
-  const { kind, node, peer, amount } = wish;
+export function consequences(view: RaftView, request: FaultRequest, w: RaftTranslate): string[] {
+  const { kind, node, peer, amount } = request;
   const ms = amount;
   const election = view.timing?.electionMs ?? 0;
   const isLeader = node === view.leader;
@@ -172,9 +178,15 @@ export function consequences(view: RaftView, wish: FaultWish, w: RaftTranslate):
     switch (kind) {
       case 'isolate':
         if (!isLeader) return [w('conIsolateFollower', { node })];
-        return reachableAfter(view, wish) < view.quorum
+        return reachableAfter(view, request) < view.quorum
           ? []
-          : [w('conIsolateLeader', { node, left: reachableAfter(view, wish), ms: 2 * election })];
+          : [
+              w('conIsolateLeader', {
+                node,
+                left: reachableAfter(view, request),
+                ms: 2 * election,
+              }),
+            ];
       case 'cutBoth':
         return [w('conCutBoth', { node, peer })];
       case 'cutOut':
@@ -202,13 +214,13 @@ export function consequences(view: RaftView, wish: FaultWish, w: RaftTranslate):
         return [w('conRestart', { node })];
     }
   })();
-  const left = reachableAfter(view, wish);
+  const left = reachableAfter(view, request);
   if (left >= view.quorum) return own;
   return [...own, w('conNoQuorum', { left, n: view.members.length, quorum: view.quorum })];
 }
 
 export function activeText({ kind, node, peer, amount }: ActiveFault, w: RaftTranslate): string {
-  const words = {
+  const labels = {
     cutBoth: 'actCutBoth',
     cutOut: 'actCutOut',
     cutIn: 'actCutIn',
@@ -220,5 +232,5 @@ export function activeText({ kind, node, peer, amount }: ActiveFault, w: RaftTra
     paused: 'actPaused',
     down: 'actDown',
   } as const;
-  return w(words[kind], { node, peer, ms: amount, amount });
+  return w(labels[kind], { node, peer, ms: amount, amount });
 }

@@ -1,45 +1,46 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
 import type { RoleStretch } from '../../components/RoleLane.svelte';
 import RoleLanes from '../../components/RoleLanes.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { formatClock, formatDuration, formatGap } from '../../lib/format.ts';
+import { availabilityOf, type Outage, type Stretch } from './availability.ts';
 import { overviewMessages } from './messages.ts';
-import { type Break, type Stretch, serviceOf } from './service.ts';
 
 const { overview }: { overview: ClusterOverview } = $props();
 const app = useApp();
 const w = useMessages(overviewMessages);
 
-const isOnDatabase = $derived(overview.cluster.store === 'database');
-const service = $derived(serviceOf(overview));
+const isOnDatabase = $derived(can(overview.cluster, 'database'));
+const availability = $derived(availabilityOf(overview));
 const lengthOf = ({ fromMs, toMs }: Stretch) => toMs - fromMs;
 const note = $derived.by(() => {
   // A stopped cluster has no leader, even if the lane still shows an earlier one.
   if (overview.cluster.health === 'stopped') return '';
-  const { served, breaks } = service;
-  if (served.length === 0 && breaks.length === 0)
+  const { served, outages } = availability;
+  if (served.length === 0 && outages.length === 0)
     return w(isOnDatabase ? 'dbServiceNone' : 'serviceNone');
   const forMs = served.reduce((sum, stretch) => sum + lengthOf(stretch), 0);
   const known = formatDuration(forMs, app.i18n.language);
-  if (breaks.length === 0)
+  if (outages.length === 0)
     return w(isOnDatabase ? 'dbServiceWhole' : 'serviceWhole', { for: known });
-  if (!isOnDatabase && breaks.some(({ isMeasured }) => !isMeasured))
-    return w('serviceUnmeasured', { n: breaks.length, for: known });
-  const longest = formatGap(Math.max(...breaks.map(lengthOf)), app.i18n.language);
+  if (!isOnDatabase && outages.some(({ isMeasured }) => !isMeasured))
+    return w('serviceUnmeasured', { n: outages.length, for: known });
+  const longest = formatGap(Math.max(...outages.map(lengthOf)), app.i18n.language);
   return w(isOnDatabase ? 'dbServiceBreaks' : 'serviceBreaks', {
-    n: breaks.length,
+    n: outages.length,
     for: known,
     longest,
   });
 });
-function breakTitle({ isMeasured }: Break) {
+function outageTitle({ isMeasured }: Outage) {
   if (isOnDatabase) return 'dbServiceBreak';
   return isMeasured ? 'serviceBreak' : 'serviceUnknown';
 }
 const stretches = $derived.by((): RoleStretch[] => {
-  const { spanMs, served, breaks } = service;
+  const { spanMs, served, outages } = availability;
   const startMs = overview.atMs - spanMs;
   const place = (stretch: Stretch) => ({
     left: (stretch.fromMs - startMs) / spanMs,
@@ -55,10 +56,10 @@ const stretches = $derived.by((): RoleStretch[] => {
         for: formatDuration(lengthOf(one), app.i18n.language),
       }),
     })),
-    ...breaks.map((one) => ({
+    ...outages.map((one) => ({
       role: one.isMeasured ? ('candidate' as const) : ('unknown' as const),
       ...place(one),
-      title: w(breakTitle(one), {
+      title: w(outageTitle(one), {
         at: at(one),
         for: formatGap(lengthOf(one), app.i18n.language),
       }),
@@ -73,11 +74,11 @@ const stretches = $derived.by((): RoleStretch[] => {
     <span class="note" data-testid="service-note">{note}</span>
     <div class="acts">
       <Button variant="quiet" size="sm" onclick={() => app.navigate(isOnDatabase ? 'database' : 'raft')}>
-        {isOnDatabase ? w('dbServiceMore') : w('serviceWhy')}
+        {isOnDatabase ? w('dbServiceMore') : w('viewTimeline')}
       </Button>
     </div>
   </div>
-  <RoleLanes lanes={[{ name: isOnDatabase ? w('colDatabase') : w('serviceLane'), stretches, label: note }]} spanMs={service.spanMs} />
+  <RoleLanes lanes={[{ name: isOnDatabase ? w('colDatabase') : w('serviceLane'), stretches, label: note }]} spanMs={availability.spanMs} />
 </section>
 
 <style>

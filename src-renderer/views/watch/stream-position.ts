@@ -5,7 +5,7 @@ import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
  * stream starts at that revision and skips the events already received. The order of events within a revision is
  * stable.
  */
-export class StreamPlace {
+export class StreamPosition {
   readonly #startRevision: number;
   /** The revision of the last event, or the revision at which the watch opened. */
   #lastRevision = 0;

@@ -1,8 +1,8 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
+import { Announcer } from './announcer.svelte.ts';
 import { watchMessages } from './messages.ts';
-import { SpokenNews } from './spoken-news.svelte.ts';
 import { statusOf } from './status.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 
@@ -12,19 +12,19 @@ const w = useMessages(watchMessages);
 
 const state = () => statusOf(session, w).text;
 const shown = () => session.events.kept + session.events.dropped;
-const news = untrack(() => new SpokenNews(app.nowMs, state(), shown()));
+const announcer = untrack(() => new Announcer(app.nowMs, state(), shown()));
 
 $effect(() => {
   const { nowMs } = app;
-  untrack(() => news.tick(nowMs, state(), shown(), (n) => w('newEvents', { n })));
+  untrack(() => announcer.tick(nowMs, state(), shown(), (n) => w('newEvents', { n })));
 });
 // Clears the last announcement when the language changes.
 $effect(() => {
   void app.i18n.language;
   untrack(() => {
-    news.text = '';
+    announcer.text = '';
   });
 });
 </script>
 
-<p class="sr-only" role="status" data-testid="watch-news">{news.text}</p>
+<p class="sr-only" role="status" data-testid="watch-news">{announcer.text}</p>

@@ -17,17 +17,17 @@ export interface Stretch {
   toMs: number;
 }
 
-export interface Break extends Stretch {
+export interface Outage extends Stretch {
   /** False if the leader changed within this period, but the time without one was not observed. */
   isMeasured: boolean;
 }
 
-export interface Service {
+export interface Availability {
   spanMs: number;
   /** Periods with a leader or a responding database, oldest first. */
   served: Stretch[];
   /** Outages. A longer stop, or the time before the first election, does not count as one. */
-  breaks: Break[];
+  outages: Outage[];
 }
 
 /** Returns the length of the outage that this event ended, or undefined if none was measured. */
@@ -42,7 +42,7 @@ function unobservedMs({ detail }: ClusterEvent): number {
 }
 
 /** Dates an outage from the last contact with the leader, because the loss is only detected later. */
-function breakOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Break {
+function outageOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Outage {
   const { atMs } = event;
   const forMs = gapOf(event) ?? unobservedMs(event);
   const fromMs = Math.max(last?.fromMs ?? 0, Math.min(noticedAtMs, atMs - forMs));
@@ -51,10 +51,10 @@ function breakOf(noticedAtMs: number, event: ClusterEvent, last?: Stretch): Brea
 }
 
 /** Splits the recent past into periods of availability and outages. */
-export function serviceOf(overview: ClusterOverview): Service {
+export function availabilityOf(overview: ClusterOverview): Availability {
   const { atMs, cluster, leaderSinceMs } = overview;
   const served: Stretch[] = [];
-  const breaks: Break[] = [];
+  const outages: Outage[] = [];
   let ledFromMs: number | null = null;
   let lostAtMs: number | null = null;
   let endedAtMs: number | null = null;
@@ -79,13 +79,13 @@ export function serviceOf(overview: ClusterOverview): Service {
       served.push({ fromMs: ledFromMs, toMs: lostAtMs });
       ledFromMs = null;
     }
-    if (lostAtMs !== null) breaks.push(breakOf(lostAtMs, event, served.at(-1)));
+    if (lostAtMs !== null) outages.push(outageOf(lostAtMs, event, served.at(-1)));
     // No event reported the loss of the leader, so the cluster was stopped in between.
     const wasStopped = ledFromMs !== null && (gapOf(event) !== undefined || hasLeaderEnded);
     if (wasStopped) {
       served.push({ fromMs: ledFromMs ?? nowMs, toMs: endedAtMs ?? nowMs });
       const isRestart = endedAtMs !== null && nowMs - endedAtMs <= RESTART_MS;
-      if (isRestart) breaks.push(breakOf(nowMs, event, served.at(-1)));
+      if (isRestart) outages.push(outageOf(nowMs, event, served.at(-1)));
     }
     if (ledFromMs === null || wasStopped) ledFromMs = nowMs;
     [lostAtMs, leader, hasLeaderEnded] = [null, event.node, false];
@@ -96,7 +96,7 @@ export function serviceOf(overview: ClusterOverview): Service {
   const endMs = isServed(overview) ? atMs : Math.max(ledFromMs ?? 0, knownUntilMs);
   if (ledFromMs !== null) served.push({ fromMs: ledFromMs, toMs: endMs });
   if (lostAtMs !== null)
-    breaks.push({ fromMs: lostAtMs, toMs: atMs, isMeasured: !isSilent && isLossConfirmed });
+    outages.push({ fromMs: lostAtMs, toMs: atMs, isMeasured: !isSilent && isLossConfirmed });
 
   const firstMs = Math.min(atMs, ...served.map(({ fromMs }) => fromMs));
   const spanMs = Math.min(MAX_SPAN_MS, Math.max(MIN_SPAN_MS, atMs - firstMs));
@@ -104,5 +104,5 @@ export function serviceOf(overview: ClusterOverview): Service {
     all
       .filter(({ toMs }) => toMs > atMs - spanMs)
       .map((one) => ({ ...one, fromMs: Math.max(one.fromMs, atMs - spanMs) }));
-  return { spanMs, served: within(served), breaks: within(breaks) };
+  return { spanMs, served: within(served), outages: within(outages) };
 }

@@ -2,17 +2,17 @@
 const EVERY_MS = 5_000;
 
 /** Screen reader announcements for a watch: status changes immediately, and event counts periodically. */
-export class SpokenNews {
+export class Announcer {
   /** Empty between announcements, so that a repeated text is announced again. */
   text = $state('');
   #state: string;
   #events: number;
-  #saidMs: number;
+  #announcedAtMs: number;
 
   constructor(nowMs: number, state: string, events: number) {
     this.#state = state;
     this.#events = events;
-    this.#saidMs = nowMs;
+    this.#announcedAtMs = nowMs;
   }
 
   /** Call it about once a second. `events` is the total number of events shown so far. */
@@ -21,10 +21,10 @@ export class SpokenNews {
     const fresh = events - this.#events;
     this.text = '';
     if (isNew) this.text = state;
-    else if (fresh > 0 && nowMs - this.#saidMs >= EVERY_MS) this.text = countOf(fresh);
+    else if (fresh > 0 && nowMs - this.#announcedAtMs >= EVERY_MS) this.text = countOf(fresh);
     else if (fresh >= 0) return;
     this.#state = state;
     this.#events = events;
-    this.#saidMs = nowMs;
+    this.#announcedAtMs = nowMs;
   }
 }

@@ -36,7 +36,7 @@ async function run(): Promise<void> {
     title={w('onTitle')}
     intro={w('onText')}
     action={w('onDo')}
-    isRight={() => {
+    validate={() => {
       touched = true;
       return isPassword(password);
     }}

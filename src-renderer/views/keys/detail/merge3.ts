@@ -1,15 +1,16 @@
-/** Two edits of one text, brought together line by line (the diff3 of Khanna, Kunal and Pierce). */
+/** Three-way merge by lines: splits two edits of one text into unchanged, changed and conflicting chunks. */
+import { diff3MergeRegions } from 'node-diff3';
 import { diffLines, type Hunk } from '../../../lib/line-diff.ts';
 
 export type ChunkKind =
-  /** All three agree. */
+  /** Neither side changed these lines. */
   | 'equal'
   /** Only one side changed these lines. */
   | 'theirs'
   | 'mine'
-  /** Both made the same change. */
+  /** Both sides made the same change. */
   | 'both'
-  /** Each made another. */
+  /** The sides made different changes. */
   | 'conflict';
 
 export interface Chunk {
@@ -17,96 +18,69 @@ export interface Chunk {
   base: readonly string[];
   theirs: readonly string[];
   mine: readonly string[];
-  /** 0-based numbers of the first lines in each text. */
-  baseFrom: number;
-  theirsFrom: number;
+  /** The 0-based number of the chunk's first line in my text. */
   mineFrom: number;
 }
 
-interface Region {
-  baseFrom: number;
-  baseTo: number;
-  theirs: boolean;
-  mine: boolean;
-}
-
-/** In the order of the text; their sides joined give the three texts back. */
+/** Returns the chunks in order. Concatenating one side of every chunk gives that side's text. */
 export function merge3(
   base: readonly string[],
   theirs: readonly string[],
   mine: readonly string[],
 ): Chunk[] {
-  const theirHunks = diffLines(base, theirs);
-  const myHunks = diffLines(base, mine);
+  const [theirHunks, myHunks] = [diffLines(base, theirs), diffLines(base, mine)];
+  const theirIds = lineIds(theirHunks, theirs.length);
+  const myIds = lineIds(myHunks, mine.length);
+  // node-diff3's own diff has no limit and is quadratic when lines repeat, so a large value would freeze the UI.
+  // Instead of lines it gets one unique number per run of lines between the edges of the (bounded) diffs.
+  const edges = new Set([
+    0,
+    ...[...theirHunks, ...myHunks].flatMap(({ aFrom, aTo }) => [aFrom, aTo]),
+  ]);
+  const runs = [...edges].filter((line) => line < base.length).sort((a, b) => a - b);
+  const runsOf = (ids: number[]) =>
+    ids.filter((id, i) => (id < 0 ? ids[i - 1] !== id : edges.has(id)));
   const chunks: Chunk[] = [];
-  const toTheirs = new Mapping(theirHunks);
-  const toMine = new Mapping(myHunks);
-  const add = (kind: ChunkKind | null, from: number, to: number) => {
-    const [theirsFrom, theirsTo] = toTheirs.range(from, to, kind !== 'equal');
-    const [mineFrom, mineTo] = toMine.range(from, to, kind !== 'equal');
-    const part = {
-      base: base.slice(from, to),
-      theirs: theirs.slice(theirsFrom, theirsTo),
-      mine: mine.slice(mineFrom, mineTo),
-      baseFrom: from,
-      theirsFrom,
-      mineFrom,
+  let [baseAt, theirsAt, mineAt] = [0, 0, 0];
+  const addUpTo = (baseTo: number, theirsTo: number, mineTo: number) => {
+    if (baseTo === baseAt && theirsTo === theirsAt && mineTo === mineAt) return;
+    const sides = {
+      base: base.slice(baseAt, baseTo),
+      theirs: theirs.slice(theirsAt, theirsTo),
+      mine: mine.slice(mineAt, mineTo),
     };
-    if (kind === 'equal' && part.base.length === 0) return;
-    const agreed = equalLines(part.theirs, part.mine) ? 'both' : 'conflict';
-    chunks.push({ kind: kind ?? agreed, ...part });
+    chunks.push({ kind: kindOf(sides), ...sides, mineFrom: mineAt });
+    [baseAt, theirsAt, mineAt] = [baseTo, theirsTo, mineTo];
   };
-  let at = 0;
-  for (const region of regions(theirHunks, myHunks)) {
-    add('equal', at, region.baseFrom);
-    const kind = region.theirs && region.mine ? null : region.theirs ? 'theirs' : 'mine';
-    add(kind, region.baseFrom, region.baseTo);
-    at = region.baseTo;
+  // node-diff3 reports no region for a one-sided deletion, so changes are taken from the gaps between unchanged regions.
+  for (const region of diff3MergeRegions(runsOf(theirIds), runs, runsOf(myIds))) {
+    if (!region.stable || region.buffer !== 'o') continue;
+    const start = runs[region.bufferStart] ?? 0;
+    const length = (runs[region.bufferStart + region.bufferLength] ?? base.length) - start;
+    addUpTo(start, theirIds.indexOf(start, theirsAt), myIds.indexOf(start, mineAt));
+    addUpTo(baseAt + length, theirsAt + length, mineAt + length);
   }
-  add('equal', at, base.length);
+  addUpTo(base.length, theirs.length, mine.length);
   return chunks;
 }
 
-/** Changes that touch the same lines of the base, or lines side by side, belong together. */
-function regions(theirs: readonly Hunk[], mine: readonly Hunk[]): Region[] {
-  const all = [
-    ...theirs.map((hunk) => ({ hunk, isMine: false })),
-    ...mine.map((hunk) => ({ hunk, isMine: true })),
-  ].sort((a, b) => a.hunk.aFrom - b.hunk.aFrom || a.hunk.aTo - b.hunk.aTo);
-  const out: Region[] = [];
-  for (const { hunk, isMine } of all) {
-    const last = out.at(-1);
-    if (last !== undefined && hunk.aFrom <= last.baseTo) {
-      last.baseTo = Math.max(last.baseTo, hunk.aTo);
-      last.theirs ||= !isMine;
-      last.mine ||= isMine;
-    } else {
-      out.push({ baseFrom: hunk.aFrom, baseTo: hunk.aTo, theirs: !isMine, mine: isMine });
-    }
+/** Returns, for each line of an edited text, its line number in the base, or -1 if the line is new. */
+function lineIds(hunks: readonly Hunk[], lineCount: number): number[] {
+  const ids: number[] = [];
+  let baseAt = 0;
+  for (const { aTo, bFrom, bTo } of hunks) {
+    while (ids.length < bFrom) ids.push(baseAt++);
+    while (ids.length < bTo) ids.push(-1);
+    baseAt = aTo;
   }
-  return out;
+  while (ids.length < lineCount) ids.push(baseAt++);
+  return ids;
 }
 
-/** Line numbers of the base as those of an edited text. */
-class Mapping {
-  readonly #hunks: readonly Hunk[];
-
-  constructor(hunks: readonly Hunk[]) {
-    this.#hunks = hunks;
-  }
-
-  /** `withEdges`: insertions at either end belong to the range. */
-  range(from: number, to: number, withEdges: boolean): [number, number] {
-    let shiftFrom = 0;
-    let shiftTo = 0;
-    for (const hunk of this.#hunks) {
-      const shift = hunk.bTo - hunk.bFrom - (hunk.aTo - hunk.aFrom);
-      const isBefore = withEdges ? hunk.aTo <= from && hunk.aFrom < from : hunk.aTo <= from;
-      if (isBefore) shiftFrom += shift;
-      if (withEdges ? hunk.aTo <= to : isBefore) shiftTo += shift;
-    }
-    return [from + shiftFrom, to + shiftTo];
-  }
+function kindOf({ base, theirs, mine }: Pick<Chunk, 'base' | 'theirs' | 'mine'>): ChunkKind {
+  if (equalLines(theirs, mine)) return equalLines(base, mine) ? 'equal' : 'both';
+  if (equalLines(base, mine)) return 'theirs';
+  return equalLines(base, theirs) ? 'mine' : 'conflict';
 }
 
 function equalLines(a: readonly string[], b: readonly string[]): boolean {

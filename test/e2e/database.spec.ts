@@ -30,7 +30,7 @@ test.describe('nodes on a database', () => {
     // The sixth view; of other clusters that is Raft.
     await page.keyboard.press('Control+6');
     const sentence = page.getByTestId('database-sentence');
-    await expect(sentence).toContainText('Nothing is being written.');
+    await expect(sentence).toContainText('No recent writes.');
     let isWriting = true;
     const write = async () => {
       for (let i = 0; isWriting; i++) {
@@ -40,8 +40,8 @@ test.describe('nodes on a database', () => {
     const written = write();
     await expect(sentence).toContainText('commits per second');
     await expect(page.getByTestId('database-commits-note')).toContainText('per second');
-    await expect(page.getByTestId('database-node-m2')).toContainText('answers');
-    await expect(page.getByTestId('database-table-live')).toContainText('the keys as they are now');
+    await expect(page.getByTestId('database-node-m2')).toContainText('Online');
+    await expect(page.getByTestId('database-table-live')).toContainText('current keys and values');
     expect(await stumbles(page)).toEqual([]);
     await screenshots(page, 'database');
     isWriting = false;
@@ -69,7 +69,7 @@ test.describe('nodes on a database', () => {
     await healthy(page);
     await goTo(page, 'database');
     await page.getByTestId('database-add').click();
-    await expect(page.getByTestId('database-node-n2')).toContainText('answers');
+    await expect(page.getByTestId('database-node-n2')).toContainText('Online');
     await page.getByTestId('database-remove-n1').click();
     await page.getByTestId('database-remove').click();
     await expect(page.getByTestId('database-node-n1')).toHaveCount(0);

@@ -27,7 +27,7 @@ test.describe('operations on many keys', () => {
     await expect(form.getByRole('alert')).toHaveCount(0);
     await page.getByTestId('bulk-to').fill('/new/');
     await page.getByTestId('bulk-to').press('Enter');
-    await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS - 1} keys are moved`);
+    await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS - 1} keys will be moved`);
     await expect(page.getByTestId('bulk-left')).toContainText('1 key');
     await screenshots(page, 'bulk-check');
     expect(count('/old/')).toBe(KEYS);
@@ -45,7 +45,7 @@ test.describe('operations on many keys', () => {
     // A deletion leaves alone what has changed since it was checked.
     await page.getByTestId('keys-more').click();
     await page.getByTestId('menu-bulk-delete').click();
-    await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS} keys are deleted`);
+    await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS} keys will be deleted`);
     expect(etcdctl(nodes, 'put', '/old/5', 'changed').code).toBe(0);
     await page.getByTestId('bulk-run').click();
     await expect(outcome).toHaveAttribute('data-ended', 'done');
@@ -90,7 +90,7 @@ test.describe('operations on many keys', () => {
     await page.getByTestId('bulk-check').click();
     await page.getByTestId('bulk-run').click();
     await expect(page.getByTestId('bulk-error')).toContainText('lease');
-    await expect(outcome).toContainText('No key was changed');
+    await expect(outcome).toContainText('No keys were changed');
     await page.getByTestId('bulk-close').click();
 
     // Folders of the tree are marked whole, beside single keys.
@@ -105,10 +105,10 @@ test.describe('operations on many keys', () => {
     await line('a/').click();
     await page.getByRole('checkbox', { name: '/tree/a/1' }).uncheck();
     await expect(line('a/').getByRole('checkbox')).toBeChecked({ indeterminate: true });
-    await expect(page.getByTestId('keys-marked')).toContainText('2 folders, 1 left out, 1 key');
+    await expect(page.getByTestId('keys-marked')).toContainText('2 folders, 1 excluded, 1 key');
     await screenshots(page, 'keys-marked-folders');
     await page.getByTestId('keys-tree').press('Delete');
-    await expect(page.getByTestId('bulk-does')).toContainText('4 keys are deleted');
+    await expect(page.getByTestId('bulk-does')).toContainText('4 keys will be deleted');
     await page.getByTestId('bulk-run').click();
     await expect(outcome).toContainText('4 keys changed');
     expect(count('/tree/')).toBe(3);

@@ -132,7 +132,7 @@ test.describe('the detail of a key', () => {
     await expect(page.getByTestId('draft-issue')).toContainText('1');
     await screenshots(page, 'detail-issue');
     await page.getByTestId('draft-mode').selectOption('text');
-    await expect(page.getByTestId('draft-issue')).toContainText('Not JSON in line 1');
+    await expect(page.getByTestId('draft-issue')).toContainText('Invalid JSON at line 1');
     await page.getByTestId('draft-mode').selectOption('json');
     await write(page, 'draft-input', '{"maxAttempts":5}');
     await expect(page.getByTestId('draft-issue')).toBeHidden();

@@ -84,7 +84,7 @@ test('a move whose app was killed is gone on with', inFull, async () => {
   // The page says of nothing any more that it is well, and its clocks stand.
   await expect(page.getByTestId('connection-lost')).toBeVisible();
   await expect(page.getByTestId('cluster-health')).toHaveText('');
-  await expect(page.getByTestId('status-leader')).toHaveText('not known now');
+  await expect(page.getByTestId('status-leader')).toHaveText('status unknown');
   await page.keyboard.press('Escape');
   await goTo(page, 'overview');
   await expect(page.getByTestId('overview-sentence')).toContainText(

@@ -53,11 +53,11 @@ test.describe('the search through keys', () => {
     // What is no pattern is said, and what takes for ever is ended.
     await text.fill('(unclosed');
     await text.press('Enter');
-    await expect(page.getByTestId('find-failed')).toContainText('not a regular expression');
+    await expect(page.getByTestId('find-failed')).toContainText('Invalid regular expression');
     await client.put(`/slow/${'a'.repeat(60)}!`, 'x');
     await text.fill('^/slow/(a+)+$');
     await text.press('Enter');
-    await expect(page.getByTestId('find-failed')).toContainText('takes too long');
+    await expect(page.getByTestId('find-failed')).toContainText('The pattern timed out');
 
     // Values too, when asked.
     await page.getByTestId('find-mode').getByRole('radio', { name: 'Text' }).click();
@@ -92,7 +92,7 @@ test.describe('the search through keys', () => {
     await expect(hits).toHaveCount(4);
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Delete');
-    await page.getByRole('button', { name: 'Delete the key' }).press('Enter');
+    await page.getByRole('button', { name: 'Delete key' }).press('Enter');
     // The next one that was found, not the next of all keys.
     await expect(page.getByTestId('key-name')).toHaveText('/2/old');
     await page.keyboard.press('F2');

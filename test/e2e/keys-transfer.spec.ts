@@ -59,7 +59,7 @@ test.describe('keys in files', () => {
     await page.getByTestId('keys-search').fill('/f/');
     await expect(page.getByTestId('keys-say')).toContainText(`${KEYS + 1}`);
 
-    for (const format of ['JSON lines', 'YAML']) {
+    for (const format of ['JSON Lines', 'YAML']) {
       const path = await exportAs(page, format);
       if (format === 'YAML') await expectAccessible(page, 'export-dialog');
       if (format === 'YAML') await screenshots(page, 'export');
@@ -132,7 +132,7 @@ test.describe('keys in files', () => {
     // A file with faults is refused by line.
     await writeFile(path, '{"key":"/f/x","value":"1"}\nnot json\n{"key":"/f/x","value":"2"}\n');
     await importFrom(page, path);
-    await expect(page.getByTestId('import-faults')).toContainText('2 faults');
+    await expect(page.getByTestId('import-faults')).toContainText('2 errors');
     await expect(page.getByTestId('import-fault-list')).toContainText('line 2');
     await expect(page.getByTestId('import-run')).toBeDisabled();
     await screenshots(page, 'import-faults');

@@ -19,14 +19,14 @@ test.describe('transactions', () => {
     await page.getByTestId('txn-failure').getByTestId('txn-key').fill('/lock');
     await page.getByTestId('txn-run').click();
     const result = page.getByTestId('txn-result');
-    await expect(result).toContainText('The comparisons hold');
+    await expect(result).toContainText('All comparisons succeeded');
     await expect(result.getByTestId('txn-outcome')).toContainText('written');
     expect(await client.get('/lock')).toBe('me "1"');
 
     // Now it is: the other one, which tells who has it. By keyboard.
     await client.put('/lock').value('somebody else');
     await page.keyboard.press('Control+Enter');
-    await expect(result).toContainText('A comparison does not hold');
+    await expect(result).toContainText('A comparison failed');
     await expect(result.getByTestId('txn-outcome')).toContainText('somebody else');
     expect(await client.get('/lock')).toBe('somebody else');
     await screenshots(page, 'txn-else');
@@ -105,10 +105,10 @@ test.describe('transactions', () => {
       await page.getByTestId('keys-txn').click();
       const row = page.getByTestId('txn-success').first();
       await page.getByTestId('txn-run').click();
-      await expect(row).toContainText('A key is needed');
+      await expect(row).toContainText('Enter a key');
       await page.getByTestId('txn-compare-key').fill('/a');
       await page.getByTestId('txn-compare-value').fill('soon');
-      await expect(page.getByTestId('txn-compare')).toContainText('A whole number');
+      await expect(page.getByTestId('txn-compare')).toContainText('Enter a non-negative integer');
       await page.getByTestId('txn-compare-value').fill('0');
       await row.getByTestId('txn-key').fill('/a');
       await row.getByTestId('txn-lease').fill('zz');

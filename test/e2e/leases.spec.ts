@@ -60,7 +60,7 @@ async function tenThousand(page: Page): Promise<void> {
   await page.getByTestId('lease-row').click();
   const keep = page.getByTestId('lease-keepalive');
   await keep.click();
-  await expect(page.getByTestId('lease-row').locator('.keep')).toContainText('from here');
+  await expect(page.getByTestId('lease-row').locator('.keep')).toContainText('by Raftdeck');
   await keep.click();
   await page
     .getByTestId('lease-drawer')
@@ -77,7 +77,7 @@ async function orphans(page: Page): Promise<void> {
   const view = page.getByTestId('leases-view');
   await view.getByRole('radio', { name: /^No keys/ }).click();
   const bar = page.getByTestId('orphan-bar');
-  await expect(bar).toContainText('were not read');
+  await expect(bar).toContainText('have not been checked');
   await page.getByTestId('orphan-check').click();
   await expect(bar).toContainText('Checked 9,999', { timeout: 60_000 });
   await expect(bar).toContainText('9,999 without keys');
@@ -155,7 +155,7 @@ test('a lease is known by its keys, and takes others in its pane', async ({
   // Any other lease is named by its id.
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();
-  await page.getByTestId('create-lease-choice').selectOption({ label: 'Another one, by its id…' });
+  await page.getByTestId('create-lease-choice').selectOption({ label: 'Enter a lease ID…' });
   await expect(page.getByTestId('create-lease')).toBeFocused();
   await page.keyboard.press('Escape');
 });

@@ -18,11 +18,11 @@ interface Props {
   view: DatabaseView;
   model: DatabaseModel;
   /** Whether Raftdeck runs the nodes, and so can add and remove them. */
-  isLocal: boolean;
+  canManage: boolean;
   isStopped: boolean;
 }
 
-const { view, model, isLocal, isStopped }: Props = $props();
+const { view, model, canManage, isStopped }: Props = $props();
 const w = useMessages(databaseMessages);
 
 const REACH = { silent: 'stateSilent', unseen: 'stateUnseen', refuses: 'stateRefuses' } as const;
@@ -59,7 +59,7 @@ const rows = $derived(
   <div class="section-head">
     <h2 id="database-nodes">{w('nodes')}</h2>
     <span class="note">{w('nodesNote')}</span>
-    {#if isLocal}
+    {#if canManage}
       <div class="acts">
         <Button
           size="sm"
@@ -73,7 +73,7 @@ const rows = $derived(
       </div>
     {/if}
   </div>
- <div class="tbl" class:local={isLocal} role="table" aria-labelledby="database-nodes">
+ <div class="tbl" class:local={canManage} role="table" aria-labelledby="database-nodes">
     <div class="tr th" role="row">
       <span role="columnheader">{w('colNode')}</span>
       <span role="columnheader">{w('colAddress')}</span>
@@ -86,7 +86,7 @@ const rows = $derived(
       <span role="columnheader" class="num more" title={w('colConnectionsTitle')}>
         {w('colConnections')}
       </span>
-      {#if isLocal}
+      {#if canManage}
         <span role="columnheader"><span class="sr-only">{w('colActions')}</span></span>
       {/if}
     </div>
@@ -108,7 +108,7 @@ const rows = $derived(
           {node.lostRaces === null ? '' : formatInteger(node.lostRaces)}
         </span>
         <span role="cell" class="num more">{connectionsOf(node)}</span>
-        {#if isLocal}
+        {#if canManage}
           <span role="cell" class="act">
             {#if node.ownId !== null && view.nodes.length > 1}
               <IconButton

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import { isServed } from '../../../src-main/contract/overview/served.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -106,7 +107,7 @@ onMount(() => {
   {#if view !== null}
     <div class="parts">
       <PlotsSection samples={model.samples} {node} />
-      <NodesSection {view} {model} isLocal={cluster.kind === 'local'} isStopped={cluster.health === 'stopped'} />
+      <NodesSection {view} {model} canManage={can(cluster, 'processes')} isStopped={cluster.health === 'stopped'} />
       <TablesSection {view} />
     </div>
   {:else if model.problem !== null}

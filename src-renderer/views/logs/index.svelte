@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -28,7 +29,7 @@ const app = useApp();
 const t = useT();
 const w = useMessages(logsMessages);
 
-const isLocal = $derived(cluster.kind === 'local');
+const hasLogs = $derived(can(cluster, 'processes'));
 const book = new LogBook();
 let stream = $state.raw<LogStream | null>(null);
 let list: VirtualList | undefined = $state();
@@ -42,7 +43,7 @@ const MAX_COPIED = 5_000;
 const nodes = $derived(overview?.nodes.map((node) => node.name) ?? []);
 const selected = $derived(open === null ? -1 : book.shown.indexOf(open));
 const sentence = $derived.by(() => {
-  if (!book.loaded) return isLocal ? w('reading') : '';
+  if (!book.loaded) return hasLogs ? w('reading') : '';
   const count = book.isFiltered
     ? w('sayShown', { shown: book.shown.length, n: book.total })
     : w('say', { n: book.total });
@@ -54,7 +55,7 @@ const sentence = $derived.by(() => {
 });
 
 onMount(() => {
-  if (isLocal) stream = new LogStream(client, cluster.id, book);
+  if (hasLogs) stream = new LogStream(client, cluster.id, book);
   return () => stream?.dispose();
 });
 
@@ -140,7 +141,7 @@ const nodeOptions = $derived([
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say">{sentence}</p>
-    {#if isLocal}
+    {#if hasLogs}
       <div class="acts">
         <IconButton
           icon="download"
@@ -157,7 +158,7 @@ const nodeOptions = $derived([
       </div>
     {/if}
   </header>
-  {#if !isLocal}
+  {#if !hasLogs}
     <EmptyState title={w('remoteTitle')} text={w('remoteText')} />
   {:else}
     <div class="bar">

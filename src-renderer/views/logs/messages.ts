@@ -1,6 +1,6 @@
 import type { Messages } from '../../lib/i18n/catalogue.ts';
 
-/** Words of the node logs. */
+/** Messages for the Logs view. */
 const en = {
   title: 'Logs',
   say: { one: '{n} line', other: '{n} lines' },
@@ -8,7 +8,7 @@ const en = {
   sayWarn: { one: '{n} warning', other: '{n} warnings' },
   sayError: { one: '{n} error', other: '{n} errors' },
   sayDropped: 'The oldest {n} were dropped.',
-  reading: 'Reading the logs',
+  reading: 'Loading logs',
   older: {
     one: '{n} older line is not listed.',
     other: '{n} older lines are not listed.',
@@ -27,8 +27,8 @@ const en = {
   searchPlaceholder: 'message or field',
   follow: 'Follow',
   pause: 'Pause',
-  held: { one: '{n} new line held', other: '{n} new lines held' },
-  heldNone: 'Nothing new since.',
+  held: { one: '{n} new line buffered', other: '{n} new lines buffered' },
+  heldNone: 'No new lines.',
   heldDropped: 'The oldest {n} of them were dropped.',
   paused: 'Paused at {at}.',
   resume: 'Resume',
@@ -48,13 +48,13 @@ const en = {
   unknownTime: 'unknown',
 
   emptyTitle: 'No log lines yet',
-  emptyText: 'The nodes write here as soon as they run.',
-  noMatchTitle: 'No line matches',
-  noMatchText: '{n} lines are there with another level, node or text.',
+  emptyText: 'Lines appear here when the nodes start.',
+  noMatchTitle: 'No matching lines',
+  noMatchText: 'The filters hide all {n} lines.',
   showAll: 'Show all lines',
-  remoteTitle: 'Only local nodes write their logs here',
-  remoteText: 'A remote etcd keeps its log on its own machine.',
-  ended: 'No logs arrive: {error} Trying again.',
+  remoteTitle: 'Logs are available only for local clusters',
+  remoteText: 'A remote etcd member writes its logs on its own host.',
+  ended: 'The log stream was interrupted: {error} Reconnecting.',
 } as const;
 
 const zh = {
@@ -66,7 +66,7 @@ const zh = {
   sayDropped: '最旧的 {n} 行已舍弃。',
   reading: '正在读取日志',
   older: '未列出 {n} 行更早的日志。',
-  olderLoad: '加载更早的',
+  olderLoad: '加载更早的日志',
   olderFull: '更早的日志在日志文件中。',
 
   node: '节点',
@@ -81,12 +81,12 @@ const zh = {
   follow: '跟随',
   pause: '暂停',
   held: '暂存 {n} 行新日志',
-  heldNone: '之后没有新日志。',
+  heldNone: '没有新日志。',
   heldDropped: '其中最旧的 {n} 行已舍弃。',
   paused: '暂停于 {at}。',
   resume: '继续',
   clear: '清空',
-  copyShown: '复制所示',
+  copyShown: '复制显示的行',
   copyLine: '以 JSON 复制该行',
   listLabel: '日志行',
 
@@ -101,13 +101,13 @@ const zh = {
   unknownTime: '未知',
 
   emptyTitle: '还没有日志',
-  emptyText: '节点开始运行后会写到这里。',
+  emptyText: '节点启动后，日志会显示在这里。',
   noMatchTitle: '没有匹配的行',
-  noMatchText: '共有 {n} 行属于其他级别、节点或文本。',
+  noMatchText: '全部 {n} 行均被筛选条件隐藏。',
   showAll: '显示全部行',
-  remoteTitle: '只有本地节点的日志会写到这里',
-  remoteText: '远程 etcd 的日志保存在它自己的机器上。',
-  ended: '日志不再到达：{error} 正在重试。',
+  remoteTitle: '仅本地集群可查看日志',
+  remoteText: '远程 etcd 成员的日志保存在其所在主机上。',
+  ended: '日志流已中断：{error} 正在重新连接。',
 } as const;
 
 export const logsMessages: Messages<typeof en> = { en, zh };

@@ -3,7 +3,8 @@ import { onMount, untrack } from 'svelte';
 import { useMessages } from '../../../lib/context.ts';
 import type { CodeEditorView, Edit, EditorSettings, Mark } from './code-editor.ts';
 import { editorPhrases } from './editor-phrases.ts';
-import type { Issue, Language } from './languages.ts';
+import type { Issue } from './issue.ts';
+import type { Language } from './languages.ts';
 import { keyDetailMessages } from './messages.ts';
 
 interface Props {

@@ -14,6 +14,7 @@ import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import CopyAs from './CopyAs.svelte';
 import type { Draft } from './draft.svelte.ts';
+import { kindWord } from './kind-text.ts';
 import { keyDetailMessages } from './messages.ts';
 import { TextIssue } from './text-issue.svelte.ts';
 
@@ -174,10 +175,8 @@ export function focus(): void {
 {#if problem !== null}
   <p class="under sm t-danger" role="alert" data-testid="draft-problem">{problem}</p>
 {:else if issue !== null}
-  <p class="under sm t-warn" role="status" data-testid="draft-issue">
-    {draft.checkedAs === draft.language
-      ? w('issueLine', { line: issue.line, message: issue.message })
-      : viewMessages('jsonInvalid', { line: issue.line, message: issue.message })}
+  <p class="under med t-warn" role="status" data-testid="draft-issue">
+    {w('issueLine', { language: kindWord(w, draft.checkedAs), line: issue.line, message: issue.message })}
   </p>
 {/if}
 {#if draft.save.kind === 'failed'}

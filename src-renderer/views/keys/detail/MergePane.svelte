@@ -9,6 +9,7 @@ import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import ConflictHead from './ConflictHead.svelte';
 import type { Draft } from './draft.svelte.ts';
+import { kindWord } from './kind-text.ts';
 import { type Choice, type Decision, MergeModel } from './merge.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
 import { TextIssue } from './text-issue.svelte.ts';
@@ -179,8 +180,8 @@ function choose(index: number, choice: Choice): void {
     />
   </div>
   {#if checked.found !== null}
-    <p class="cut sm t-warn" role="status" data-testid="merge-issue">
-      {w('issueLine', { line: checked.found.line, message: checked.found.message })}
+    <p class="cut med t-warn" role="status" data-testid="merge-issue">
+      {w('issueLine', { language: kindWord(w, draft.checkedAs), line: checked.found.line, message: checked.found.message })}
     </p>
   {/if}
   <div class="foot-bar">

@@ -28,6 +28,7 @@ const now = $derived(renderNow(value, kind));
 const later = $derived(now === null ? render(value, kind) : null);
 
 function factText(fact: Fact): string {
+  if (fact.kind === 'invalidJson') return w('factInvalidJson');
   if (fact.kind === 'unpacked') {
     const { from, bytes, as } = fact;
     return w('factUnpacked', { from, size: formatBytes(bytes), kind: kindWord(w, as) });

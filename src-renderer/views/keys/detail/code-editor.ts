@@ -43,7 +43,8 @@ import {
 import { diffLines } from '../../../lib/line-diff.ts';
 import { oddCharacters } from './code-odd.ts';
 import { codeTheme } from './code-theme.ts';
-import type { Issue, Language } from './languages.ts';
+import type { Issue } from './issue.ts';
+import type { Language } from './languages.ts';
 
 /** Changed lines are not highlighted in longer texts, because the diff runs on every keystroke. */
 const MAX_MARKED_LINES = 5_000;

@@ -55,7 +55,8 @@ function textKinds(text: string): ViewKind[] {
   else if (looksLikeXml(text)) kinds.push('xml');
   else if (looksLikeYaml(text)) kinds.push('yaml');
   kinds.push('text');
-  if (isJson && !kinds.includes('json')) kinds.push('json');
+  // Invalid JSON stays available as JSON, so that the viewer and the editor can report the error.
+  if ((isJson || looksLikeJson(text)) && !kinds.includes('json')) kinds.push('json');
   if (isBase64(text)) kinds.push('decoded');
   kinds.push('hex', 'base64');
   return kinds;
@@ -76,6 +77,10 @@ function binaryKinds(value: Uint8Array, packing: Packing | null): ViewKind[] {
 function lineEndingOf(text: string): LineEnding {
   if (!text.includes('\r')) return 'lf';
   return /(^|[^\r])\n|\r(?!\n)/.test(text) ? 'mixed' : 'crlf';
+}
+
+function looksLikeJson(text: string): boolean {
+  return /^\s*(\{|\[\s*[[{"\d-])/.test(text);
 }
 
 function looksLikeXml(text: string): boolean {

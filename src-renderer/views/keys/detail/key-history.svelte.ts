@@ -210,7 +210,7 @@ export class KeyHistory {
     this.restoring = true;
     try {
       const value = await this.#valueAt(revision, this.#abort.signal);
-      if (value === null) throw new Error('the version is gone');
+      if (value === null) throw new Error('that version no longer exists');
       // Compare the value too, because a restored cluster can reuse a revision number for a different value.
       const now =
         expectModRevision === 0

@@ -1,15 +1,8 @@
 /** Validation and formatting for the languages in which values are edited. */
+import { type Issue, lineOfOffset, offsetOfLine } from './issue.ts';
 import { checkJson, formatJson } from './json-text.ts';
 
 export type Language = 'json' | 'yaml' | 'xml' | 'text';
-
-export interface Issue {
-  message: string;
-  /** 1-based. */
-  line: number;
-  /** Offset into the text. */
-  at: number;
-}
 
 /** Longer texts are neither validated nor formatted, because that would freeze the UI. */
 export const MAX_CHECKED_CHARS = 512 * 1024;
@@ -43,20 +36,4 @@ export async function format(language: Language, text: string): Promise<string |
   if (language === 'json') return checkJson(text).ok ? formatJson(text) : null;
   const { formatXml, formatYaml } = await import('./parsers.ts');
   return language === 'yaml' ? formatYaml(text) : formatXml(text);
-}
-
-export function offsetOfLine(text: string, line: number): number {
-  let at = 0;
-  for (let i = 1; i < line; i++) {
-    const next = text.indexOf('\n', at);
-    if (next < 0) return at;
-    at = next + 1;
-  }
-  return at;
-}
-
-export function lineOfOffset(text: string, at: number): number {
-  let line = 1;
-  for (let i = text.indexOf('\n'); i >= 0 && i < at; i = text.indexOf('\n', i + 1)) line++;
-  return line;
 }

@@ -3,7 +3,8 @@ import { jsonLanguage } from '@codemirror/lang-json';
 import { xmlLanguage } from '@codemirror/lang-xml';
 import formatXmlText from 'xml-formatter';
 import { parseAllDocuments } from 'yaml';
-import { type Issue, lineOfOffset } from './languages.ts';
+import { type Issue, lineOfOffset } from './issue.ts';
+import { PARSER_ERRORS } from './parser-errors.ts';
 
 /** Limits alias expansion, to guard against "billion laughs" documents. */
 const MAX_ALIASES = 100;
@@ -77,9 +78,10 @@ export function checkXml(text: string): Issue | null {
 }
 
 function xmlProblem(name: string, isError: boolean, source: string): string | null {
-  if (name === 'MismatchedCloseTag') return `${source} closes no open tag`;
-  if (name === 'MissingCloseTag') return 'a tag is not closed';
-  return isError ? 'not well-formed' : null;
+  if (name === 'MismatchedCloseTag')
+    return PARSER_ERRORS.xmlMismatch.en.replace('{found}', () => source);
+  if (name === 'MissingCloseTag') return PARSER_ERRORS.xmlUnclosed.en;
+  return isError ? PARSER_ERRORS.xmlMalformed.en : null;
 }
 
 export function formatXml(text: string): string | null {

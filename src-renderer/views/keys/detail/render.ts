@@ -2,7 +2,7 @@
 import { fromBase64, toBase64, utf8Decode } from '../../../lib/bytes.ts';
 import { inspectContent, type ViewKind } from './content.ts';
 import { toHexText } from './hex.ts';
-import { formatJson } from './json-text.ts';
+import { checkJson, formatJson } from './json-text.ts';
 import { decodeKubernetes } from './kubernetes.ts';
 import { format, type Language } from './languages.ts';
 import { decodeLegacy } from './legacy-text.ts';
@@ -18,6 +18,7 @@ export type Shown =
 
 /** Extra information shown above a value. */
 export type Fact =
+  | { kind: 'invalidJson' }
   | { kind: 'unpacked'; from: 'gzip' | 'zlib' | 'base64'; bytes: number; as: ViewKind }
   | { kind: 'object'; apiVersion: string; object: string; name: string; namespace: string };
 
@@ -33,7 +34,7 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     case 'base64':
       return asText(wrapped(toBase64(value)), 'text');
     case 'json':
-      return asText(formatJson(textOf(value)), 'json');
+      return renderJson(textOf(value));
     case 'yaml':
     case 'text':
       return asText(textOf(value), kind);
@@ -91,6 +92,10 @@ async function layered(
   return { ...inner, facts: [fact, ...inner.facts] };
 }
 
+function renderJson(text: string): Shown {
+  return asText(formatJson(text), 'json', checkJson(text).ok ? [] : [{ kind: 'invalidJson' }]);
+}
+
 function renderKubernetes(value: Uint8Array): Shown {
   const object = decodeKubernetes(value);
   if (object === null) return { kind: 'problem', reason: 'notKubernetes' };
@@ -106,8 +111,8 @@ export async function linesOf(value: Uint8Array, kind: ViewKind): Promise<string
   return (shown.kind === 'text' ? shown.text : toHexText(value)).split('\n');
 }
 
-function asText(text: string, language: Language): Shown {
-  return { kind: 'text', text: text.replaceAll('\r\n', '\n'), language, facts: [] };
+function asText(text: string, language: Language, facts: Fact[] = []): Shown {
+  return { kind: 'text', text: text.replaceAll('\r\n', '\n'), language, facts };
 }
 
 function textOf(value: Uint8Array): string {

@@ -1,5 +1,7 @@
-import { localize } from '../../../api/client.ts';
-import { check, type Issue, type Language } from './languages.ts';
+import { useApp } from '../../../lib/context.ts';
+import type { Issue } from './issue.ts';
+import { check, type Language } from './languages.ts';
+import { parserErrorInChinese } from './parser-errors.ts';
 
 /** The debounce delay before the text is validated. */
 const CHECK_DELAY_MS = 200;
@@ -10,6 +12,9 @@ export class TextIssue {
 
   /** Must be called during component initialisation. */
   constructor(read: () => { language: Language; text: string }) {
+    const { i18n } = useApp();
+    const localize = (message: string) =>
+      i18n.language === 'zh' ? parserErrorInChinese(message) : message;
     $effect(() => {
       const { language, text } = read();
       let isStale = false;

@@ -268,3 +268,22 @@ describe('the remembered viewer', () => {
     expect(folderOf(key('a/b/'))).toEqual(key('a/'));
   });
 });
+
+describe('invalid JSON', () => {
+  const value = new TextEncoder().encode('{"a": 1,}');
+
+  it('opens as text and can still be viewed as JSON, marked as invalid', async () => {
+    expect(inspectContent(value)).toMatchObject({
+      best: 'text',
+      kinds: ['text', 'json', 'hex', 'base64'],
+    });
+    expect(await render(value, 'json')).toMatchObject({
+      text: '{"a": 1,}',
+      facts: [{ kind: 'invalidJson' }],
+    });
+  });
+
+  it('is not confused with an INI section', () => {
+    expect(inspectContent(new TextEncoder().encode('[main]\na=1')).kinds).not.toContain('json');
+  });
+});

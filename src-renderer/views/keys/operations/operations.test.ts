@@ -148,8 +148,8 @@ it('names an operation by what it does, and to which keys', () => {
     operationTitle(w, one, [one, ...others], 12);
   const [from, to] = [utf8Encode('/m/'), utf8Encode('/a/very/long/folder/')];
   const move = operation('b1', 'done', { action: { kind: 'move', from, to, replace: false } });
-  expect(title(operation('b1'))).toBe('Delete 5,000 keys below /a/');
-  expect(title(operation('b1', null, { total: 0 }))).toBe('Delete keys below /a/');
+  expect(title(operation('b1'))).toBe('Delete 5,000 keys under /a/');
+  expect(title(operation('b1', null, { total: 0 }))).toBe('Delete keys under /a/');
   expect(title(move)).toBe('Move /m/ → /a/ver…lder/');
   expect(title(undoing('b2', 'b1'), move)).toBe('Undo: Move /m/ → /a/ver…lder/');
   expect(title(undoing('b3', 'b2'), undoing('b2', 'b1'), operation('b1'))).toMatch(/^Redo: Delete/);
@@ -159,7 +159,7 @@ it('names an operation by what it does, and to which keys', () => {
     { key: to, isPrefix: false },
   ];
   const off = { places, placeCount: 5, action: { kind: 'lease', lease: null } } as const;
-  expect(title(operation('b1', 'done', off))).toBe('Take /m/ and 4 more off their leases');
+  expect(title(operation('b1', 'done', off))).toBe('Detach /m/ and 4 more from their leases');
 });
 
 it('copies the names of all keys that were left alone, as they were', () => {

@@ -1,6 +1,6 @@
 import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 
-/** Words of looking at keys as they were. `{name}` is filled in. */
+/** Messages for viewing keys at a past revision. */
 const en = {
   open: 'As of…',
   title: 'Past revision',
@@ -11,28 +11,29 @@ const en = {
   at: 'current at {when}',
   ago: 'Go back by',
   agoChoose: 'time…',
-  back: 'Back to now',
-  readOnly: 'This is how the keys were. Go back to now to change them.',
-  compacted: 'Revision {revision} has been compacted. The oldest that can be read is {oldest}.',
+  back: 'Back to latest',
+  readOnly: 'A past revision is read-only. Go back to the latest revision to make changes.',
+  compacted: 'Revision {revision} has been compacted. The oldest readable revision is {oldest}.',
   earliest: 'Go to revision {oldest}',
   restore: 'Restore…',
   restoreTitle: 'Restore {key}',
-  restoreIntro: 'As of revision {revision}. It is written only if the key is still as shown here.',
-  restoreNew: 'The key does not exist now. It is created anew, without a lease.',
-  restoreSame: 'The key has this value now: there is nothing to restore.',
-  restoreDiff: 'What the restore changes',
+  restoreIntro:
+    'Restores the value from revision {revision}, only if the key has not changed since this preview.',
+  restoreNew: 'The key no longer exists. It will be recreated without a lease.',
+  restoreSame: 'The key already has this value, so there is nothing to restore.',
+  restoreDiff: 'Changes made by the restore',
   restoreDo: 'Restore',
   restoring: 'Restoring',
-  restored: '{key} is as of revision {revision} again',
-  conflict: 'The key has changed since it was shown. Nothing was written; this is it now.',
-  failed: 'Not restored: {error}',
-  unread: 'The present value cannot be read: {error}',
-  gone: 'There was no such key at revision {revision}.',
+  restored: 'Restored {key} to revision {revision}',
+  conflict: 'The key has changed, so nothing was written. The preview now shows its new value.',
+  failed: 'Cannot restore: {error}',
+  unread: 'Cannot read the current value: {error}',
+  gone: 'This key did not exist at revision {revision}.',
 };
 
 const zh: Translation<typeof en> = {
-  open: '查看过去…',
-  title: '过去的修订版本',
+  open: '历史版本…',
+  title: '历史修订版本',
   say: '修订版本 {revision} 时有 {n} 个键',
   say0: '修订版本 {revision} 时没有键',
   slider: '修订版本，从最早可读到最新',
@@ -40,8 +41,8 @@ const zh: Translation<typeof en> = {
   at: '{when} 时为最新',
   ago: '回到',
   agoChoose: '多久以前…',
-  back: '返回现在',
-  readOnly: '这是键过去的状态。返回现在才能更改。',
+  back: '返回最新',
+  readOnly: '历史修订版本为只读。请返回最新修订版本后再更改。',
   compacted: '修订版本 {revision} 已被压缩。最早可读的是 {oldest}。',
   earliest: '前往修订版本 {oldest}',
   restore: '恢复…',
@@ -54,7 +55,7 @@ const zh: Translation<typeof en> = {
   restoring: '正在恢复',
   restored: '{key} 已恢复到修订版本 {revision}',
   conflict: '此键在显示之后已被修改。没有写入任何内容；现在的值如下。',
-  failed: '未恢复：{error}',
+  failed: '恢复失败：{error}',
   unread: '无法读取当前值：{error}',
   gone: '修订版本 {revision} 时没有此键。',
 };

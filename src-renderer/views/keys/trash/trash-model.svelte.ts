@@ -67,7 +67,7 @@ export class TrashModel {
       if (signal.aborted) return;
       this.last =
         detail === null
-          ? { kind: 'failed', error: new Error('it is not there at that revision') }
+          ? { kind: 'failed', error: new Error('the key did not exist at that revision') }
           : { kind: 'ready', detail };
     } catch (error) {
       if (!signal.aborted) this.last = { kind: 'failed', error };

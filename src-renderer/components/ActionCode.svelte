@@ -8,20 +8,20 @@ import CopyButton from './CopyButton.svelte';
 import Segments from './Segments.svelte';
 
 interface Props {
-  /** Null: etcdctl cannot do it. */
+  /** Null if etcdctl has no equivalent. */
   etcdctl?: ShellText | null;
-  /** In place of etcdctl, where only our own command does the same. */
+  /** Replaces `etcdctl` for actions that only the `raftdeck` command supports. */
   raftdeck?: ShellText | null;
-  /** A program; null: there is none. */
+  /** The equivalent TypeScript, or null if there is none. */
   typescript?: string | null;
-  /** The heading; absent: "The same as code". */
+  /** The heading. Defaults to "Equivalent command". */
   label?: string | undefined;
-  /** Hidden until it is asked for, so that it does not push the choices out of view. */
+  /** Starts collapsed, so that the code does not push the controls out of view. */
   folded?: boolean | undefined;
   testid?: string | undefined;
 }
 
-/** An action as a shell command and as a program. */
+/** Shows an action as a shell command and as TypeScript. */
 const {
   etcdctl = null,
   raftdeck = null,

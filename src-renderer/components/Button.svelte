@@ -7,11 +7,11 @@ interface Props {
   variant?: 'primary' | 'default' | 'quiet' | 'danger' | 'dangerFill' | undefined;
   size?: 'md' | 'sm' | undefined;
   icon?: IconName | undefined;
-  /** While true the button keeps its width, shows `busyLabel` and does nothing. */
+  /** While true, the button keeps its width, shows `busyLabel` and ignores clicks. */
   busy?: boolean | undefined;
   busyLabel?: string | undefined;
   disabled?: boolean | undefined;
-  /** Say here why it is disabled, if it is. */
+  /** The tooltip. For a disabled button, give the reason. */
   title?: string | undefined;
   /** A shortcut to show inside, for example "Enter". */
   kbd?: string | undefined;
@@ -48,7 +48,7 @@ let {
 
 function clicked(event: MouseEvent): void {
   if (busy || disabled) {
-    // It stays focusable, so that its reason can be read.
+    // The button stays focusable so that its tooltip can be read.
     event.preventDefault();
     return;
   }

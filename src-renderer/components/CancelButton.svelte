@@ -1,4 +1,4 @@
-<!-- Leaves a dialog. Once its work runs nothing is cancelled any more, and the button says so. -->
+<!-- Closes a dialog. The label changes to Close once the operation has started, because closing does not cancel it. -->
 <script lang="ts">
 import { useT } from '../lib/context.ts';
 import Button from './Button.svelte';

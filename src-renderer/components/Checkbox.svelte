@@ -5,7 +5,7 @@ interface Props {
   checked: boolean;
   indeterminate?: boolean | undefined;
   disabled?: boolean | undefined;
-  /** Its accessible name where there are no children. */
+  /** The accessible name, if there are no children. */
   label?: string | undefined;
   tabindex?: number | undefined;
   testid?: string | undefined;

@@ -5,12 +5,12 @@ import CopyButton from './CopyButton.svelte';
 import { codeParts } from './code-parts.ts';
 
 interface Props {
-  /** A command or an output; line breaks are kept. */
+  /** A command or its output. Line breaks are preserved. */
   code: string;
   /** Name of the copy button. */
   label?: string | undefined;
   testid?: string | undefined;
-  /** Stands before the copy button. */
+  /** Rendered before the copy button. */
   children?: Snippet | undefined;
 }
 
@@ -34,7 +34,7 @@ const parts = $derived(codeParts(code));
   .code {
     display: flex;
     align-items: flex-start;
-    /* In a narrow place the buttons go below. */
+    /* In a narrow container the buttons wrap below the code. */
     flex-wrap: wrap;
     column-gap: var(--s-2);
     padding: 3px 4px 3px 10px;
@@ -57,7 +57,7 @@ const parts = $derived(codeParts(code));
     white-space: pre-wrap;
     overflow-wrap: anywhere;
   }
-  /* A word goes to the next line whole; one that is longer than a line breaks anywhere in it. */
+  /* Lines break between words. Only a word that is longer than a line breaks inside. */
   code span {
     display: inline-block;
     max-width: 100%;

@@ -3,9 +3,9 @@ import Icon from './Icon.svelte';
 
 interface Props {
   label: string;
-  /** Figures are right-aligned. */
+  /** Aligns the heading to the right. */
   numeric?: boolean | undefined;
-  /** null: sortable, but not sorted by this one. Absent: not sortable. */
+  /** Null if the table is sorted by another column. Absent if the column is not sortable. */
   sorted?: 'ascending' | 'descending' | null | undefined;
   onsort?: (() => void) | undefined;
 }

@@ -11,14 +11,14 @@ interface Props {
   testid?: string | undefined;
 }
 
-/** A command as the chosen shell takes it. */
+/** Shows a command, quoted for the selected shell. */
 const { command, label, testid }: Props = $props();
 const app = useApp();
 const t = useT();
-const way = useVia();
+const tunnel = useVia();
 const code = $derived(command(app.shell));
-/** Our own commands find the way by themselves. */
-const via = $derived(code?.includes('etcdctl ') ? way() : undefined);
+/** Only etcdctl needs the note, because `raftdeck` opens the tunnel itself. */
+const via = $derived(code?.includes('etcdctl ') ? tunnel() : undefined);
 </script>
 
 {#if code === null}

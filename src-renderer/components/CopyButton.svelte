@@ -6,11 +6,11 @@ import Button from './Button.svelte';
 import IconButton from './IconButton.svelte';
 
 interface Props {
-  /** What is copied, or how it is made when asked for. */
+  /** The text to copy, or a function that builds it on click. */
   text: string | (() => string);
-  /** Absent: "Copy". Also the accessible name of the icon. */
+  /** The label and accessible name. Defaults to "Copy". */
   label?: string | undefined;
-  /** A word beside the icon. */
+  /** Shows the label next to the icon. */
   withLabel?: boolean | undefined;
   variant?: 'default' | 'quiet' | undefined;
   size?: 'md' | 'sm' | undefined;

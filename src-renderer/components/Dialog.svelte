@@ -8,14 +8,14 @@ interface Props {
   /** One sentence under the title. */
   intro?: string | undefined;
   width?: string | undefined;
-  /** While true Esc and a click outside do nothing: something runs that cannot be taken back. */
+  /** Ignores Esc and clicks outside, while an operation runs that cannot be cancelled. */
   locked?: boolean | undefined;
-  /** The page has left what this is about: it closes then, unless something runs. */
+  /** True if the user has navigated away from the dialog's subject. The dialog then closes unless it is locked. */
   isLeft?: boolean | undefined;
   testid?: string | undefined;
   onclose: () => void;
   children: Snippet;
-  /** Buttons; put `autofocus` (data-autofocus) on Cancel when it destroys. */
+  /** The buttons. In a destructive dialog, put `data-autofocus` on Cancel. */
   footer?: Snippet | undefined;
 }
 
@@ -34,10 +34,10 @@ const {
 
 const id = $props.id();
 let element: HTMLDialogElement | undefined = $state();
-/** Had the focus before; gets it back also if the dialog is taken down while it is open. */
+/** The element to return the focus to, even if the dialog is unmounted while it is open. */
 let opener: Element | null = null;
 
-// The element's own showModal gives the focus trap, the top layer and the inert page behind it.
+// showModal provides the focus trap, the top layer and the inert background.
 $effect(() => {
   if (element === undefined) return;
   if (open && !element.open) {
@@ -46,7 +46,7 @@ $effect(() => {
     focusFirst(element);
   } else if (!open && element.open) {
     element.close();
-    giveBack();
+    restoreFocus();
   }
 });
 
@@ -54,18 +54,18 @@ $effect(() => {
   if (open && isLeft) untrack(() => !locked && onclose());
 });
 
-// One that is taken out of the page while it is open does not give the focus back by itself.
-$effect(() => giveBack);
+// The browser does not restore the focus when an open dialog is removed.
+$effect(() => restoreFocus);
 
-function giveBack(): void {
+function restoreFocus(): void {
   void tick().then(() => {
     if (!isFocusLost() || !(opener instanceof HTMLElement)) return;
-    // It may have stood in a row that is gone by now.
+    // The opener may have been in a row that no longer exists.
     (opener.isConnected ? opener : document.querySelector('main'))?.focus();
   });
 }
 
-// A button that goes as its work begins takes the focus along.
+// Keeps the focus in the dialog when the focused button is removed.
 $effect(() => {
   const box = element;
   if (box === undefined || !open) return;
@@ -82,16 +82,16 @@ $effect(() => {
 
 const FIELD = ':is(button, input, select, textarea):enabled:not([hidden], [tabindex="-1"])';
 
-/** Of what is marked the control inside: a selector with both finds the wrapper before it. */
+/** Focuses the control in `[data-autofocus]`. A single combined selector would match the wrapper first. */
 function focusFirst(box: HTMLElement): void {
   const control = ':is(button, input, select, textarea, a[href])';
   const first =
     box.querySelector<HTMLElement>(`[data-autofocus]${control}, [data-autofocus] ${control}`) ??
     box.querySelector<HTMLElement>('[data-autofocus]');
-  // Chromium begins on a body that scrolls, before the fields in it.
+  // Chromium focuses a scrollable body instead of the fields in it.
   const isOnBody = document.activeElement?.classList.contains('body') === true;
   (first ?? (isOnBody ? box.querySelector<HTMLElement>(`.body ${FIELD}`) : null))?.focus();
-  // What is filled in is typed over: 600 after 60 would be 60600. A folder is a beginning, and typed on.
+  // Selects a default value so that typing replaces it. A prefix that ends in a slash is meant to be extended.
   const field = document.activeElement;
   if (!(field instanceof HTMLInputElement) || field.type === 'checkbox') return;
   if (!field.value.endsWith('/')) field.select();
@@ -103,7 +103,7 @@ function oncancel(event: Event): void {
 }
 
 function onmousedown(event: MouseEvent): void {
-  // Only the backdrop has the dialog itself as its target outside of the box.
+  // The target is the dialog for both the backdrop and the box, so the position decides.
   if (event.target !== element || locked) return;
   const box = element.getBoundingClientRect();
   const inside =
@@ -168,7 +168,7 @@ function onmousedown(event: MouseEvent): void {
     margin-top: 2px;
     color: var(--fg-2);
   }
-  /* Words for screen readers alone are placed absolutely: within what scrolls. */
+  /* Contains the absolutely positioned screen-reader text within the scrolling area. */
   .body {
     position: relative;
     display: flex;
@@ -178,7 +178,7 @@ function onmousedown(event: MouseEvent): void {
     overflow: auto;
     padding: 2px var(--s-5) var(--s-4);
   }
-  /* Elsewhere it is a band from edge to edge. */
+  /* Outside dialogs, a notice spans the full width. */
   .body > :global(.notice) {
     padding-inline: var(--s-3);
     border-bottom: 0;

@@ -11,7 +11,7 @@ import {
 interface Props {
   rows: readonly (DiffRow | DiffGap)[];
   label: string;
-  /** It is as tall as its lines and scrolls with what is around it. */
+  /** Grows to fit its lines and scrolls with its parent. */
   isInline?: boolean;
   testid: string;
 }
@@ -19,17 +19,17 @@ interface Props {
 const { rows, label, isInline = false, testid }: Props = $props();
 const t = useT();
 
-/** Most rows that are drawn. */
+/** The maximum number of rendered rows. */
 const MAX_ROWS = 2_000;
-/** Where there is room, a line is shown whole unless it is very long. */
+/** A wide view shortens only very long lines. */
 const WIDE: MarkLimits = { wholeUpTo: 2_000, around: 200, changed: 2_000 };
-/** A narrow pane shows less around a change. */
+/** A narrow pane shows less context around a change. */
 const NARROW: MarkLimits = { wholeUpTo: 0, around: 60, changed: 2_000 };
 
 const shown = $derived(rows.slice(0, MAX_ROWS));
 
 function parts(row: DiffRow): MarkedLine {
-  // A line without a partner has no place that its surroundings could be cut around.
+  // A line without a counterpart has no changed part to shorten around.
   return markLine(row.text, row.partner, isInline && row.partner !== null ? NARROW : WIDE);
 }
 </script>

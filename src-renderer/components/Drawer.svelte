@@ -6,7 +6,7 @@ import IconButton from './IconButton.svelte';
 interface Props {
   /** Accessible name. */
   label: string;
-  /** CSS length. It pushes the list; put it beside the list in a flex row. */
+  /** A CSS length. Put the drawer next to the list in a flex row; it narrows the list. */
   width?: string | undefined;
   testid?: string | undefined;
   onclose: () => void;

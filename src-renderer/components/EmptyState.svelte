@@ -2,7 +2,7 @@
 import type { Snippet } from 'svelte';
 
 interface Props {
-  /** Says why it is empty. */
+  /** The reason that the view is empty. */
   title: string;
   text?: string | undefined;
   testid?: string | undefined;

@@ -3,7 +3,7 @@ export interface EventLine {
   id: number | string;
   kind: string;
   atMs: number;
-  /** Name of the member; '' for what concerns the cluster. */
+  /** The member's name, or '' for an event of the cluster. */
   node: string;
   text: string;
   tone?: 'danger' | 'leader' | undefined;
@@ -21,7 +21,7 @@ interface Props {
   testid: string;
 }
 
-/** What happened in a cluster, a line an event. */
+/** Lists a cluster's events, one per line. */
 const { events, label, none, testid }: Props = $props();
 </script>
 

@@ -2,16 +2,16 @@
 import { exactLines, exactParts } from '../lib/exact-parts.ts';
 
 interface Props {
-  /** On one line, as `displayBytes` gives it. */
+  /** A single line, as returned by `displayBytes`. */
   shown?: string | undefined;
-  /** The part of it from this index, and to that one. */
+  /** The range of `shown` to render. */
   from?: number | undefined;
   to?: number | undefined;
-  /** Instead: a text that keeps its line breaks. */
+  /** Multi-line text, used instead of `shown`. */
   lines?: string | undefined;
 }
 
-/** Text in which blanks and hidden characters can be seen, and from which the very text is copied. */
+/** Makes whitespace and control characters visible. Copying still yields the original text. */
 const { shown = '', from, to, lines }: Props = $props();
 const parts = $derived(lines === undefined ? exactParts(shown, from, to) : exactLines(lines));
 </script>
@@ -30,7 +30,7 @@ const parts = $derived(lines === undefined ? exactParts(shown, from, to) : exact
     color: var(--fg-3);
     opacity: 0.75;
   }
-  /* Out of the flow: it neither breaks the line nor turns its direction. */
+  /* Out of the flow, so that the character cannot break the line or change the text direction. */
   .odd span {
     position: absolute;
     width: 1px;

@@ -2,7 +2,7 @@
 import type { Snippet } from 'svelte';
 
 interface Props {
-  /** Hidden from screen readers: the fields beside it have names of their own. */
+  /** Hidden from screen readers, because the fields have their own names. */
   label: string;
   children: Snippet;
 }

@@ -3,9 +3,9 @@ import { ICONS, type IconName } from './icons.ts';
 
 interface Props {
   name: IconName;
-  /** Edge in px. */
+  /** The width and height in px. */
   size?: number | undefined;
-  /** Absent: decoration beside a word. */
+  /** The accessible name. Omit it for a decorative icon. */
   label?: string | undefined;
 }
 

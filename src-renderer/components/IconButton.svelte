@@ -4,16 +4,16 @@ import type { IconName } from './icons.ts';
 
 interface Props {
   icon: IconName;
-  /** Its accessible name, and its tooltip. */
+  /** The accessible name and tooltip. */
   label: string;
   size?: 'md' | 'sm' | undefined;
-  /** An edge, as a default button has. */
+  /** Draws a border like a default button's. */
   outlined?: boolean | undefined;
   disabled?: boolean | undefined;
   pressed?: boolean | undefined;
   expanded?: boolean | undefined;
   haspopup?: 'menu' | 'dialog' | undefined;
-  /** -1 where the row that it stands in has a key for it. */
+  /** Use -1 if the enclosing row has a shortcut for the action. */
   tabindex?: number | undefined;
   testid?: string | undefined;
   onclick?: ((event: MouseEvent) => void) | undefined;
@@ -78,7 +78,7 @@ let {
     background: var(--bg-3);
     color: var(--fg-1);
   }
-  /* The mouse has the title; who comes by Tab reads the name here. */
+  /* Shows the label on keyboard focus, because browsers show `title` only on hover. */
   .icon-btn:focus-visible::after {
     content: attr(aria-label);
     position: fixed;

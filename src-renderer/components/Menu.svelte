@@ -6,9 +6,9 @@ export interface MenuItem {
   label: string;
   icon?: IconName;
   danger?: boolean;
-  /** A hairline above. */
+  /** Draws a separator above the item. */
   separated?: boolean;
-  /** Why it cannot be done now; it is disabled then. */
+  /** The reason that the item is unavailable. Setting it disables the item. */
   refusal?: string | null;
   run: () => void;
 }
@@ -23,7 +23,7 @@ interface Props {
   anchor: Anchor | undefined;
   label: string;
   items: readonly MenuItem[];
-  /** What comes of it, under the items. */
+  /** A note below the items. */
   note?: string | null | undefined;
   align?: 'start' | 'end' | undefined;
   testid?: string | undefined;
@@ -36,7 +36,7 @@ function choose(item: MenuItem): void {
   if (item.refusal) return;
   const back = anchor;
   onclose();
-  // Before what it does, which may open a dialog: that gives the focus back to where it was.
+  // Restores the focus first, because a dialog that the action opens returns the focus to this element.
   back?.focus();
   item.run();
 }

@@ -2,19 +2,19 @@
 interface Props {
   /** 0 to 1. */
   value: number;
-  /** Its accessible name, e.g. "Quota used". */
+  /** The accessible name, e.g. "Quota used". */
   label: string;
-  /** Its value in words, e.g. "41 s of 60 s". */
+  /** The value as text, e.g. "41 s of 60 s". */
   valueText?: string | undefined;
-  /** auto: grey, warning from 80 %, red from 95 %. */
+  /** `auto` is grey, turns to the warning colour at 80% and to red at 95%. */
   tone?: 'auto' | 'plain' | 'warn' | 'danger' | 'leader' | 'plot' | undefined;
-  /** CSS length; absent fills the place. */
+  /** A CSS length. Defaults to the full width. */
   width?: string | undefined;
 }
 
 const { value, label, valueText, tone = 'auto', width }: Props = $props();
 
-/** In steps that nobody sees, so that a slow one is not drawn anew each time. */
+/** Rounded to 0.1%, so that an invisible change causes no repaint. */
 const share = $derived(
   Number.isFinite(value) ? Math.round(1_000 * Math.max(0, Math.min(1, value))) / 1_000 : 0,
 );

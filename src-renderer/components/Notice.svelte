@@ -4,11 +4,11 @@ import Icon from './Icon.svelte';
 
 interface Props {
   tone?: 'plain' | 'warn' | 'danger' | undefined;
-  /** False where the text changes all the time, which a screen reader would say each time. */
+  /** Set to false if the text changes often, because a screen reader would announce each change. */
   isSpoken?: boolean | undefined;
   testid?: string | undefined;
   children: Snippet;
-  /** The way out, as a button. */
+  /** A button that resolves the problem. */
   action?: Snippet | undefined;
 }
 

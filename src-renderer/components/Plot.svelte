@@ -2,20 +2,20 @@
 import { linePath, lonePoints, type PlotPoint, ticks } from './plot.ts';
 
 interface Props {
-  /** What is plotted, in one sentence with the newest figures: the plot's text alternative. */
+  /** The text alternative: one sentence with the subject and the latest values. */
   label: string;
   series: readonly { name: string; points: readonly PlotPoint[] }[];
-  /** Dashed and red. */
+  /** Drawn as a dashed red line. */
   limit?: { value: number; label: string } | null | undefined;
-  /** Range of x; absent: that of the points. */
+  /** The range of the x axis. Defaults to the range of the points. */
   fromX?: number | undefined;
   toX?: number | undefined;
-  /** Says why nothing is drawn before the first point, where there is room for it. */
+  /** Explains the empty area before the first point, if that area is wide enough. */
   before?: string | undefined;
   formatY: (value: number) => string;
   /** Labels under the left end, the middle and the right end. */
   xLabels: readonly [string, string, string];
-  /** Round steps of 1024 for sizes. */
+  /** Use 1024 for byte sizes. */
   base?: 1000 | 1024 | undefined;
   height?: number | undefined;
 }
@@ -33,7 +33,7 @@ const {
   height = 132,
 }: Props = $props();
 
-/** The explanation needs so much; a narrower gap needs none. */
+/** The minimum width for the `before` text. */
 const MIN_UNSEEN_PX = 150;
 
 let width = $state(0);

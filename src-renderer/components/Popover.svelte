@@ -1,5 +1,5 @@
 <script lang="ts" module>
-/** What a popover stands beside, and what has the focus when it is gone: an element, mostly. */
+/** The element or position that a popover attaches to. It gets the focus when the popover closes. */
 export type Anchor = Pick<HTMLElement, 'focus' | 'getBoundingClientRect'>;
 </script>
 
@@ -8,7 +8,7 @@ import type { Snippet } from 'svelte';
 
 interface Props {
   open: boolean;
-  /** It stands under this, or above it where there is no room. */
+  /** The popover opens below the anchor, or above it if it does not fit. */
   anchor: Anchor | undefined;
   label: string;
   role?: 'menu' | 'dialog' | undefined;
@@ -38,7 +38,7 @@ let element: HTMLDivElement | undefined = $state();
 let top = $state(0);
 let left = $state(0);
 
-// The top layer, light dismissal and Esc are the browser's own: `popover="auto"`.
+// `popover="auto"` provides the top layer, light dismissal and Esc.
 $effect(() => {
   if (element === undefined) return;
   const isShown = element.matches(':popover-open');
@@ -84,7 +84,7 @@ function onkeydown(event: KeyboardEvent): void {
   next.focus();
 }
 
-/** By arrow, by its end, or by the first letter of its words. */
+/** Returns the item that a key selects: by arrow, Home, End or first letter. */
 function nextItem(items: readonly HTMLElement[], key: string): HTMLElement | undefined {
   const at = items.indexOf(document.activeElement as HTMLElement);
   if (key === 'ArrowDown') return items[(at + 1) % items.length];

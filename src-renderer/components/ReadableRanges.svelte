@@ -8,17 +8,17 @@ import Button from './Button.svelte';
 
 interface Props {
   users: () => Promise<UserTable>;
-  /** As it is typed; `isPrefix` false: the one key alone. */
+  /** Receives the key as display text. `isPrefix` is false for a single key. */
   onchoose: (key: string, isPrefix: boolean) => void;
 }
 
-/** Where somebody with few rights can begin: etcd tells users about themselves. */
+/** Lists the ranges that a restricted user can read. etcd lets users read their own roles. */
 const { users, onchoose }: Props = $props();
 const t = useT();
 let ranges = $state.raw<ReturnType<typeof readableBy>>([]);
 
 onMount(async () => {
-  // Whoever is nobody's user has no such list, and types what is known.
+  // An anonymous client has no roles to list, so the user must type a prefix.
   const table = await users().catch(() => null);
   if (table?.me != null) ranges = readableBy(table.me, table);
 });

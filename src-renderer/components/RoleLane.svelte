@@ -1,7 +1,7 @@
 <script lang="ts" module>
 import type { NodeRole } from '../../src-main/contract/overview/overview.ts';
 
-/** While a node had one role, as fractions of the lane. */
+/** A period in which a node had one role, as fractions of the lane's width. */
 export interface RoleStretch {
   role: NodeRole;
   left: number;

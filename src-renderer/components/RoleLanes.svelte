@@ -6,7 +6,7 @@ import RoleLane, { type RoleStretch } from './RoleLane.svelte';
 
 interface Props {
   lanes: readonly Lane[];
-  /** Length of the lanes; they end now. */
+  /** The time span of the lanes, which end at the present. */
   spanMs: number;
   /** Marks on a lane. */
   marks?: Snippet<[Lane]> | undefined;

@@ -5,13 +5,13 @@ import { useT } from '../lib/context.ts';
 interface Props {
   role: NodeRole;
   size?: number | undefined;
-  /** Absent: the role's own word; '' where the word stands beside it. */
+  /** Defaults to the role's name. Pass '' if the name is shown next to the icon. */
   label?: string | undefined;
-  /** Grey: it was stopped on purpose. */
+  /** Draws the icon in grey, for a node that was stopped deliberately. */
   muted?: boolean | undefined;
 }
 
-/** Nodes on a database look like members that do, or lack, the same. */
+/** The roles of nodes on a database reuse the icons of the closest Raft roles. */
 const LOOKS: Partial<Record<NodeRole, NodeRole>> = { serving: 'follower', waiting: 'candidate' };
 
 const { role, size = 12, label, muted = false }: Props = $props();

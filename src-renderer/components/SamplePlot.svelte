@@ -5,7 +5,7 @@ import Plot from './Plot.svelte';
 import { type Figure, points } from './samples.ts';
 
 interface Props {
-  /** What is plotted, in one sentence with the newest figures. */
+  /** The text alternative: one sentence with the subject and the latest values. */
   label: string;
   samples: readonly S[];
   series: readonly { name: string; figure: Figure<S> }[];
@@ -13,14 +13,14 @@ interface Props {
   formatY: (value: number) => string;
   base?: 1000 | 1024 | undefined;
   height?: number | undefined;
-  /** Says since when it was measured; not needed where another plot beside it does. */
+  /** Shows when measuring started. Disable it if a neighbouring plot shows the same. */
   tellsSince?: boolean | undefined;
 }
 
 const { label, samples, series, limit, formatY, base, height, tellsSince = true }: Props = $props();
 const t = useT();
 
-/** A line that has just begun does not fill the plot: it grows in from the right. */
+/** The minimum span of the x axis, so that a new line grows in from the right. */
 const MIN_SPAN_MS = 30_000;
 
 const firstMs = $derived(samples[0]?.atMs ?? 0);
@@ -28,8 +28,8 @@ const toX = $derived(samples.at(-1)?.atMs ?? 0);
 const since = $derived(
   samples.length === 0 ? t('plot.measuring') : t('plot.before', { time: formatClock(firstMs) }),
 );
-/** Who cannot see the line hears between what it went. */
-const told = $derived.by(() => {
+/** Adds the minimum and maximum to the label, for screen readers. */
+const description = $derived.by(() => {
   const [first] = series;
   const values =
     first === undefined ? [] : points(samples, first.figure).flatMap(({ y }) => y ?? []);
@@ -42,7 +42,7 @@ const fromX = $derived(Math.min(firstMs, toX - MIN_SPAN_MS));
 </script>
 
 <Plot
-  label={told}
+  label={description}
   series={series.map(({ name, figure }) => ({ name, points: points(samples, figure) }))}
   {limit}
   {fromX}

@@ -4,9 +4,9 @@ import type { IconName } from './icons.ts';
 
 interface Props {
   value: T;
-  /** What is chosen here. */
+  /** The accessible name of the group. */
   label: string;
-  /** Up to four; more want a Select. */
+  /** At most four options. Use Select for more. */
   options: readonly { value: T; label: string; icon?: IconName; iconOnly?: boolean }[];
   size?: 'md' | 'sm' | undefined;
   disabled?: boolean | undefined;
@@ -26,7 +26,7 @@ let {
 
 let group: HTMLDivElement | undefined = $state();
 
-/** Where nothing is chosen yet the first one takes the focus. */
+/** The first option takes the focus if none is selected. */
 const focusable = $derived(
   options.some((option) => option.value === value) ? value : options[0]?.value,
 );
@@ -42,7 +42,7 @@ function onkeydown(event: KeyboardEvent): void {
   const step = steps[event.key];
   if (step === undefined) return;
   event.preventDefault();
-  // From the one that has the focus: nothing may be chosen yet.
+  // Steps from the focusable option, because there may be no selection.
   const at = options.findIndex((option) => option.value === focusable);
   const next = options[(at + step + options.length) % options.length];
   if (next === undefined) return;

@@ -4,7 +4,7 @@ import { useApp, useT } from '../lib/context.ts';
 import Icon from './Icon.svelte';
 import Menu, { type MenuItem } from './Menu.svelte';
 
-/** Chooses the shell that commands are shown for; one that cannot say this command is not offered. */
+/** Selects the shell for commands. Shells that cannot express this command are disabled. */
 const { command }: { command: ShellText } = $props();
 const app = useApp();
 const t = useT();

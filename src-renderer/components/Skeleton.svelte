@@ -4,7 +4,7 @@ import { useT } from '../lib/context.ts';
 
 interface Props {
   rows?: number | undefined;
-  /** Widths of the bars of a row, as CSS lengths, in the shape of the rows to come. */
+  /** The CSS widths of the bars in a row, matching the columns that are loading. */
   columns?: readonly string[] | undefined;
   label?: string | undefined;
 }
@@ -12,7 +12,7 @@ interface Props {
 const { rows = 8, columns = ['38%', '64px', '48px'], label }: Props = $props();
 const t = useT();
 
-/** Content that arrives sooner must not flicker. */
+/** The delay avoids a flicker when the content loads quickly. */
 const DELAY_MS = 150;
 let visible = $state(false);
 

@@ -8,7 +8,7 @@ interface Props {
   /** Id of the element that the tabs switch, with role tabpanel. */
   panelId?: string | undefined;
   onchange?: ((value: T) => void) | undefined;
-  /** To the right of the tabs. */
+  /** Rendered to the right of the tabs. */
   end?: Snippet | undefined;
 }
 
@@ -54,7 +54,7 @@ function onkeydown(event: KeyboardEvent): void {
   .bar {
     display: flex;
     flex: none;
-    /* In a narrow pane what stands at the end has a line of its own. */
+    /* In a narrow pane, `end` wraps to its own line. */
     flex-wrap: wrap;
     height: auto;
     padding: 0 var(--gutter);

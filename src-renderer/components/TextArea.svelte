@@ -6,20 +6,20 @@ interface Props {
   label: string;
   hint?: string | undefined;
   placeholder?: string | undefined;
-  /** It grows from there with its text. */
+  /** The minimum number of rows. The field grows with its text. */
   rows?: number | undefined;
   /** Shown as dots. */
   secret?: boolean | undefined;
   testid?: string | undefined;
   oninput?: ((value: string) => void) | undefined;
-  /** Enter without Shift; absent: a new line. */
+  /** Called for Enter without Shift. If absent, Enter inserts a line break. */
   onenter?: (() => void) | undefined;
   element?: HTMLTextAreaElement | undefined;
-  /** Buttons at its right. */
+  /** Buttons to the right of the field. */
   children?: Snippet | undefined;
 }
 
-/** Text that may have lines, in the face of code. */
+/** A multi-line monospace text field. */
 let {
   value = $bindable(),
   label,

@@ -4,18 +4,18 @@ import type { IconName } from './icons.ts';
 
 interface Props {
   value: string;
-  /** Its accessible name; shown above unless `hideLabel`. */
+  /** The accessible name, shown above the field unless `hideLabel` is set. */
   label: string;
   hideLabel?: boolean | undefined;
   placeholder?: string | undefined;
   icon?: IconName | undefined;
   mono?: boolean | undefined;
-  /** Stands under the field and says the rule. */
+  /** A validation message, shown below the field. */
   error?: string | null | undefined;
   hint?: string | undefined;
   /** A shortcut shown inside at the right while the field is empty. */
   kbd?: string | undefined;
-  /** CSS length; absent fills the place. */
+  /** A CSS length. Defaults to the full width. */
   width?: string | undefined;
   size?: 'md' | 'sm' | undefined;
   type?: 'text' | 'number' | 'password' | undefined;
@@ -25,7 +25,7 @@ interface Props {
   required?: boolean | undefined;
   testid?: string | undefined;
   autocomplete?: 'off' | 'on' | undefined;
-  /** Offered while it is typed; anything else may be typed, too. */
+  /** Suggestions. The field also accepts other values. */
   options?: readonly string[] | undefined;
   oninput?: ((value: string) => void) | undefined;
   onkeydown?: ((event: KeyboardEvent) => void) | undefined;

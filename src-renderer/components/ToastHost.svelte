@@ -37,7 +37,7 @@ const toast = $derived(toasts.current);
   .host {
     position: absolute;
     left: var(--gutter);
-    /* Above the bar that a view may have at its foot. */
+    /* Leaves space for a view's footer bar. */
     bottom: calc(var(--h-bar) + var(--s-3));
     z-index: 10;
     max-width: min(560px, calc(100% - 2 * var(--gutter)));

@@ -9,7 +9,7 @@ import {
 } from '../lib/virtual-window.ts';
 
 export interface RowState {
-  /** It has the list's cursor. */
+  /** True for the row that has the cursor. */
   active: boolean;
   selected: boolean;
 }
@@ -20,43 +20,40 @@ interface Props {
   label: string;
   /** Draws a row; give each cell role="gridcell" (kind grid) or none (kind listbox). */
   row: Snippet<[number, RowState]>;
-  /** The heads of the columns, a row of the grid: they stay in place as the rows move. */
+  /** The column headers: a row of the grid that does not scroll. */
   heads?: Snippet | undefined;
-  /** Absent: the density's row height. */
+  /** Defaults to the row height of the density setting. */
   rowPx?: number | undefined;
   kind?: 'grid' | 'treegrid' | 'listbox' | undefined;
-  /** Of a treegrid: how deep a row is, from 1, and whether it is open; undefined: it has no rows. */
+  /** For a treegrid: a row's depth, starting at 1, and whether it is expanded (undefined for a leaf). */
   levelOf?: ((index: number) => number) | undefined;
   isExpanded?: ((index: number) => boolean | undefined) | undefined;
-  /** Row with the cursor; -1 is none. */
+  /** The row with the cursor, or -1. */
   active?: number | undefined;
-  /** Row that is open in the detail; -1 is none. */
+  /** The row that is open in the detail pane, or -1. */
   selected?: number | undefined;
   isMarked?: ((index: number) => boolean) | undefined;
   /** Stable keys keep a row's element when rows arrive above it. */
   keyOf?: ((index: number) => string | number) | undefined;
-  /**
-   * Rows change in place as the list moves on, instead of being taken down and put up: for streams,
-   * where all of them change at once.
-   */
+  /** Reuses row elements instead of recreating them. Use it for streams, where all rows change together. */
   recycle?: boolean | undefined;
-  /** The cursor moved, by key or click. */
+  /** Called when a key or click moves the cursor. */
   onactive?: ((index: number) => void) | undefined;
-  /** Enter, or a click. */
+  /** Called for Enter or a click. */
   onopen?: ((index: number) => void) | undefined;
-  /** Space: marks a row. */
+  /** Called for Space, which marks a row. */
   onmark?: ((index: number) => void) | undefined;
-  /** Shift with a click or a move: marks everything between two rows, instead of the last range. */
+  /** Called for Shift with a click or a move. The range replaces the previous range unless `isNew` is set. */
   onmarkrange?: ((from: number, to: number, isNew: boolean) => void) | undefined;
-  /** A right click, or the menu key. */
+  /** Called for a right click or the menu key. */
   onmenu?: ((index: number, at: DOMRect) => void) | undefined;
-  /** Other keys while the list has the focus. */
+  /** Called for other keys while the list has the focus. */
   onkey?: ((event: KeyboardEvent, index: number) => void) | undefined;
-  /** Rows that are drawn: for loading what is missing. */
+  /** Called with the rendered range, so that the owner can load missing rows. */
   onrange?: ((from: number, to: number) => void) | undefined;
-  /** Keep showing the end as rows arrive. */
+  /** Keeps the last row in view as rows arrive. */
   follow?: boolean | undefined;
-  /** The user scrolled or moved the cursor away from the end, or back to it. Only streams have it. */
+  /** Called when the user moves away from the end of the list, or back to it. Only streams use it. */
   onatend?: ((atEnd: boolean) => void) | undefined;
   testid?: string | undefined;
 }
@@ -87,29 +84,29 @@ let {
   testid,
 }: Props = $props();
 
-/** Rows grow with the text that the browser was told to use; it tells nobody of a change. */
+/** Rows scale with the browser's font size. It is read once, because no event reports a change. */
 const TEXT_SCALE = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 16;
 
 const app = useApp();
 const id = $props.id();
-// Whether rows are recycled does not change while the list lives.
+// `recycle` does not change during the life of the list.
 const model = untrack(
   () => new VirtualWindow(MAX_HEIGHT_PX, recycle ? STREAM_OVERSCAN_ROWS : OVERSCAN_ROWS),
 );
-/** The row where a range of marks began, while it is drawn out. */
+/** The anchor row of the range that is being marked. */
 let rangeFrom: number | null = null;
-/** Where the scroll bar was put or seen last: asking the element would force a layout. */
+/** The last known scroll position. Reading it from the element would force a layout. */
 let scrolledTo = 0;
 const isGrid = $derived(kind !== 'listbox');
 const height = $derived((rowPx ?? app.rowPx) * TEXT_SCALE);
 
-// Null again once it is gone, when the scrolling of its last moments may still be told.
+// Becomes null on unmount, after which a last scroll event may still fire.
 let scroller: HTMLDivElement | null | undefined = $state();
 let clientPx = $state(0);
 let headsPx = $state(0);
 const viewportPx = $derived(Math.max(0, clientPx - headsPx));
 const headRows = $derived(heads === undefined ? 0 : 1);
-/** Goes up whenever the model changed: it is a plain object, and drawing depends on it. */
+/** Incremented when the model changes, because the model is not reactive. */
 let version = $state(0);
 
 const layout = $derived.by(() => {
@@ -123,12 +120,12 @@ const layout = $derived.by(() => {
 const activeShown = $derived(active >= layout.from && active < layout.to);
 
 function rowKey(index: number): string | number {
-  // As many keys as there are rows, whichever they are: each element gets another row to show.
+  // The set of keys stays the same while scrolling, so each element is reused for another row.
   if (recycle) return index % layout.rows.length;
   return keyOf ? keyOf(index) : index;
 }
 
-// The scroll bar is outside of Svelte's sight: it has to be set after the rows or the size changed.
+// Svelte does not track the scroll position, so it must be set after the rows or the size change.
 $effect(() => {
   void layout;
   if (!scroller || viewportPx === 0) return;
@@ -136,7 +133,7 @@ $effect(() => {
   else scrollTo(model.scrollTop);
 });
 
-// Loading of missing rows is a side effect of what is drawn.
+// Reports the rendered range, so that the owner can load missing rows.
 $effect(() => {
   const { from, to } = layout;
   untrack(() => onrange?.(from, to));
@@ -165,7 +162,7 @@ function toIndex(index: number): void {
   if (model.virtualTop !== before) version++;
 }
 
-/** Scrolls no further than is needed. */
+/** Scrolls a row into view by the shortest distance. */
 export function reveal(index: number): void {
   model.resize(count, height, viewportPx);
   toIndex(index);
@@ -198,7 +195,7 @@ function markTo(index: number): void {
 function openMenu(event: MouseEvent | KeyboardEvent, index: number): void {
   if (onmenu === undefined || index < 0) return;
   event.preventDefault();
-  // The menu key makes a contextmenu event as well, whose place is not that of the row.
+  // The menu key also fires a contextmenu event, but its position is not the row's.
   const row = document.getElementById(`${id}-${index}`)?.getBoundingClientRect();
   const isPointed = event instanceof MouseEvent && (event.button === 2 || event.ctrlKey);
   const x = isPointed ? event.clientX : (row?.left ?? 0) + 40;
@@ -211,7 +208,7 @@ function openMenu(event: MouseEvent | KeyboardEvent, index: number): void {
 }
 
 function onkeydown(event: KeyboardEvent): void {
-  // Controls inside of a row keep their keys.
+  // Controls inside a row handle their own keys.
   if (event.target !== scroller || event.altKey) return;
   if ((event.ctrlKey || event.metaKey) && event.key === 'a' && onmarkrange !== undefined) {
     event.preventDefault();
@@ -219,7 +216,7 @@ function onkeydown(event: KeyboardEvent): void {
   }
   if (event.ctrlKey || event.metaKey) return;
   const page = model.pageRows;
-  // A stream has left its cursor behind, or never had one: the keys begin at the newest row in sight.
+  // If a stream's cursor is missing or out of view, movement starts from the last visible row.
   const isAdrift = onatend !== undefined && !activeShown;
   const at = isAdrift
     ? Math.min(count, Math.round((model.virtualTop + viewportPx) / height))
@@ -248,10 +245,10 @@ function onkeydown(event: KeyboardEvent): void {
 }
 
 function onrowclick(event: MouseEvent, index: number): void {
-  // A button or checkbox in the row acts for itself.
+  // A button or checkbox in the row handles its own click.
   const target = event.target instanceof Element ? event.target : null;
   if (target?.closest('button, input, a, label') !== null) return;
-  // The list takes the keys for its rows, so the row that was clicked must not keep the focus.
+  // The list handles the keyboard, so the clicked row must not keep the focus.
   scroller?.focus({ preventScroll: true });
   const isRange = event.shiftKey && onmarkrange !== undefined;
   if (isRange) markTo(index);
@@ -332,7 +329,7 @@ function onrowclick(event: MouseEvent, index: number): void {
   .list:focus-visible {
     outline-offset: -2px;
   }
-  /* The row with the cursor shows it then. */
+  /* The row with the cursor shows the focus instead of the list. */
   .list.pointed:focus-visible {
     outline-color: transparent;
   }
@@ -352,7 +349,7 @@ function onrowclick(event: MouseEvent, index: number): void {
     left: 0;
     right: 0;
     overflow: hidden;
-    /* What changes in one row is nobody else's business. */
+    /* Containment stops a change in one row from laying out the others. */
     contain: strict;
     outline: none;
     border-bottom: 1px solid var(--line-1);

@@ -1,15 +1,15 @@
 export interface CodePart {
   text: string;
-  /** Stays on one line as long as it fits there. */
+  /** A word stays on one line if it fits. */
   isWord: boolean;
 }
 
-/** A longer text is not split into parts; it breaks wherever a line is full. */
+/** A longer text is not split into parts, and wraps at any character. */
 const MAX_PARTED_CHARS = 4_000;
 
 /**
- * A command in the parts between which a line may break: words, and within one the items of a list
- * and the value of a flag. Left to itself a browser breaks after the dashes of `--flag`.
+ * Splits a command where a line may break: between words, between list items, and before a flag's value. Otherwise
+ * browsers break after the dashes of `--flag`.
  */
 export function codeParts(code: string): CodePart[] {
   if (code.length > MAX_PARTED_CHARS) return [{ text: code, isWord: false }];

@@ -1,12 +1,12 @@
-/** What a plot draws, computed: ticks, and lines that break where there is no value. */
+/** Computes the ticks and line paths of a plot. */
 
 export interface PlotPoint {
   x: number;
-  /** null is a gap: nothing was measured, so nothing is drawn. */
+  /** Null leaves a gap in the line. */
   y: number | null;
 }
 
-/** About three round steps from zero to at least `max`; the last is the top of the plot. */
+/** Returns about three round values from zero to at least `max`. The last is the top of the plot. */
 export function ticks(max: number, base: 1000 | 1024 = 1000): number[] {
   if (!(max > 0)) return [0, 1];
   const unit = base === 1024 ? 1024 ** Math.floor(Math.log(max) / Math.log(1024)) : 1;
@@ -23,7 +23,7 @@ export function ticks(max: number, base: 1000 | 1024 = 1000): number[] {
   return list;
 }
 
-/** Those without a neighbour, each as a line of its own: drawn like one they would hardly be seen. */
+/** Returns the points that have no neighbour, separated by gaps. They need a thicker stroke to be visible. */
 export function lonePoints(points: readonly PlotPoint[]): PlotPoint[] {
   const isGap = (i: number) => (points[i]?.y ?? null) === null;
   return points.flatMap((point, i) =>
@@ -31,7 +31,7 @@ export function lonePoints(points: readonly PlotPoint[]): PlotPoint[] {
   );
 }
 
-/** SVG path data in a box of `width` by `height`, y upwards from zero. */
+/** Returns SVG path data for a box of `width` by `height`, with y = 0 at the bottom. */
 export function linePath(
   points: readonly PlotPoint[],
   domain: { fromX: number; toX: number; maxY: number },
@@ -49,7 +49,7 @@ export function linePath(
     const px = ((x - domain.fromX) / spanX) * width;
     const py = height - (y / (domain.maxY || 1)) * height;
     path += `${isDrawing ? 'L' : 'M'}${px.toFixed(1)} ${py.toFixed(1)}`;
-    // A point by itself is a dot.
+    // An isolated point is drawn as a dot.
     if (!isDrawing && (points[i + 1]?.y ?? null) === null) path += 'h0';
     isDrawing = true;
   }

@@ -1,12 +1,12 @@
-/** What was measured of a cluster over time, as lines of a plot. */
+/** Converts a cluster's samples to the points of a plot. */
 import type { ClusterSample } from '../../src-main/contract/storage/view.ts';
 import { formatInteger } from '../lib/format.ts';
 import type { PlotPoint } from './plot.ts';
 
-/** A pause this many times the usual distance of two samples is drawn as a gap. */
+/** A pause of this many median sample intervals is drawn as a gap. */
 const GAP_FACTOR = 4;
 
-/** What is plotted of a sample; `before` is the one before it, unless the line is broken there. */
+/** Extracts the value to plot from a sample. `before` is the previous sample, or undefined after a gap. */
 export type Figure<S = ClusterSample> = (sample: S, before: S | undefined) => number | null;
 
 interface Sample {
@@ -21,7 +21,7 @@ function gapMs(samples: readonly Sample[]): number {
   return (distances[Math.floor(distances.length / 2)] ?? 0) * GAP_FACTOR;
 }
 
-/** One figure of the samples as a line that breaks where nothing was read. */
+/** Returns one metric of the samples as a line, with gaps where samples are missing. */
 export function points<S extends Sample>(samples: readonly S[], figure: Figure<S>): PlotPoint[] {
   const gap = gapMs(samples);
   const list: PlotPoint[] = [];
@@ -34,7 +34,7 @@ export function points<S extends Sample>(samples: readonly S[], figure: Figure<S
   return list;
 }
 
-/** New revisions per second since the sample before; unknown for the first of a line. */
+/** Returns the revisions per second since the previous sample, or null if there is none. */
 export function revisionsPerSecond(
   sample: ClusterSample,
   before: ClusterSample | undefined,
@@ -43,7 +43,7 @@ export function revisionsPerSecond(
   return Math.max(0, sample.revision - before.revision) / ((sample.atMs - before.atMs) / 1_000);
 }
 
-/** The newest rate, as people read it. */
+/** Returns the latest revision rate. */
 export function rateNow(samples: readonly ClusterSample[]): number {
   const [before, last] = samples.slice(-2);
   return last === undefined ? 0 : (revisionsPerSecond(last, before) ?? 0);

@@ -2,10 +2,10 @@ import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts
 import type { ContractCallError, ContractClient, StreamHandle } from '../api/client.ts';
 import { followNewest } from '../api/follow.ts';
 
-/** Every cluster that Raftdeck knows: local ones first, each kind in main's order. */
+/** The list of all clusters, in the main process's order. */
 export class ClustersStore {
   list = $state.raw<readonly ClusterSummary[]>([]);
-  /** Whether the list has come at all. */
+  /** True once the first list has arrived. */
   loaded = $state(false);
   error = $state.raw<ContractCallError | null>(null);
   readonly locals = $derived(this.list.filter((cluster) => cluster.kind === 'local'));

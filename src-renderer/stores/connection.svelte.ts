@@ -1,25 +1,27 @@
 import type { ConnectionState, ContractClient } from '../api/client.ts';
 
-/** Seconds between two signs of life that are asked for. */
-const ASK_EVERY = 3;
-/** Seconds without one until that is said. */
-const PATIENCE = 4;
+/** The idle time after which the main process is pinged. */
+const PING_INTERVAL_SECONDS = 3;
+/** The time after which an unanswered ping is reported. */
+const PING_TIMEOUT_SECONDS = 4;
 
-/** Whether main is there, and since when not. */
+/** Tracks whether the main process is connected and responding. */
 export class ConnectionStore {
   state = $state<ConnectionState>('connecting');
-  /** Unix milliseconds; null while it answers and before the first connection. */
+  /**
+   * When contact was lost, in Unix milliseconds. Null while the main process responds, and before the first connection.
+   */
   lostSinceMs = $state<number | null>(null);
-  /** It is connected, and does not answer. */
+  /** True if the connection is open but the main process does not respond. */
   isSilent = $state(false);
   readonly #client: ContractClient;
   readonly #nowMs: () => number;
   readonly #dispose: () => void;
-  /** When it was asked for a sign of life that has not come; null: it was not. */
-  #askedAtMs: number | null = null;
-  /** By the client's count. */
+  /** When the pending ping was sent, or null if there is none. */
+  #pingedAtMs: number | null = null;
+  /** The client's frame count at the last tick. */
   #received = 0;
-  /** Counted, not measured: while the page itself hangs no second passes for it. */
+  /** Counts ticks instead of measuring time, so that a stall of the renderer does not look like a timeout. */
   #seconds = 0;
 
   constructor(client: ContractClient, nowMs: () => number) {
@@ -28,7 +30,7 @@ export class ConnectionStore {
     let wasOpen = false;
     this.#dispose = client.onState((state) => {
       this.state = state;
-      this.#heard();
+      this.#markAlive();
       if (state === 'open') {
         wasOpen = true;
         this.lostSinceMs = null;
@@ -42,18 +44,18 @@ export class ConnectionStore {
   tick(): void {
     if (this.state !== 'open') return;
     const { received } = this.#client;
-    if (received !== this.#received) this.#heard();
+    if (received !== this.#received) this.#markAlive();
     this.#received = received;
     this.#seconds++;
-    if (this.#askedAtMs === null) {
-      if (this.#seconds < ASK_EVERY) return;
+    if (this.#pingedAtMs === null) {
+      if (this.#seconds < PING_INTERVAL_SECONDS) return;
       this.#seconds = 0;
-      this.#askedAtMs = this.#nowMs();
-      const heard = () => this.#heard();
-      void this.#client.call('app.info', {}).then(heard, heard);
-    } else if (this.#seconds === PATIENCE) {
+      this.#pingedAtMs = this.#nowMs();
+      const onResponse = () => this.#markAlive();
+      void this.#client.call('app.info', {}).then(onResponse, onResponse);
+    } else if (this.#seconds === PING_TIMEOUT_SECONDS) {
       this.isSilent = true;
-      this.lostSinceMs = this.#askedAtMs;
+      this.lostSinceMs = this.#pingedAtMs;
     }
   }
 
@@ -61,8 +63,8 @@ export class ConnectionStore {
     this.#dispose();
   }
 
-  #heard(): void {
-    this.#askedAtMs = null;
+  #markAlive(): void {
+    this.#pingedAtMs = null;
     this.#seconds = 0;
     if (this.isSilent) this.lostSinceMs = null;
     this.isSilent = false;

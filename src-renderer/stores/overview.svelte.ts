@@ -3,15 +3,13 @@ import { isServed } from '../../src-main/contract/overview/served.ts';
 import type { ContractCallError, ContractClient, StreamHandle } from '../api/client.ts';
 import { followNewest } from '../api/follow.ts';
 
-/** Keys are counted again at most this often, and only after a new revision. */
+/** The minimum interval between key counts. A count also needs a new revision. */
 export const COUNT_KEYS_MS = 250;
-/** Where there are very many etcd visits every key for it: it may take this share of the time. */
+/** etcd visits every key to count them. Above MANY_KEYS, counting is throttled to COUNT_SHARE of the time. */
 const MANY_KEYS = 100_000;
 const COUNT_SHARE = 0.05;
 
-/**
- * The current cluster, shared by the shell and the views: its overview, and the counts in the nav.
- */
+/** The current cluster's overview and its key and lease counts, shared by the shell and the views. */
 export class OverviewStore {
   current = $state.raw<ClusterOverview | null>(null);
   error = $state.raw<ContractCallError | null>(null);
@@ -22,7 +20,7 @@ export class OverviewStore {
   #stream: StreamHandle | null = null;
   #leases: StreamHandle | null = null;
   #countTimer: ReturnType<typeof setTimeout> | undefined;
-  /** Not before; by performance.now(). */
+  /** The earliest time for the next count, by performance.now(). */
   #nextCountAtMs = 0;
   #countedRevision = -1;
   #abort = new AbortController();
@@ -31,24 +29,24 @@ export class OverviewStore {
     this.#client = client;
   }
 
-  /** Follows this cluster from now on; null none. */
+  /** Switches to another cluster. Null stops following. */
   follow(clusterId: string | null): void {
     if (clusterId === this.#clusterId) return;
     this.dispose();
     this.#clusterId = clusterId;
     this.current = null;
     this.error = null;
-    this.#countAnew();
+    this.#resetCounts();
     if (clusterId !== null) this.#open(clusterId);
   }
 
   dispose(): void {
     this.#stream?.close();
-    this.#endCounts();
+    this.#stopCounts();
   }
 
-  #countAnew(): void {
-    this.#endCounts();
+  #resetCounts(): void {
+    this.#stopCounts();
     this.keyCount = null;
     this.leaseCount = null;
     this.#countedRevision = -1;
@@ -56,7 +54,7 @@ export class OverviewStore {
     this.#abort = new AbortController();
   }
 
-  #endCounts(): void {
+  #stopCounts(): void {
     clearTimeout(this.#countTimer);
     this.#countTimer = undefined;
     this.#closeLeases();
@@ -66,22 +64,22 @@ export class OverviewStore {
   #open(clusterId: string): void {
     const input = { clusterId };
     this.#stream = followNewest(this.#client, 'cluster.overview', input, {
-      onState: (overview) => this.#take(clusterId, overview),
+      onState: (overview) => this.#update(clusterId, overview),
       onEnd: (error) => {
         this.error = error;
         this.#closeLeases();
       },
-      // A cluster that is gone is gone; anything else may come back.
+      // Only a removed cluster is final. Other errors may be temporary.
       isFinal: (error) => error?.code === 'NotFound',
     });
   }
 
-  #take(clusterId: string, overview: ClusterOverview): void {
-    // It began anew, without the data of before.
+  #update(clusterId: string, overview: ClusterOverview): void {
+    // A lower revision means that the cluster was reset or restored.
     if ((overview.revision ?? 0) < (this.current?.revision ?? 0)) this.#countedRevision = -1;
     const { user } = overview.cluster;
-    // What one user may count is not for the next one.
-    if (this.current !== null && user !== this.current.cluster.user) this.#countAnew();
+    // The counts depend on the user's permissions.
+    if (this.current !== null && user !== this.current.cluster.user) this.#resetCounts();
     this.current = overview;
     this.error = null;
     if (!isServed(overview)) {
@@ -90,10 +88,10 @@ export class OverviewStore {
       return;
     }
     this.#followLeases(clusterId);
-    this.#countSoon(clusterId);
+    this.#scheduleCount(clusterId);
   }
 
-  #countSoon(clusterId: string): void {
+  #scheduleCount(clusterId: string): void {
     const revision = this.current?.revision ?? -1;
     if (revision <= this.#countedRevision || this.#countTimer !== undefined) return;
     const delayMs = Math.max(0, this.#nextCountAtMs - performance.now());
@@ -122,7 +120,7 @@ export class OverviewStore {
 
   async #countKeys(clusterId: string): Promise<void> {
     const { signal } = this.#abort;
-    // One zero byte for both is the whole key space.
+    // A zero byte for both ends selects all keys.
     const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
     const startedAtMs = performance.now();
     const wanted = this.current?.revision ?? -1;
@@ -136,8 +134,7 @@ export class OverviewStore {
       this.keyCount = count;
       this.#countedRevision = Math.max(revision, wanted);
     } catch {
-      // The count is a convenience: the next revision tries again, and the views tell their own
-      // failures.
+      // The count is optional. The next revision triggers a retry, and the views report their own errors.
       this.#countedRevision = wanted;
     }
     if (signal.aborted) return;
@@ -145,7 +142,7 @@ export class OverviewStore {
     const isLong = (this.keyCount ?? 0) > MANY_KEYS;
     this.#nextCountAtMs = startedAtMs + (isLong ? tookMs / COUNT_SHARE : COUNT_KEYS_MS);
     this.#countTimer = undefined;
-    // Of what was written meanwhile.
-    this.#countSoon(clusterId);
+    // Counts again if keys were written in the meantime.
+    this.#scheduleCount(clusterId);
   }
 }

@@ -18,9 +18,9 @@ export type ViewName = (typeof VIEWS)[number];
 export type Route =
   | { kind: 'cluster'; clusterId: string; view: ViewName; params: ViewParams }
   | { kind: 'add' }
-  /** How a remote cluster is reached; null: a new one. */
+  /** The connection form. `clusterId` is null for a new connection. */
   | { kind: 'connect'; clusterId: string | null }
-  /** Notes are readable without a cluster. */
+  /** The store comparison, which needs no cluster. */
   | { kind: 'notes' }
   | { kind: 'home' };
 
@@ -52,14 +52,14 @@ export function formatRoute(route: Route): string {
   return `#/c/${route.clusterId}/${route.view}${query === '' ? '' : `?${query}`}`;
 }
 
-/** What the router needs of the window. */
+/** The parts of `window` that the router uses. */
 export interface RouterHost {
   location: Pick<Location, 'hash'>;
   addEventListener(type: 'hashchange', listener: () => void): void;
   removeEventListener(type: 'hashchange', listener: () => void): void;
 }
 
-/** The route is the address's hash; the last cluster and view are remembered for the next start. */
+/** Keeps the route in the URL's hash, and stores the last cluster and view for the next start. */
 export class Router {
   route = $state.raw<Route>({ kind: 'home' });
   readonly #host: RouterHost;
@@ -73,7 +73,7 @@ export class Router {
     host.addEventListener('hashchange', this.#onHashChange);
   }
 
-  /** The cluster and view of the last time, if any. */
+  /** The last visited cluster and view, if any. */
   get last(): { clusterId: string; view: ViewName } | null {
     const route = parseRoute(this.#storage.getItem(LAST_KEY) ?? '');
     return route.kind === 'cluster' ? { clusterId: route.clusterId, view: route.view } : null;
@@ -81,7 +81,7 @@ export class Router {
 
   go(route: Route): void {
     this.#host.location.hash = formatRoute(route);
-    // The event comes later; a click must be seen at once.
+    // hashchange fires asynchronously, but a click must take effect immediately.
     this.#read();
   }
 

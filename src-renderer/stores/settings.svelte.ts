@@ -4,7 +4,7 @@ import type { ContractClient } from '../api/client.ts';
 
 const COPY_KEY = 'raftdeck.settings';
 
-/** Settings live in main; a copy beside the page spares the first frame a wrong theme. */
+/** The main process stores the settings. A copy in localStorage gives the first frame the right theme. */
 export class SettingsStore {
   current = $state.raw<Settings>(DEFAULT_SETTINGS);
   error = $state.raw<unknown>(null);
@@ -25,7 +25,7 @@ export class SettingsStore {
     }
   }
 
-  /** Shown at once, taken back if main does not keep it. */
+  /** Applies a change immediately, and rolls it back if it cannot be saved. */
   async set(change: Partial<Settings>): Promise<void> {
     const before = this.current;
     this.current = { ...before, ...change };
@@ -49,7 +49,7 @@ function readCopy(text: string | null): Settings {
     const copy: unknown = JSON.parse(text ?? '{}');
     if (typeof copy !== 'object' || copy === null) return DEFAULT_SETTINGS;
     const value = copy as Partial<Record<keyof Settings, unknown>>;
-    // Only what is seen at once; the rest waits for main.
+    // Restores only the settings that affect the first frame.
     return {
       ...DEFAULT_SETTINGS,
       theme: value.theme === 'light' || value.theme === 'dark' ? value.theme : 'system',

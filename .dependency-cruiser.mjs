@@ -16,7 +16,7 @@ const FOLDERS = [
   ['src-main/messages/', main('base/'), []],
   ['src-main/base/', main('base/'), ['node:*']],
   ['src-main/proto/', main('proto/'), ['@bufbuild/protobuf', '@grpc/grpc-js']],
-  ['src-main/certificates/', main('certificates/'), ['node:*', '@peculiar/x509']],
+  ['src-main/certificates/', main('certificates/'), ['node:*', '@peculiar']],
   ['src-main/start/', main('start/', 'node/main.ts'), ['node:*']],
   ['src-main/contract/', main('contract/'), ['zod']],
 

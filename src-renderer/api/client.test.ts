@@ -44,13 +44,13 @@ test('while nobody sees the page, only streams that lose or miss something are o
   open();
   client.open('clusters.follow', {}, { onItems });
   const { id } = wire.last('open');
-  client.rest(true);
+  client.setHidden(true);
   expect(wire.sent.filter(({ t }) => t === 'close')).toEqual([{ t: 'close', id: id - 1 }]);
   open().close();
   open();
   expect(wire.last('open').id).toBe(id);
   wire.frame({ t: 'items', id: id - 1, items: ['late'] });
-  client.rest(false);
+  client.setHidden(false);
   const again = wire.sent.filter((frame) => frame.t === 'open' && frame.id > id);
   expect(again).toHaveLength(2);
   for (const frame of again) wire.frame({ t: 'items', id: frame.id as number, items: ['new'] });

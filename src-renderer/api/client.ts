@@ -1,6 +1,8 @@
+import type { Message } from '../../src-main/base/message.ts';
 import type { CallInput, CallName, CallOutput } from '../../src-main/contract/calls.ts';
 import type { StreamInput, StreamItem, StreamName } from '../../src-main/contract/streams.ts';
 import { type ServerFrame, STREAM_CREDITS, type Transport } from '../../src-main/contract/wire.ts';
+import { rendererMessage } from '../../src-main/messages/renderer.ts';
 import { ContractCallError } from './errors.ts';
 
 export {
@@ -12,14 +14,14 @@ export {
   localize,
 } from './errors.ts';
 
-/** Calls under way and waiting for the first connection, as many as main takes from one client. */
+/** The limit on calls that are in flight or queued. It equals the main process's limit per client. */
 export const MAX_PENDING_CALLS = 512;
-/** Streams that may be open at once, as many as main serves to one client. */
+/** The limit on open streams. It equals the main process's limit per client. */
 export const MAX_OPEN_STREAMS = 128;
 
 export type ConnectionState = 'connecting' | 'open' | 'closed';
 
-/** Streams of whole states: nothing is lost by opening them anew after the connection was lost. */
+/** Streams whose items are complete states, so reopening them after a lost connection loses nothing. */
 const RESUMED_STREAMS: ReadonlySet<StreamName> = new Set<StreamName>([
   'clusters.follow',
   'cluster.overview',
@@ -31,8 +33,8 @@ const RESUMED_STREAMS: ReadonlySet<StreamName> = new Set<StreamName>([
   'keys.operations',
 ]);
 
-/** Those of them that nobody needs while the page cannot be seen; the list of clusters tells of trouble. */
-const SEEN_STREAMS: ReadonlySet<StreamName> = new Set(
+/** The streams that pause while the window is hidden. The cluster list stays open for notifications. */
+const DISPLAY_STREAMS: ReadonlySet<StreamName> = new Set(
   [...RESUMED_STREAMS].filter((name) => name !== 'clusters.follow'),
 );
 
@@ -41,14 +43,15 @@ export interface CallOptions {
 }
 
 export interface StreamHandlers<N extends StreamName> {
-  /** A batch, oldest first. Main sends more only after this returned (or its promise settled). */
+  /**
+   * Receives a batch, oldest item first. The batch's credit is granted only after this returns or its promise settles.
+   */
   onItems(items: StreamItem<N>[]): void | Promise<void>;
-  /** Nothing more comes. Without an error main ended it; never called after `close`. */
+  /** Called when the stream ends, with null if it ended normally. Never called after `close`. */
   onEnd?(error: ContractCallError | null): void;
   /**
-   * The connection was lost and the stream will be opened anew by itself (streams of whole states
-   * only). Watches and logs get `onEnd` with code Unavailable instead: only their view knows where
-   * to go on.
+   * Called when the connection is lost and the stream will reopen automatically. Watches and logs get `onEnd` with the
+   * code Unavailable instead, because only their view knows where to resume.
    */
   onInterrupted?(): void;
 }
@@ -70,17 +73,14 @@ interface OpenStream {
   name: StreamName;
   input: unknown;
   handlers: StreamHandlers<StreamName>;
-  /** The id on the wire; a stream that is opened anew gets another. */
+  /** The id on the wire. A reopened stream gets a new id. */
   id: number;
   sent: boolean;
-  /** Batches consumed and not yet granted back. */
+  /** The number of consumed batches whose credits have not been granted yet. */
   consumed: number;
 }
 
-/**
- * The renderer's side of the contract: typed calls and streams over whatever transport the host
- * has.
- */
+/** The renderer's side of the contract: typed calls and streams over the host's transport. */
 export class ContractClient {
   readonly #transport: Transport;
   readonly #calls = new Map<number, PendingCall>();
@@ -88,7 +88,7 @@ export class ContractClient {
   readonly #stateListeners = new Set<(state: ConnectionState) => void>();
   #state: ConnectionState = 'connecting';
   #wasOpen = false;
-  #isResting = false;
+  #isHidden = false;
   #nextId = 1;
   #received = 0;
 
@@ -102,12 +102,12 @@ export class ContractClient {
     return this.#state;
   }
 
-  /** Frames so far: each is a sign of life. */
+  /** The number of frames received. An increase shows that the main process is alive. */
   get received(): number {
     return this.#received;
   }
 
-  /** Called with the state of now, and after every change. */
+  /** Calls the listener with the current state and after every change. Returns a function that unsubscribes. */
   onState(listener: (state: ConnectionState) => void): () => void {
     this.#stateListeners.add(listener);
     listener(this.#state);
@@ -115,16 +115,16 @@ export class ContractClient {
   }
 
   /**
-   * While nobody can see the page, main need not ask clusters for what it shows: such streams end
-   * there, and begin anew afterwards.
+   * Closes the display-only streams while the window is hidden, so that the main process stops polling the clusters for
+   * them. They reopen when the window is visible again.
    */
-  rest(isResting: boolean): void {
-    if (isResting === this.#isResting) return;
-    this.#isResting = isResting;
+  setHidden(isHidden: boolean): void {
+    if (isHidden === this.#isHidden) return;
+    this.#isHidden = isHidden;
     if (this.#state !== 'open') return;
     for (const stream of [...this.#streams.values()]) {
-      if (!isResting) this.#sendOpen(stream);
-      else if (stream.sent && SEEN_STREAMS.has(stream.name)) {
+      if (!isHidden) this.#sendOpen(stream);
+      else if (stream.sent && DISPLAY_STREAMS.has(stream.name)) {
         this.#closeStream(stream);
         this.#hold(stream);
       }
@@ -132,9 +132,9 @@ export class ContractClient {
   }
 
   /**
-   * Rejects with ContractCallError: Unavailable when main is gone, Cancelled when the signal
-   * aborts, else main's own code. A call that was under way when the connection broke may or may
-   * not have been carried out.
+   * Makes a call. Rejects with a ContractCallError: Unavailable if the connection is lost, Cancelled if the signal
+   * aborts, or the code from the main process. A call that was in flight when the connection broke may or may not have
+   * been applied.
    */
   call<N extends CallName>(
     name: N,
@@ -147,7 +147,7 @@ export class ContractClient {
       if (!this.#canWait()) return reject(unavailable());
       if (this.#calls.size >= MAX_PENDING_CALLS) {
         return reject(
-          new ContractCallError('Unavailable', `${MAX_PENDING_CALLS} calls are under way`),
+          clientError('Unavailable', rendererMessage('tooManyCalls', { max: MAX_PENDING_CALLS })),
         );
       }
       const id = this.#nextId++;
@@ -167,8 +167,7 @@ export class ContractClient {
   }
 
   /**
-   * Opens a stream. It lives until `close`, its end, or, for watches and logs, the loss of the
-   * connection.
+   * Opens a stream. It stays open until it is closed or ends. Watches and logs also end when the connection is lost.
    */
   open<N extends StreamName>(
     name: N,
@@ -178,13 +177,13 @@ export class ContractClient {
     const stream: OpenStream = {
       name,
       input,
-      // The map of streams forgets which N each is of; frames are matched by id, so the items fit.
+      // The map erases N. The cast is safe because frames are matched by id.
       handlers: handlers as unknown as StreamHandlers<StreamName>,
       id: this.#nextId++,
       sent: false,
       consumed: 0,
     };
-    const refusal = this.#refusalOf(name);
+    const refusal = this.#openError(name);
     if (refusal !== null) {
       let closed = false;
       queueMicrotask(() => {
@@ -201,16 +200,17 @@ export class ContractClient {
     return { close: () => this.#closeStream(stream) };
   }
 
-  /**
-   * Before the first connection things wait for it; afterwards they fail at once while it is gone.
-   */
+  /** Requests wait for the first connection. After that, they fail immediately while the connection is down. */
   #canWait(): boolean {
     return this.#state === 'open' || (this.#state === 'connecting' && !this.#wasOpen);
   }
 
-  #refusalOf(name: StreamName): ContractCallError | null {
+  #openError(name: StreamName): ContractCallError | null {
     if (this.#streams.size >= MAX_OPEN_STREAMS) {
-      return new ContractCallError('Unavailable', `${MAX_OPEN_STREAMS} streams are open`);
+      return clientError(
+        'Unavailable',
+        rendererMessage('tooManyStreams', { max: MAX_OPEN_STREAMS }),
+      );
     }
     return this.#canWait() || RESUMED_STREAMS.has(name) ? null : unavailable();
   }
@@ -226,10 +226,10 @@ export class ContractClient {
     }
   }
 
-  /** Unless it is open, or must wait. */
+  /** Sends the open frame, unless it has been sent or the stream must wait. */
   #sendOpen(stream: OpenStream): void {
     if (stream.sent || this.#state !== 'open') return;
-    if (this.#isResting && SEEN_STREAMS.has(stream.name)) return;
+    if (this.#isHidden && DISPLAY_STREAMS.has(stream.name)) return;
     stream.sent = true;
     stream.consumed = 0;
     const { id, name, input } = stream;
@@ -288,7 +288,7 @@ export class ContractClient {
     try {
       await stream.handlers.onItems(items as StreamItem<StreamName>[]);
     } catch (error) {
-      // A view that fails on one batch must not stall its stream for good.
+      // A handler that throws on one batch must not stall the stream.
       reportError(error);
     }
     if (this.#streams.get(id) !== stream || this.#state !== 'open') return;
@@ -321,7 +321,7 @@ export class ContractClient {
       call.reject(unavailable());
     }
     for (const stream of [...this.#streams.values()]) {
-      // Its own handlers may have closed it meanwhile.
+      // A handler may have closed this stream during the loop.
       if (!this.#streams.delete(stream.id)) continue;
       if (!RESUMED_STREAMS.has(stream.name)) {
         stream.handlers.onEnd?.(unavailable());
@@ -333,7 +333,7 @@ export class ContractClient {
     }
   }
 
-  /** To be opened later, with another id: frames for the old one must not reach it. */
+  /** Queues a stream for reopening under a new id, so that late frames for the old id are dropped. */
   #hold(stream: OpenStream): void {
     stream.id = this.#nextId++;
     stream.sent = false;
@@ -341,12 +341,16 @@ export class ContractClient {
   }
 }
 
+function clientError(code: ContractCallError['code'], { text, ref }: Message): ContractCallError {
+  return new ContractCallError(code, text, null, { messageRef: ref });
+}
+
 function unavailable(): ContractCallError {
-  return new ContractCallError('Unavailable', 'the connection to Raftdeck is lost');
+  return clientError('Unavailable', rendererMessage('connectionLost'));
 }
 
 function cancelled(): ContractCallError {
-  return new ContractCallError('Cancelled', 'the call was cancelled');
+  return clientError('Cancelled', rendererMessage('cancelled'));
 }
 
 function sendError(error: unknown): ContractCallError {

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClientFrame, ServerFrame } from '../../src-main/contract/wire.ts';
 import { ContractClient } from './client.ts';
-import { type AskForName, ConfirmingTransport } from './confirming-transport.ts';
+import { ConfirmingTransport, type PromptForName } from './confirming-transport.ts';
 
 const refusal = { code: 'Unconfirmed', message: 'prod is guarded' } as const;
 
 /** Main's end, and a client over a transport that asks. */
-function guarded(ask: AskForName | null) {
+function guarded(ask: PromptForName | null) {
   const sent: ClientFrame[] = [];
   let now = 0;
   let frame: (frame: ServerFrame) => void = () => {};
@@ -21,7 +21,7 @@ function guarded(ask: AskForName | null) {
     },
   };
   const transport = new ConfirmingTransport(inner, () => now);
-  if (ask !== null) transport.askBy(ask);
+  if (ask !== null) transport.setPrompt(ask);
   const client = new ContractClient(transport);
   state('open');
   const refuse = () => {

@@ -1,47 +1,48 @@
 import type { ClientFrame, ServerFrame, Transport } from '../../src-main/contract/wire.ts';
+import { rendererMessage } from '../../src-main/messages/renderer.ts';
 
 type Request = Extract<ClientFrame, { t: 'call' | 'open' }>;
-type Answer = Extract<ServerFrame, { t: 'error' | 'end' }>;
+type Rejection = Extract<ServerFrame, { t: 'error' | 'end' }>;
 
-/** What main did not do yet, because the cluster is guarded. */
+/** A request that the main process rejected because the cluster requires confirmation. */
 export type Unconfirmed = Pick<Request, 'name' | 'input'>;
 
-/** Resolves with the cluster's name as the user typed it, or with null: not after all. */
-export type AskForName = (what: Unconfirmed) => Promise<string | null>;
+/** Resolves with the cluster name that the user typed, or with null if the user cancelled. */
+export type PromptForName = (what: Unconfirmed) => Promise<string | null>;
 
 /**
- * An action may take several calls of one kind, at once or one after the other: the user is asked
- * once. Nobody decides on a second action this soon after a first.
+ * One action may make several calls of the same kind, and the user confirms only once. A call within this time of the
+ * previous call counts as the same action.
  */
 const SAME_ACTION_MS = 1_000;
 
-interface Given {
+interface Confirmation {
   name: Promise<string | null>;
-  /** Requests that were confirmed by it and are under way. */
+  /** The number of requests in flight that use this confirmation. */
   open: number;
   endedAtMs: number;
 }
 
 /**
- * Has the user asked for the name of a guarded cluster whenever main wants it, and sends the request
- * again with it. Whoever made the request notices only that it takes longer.
+ * Prompts for the cluster's name when the main process requires confirmation, and resends the request with it. The
+ * caller only sees a slower response.
  */
 export class ConfirmingTransport implements Transport {
   readonly #inner: Transport;
   readonly #nowMs: () => number;
-  /** Unanswered, by id. */
+  /** The requests in flight, by id. */
   readonly #requests = new Map<number, Request>();
-  readonly #given = new Map<string, Given>();
-  #ask: AskForName | null = null;
+  readonly #confirmations = new Map<string, Confirmation>();
+  #prompt: PromptForName | null = null;
 
   constructor(inner: Transport, nowMs: () => number = () => performance.now()) {
     this.#inner = inner;
     this.#nowMs = nowMs;
   }
 
-  /** Until there is somebody to ask, such requests fail. */
-  askBy(ask: AskForName): void {
-    this.#ask = ask;
+  /** Sets the function that prompts the user. Until it is set, requests that need confirmation fail. */
+  setPrompt(prompt: PromptForName): void {
+    this.#prompt = prompt;
   }
 
   send(frame: ClientFrame): void {
@@ -66,7 +67,7 @@ export class ConfirmingTransport implements Transport {
 
   onState(listener: (state: 'connecting' | 'open' | 'closed') => void): void {
     this.#inner.onState((state) => {
-      // Whoever waits has been told that the connection is lost.
+      // The client rejects its pending requests when the connection is lost.
       if (state !== 'open') for (const id of [...this.#requests.keys()]) this.#close(id);
       listener(state);
     });
@@ -74,56 +75,55 @@ export class ConfirmingTransport implements Transport {
 
   async #confirm(
     request: Request,
-    refusal: Answer,
+    rejection: Rejection,
     listener: (frame: ServerFrame) => void,
   ): Promise<void> {
-    const given = this.#givenFor(request);
-    const name = (await given?.name) ?? null;
-    // Cancelled, closed or lost while the user was asked.
+    const confirmation = this.#confirmationFor(request);
+    const name = (await confirmation?.name) ?? null;
+    // The request was cancelled, closed or lost while the prompt was open.
     if (this.#requests.get(request.id) !== request) return;
-    if (given !== null && name !== null) {
+    if (confirmation !== null && name !== null) {
       const confirmed = { ...request, confirm: name };
-      given.open++;
+      confirmation.open++;
       this.#requests.set(request.id, confirmed);
       this.#inner.send(confirmed);
       return;
     }
     this.#requests.delete(request.id);
-    const declined = {
-      code: 'Cancelled',
-      message: 'it was not confirmed, and nothing was changed',
-    } as const;
-    listener(given === null ? refusal : { ...refusal, error: declined });
+    const { text, ref } = rendererMessage('notConfirmed');
+    const declined = { code: 'Cancelled', message: text, messageRef: ref } as const;
+    listener(confirmation === null ? rejection : { ...rejection, error: declined });
   }
 
-  #givenFor(request: Request): Given | null {
-    if (this.#ask === null) return null;
+  #confirmationFor(request: Request): Confirmation | null {
+    if (this.#prompt === null) return null;
     const key = keyOf(request);
-    const known = this.#given.get(key);
+    const known = this.#confirmations.get(key);
     const isSame =
       known !== undefined && (known.open > 0 || this.#nowMs() - known.endedAtMs < SAME_ACTION_MS);
     if (isSame) return known;
     const { name, input } = request;
-    const given: Given = {
-      name: this.#ask({ name, input }),
+    const confirmation: Confirmation = {
+      name: this.#prompt({ name, input }),
       ...{ open: 0, endedAtMs: Number.POSITIVE_INFINITY },
     };
-    this.#given.set(key, given);
-    // A "no" is for those that wait for it alone.
-    void given.name.then((text) => {
-      if (text === null && this.#given.get(key) === given) this.#given.delete(key);
+    this.#confirmations.set(key, confirmation);
+    // A cancellation applies only to the requests that are waiting for this prompt.
+    void confirmation.name.then((text) => {
+      if (text === null && this.#confirmations.get(key) === confirmation)
+        this.#confirmations.delete(key);
     });
-    return given;
+    return confirmation;
   }
 
   #close(id: number): void {
     const request = this.#requests.get(id);
     this.#requests.delete(id);
     if (request?.confirm === undefined) return;
-    const given = this.#given.get(keyOf(request));
-    if (given === undefined) return;
-    given.open--;
-    given.endedAtMs = this.#nowMs();
+    const confirmation = this.#confirmations.get(keyOf(request));
+    if (confirmation === undefined) return;
+    confirmation.open--;
+    confirmation.endedAtMs = this.#nowMs();
   }
 }
 

@@ -1,19 +1,19 @@
 import type { StreamInput, StreamItem, StreamName } from '../../src-main/contract/streams.ts';
 import type { ContractCallError, ContractClient, StreamHandle } from './client.ts';
 
-/** A stream that ended is opened again this much later. */
+/** The delay before a stream that ended is reopened. */
 export const REOPEN_MS = 2_000;
 
 export interface FollowHandlers<N extends StreamName> {
-  /** A batch, in order; of a stream of whole states only the last one matters. */
+  /** Receives a batch, oldest item first. */
   onItems(items: readonly StreamItem<N>[]): void;
-  /** It ended, with an error or without, and is opened anew after a while. */
+  /** Called when the stream ends, with or without an error, before it is reopened. */
   onEnd?(error: ContractCallError | null): void;
-  /** Whether there is no sense in opening it anew; absent: there always is. */
+  /** Returns true if the stream must not be reopened. By default it always is. */
   isFinal?(error: ContractCallError | null): boolean;
 }
 
-/** Opens a stream, and opens it anew after it ended, until it is closed. */
+/** Opens a stream and reopens it whenever it ends, until the handle is closed. */
 export function follow<N extends StreamName>(
   client: ContractClient,
   name: N,
@@ -40,7 +40,7 @@ export function follow<N extends StreamName>(
   };
 }
 
-/** Follows a stream of whole states: of a batch only the newest is shown. */
+/** Follows a stream of complete states, and passes on only the newest state of each batch. */
 export function followNewest<N extends StreamName>(
   client: ContractClient,
   name: N,

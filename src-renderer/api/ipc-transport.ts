@@ -7,7 +7,7 @@ declare global {
   }
 }
 
-/** Electron's door to main, or null in a browser. */
+/** Returns Electron's IPC transport, or null in a browser. */
 export function ipcTransport(host: Pick<Window, 'raftdeck'>): Transport | null {
   return host.raftdeck ?? null;
 }

@@ -1,18 +1,19 @@
 import { decode, encode } from '@msgpack/msgpack';
 import type { ClientFrame, ServerFrame, Transport } from '../../src-main/contract/wire.ts';
+import { rendererMessage } from '../../src-main/messages/renderer.ts';
 
-/** The first wait after a loss; each further one is twice as long. */
+/** The first reconnect delay. It doubles after each failed attempt. */
 export const FIRST_RETRY_MS = 250;
 export const MAX_RETRY_MS = 5_000;
 
 export interface WebSocketTransportOptions {
-  /** For tests: how a socket is made. */
+  /** Creates the socket. Tests replace it. */
   connect?: (url: string) => WebSocket;
 }
 
 /**
- * MessagePack frames over a WebSocket: the browser host's door. Reconnects by itself, with growing
- * waits. State 'closed' lasts through the waits; 'connecting' is reported for every attempt.
+ * The browser's transport: MessagePack frames over a WebSocket. It reconnects with exponential backoff. The state is
+ * 'closed' during each delay and 'connecting' during each attempt.
  */
 export class WebSocketTransport implements Transport {
   readonly #url: string;
@@ -32,7 +33,8 @@ export class WebSocketTransport implements Transport {
   }
 
   send(frame: ClientFrame): void {
-    if (this.#state !== 'open' || this.#socket === null) throw new Error('not connected');
+    if (this.#state !== 'open' || this.#socket === null)
+      throw new Error(rendererMessage('notConnected').text);
     this.#socket.send(encode(frame, { ignoreUndefined: true }));
   }
 
@@ -45,7 +47,7 @@ export class WebSocketTransport implements Transport {
     listener(this.#state);
   }
 
-  /** Does not wait for the next attempt. */
+  /** Skips the rest of the reconnect delay. */
   retryNow(): void {
     if (this.#timer === null) return;
     clearTimeout(this.#timer);
@@ -98,7 +100,7 @@ export class WebSocketTransport implements Transport {
   }
 }
 
-/** The address of the host that served this page. */
+/** Returns the WebSocket URL of the server that served this page. */
 export function socketUrl(page: string): string {
   const url = new URL('ws', page);
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';

@@ -2,6 +2,7 @@
 import { onMount, untrack } from 'svelte';
 import type { AppCommand } from '../../src-main/contract/app/app.ts';
 import { APP_SHORTCUTS } from '../../src-main/contract/app/shared.ts';
+import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import { errorText } from '../api/client.ts';
 import { follow } from '../api/follow.ts';
 import EmptyState from '../components/EmptyState.svelte';
@@ -30,7 +31,7 @@ import StopClusterDialog from './clusters/StopClusterDialog.svelte';
 import SshQuestionDialog from './connect/SshQuestionDialog.svelte';
 import PaneHead from './PaneHead.svelte';
 import CommandPalette from './palette/CommandPalette.svelte';
-import { enterView, stepRegion, walkFirstList } from './regions.ts';
+import { enterView, forwardToFirstList, stepRegion } from './regions.ts';
 import SectionNav from './SectionNav.svelte';
 import ShortcutSheet from './ShortcutSheet.svelte';
 import StatusBar from './StatusBar.svelte';
@@ -44,7 +45,7 @@ import TitleBar from './TitleBar.svelte';
 import ViewHost from './ViewHost.svelte';
 
 const { app }: { app: AppState } = $props();
-// The state lives as long as the page; it is handed in, so that tests can make their own.
+// The state lives as long as the window. It is a prop so that tests can supply their own.
 setAppContext(untrack(() => app));
 
 const route = $derived(app.router.route);
@@ -55,14 +56,14 @@ const view = $derived(
 
 const isSplit = $derived(app.panes.list.length > 0);
 
-// The page's own attributes are outside of the components: theme, density, language, title.
+// Theme, density, language and title are attributes of the document, outside any component.
 $effect(() => {
   const { theme, density } = app.settings.current;
   const dark = matchMedia('(prefers-color-scheme: dark)');
   const apply = () => {
     const isDark = theme === 'dark' || (theme === 'system' && dark.matches);
     document.documentElement.dataset.theme = isDark ? 'dark' : 'light';
-    // The title bar of a window of its own.
+    // The browser uses this colour for the title bar when the app has its own window.
     const color = getComputedStyle(document.documentElement).getPropertyValue('--bg-1');
     const bars = document.querySelectorAll<HTMLMetaElement>('meta[name="theme-color"]');
     for (const bar of bars) bar.content = color;
@@ -85,16 +86,16 @@ $effect(() => {
 $effect(() => {
   app.overview.follow(cluster?.id ?? null);
 });
-// The home route is only a moment: it ends as soon as the list of clusters is there.
-$effect(() => app.settle());
-// Also while the page is hidden: that is when a notification is of use.
-$effect(() => app.trouble.look(app.clusters.list, app.settings.current.notifyTrouble));
-// Streams that outlive their views end with their cluster.
+// The home route redirects as soon as the cluster list has loaded.
+$effect(() => app.redirectFromHome());
+// This also runs while the window is hidden, which is when notifications matter.
+$effect(() => app.trouble.update(app.clusters.list, app.settings.current.notifyTrouble));
+// Streams that outlive their views are closed when their cluster is removed.
 $effect(() => {
   void app.clusters.list;
-  untrack(() => app.releaseGone());
+  untrack(() => app.releaseRemoved());
 });
-// After every connection, the first as well: main may be another one than before.
+// Reloads after every connection, because the main process may have been restarted.
 $effect(() => {
   if (app.connection.state !== 'open') return;
   void app.settings.load();
@@ -106,7 +107,7 @@ const isDesktop = $derived(app.info?.host === 'electron');
 $effect(() => {
   if (!isDesktop) return;
   const onItems = (commands: readonly AppCommand[]) => {
-    for (const command of commands) app.obey(command);
+    for (const command of commands) app.runCommand(command);
   };
   const stream = follow(app.client, 'app.commands', {}, { onItems });
   return () => stream.close();
@@ -159,7 +160,7 @@ $effect(() => {
       inFields: true,
       run: () => stepRegion(document, -1),
     },
-    // There is no key for a tenth.
+    // Only the digits 1 to 9 are available.
     ...sections.slice(0, 9).map((section, index) => ({
       keys: `mod+${index + 1}`,
       label: () => app.i18n.t('shortcuts.view', { view: app.i18n.t(`nav.${section}`) }),
@@ -173,22 +174,23 @@ $effect(() => {
   ]);
 });
 
-/** These may take each other's place. */
-const LIGHT_DIALOGS = ['palette', 'shortcuts', 'settings'] as const;
-const opensOne = ({ keys }: Shortcut) => LIGHT_DIALOGS.some((name) => APP_SHORTCUTS[name] === keys);
+/** The shortcut for one of these dialogs also works while another of them is open. */
+const SWITCHABLE_DIALOGS = ['palette', 'shortcuts', 'settings'] as const;
+const opensOne = ({ keys }: Shortcut) =>
+  SWITCHABLE_DIALOGS.some((name) => APP_SHORTCUTS[name] === keys);
 
 function onkeydown(event: KeyboardEvent): void {
   const isChord = event.ctrlKey || event.metaKey;
-  // Behind a dialog nothing happens, and the browser's own meaning of the keys is not meant either.
+  // An open dialog disables the other shortcuts, and suppresses the browser's default action for them.
   if (document.querySelector('dialog[open]') !== null) {
-    const isLight = LIGHT_DIALOGS.some((name) => name === app.dialog);
-    const isDone = isLight && app.shortcuts.handle(event, opensOne);
+    const isSwitchable = SWITCHABLE_DIALOGS.some((name) => name === app.dialog);
+    const isDone = isSwitchable && app.shortcuts.handle(event, opensOne);
     if (!isDone && isChord && app.shortcuts.find(event) !== undefined) event.preventDefault();
     return;
   }
-  // Behind a menu single letters do nothing, and Esc closes it alone.
+  // An open menu disables single-key shortcuts, so that Esc closes only the menu.
   if (!isChord && document.querySelector('[popover]:popover-open') !== null) return;
-  if (walkFirstList(event)) {
+  if (forwardToFirstList(event)) {
     event.preventDefault();
     return;
   }
@@ -197,7 +199,7 @@ function onkeydown(event: KeyboardEvent): void {
     app.shortcuts.handle(event);
     return;
   }
-  // In a side pane its own view's shortcuts apply, and the app's own.
+  // A side pane handles the shortcuts of its own view and the global shortcuts.
   const everywhere = app.i18n.t('shortcuts.groupApp');
   if (!pane.shortcuts.handle(event)) {
     app.shortcuts.handle(event, (shortcut) => shortcut.group() === everywhere);
@@ -211,7 +213,7 @@ function openPalette(query: string): void {
 
 onMount(() => {
   const clock = setInterval(() => {
-    // Nobody sees what time it is there, or misses an answer.
+    // A hidden window needs neither the clock nor the connection check.
     if (document.hidden) return;
     app.clockMs = Date.now();
     app.connection.tick();
@@ -293,17 +295,17 @@ onMount(() => {
   <AllowWritingDialog {app} cluster={about} />
   <ClusterLookDialog {app} cluster={about} />
   <ConnectionDialog {app} cluster={about} />
-  {#if about.kind === 'local'}
+  {#if can(about, 'processes')}
     <StopClusterDialog {app} cluster={about} />
     <CloneClusterDialog {app} cluster={about} />
     <DatabaseDialog {app} cluster={about} />
     <SecureClusterDialog {app} cluster={about} />
   {/if}
 {/if}
-{#if cluster !== null}<LoginDialog {app} {cluster} isAsked={view === 'users'} />{/if}
+{#if cluster !== null}<LoginDialog {app} {cluster} hasOwnForm={view === 'users'} />{/if}
 <SecretsDialog {app} />
 <SshQuestionDialog {app} />
-<!-- Last: it stands over the dialog that an action began in. -->
+<!-- Comes last, so that it appears above the dialog that started the action. -->
 <GuardDialog {app} />
 
 <style>
@@ -347,7 +349,7 @@ onMount(() => {
   }
   .connecting {
     padding: var(--s-6) var(--gutter);
-    /* A connection that takes no time shows nothing. */
+    /* The delay hides the message when the connection is fast. */
     animation: late var(--t-max) step-end;
   }
   @keyframes late {

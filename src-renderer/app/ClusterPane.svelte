@@ -10,7 +10,7 @@ import { viewOf } from './sections.ts';
 import ViewHost from './ViewHost.svelte';
 
 const { app, pane }: { app: AppState; pane: Pane } = $props();
-// What is below finds this pane where it would find the app: going elsewhere stays in here.
+// The pane replaces the app as the context of its children, so that navigation stays inside the pane.
 setAppContext(untrack(() => pane));
 
 const { cluster, route } = $derived(pane);

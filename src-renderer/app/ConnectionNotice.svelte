@@ -8,7 +8,7 @@ import type { AppState } from './app-state.svelte.ts';
 const { app }: { app: AppState } = $props();
 const t = useT();
 
-/** After this the host may have been restarted, and then has another token. */
+/** After this long, the notice adds that a restarted server has a new token. */
 const LONG_MS = 10_000;
 
 const canRetry = $derived(app.retryNow !== null && !app.connection.isSilent);

@@ -15,9 +15,9 @@ interface Props {
   clusters: readonly ClusterSummary[];
   cluster: ClusterSummary;
   view: ViewName;
-  /** To another cluster, or to another view of this one. */
+  /** Called when the user selects another cluster or view. */
   onchoose: (clusterId: string, view: ViewName) => void;
-  /** Absent for the main one, which stays. */
+  /** Absent for the main pane, which cannot be closed. */
   onclose?: (() => void) | undefined;
 }
 
@@ -136,7 +136,7 @@ function switchTo(clusterId: string): void {
   .flag.danger {
     color: var(--danger);
   }
-  /* Where it is narrow only the view on show says its name; the others have it as a tooltip. */
+  /* A narrow pane labels only the current view. The other views keep their tooltips. */
   @container pane (max-width: 860px) {
     button:not(.on) .word {
       display: none;

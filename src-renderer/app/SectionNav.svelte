@@ -11,7 +11,7 @@ import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
 
-/** Enlarged twice, a window has room for the signs, not for the names. */
+/** At 200% zoom there is space for the icons but not for the labels. */
 const isNarrow = new MediaQuery('max-width: 800px');
 const current = $derived(
   app.router.route.kind === 'cluster' ? viewOf(cluster, app.router.route.view) : null,
@@ -22,7 +22,7 @@ const sizeBytes = $derived(
 );
 
 function count(section: ViewName): string {
-  // What was counted before says nothing of a cluster that cannot be asked.
+  // The counts of a stopped or unreachable cluster are out of date.
   if (cluster.health === 'stopped' || cluster.health === 'unreachable') return '';
   switch (section) {
     case 'keys':

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import { isServed } from '../../src-main/contract/overview/served.ts';
 import RoleMark from '../components/RoleMark.svelte';
@@ -13,20 +14,20 @@ const t = useT();
 
 const overview = $derived(app.overview.current);
 const isLost = $derived(app.lostSinceMs !== null);
-const isOnDatabase = $derived(cluster?.store === 'database');
+const isOnDatabase = $derived(cluster !== null && can(cluster, 'database'));
 const hasService = $derived(overview !== null && isServed(overview));
 const isStopped = $derived(cluster?.health === 'stopped');
-/** It is not known whether it has a leader. */
-const isGone = $derived(cluster?.health === 'unreachable');
-/** Its members have yet to answer: that no leader is known is no trouble. */
+/** An unreachable cluster may or may not have a leader. */
+const isUnreachable = $derived(cluster?.health === 'unreachable');
+/** No member has responded yet, so a missing leader is not an error. */
 const isStarting = $derived(cluster?.health === 'starting' && !hasService);
-/** The cluster does not tell this user who leads, or does not respond. */
-const isUntold = $derived(
+/** The user has no permission to see the leader, or the cluster is not responding. */
+const isLeaderUnknown = $derived(
   (cluster?.health === 'healthy' || cluster?.isLeaderUnknown === true) && !hasService,
 );
 const role = $derived.by(() => {
-  if (isLost || isUntold || isStopped || isStarting) return 'unknown';
-  if (isGone) return 'down';
+  if (isLost || isLeaderUnknown || isStopped || isStarting) return 'unknown';
+  if (isUnreachable) return 'down';
   if (isOnDatabase) return hasService ? 'serving' : 'waiting';
   return hasService ? 'leader' : 'candidate';
 });
@@ -40,10 +41,11 @@ const leader = $derived.by(() => {
   if (overview === null) return '';
   if (isLost) return t('status.lost');
   if (isStopped) return t('status.stopped');
-  if (cluster !== null && isGone) return t(outOfReachKey(cluster));
+  if (cluster !== null && isUnreachable) return t(outOfReachKey(cluster));
   if (cluster !== null && isStarting) return t(startingKey(cluster));
-  if (isOnDatabase) return t(hasService || isUntold ? 'status.database' : 'status.noDatabase');
-  if (isUntold) return t('status.untold');
+  if (isOnDatabase)
+    return t(hasService || isLeaderUnknown ? 'status.database' : 'status.noDatabase');
+  if (isLeaderUnknown) return t('status.untold');
   const { leader, term } = overview;
   if (leader !== null) return t('status.leads', { node: leader, term: String(term ?? '?') });
   return term === null ? t('status.noLeader') : t('status.noLeaderTerm', { term: String(term) });
@@ -52,7 +54,7 @@ const leader = $derived.by(() => {
 
 <footer class="status" aria-label={t('app.status')} data-testid="status-bar">
   {#if cluster !== null && overview !== null}
-    <span class:t-danger={!hasService && !isLost && !isStopped && !isStarting && !isUntold} data-testid="status-leader">
+    <span class:t-danger={!hasService && !isLost && !isStopped && !isStarting && !isLeaderUnknown} data-testid="status-leader">
       <RoleMark {role} size={11} label="" />
       {leader}
     </span>

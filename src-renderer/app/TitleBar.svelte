@@ -26,10 +26,10 @@ let anchor: HTMLButtonElement | undefined = $state();
 
 const cluster = $derived(app.cluster);
 const kind = $derived(cluster === null ? '' : kindText(cluster, t));
-/** Without a connection to main the state is not known, so it has no colour. */
+/** The cluster's state is unknown while the main process is disconnected, so it gets no colour. */
 const isStale = $derived(app.connection.lostSinceMs !== null);
 const tone = $derived(cluster === null || isStale ? 'plain' : clusterTone(cluster));
-const say = $derived.by(() => {
+const statusText = $derived.by(() => {
   if (cluster === null || isStale) return '';
   if (cluster.alarms.length > 0)
     return cluster.alarms.map((alarm) => alarmText(alarm, t)).join(', ');
@@ -49,7 +49,7 @@ const say = $derived.by(() => {
   }
 });
 
-// What is chosen in it must not happen to another cluster than the one it was opened for.
+// Closes the menu when the cluster changes, so that an action cannot hit the wrong cluster.
 $effect(() => {
   void cluster?.id;
   menuOpen = false;
@@ -113,13 +113,13 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       data-health={cluster.health}
     >
       {#if tone === 'ok'}<Icon name="check" size={14} />{:else if tone !== 'plain'}<Icon name="alert" size={14} />{/if}
-      <span class="ell" title={say}>{say}</span>
+      <span class="ell" title={statusText}>{statusText}</span>
     </div>
   {/if}
 </header>
 
 <style>
-  /* What stands at the sides gives way; the search stays in the middle, and nothing runs under it. */
+  /* The sides shrink, so that the search stays centred and nothing overlaps it. */
   .title {
     grid-area: title;
     display: grid;
@@ -153,7 +153,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     align-items: baseline;
     gap: var(--s-2);
     min-width: 0;
-    /* The name stands over the nav's own text. */
+    /* Aligns the cluster name with the navigation labels below. */
     margin-left: var(--s-2);
     height: var(--h-control);
     padding: 0 var(--s-2);
@@ -205,7 +205,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
   .jump .kbd {
     margin-left: auto;
   }
-  /* Enlarged twice: the key says it. */
+  /* At 200% zoom the shortcut replaces the label. */
   @media (max-width: 800px) {
     .jump {
       width: auto;

@@ -15,7 +15,7 @@ import { aboutAppMessages } from './settings/messages.ts';
 
 interface Props {
   app: AppState;
-  /** null for the views that need none: the notes. */
+  /** Null for the store comparison, which needs no cluster. */
   cluster: ClusterSummary | null;
   view: ViewName;
   overview: ClusterOverview | null;
@@ -40,7 +40,7 @@ function detailsOf(error: unknown): string {
   return `${where}\n${navigator.userAgent}\n\n${stackOf(error)}\n`;
 }
 
-/** For the diagnostics. A failure here must not break the rest of the page. */
+/** Records the error for the diagnostics. A failure here must not break the rest of the UI. */
 function report(error: unknown): void {
   const message = errorText(error).slice(0, MAX_MESSAGE_CHARS);
   const stack = stackOf(error).slice(0, MAX_STACK_CHARS);
@@ -50,19 +50,19 @@ function report(error: unknown): void {
 type ViewComponent = Component<Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null }>;
 const modules = import.meta.glob<{ default: ViewComponent }>('../views/*/index.svelte');
 
-/** The most used views are loaded ahead, while the page is idle. */
+/** The most used views are preloaded while the renderer is idle. */
 const LIKELY_NEXT = ['keys', 'watch'] as const;
 
 onMount(() => {
   const fetchAll = () => {
-    // A view that cannot be fetched says so when it is opened.
+    // A load error is shown when the view is opened.
     for (const next of LIKELY_NEXT) modules[`../views/${next}/index.svelte`]?.().catch(() => {});
   };
   const id = requestIdleCallback(fetchAll);
   return () => cancelIdleCallback(id);
 });
 
-/** Counts the times that the connection has switched to another etcd cluster. A view then starts again. */
+/** Counts the times that the connection has switched to another etcd cluster. Each switch remounts the view. */
 let switches = $state(0);
 let shownClusterId: string | undefined;
 $effect(() => {

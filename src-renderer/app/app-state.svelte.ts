@@ -1,5 +1,6 @@
 import { untrack } from 'svelte';
 import type { AppCommand, AppInfo } from '../../src-main/contract/app/app.ts';
+import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import type { SecretsState } from '../../src-main/contract/clusters/secrets.ts';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import { type ContractClient, errorText, isPortTaken } from '../api/client.ts';
@@ -23,10 +24,10 @@ import { TroubleNotifier } from './trouble-notifier.ts';
 
 const ROW_PX = { compact: 26, comfortable: 32 } as const;
 
-/** What the app needs of its window. */
+/** The parts of `window` that the app uses. */
 export interface AppHost extends RouterHost {
   localStorage: Pick<Storage, 'getItem' | 'setItem'>;
-  /** Of this window alone. */
+  /** Storage that other windows do not share. */
   sessionStorage: Pick<Storage, 'getItem' | 'setItem'>;
   navigator: { platform: string; languages: readonly string[] };
 }
@@ -47,7 +48,7 @@ export type OpenDialog =
   | 'about'
   | null;
 
-/** Everything that the shell shows, composed; also the context of every component below it. */
+/** The state of the shell, and the context of every component in it. */
 export class AppState implements AppContext {
   readonly client: ContractClient;
   readonly i18n = new I18n();
@@ -62,29 +63,30 @@ export class AppState implements AppContext {
   readonly panes: Panes;
   readonly isMac: boolean;
   readonly trouble: TroubleNotifier;
-  /** Tries to connect now; null if the transport never waits between tries. */
+  /** Reconnects immediately. Null if the transport has no retry delay. */
   readonly retryNow: (() => void) | null;
 
   #address = '';
+  #pendingAction: string | null = null;
 
   info = $state.raw<AppInfo | null>(null);
-  /** What becomes of passwords and keys; null until main has told. */
+  /** How passwords and keys are stored. Null until the main process has reported it. */
   secrets = $state.raw<SecretsState | null>(null);
-  /** Somebody was asked for them, and said later. */
-  areSecretsPutOff = $state(false);
-  /** The clusters are about to be entered with them. */
+  /** The user dismissed the secrets dialog with "Later". */
+  areSecretsDismissed = $state(false);
+  /** True while the secrets are being unlocked and the clusters log in with them. */
   isUnlocking = $state(false);
   #opened = $state.raw<{ dialog: OpenDialog; clusterId: string | null }>({
     dialog: null,
     clusterId: null,
   });
-  /** Text that the palette opens with. */
+  /** The query that the palette opens with. */
   paletteQuery = $state('');
-  /** Clusters with a start or stop under way. */
+  /** The clusters that are starting or stopping. */
   busyClusters = $state.raw<ReadonlySet<string>>(new Set());
-  /** Of this machine, once a second. */
+  /** The local time, updated once a second. */
   clockMs = $state(Date.now());
-  /** By cluster and view. */
+  /** View state that outlives its view, by view and cluster. */
   #kept = $state.raw<ReadonlyMap<string, { clusterId: string; kept: Kept; end: () => void }>>(
     new Map(),
   );
@@ -98,8 +100,8 @@ export class AppState implements AppContext {
     return route.kind === 'cluster' ? this.clusters.byId(route.clusterId) : null;
   });
   /**
-   * What the dialogs of a cluster are about: an open one stays with the cluster that it was opened
-   * for, also when the page goes to another.
+   * The cluster that the cluster dialogs act on. An open dialog keeps the cluster that it was opened for, even if the
+   * route changes.
    */
   readonly dialogCluster: ClusterSummary | null = $derived.by(() => {
     const { dialog, clusterId } = this.#opened;
@@ -128,15 +130,15 @@ export class AppState implements AppContext {
         title: ({ kind, cluster, node }) => {
           const name = clusterLabel(cluster, this.i18n);
           if (kind === 'crash') return w('crashed', { name, node });
-          if (cluster.store === 'database') return w('lostDatabase', { name });
+          if (can(cluster, 'database')) return w('lostDatabase', { name });
           if (cluster.isLeaderUnknown) return w('notResponding', { name });
-          return cluster.kind === 'local' ? w('lostQuorum', { name }) : w('lostLeader', { name });
+          return can(cluster, 'processes') ? w('lostQuorum', { name }) : w('lostLeader', { name });
         },
         body: ({ kind, cluster }) => {
           if (kind === 'crash') return w('crashedText');
-          if (cluster.store === 'database') return w('lostDatabaseText');
+          if (can(cluster, 'database')) return w('lostDatabaseText');
           if (cluster.isLeaderUnknown) return w('notRespondingText');
-          if (cluster.kind === 'remote') return w('lostLeaderText');
+          if (!can(cluster, 'processes')) return w('lostLeaderText');
           return w('lostQuorumText', { up: cluster.upCount, n: cluster.nodeCount });
         },
       },
@@ -151,26 +153,29 @@ export class AppState implements AppContext {
     return this.#opened.dialog;
   }
 
-  /** Opens one for the cluster that is on show; null closes it. */
+  /** Opens a dialog for the current cluster. Null closes the dialog. */
   set dialog(dialog: OpenDialog) {
     this.#opened = { dialog, clusterId: untrack(() => this.cluster?.id ?? null) };
   }
 
-  /** The page has left the cluster that the open dialog is about. */
-  get isDialogLeft(): boolean {
+  /** True if the user has navigated away from the cluster of the open dialog. */
+  get hasLeftDialogCluster(): boolean {
     return this.dialogCluster?.id !== this.cluster?.id;
   }
 
-  /** Passwords and keys wait for their passphrase, or for a decision. */
-  get asksForSecrets(): boolean {
-    if (this.secrets === null || this.areSecretsPutOff) return false;
+  /** True if the stored secrets need their passphrase, or the user must choose how to store them. */
+  get needsSecretsPrompt(): boolean {
+    if (this.secrets === null || this.areSecretsDismissed) return false;
     const { isLocked, keeping, areOpen } = this.secrets;
     return areOpen || (isLocked && keeping === 'passphrase');
   }
 
-  /** What is typed in for a cluster must not be the passphrase; and its password may be among them. */
-  get mayAskForLogin(): boolean {
-    return this.secrets !== null && !this.asksForSecrets && !this.isUnlocking;
+  /**
+   * The login dialog waits for the secrets: they may hold the password, and the user could otherwise type the
+   * passphrase into the wrong dialog.
+   */
+  get canPromptForLogin(): boolean {
+    return this.secrets !== null && !this.needsSecretsPrompt && !this.isUnlocking;
   }
 
   get rowPx(): number {
@@ -191,15 +196,25 @@ export class AppState implements AppContext {
   }
 
   offer(actions: () => readonly PaletteAction[]): () => void {
-    // Called from effects: whoever offers must not come to depend on what others offer.
+    // Effects call this. Without `untrack`, each of them would rerun whenever another adds its actions.
     untrack(() => {
       this.#offers = [...this.#offers, actions];
+      const pending = actions().find(({ id }) => id === this.#pendingAction);
+      if (pending === undefined) return;
+      this.#pendingAction = null;
+      queueMicrotask(pending.run);
     });
     return () => {
       untrack(() => {
         this.#offers = this.#offers.filter((other) => other !== actions);
       });
     };
+  }
+
+  /** Opens a view, and runs one of its palette actions once the view has offered it. */
+  runInView(view: ViewName, actionId: string): void {
+    this.#pendingAction = actionId;
+    this.navigate(view);
   }
 
   navigate(view: string, params: ViewParams = {}): void {
@@ -216,10 +231,10 @@ export class AppState implements AppContext {
   keep<T extends Kept>(clusterId: string, view: string, make: () => T): T {
     const key = `${view} ${clusterId}`;
     const there = untrack(() => this.#kept.get(key));
-    // Each view uses its own key, so the type is right.
+    // Each view uses its own key, so the cast is safe.
     if (there !== undefined) return there.kept as T;
     let kept: T | undefined;
-    // What is derived inside must not end with the view that asked for it.
+    // A separate root keeps the derived state alive after the view is destroyed.
     const endRoot = $effect.root(() => {
       kept = untrack(make);
     });
@@ -234,19 +249,19 @@ export class AppState implements AppContext {
     return made;
   }
 
-  /** Undefined until the view has been shown. */
+  /** Returns a view's retained state, or undefined if the view has not been opened. */
   keptOf(clusterId: string, view: string): Kept | undefined {
     return this.#kept.get(`${view} ${clusterId}`)?.kept;
   }
 
-  /** Ends what was kept for clusters that are gone. */
-  releaseGone(): void {
+  /** Disposes the panes and view state of removed clusters. */
+  releaseRemoved(): void {
     if (!this.clusters.loaded) return;
-    this.panes.releaseGone();
+    this.panes.releaseRemoved();
     this.releaseKept((_, clusterId) => this.clusters.byId(clusterId) === null);
   }
 
-  /** Ends what was kept for these views. */
+  /** Disposes the state of the views that match. */
   releaseKept(isGone: (view: string, clusterId: string) => boolean): void {
     for (const [key, { clusterId, end }] of this.#kept) {
       if (!isGone(key.slice(0, key.indexOf(' ')), clusterId)) continue;
@@ -257,11 +272,8 @@ export class AppState implements AppContext {
     }
   }
 
-  /**
-   * From the home route: to where one was last time, to the first cluster, or to the form for a new
-   * one.
-   */
-  settle(): void {
+  /** Redirects from the home route to the last visited view, the first cluster, or the form that adds a cluster. */
+  redirectFromHome(): void {
     if (this.router.route.kind !== 'home' || !this.clusters.loaded) return;
     const { last } = this.router;
     const known = last === null ? null : this.clusters.byId(last.clusterId);
@@ -275,25 +287,25 @@ export class AppState implements AppContext {
     return this.connection.lostSinceMs;
   }
 
-  /** What was seen last does not grow older in the page: its clocks stand while main is gone. */
+  /** Stops while the main process is disconnected, so that ages and countdowns of stale data do not advance. */
   get nowMs(): number {
     return this.lostSinceMs ?? this.clockMs;
   }
 
-  /** Opens the form for a remote cluster, with an address or whatever else says one. */
+  /** Opens the connection form with an address or other pasted text. */
   connectTo(text: string): void {
     this.#address = text;
     this.router.go({ kind: 'connect', clusterId: null });
   }
 
-  /** Once: it may hold a password, so it is in no address of the page. */
+  /** Returns the text from `connectTo` and clears it. It may contain a password, so it is not passed in the URL. */
   takeAddress(): string {
     const text = this.#address;
     this.#address = '';
     return text;
   }
 
-  /** To a cluster, in the view that is open now. */
+  /** Switches to another cluster and keeps the current view. */
   switchTo(clusterId: string): void {
     const { route } = this.router;
     const view: ViewName = route.kind === 'cluster' ? route.view : 'overview';
@@ -306,7 +318,7 @@ export class AppState implements AppContext {
 
   get firstSteps(): FirstSteps | null {
     const { list, loaded } = this.clusters;
-    // Connecting to one's own etcd is one of the steps: the others are still to be taken.
+    // Connecting to an existing etcd is one of the steps, so one remote cluster does not hide the list.
     const locals = list.filter(({ kind }) => kind === 'local');
     const isFirst = loaded && locals.length === 1 && list.length <= 2;
     if (!isFirst || !this.settings.current.firstSteps) return null;
@@ -319,27 +331,27 @@ export class AppState implements AppContext {
     };
   }
 
-  /** Stops the cluster that is shown; asks first if the settings say so. */
-  askStop(): void {
+  /** Stops the current cluster, after a confirmation if the settings require one. */
+  requestStop(): void {
     const { cluster } = this;
     if (cluster === null) return;
-    // These are asked about in any case, and once is enough.
-    const isAsked = cluster.guarded || cluster.throwAway;
-    if (this.settings.current.confirmStop && !isAsked) this.dialog = 'stop';
+    // Guarded and temporary clusters have their own confirmation.
+    const hasOwnConfirmation = cluster.guarded || cluster.throwAway;
+    if (this.settings.current.confirmStop && !hasOwnConfirmation) this.dialog = 'stop';
     else void this.power(cluster.id, false);
   }
 
-  /** By the search of the view that is worked in, which also finds what is not on the screen. */
+  /** Focuses the search of the active view. Unlike the browser's search, it also finds rows that are not rendered. */
   find(): void {
     const { shortcuts } = this.panes.of(document.activeElement) ?? this;
-    if (!shortcuts.run('/')) this.obey({ name: 'palette' });
+    if (!shortcuts.run('/')) this.runCommand({ name: 'palette' });
   }
 
-  /** What was chosen in a native menu. */
-  obey(command: AppCommand): void {
+  /** Runs a command from a native menu. */
+  runCommand(command: AppCommand): void {
     if (command.name === 'cluster' || command.name === 'stopCluster') {
       this.switchTo(command.clusterId);
-      if (command.name === 'stopCluster') this.askStop();
+      if (command.name === 'stopCluster') this.requestStop();
     } else if (command.name === 'addCluster') this.router.go({ kind: 'add' });
     else if (command.name === 'find') this.find();
     else {
@@ -349,8 +361,8 @@ export class AppState implements AppContext {
   }
 
   /**
-   * Starts or stops a local cluster; a failure is told in a toast. One that stopping deletes is
-   * asked about first.
+   * Starts or stops a local cluster and shows a toast on failure. Stopping a temporary cluster deletes it, so that
+   * needs a confirmation.
    */
   async power(clusterId: string, on: boolean, otherPorts = false): Promise<void> {
     if (this.busyClusters.has(clusterId)) return;
@@ -375,7 +387,7 @@ export class AppState implements AppContext {
     try {
       this.info = await this.client.call('app.info', {});
     } catch {
-      // Shown in the settings only; it is asked for again after the next connection.
+      // The info is optional, and is requested again after the next connection.
       this.info = null;
     }
   }

@@ -19,13 +19,17 @@ test('a dialog is about the cluster that it was opened for, wherever the page go
 
   app.dialog = 'remove';
   app.router.toView('dev', 'overview');
-  expect([app.cluster?.id, app.dialogCluster?.id, app.isDialogLeft]).toEqual(['dev', 'copy', true]);
+  expect([app.cluster?.id, app.dialogCluster?.id, app.hasLeftDialogCluster]).toEqual([
+    'dev',
+    'copy',
+    true,
+  ]);
   // Somebody else removes it: the question does not pass on to the cluster on show.
   fake.lastStream('clusters.follow').push(clusters.slice(0, 1));
   expect(app.dialogCluster).toBeNull();
 
   app.dialog = null;
-  expect([app.dialogCluster?.id, app.isDialogLeft]).toEqual(['dev', false]);
+  expect([app.dialogCluster?.id, app.hasLeftDialogCluster]).toEqual(['dev', false]);
   fake.lastStream('clusters.follow').push(clusters);
   app.router.toView('copy', 'overview');
   void app.power('dev', false);

@@ -12,16 +12,16 @@ const socket = ipc === null ? new WebSocketTransport(socketUrl(location.href)) :
 const transport = new ConfirmingTransport(ipc ?? (socket as WebSocketTransport));
 const client = new ContractClient(transport);
 const app = new AppState(client, window, socket === null ? null : () => socket.retryNow());
-transport.askBy((what) => app.guard.ask(what));
+transport.setPrompt((what) => app.guard.confirm(what));
 
-const restUnseen = () => {
-  client.rest(document.hidden);
-  // It stood meanwhile.
+const syncVisibility = () => {
+  client.setHidden(document.hidden);
+  // The clock does not tick while the window is hidden.
   app.clockMs = Date.now();
 };
-document.addEventListener('visibilitychange', restUnseen);
-restUnseen();
+document.addEventListener('visibilitychange', syncVisibility);
+syncVisibility();
 
 const target = document.getElementById('app');
-if (target === null) throw new Error('the page has no #app');
+if (target === null) throw new Error('index.html has no #app');
 mount(App, { target, props: { app } });

@@ -1,18 +1,18 @@
 import type { Messages, Translation } from '../lib/i18n/catalogue.ts';
 
-/** Words of clusters side by side. */
+/** Messages for side panes. */
 const en = {
-  cluster: 'Cluster shown here',
-  close: 'Close this side',
-  open: 'Show another beside',
-  openNamed: 'Show {name} beside',
+  cluster: 'Cluster in this pane',
+  close: 'Close pane',
+  open: 'Open side pane',
+  openNamed: 'Open {name} to the side',
 } as const;
 
 const zh: Translation<typeof en> = {
-  cluster: '此处显示的集群',
-  close: '关闭此侧',
-  open: '并排显示另一个',
-  openNamed: '并排显示 {name}',
+  cluster: '此窗格中的集群',
+  close: '关闭窗格',
+  open: '打开侧边窗格',
+  openNamed: '在侧边打开 {name}',
 };
 
 export const paneMessages: Messages<typeof en> = { en, zh };

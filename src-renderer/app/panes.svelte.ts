@@ -19,13 +19,13 @@ interface PaneOwner extends AppContext {
 
 export type ClusterRoute = Extract<Route, { kind: 'cluster' }>;
 
-/** Beside the main one; more would be too narrow to read. */
+/** The limit on side panes. More would be too narrow to read. */
 export const MAX_PANES = 2;
 const STORAGE_KEY = 'raftdeck.panes';
 
 /**
- * A cluster beside the one of the address, with a view, an overview and shortcuts of its own. What
- * is below it finds this where others find the app.
+ * A side pane, with its own cluster, view, overview and shortcuts. It replaces the app as the context of its
+ * components.
  */
 export class Pane implements AppContext {
   readonly id: number;
@@ -98,12 +98,12 @@ export class Pane implements AppContext {
     this.#app.showDiagnostics();
   }
 
-  /** The main pane has them. */
+  /** Only the main pane shows the first steps. */
   get firstSteps(): null {
     return null;
   }
 
-  /** Apart from the same view of the same cluster elsewhere in the window. */
+  /** Keeps the state separate from that of the same view and cluster in other panes. */
   keep<T extends Kept>(clusterId: string, view: string, make: () => T): T {
     return this.#app.keep(clusterId, `${view}@${this.id}`, make);
   }
@@ -119,7 +119,7 @@ export class Pane implements AppContext {
   }
 }
 
-/** The panes beside the main one; a reload of the page brings them back. */
+/** The list of side panes. It is stored in the session, so it survives a reload. */
 export class Panes {
   list = $state.raw<readonly Pane[]>([]);
   readonly #app: PaneOwner;
@@ -148,13 +148,13 @@ export class Panes {
     this.#save();
   }
 
-  /** Those of clusters that were removed. */
-  releaseGone(): void {
+  /** Closes the panes of removed clusters. */
+  releaseRemoved(): void {
     if (!this.#app.clusters.loaded) return;
     for (const pane of this.list) if (pane.cluster === null) this.close(pane);
   }
 
-  /** The pane that an element stands in; null for the main one and for what is around them. */
+  /** Returns the side pane that contains an element, or null if there is none. */
   of(element: EventTarget | null): Pane | null {
     if (!(element instanceof Element)) return null;
     const id = element.closest<HTMLElement>('[data-pane]')?.dataset.pane;
@@ -177,7 +177,7 @@ export class Panes {
   }
 }
 
-/** Reads what was stored; anything invalid means no side pane. */
+/** Parses the stored routes. Invalid data results in no side panes. */
 function read(text: string | null): ClusterRoute[] {
   try {
     const hashes: unknown = JSON.parse(text ?? '[]');

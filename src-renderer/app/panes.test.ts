@@ -66,7 +66,7 @@ describe('clusters side by side', () => {
     app.panes.open('prod');
     app.panes.open('dev');
     fake.lastStream('clusters.follow').push([dev]);
-    app.releaseGone();
+    app.releaseRemoved();
     expect(app.panes.list.map((pane) => pane.route.clusterId)).toEqual(['dev']);
     expect(openWindow([dev, prod]).app.panes.list).toHaveLength(1);
   });

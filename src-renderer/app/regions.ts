@@ -1,22 +1,22 @@
 import { focusPart } from '../lib/lost-focus.ts';
 
-/** The parts of the window between which F6 moves the focus, in the order in which they stand. */
+/** The regions that F6 moves the focus through, in layout order. */
 const REGIONS = ['.rail', '.nav', '.main', '[data-pane]', '.status'] as const;
 const FOCUSABLE =
   'a[href], button, input, select, textarea, [tabindex="0"]:not([aria-disabled="true"])';
 
-function isSeen(element: HTMLElement): boolean {
+function isVisible(element: HTMLElement): boolean {
   return element.checkVisibility({ visibilityProperty: true });
 }
 
-/** What takes the focus in a region: the current link or row first, else the first control. */
+/** Returns the element to focus in a region: the current link or row, or else the first control. */
 function entryOf(region: Element): HTMLElement | undefined {
   const current = region.querySelector<HTMLElement>('a[aria-current], button[aria-current]');
-  if (current !== null && isSeen(current)) return current;
-  return [...region.querySelectorAll<HTMLElement>(FOCUSABLE)].find(isSeen);
+  if (current !== null && isVisible(current)) return current;
+  return [...region.querySelectorAll<HTMLElement>(FOCUSABLE)].find(isVisible);
 }
 
-/** Moves the focus to the next region that can take it, or the one before. */
+/** Moves the focus to the next or previous region that can take it. */
 export function stepRegion(root: ParentNode, by: 1 | -1): void {
   const regions = REGIONS.flatMap((selector) => [...root.querySelectorAll(selector)]);
   const at = regions.findIndex((region) => region.contains(document.activeElement));
@@ -30,7 +30,7 @@ export function stepRegion(root: ParentNode, by: 1 | -1): void {
   }
 }
 
-/** Whoever goes to a view by keyboard is in it then: in the main one, or in a pane beside it. */
+/** Moves the focus into the main view or a side pane, after navigation by keyboard. */
 export function enterView(root: ParentNode, paneId?: number): void {
   const place = root.querySelector<HTMLElement>(
     paneId === undefined ? '.main' : `[data-pane="${paneId}"]`,
@@ -41,11 +41,11 @@ export function enterView(root: ParentNode, paneId?: number): void {
 
 const LISTS = ':is([role="grid"], [role="treegrid"], [role="listbox"])[tabindex="0"]';
 
-/** Whoever has just come into a part of the page walks its first list with the arrow keys; false: it has none. */
-export function walkFirstList({ key, target }: KeyboardEvent): boolean {
+/** Forwards an arrow key from a focused region to its first list. Returns false if the key was not handled. */
+export function forwardToFirstList({ key, target }: KeyboardEvent): boolean {
   if (key !== 'ArrowDown' && key !== 'ArrowUp') return false;
   if (!(target instanceof HTMLElement) || target.dataset.entered === undefined) return false;
-  const list = [...target.querySelectorAll<HTMLElement>(LISTS)].find(isSeen);
+  const list = [...target.querySelectorAll<HTMLElement>(LISTS)].find(isVisible);
   list?.focus();
   list?.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true }));
   return list !== undefined;

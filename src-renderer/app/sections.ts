@@ -1,3 +1,4 @@
+import { type Capability, can } from '../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import type { IconName } from '../components/icons.ts';
 import { VIEWS, type ViewName } from '../stores/router.svelte.ts';
@@ -16,22 +17,29 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   notes: 'book',
 };
 
-/**
- * The views that a cluster has: only local nodes log to us, and nodes on a database have no Raft and no members. Notes
- * stand apart, at the foot.
- */
+const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
+  watch: 'watch',
+  leases: 'leases',
+  storage: 'maintenance',
+  raft: 'raft',
+  members: 'members',
+  database: 'database',
+  users: 'users',
+  logs: 'processes',
+};
+
+/** Returns the views that a cluster supports, in navigation order. */
 export function sectionsOf(cluster: ClusterSummary | null): ViewName[] {
   if (cluster === null) return ['notes'];
-  const lacks: ViewName[] = cluster.store === 'database' ? ['raft', 'members'] : ['database'];
-  if (cluster.kind !== 'local') lacks.push('logs');
-  return VIEWS.filter((view) => !lacks.includes(view));
+  return VIEWS.filter((view) => REQUIRES[view] === undefined || can(cluster, REQUIRES[view]));
 }
 
-/** The view that was asked for, or what this cluster has in its place. */
+/** Returns the requested view, or the closest view that this cluster supports. */
 export function viewOf(cluster: ClusterSummary | null, wanted: ViewName): ViewName {
   if (cluster === null || sectionsOf(cluster).includes(wanted)) return wanted;
-  if (wanted === 'logs') return 'overview';
-  if (wanted !== 'database') return 'database';
-  // Until its nodes have told who they are, it may be on one.
+  if (wanted === 'raft' || wanted === 'members')
+    return can(cluster, 'database') ? 'database' : 'overview';
+  if (wanted !== 'database') return 'overview';
+  // Until its nodes have responded, the cluster may still turn out to use a database.
   return cluster.isMemberListKnown ? 'raft' : wanted;
 }

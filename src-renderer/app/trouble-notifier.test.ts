@@ -45,9 +45,9 @@ describe('the notifier', () => {
 
   it('tells what is new where it is switched on, and a click leads there', () => {
     const { notifier, shown, clicked } = setUp('granted');
-    notifier.look([dev], true);
-    notifier.look([{ ...dev, health: 'noQuorum' }], true);
-    notifier.look([{ ...dev, health: 'noQuorum' }], true);
+    notifier.update([dev], true);
+    notifier.update([{ ...dev, health: 'noQuorum' }], true);
+    notifier.update([{ ...dev, health: 'noQuorum' }], true);
     expect(shown).toMatchObject([{ title: 'title', options: { body: 'body' } }]);
     shown[0]?.onclick();
     expect(clicked).toEqual(['dev']);
@@ -55,12 +55,12 @@ describe('the notifier', () => {
 
   it('is silent where it is off or not allowed, and does not catch up later', () => {
     const { notifier, shown } = setUp('granted');
-    notifier.look([dev], false);
-    notifier.look([{ ...dev, health: 'noQuorum' }], false);
-    notifier.look([{ ...dev, health: 'noQuorum' }], true);
+    notifier.update([dev], false);
+    notifier.update([{ ...dev, health: 'noQuorum' }], false);
+    notifier.update([{ ...dev, health: 'noQuorum' }], true);
     const denied = setUp('denied');
-    denied.notifier.look([dev], true);
-    denied.notifier.look([{ ...dev, health: 'noQuorum' }], true);
+    denied.notifier.update([dev], true);
+    denied.notifier.update([{ ...dev, health: 'noQuorum' }], true);
     expect([...shown, ...denied.shown]).toEqual([]);
   });
 });

@@ -2,21 +2,21 @@ import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts
 import { notificationPermission, notify } from '../lib/notifications.ts';
 
 export interface Trouble {
-  /** quorum: nothing can be written, be it that a database is away. */
+  /** `quorum` covers every state that blocks writes, including an unavailable database. */
   kind: 'quorum' | 'crash';
   cluster: ClusterSummary;
-  /** Of a crash. */
+  /** The node that crashed. Empty for other kinds. */
   node: string;
 }
 
-/** What is new and bad in the list of clusters since the last one. */
+/** Returns the problems that have appeared between two cluster lists. */
 export function troubleIn(
   before: readonly ClusterSummary[],
   now: readonly ClusterSummary[],
 ): Trouble[] {
   const known = new Map(before.map((cluster) => [cluster.id, cluster]));
   return now.flatMap((cluster) => {
-    // What was wrong before anybody looked is shown in the page, and no news.
+    // A problem that existed at startup is visible in the UI and needs no notification.
     const last = known.get(cluster.id);
     if (last === undefined) return [];
     const found: Trouble[] = [];
@@ -40,25 +40,27 @@ export interface TroubleMessages {
   body(trouble: Trouble): string;
 }
 
-/** Tells trouble by the system's notifications: the page may be behind others, or in the tray. */
+/** Reports problems through system notifications, because the window may be covered or in the tray. */
 export class TroubleNotifier {
-  readonly #words: TroubleMessages;
+  readonly #messages: TroubleMessages;
   readonly #onclick: (trouble: Trouble) => void;
   #last: readonly ClusterSummary[] = [];
 
-  constructor(words: TroubleMessages, onclick: (trouble: Trouble) => void) {
-    this.#words = words;
+  constructor(messages: TroubleMessages, onclick: (trouble: Trouble) => void) {
+    this.#messages = messages;
     this.#onclick = onclick;
   }
 
-  /** Takes every list, also while notifications are off: news is the difference from the one before. */
-  look(list: readonly ClusterSummary[], isOn: boolean): void {
+  /**
+   * Must receive every list, even while notifications are disabled, because it compares each with the previous list.
+   */
+  update(list: readonly ClusterSummary[], isOn: boolean): void {
     const troubles = troubleIn(this.#last, list);
     this.#last = list;
     if (!isOn || notificationPermission() !== 'granted') return;
     for (const trouble of troubles) {
-      const text = { title: this.#words.title(trouble), body: this.#words.body(trouble) };
-      // Several pages of one app notify once.
+      const text = { title: this.#messages.title(trouble), body: this.#messages.body(trouble) };
+      // The tag merges the notifications from several windows.
       const tag = `raftdeck-${trouble.kind}-${trouble.cluster.id}-${trouble.node}`;
       notify({ ...text, tag }, () => this.#onclick(trouble));
     }

@@ -1,6 +1,6 @@
 /**
- * Bytes as the page shows and takes them: each character stands for itself, and \xNN for a byte that cannot be seen or
- * typed. A backslash is nothing special otherwise, so that `SHOP\tom` is what it says.
+ * Converts between bytes and the text that the UI shows and accepts. \xNN is a byte that cannot be shown or typed. Any
+ * other backslash is literal, so `SHOP\tom` contains no tab.
  */
 import * as escapes from '../../src-main/contract/escapes.ts';
 
@@ -9,16 +9,16 @@ export { hasHidden, utf8Decode, utf8Encode } from '../../src-main/contract/escap
 const { utf8Decode, utf8Encode } = escapes;
 
 const BYTE = /\\x([0-9a-fA-F]{2})/;
-/** What a command line has besides. A backslash stays one unless it would begin a byte. */
+/** The additional escapes of the command line. A backslash stays literal unless it would start a \xNN escape. */
 const OTHER_ESCAPES = /\\\\(x[0-9a-fA-F]{2})?|\\([ntr])/g;
 const BYTES_OF: Readonly<Record<string, string>> = { n: '\\x0a', t: '\\x09', r: '\\x0d' };
 
-/** On one line; typedBytes is its inverse. */
+/** Returns bytes as one line of text. `typedBytes` is the inverse. */
 export function displayBytes(bytes: Uint8Array): string {
   return asTyped(escapes.displayBytes(bytes));
 }
 
-/** The same of text, such as a member's name. */
+/** Like `displayBytes`, for text such as a member's name. */
 export function displayText(text: string): string {
   return asTyped(escapes.displayText(text));
 }
@@ -31,12 +31,12 @@ function asTyped(escaped: string): string {
   });
 }
 
-/** Some of it stands for a byte, and not for itself. */
+/** Returns whether the text contains a \xNN escape. */
 export function hasTypedBytes(text: string): boolean {
   return BYTE.test(text);
 }
 
-/** What somebody has typed, or copied from where it is shown. */
+/** Parses text that the user typed, or copied from the UI. */
 export function typedBytes(text: string): Uint8Array {
   const parts = text.split(BYTE);
   if (parts.length === 1) return utf8Encode(text);
@@ -48,12 +48,12 @@ export function typedBytes(text: string): Uint8Array {
 
 const NEWLINE = 0x0a;
 
-/** As it is copied: itself, or with escapes where it is no text. */
+/** Returns the text to copy: the decoded UTF-8, or the escaped form if the bytes are not valid UTF-8. */
 export function plainText(bytes: Uint8Array): string {
   return utf8Decode(bytes) ?? displayBytes(bytes);
 }
 
-/** Shortened in the middle for a narrow place; the ends tell keys apart best. */
+/** Shortens the text in the middle, because keys differ most at their ends. */
 export function displayShort(bytes: Uint8Array, maxChars: number): string {
   const chars = [...displayBytes(bytes.length > 4 * maxChars ? joinEnds(bytes, maxChars) : bytes)];
   if (chars.length <= maxChars) return chars.join('');
@@ -75,7 +75,7 @@ export function toHex(bytes: Uint8Array): string {
   return out;
 }
 
-/** Hex digits, blanks between them allowed; null if it is anything else. */
+/** Parses hex digits, ignoring whitespace. Returns null for invalid input. */
 export function fromHex(text: string): Uint8Array | null {
   const digits = text.replace(/\s+/g, '');
   if (digits.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(digits)) return null;
@@ -88,14 +88,14 @@ export function fromHex(text: string): Uint8Array | null {
 
 export function toBase64(bytes: Uint8Array): string {
   let binary = '';
-  // fromCharCode takes its characters as arguments, of which there may not be millions.
+  // Works in chunks, because the number of arguments to fromCharCode is limited.
   for (let i = 0; i < bytes.length; i += 8_192) {
     binary += String.fromCharCode(...bytes.subarray(i, i + 8_192));
   }
   return btoa(binary);
 }
 
-/** null if it is not base64. */
+/** Returns null for invalid base64. */
 export function fromBase64(text: string): Uint8Array | null {
   try {
     return Uint8Array.from(atob(text.trim()), (char) => char.charCodeAt(0));
@@ -104,7 +104,7 @@ export function fromBase64(text: string): Uint8Array | null {
   }
 }
 
-/** Byte order, as etcd sorts keys. */
+/** Compares in byte order, as etcd sorts keys. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
@@ -119,9 +119,8 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /**
- * The end of the half-open range of all keys with this prefix, as etcd's clients compute it: the
- * last byte that is not 0xff plus one; a single zero byte (to the end of the key space) if there is
- * none.
+ * Returns the exclusive end of a prefix's range, as etcd's clients compute it: the last byte below 0xff is incremented.
+ * If there is none, the result is a zero byte, which means the end of the key space.
  */
 export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
@@ -135,8 +134,7 @@ export function prefixRangeEnd(prefix: Uint8Array): Uint8Array {
 }
 
 /**
- * Whether a text editor shows these bytes as they are: valid UTF-8 without controls but line breaks
- * and tabs.
+ * Returns whether a text editor can show the bytes: valid UTF-8 with no control characters except line breaks and tabs.
  */
 export function isPlainText(bytes: Uint8Array): boolean {
   const text = utf8Decode(bytes);

@@ -1,7 +1,7 @@
-/** How long a control says "Copied". */
+/** How long a control shows "Copied". */
 export const COPIED_MS = 1_000;
 
-/** False where the page may not write to the clipboard. */
+/** Copies text to the clipboard. Returns false if the browser denies access. */
 export async function copyText(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);

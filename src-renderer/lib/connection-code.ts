@@ -1,4 +1,4 @@
-/** How other programs reach a cluster as this app does: flags, variables and code, never a password. */
+/** Generates the flags, variables and code that connect another client to a cluster. Passwords are never included. */
 import type { Reach } from '../../src-main/contract/clusters/summary.ts';
 import { inShell, linesOf, type ShellText, settingFor } from './code/command.ts';
 import { accessFlags, accessSettings } from './code/etcdctl.ts';
@@ -8,11 +8,11 @@ import { program } from './code/typescript.ts';
 export const CONNECTION_FORMS = ['etcdctl', 'env', 'typescript', 'go', 'python', 'java'] as const;
 export type ConnectionForm = (typeof CONNECTION_FORMS)[number];
 
-/** What has to be said beside the text. */
+/** A caveat to show with the generated text. */
 export type ConnectionNote =
-  /** A certificate or key that is no file here has to be saved under the name that stands there. */
+  /** The user must save a pasted certificate or key under the generated file name. */
   | 'pasted'
-  /** This client cannot be told another server name. */
+  /** This client cannot override the TLS server name. */
   | 'serverName'
   /** This client always verifies the server's certificate. */
   | 'verifies'
@@ -22,7 +22,7 @@ export type ConnectionNote =
   | 'passwordVariable';
 
 export interface ConnectionText {
-  /** A program, or what is said in a shell. */
+  /** Source code or a shell command. */
   text: string | ShellText;
   notes: ConnectionNote[];
 }

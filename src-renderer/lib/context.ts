@@ -10,62 +10,62 @@ import type { Toasts } from './toasts.svelte.ts';
 
 /** An action that a view offers in the command palette while it is shown. */
 export interface PaletteAction {
-  /** Stable, for tests and for the list of recent ones. */
+  /** A stable id, used by tests, the recent commands and the palette's keywords. */
   id: string;
   label: () => string;
   icon?: string;
-  /** To the right of the label: the present state, or a hint. */
+  /** The current state or a hint, shown to the right of the label. */
   detail?: () => string;
-  /** The shortcut that does the same. */
+  /** The equivalent shortcut. */
   keys?: string;
-  /** Takes something away: it is found by its words only, not offered unasked. */
+  /** A destructive action is listed only when the user searches for it. */
   danger?: boolean;
   run: () => void;
 }
 
 /** State that outlives its view, such as the streams of a watch. */
 export interface Kept {
-  /** Stands beside the view's name in the navigation; '' is nothing. */
+  /** Shown next to the view's name in the navigation, unless it is ''. */
   readonly navCount?: string;
   dispose(): void;
 }
 
 export interface FirstSteps {
-  /** To a cluster that is there already. */
+  /** Opens the form that connects to an existing cluster. */
   connectApp(): void;
-  /** How a program reaches the cluster on show. */
+  /** Shows the client connection settings of the current cluster. */
   connectProgram(): void;
-  /** For good. */
+  /** Dismisses the first steps permanently. */
   close(): void;
 }
 
-/** What every component can use without a prop. */
+/** The services that every component can use without a prop. */
 export interface AppContext {
-  /** null until main has told. */
+  /** Null until the main process has responded. */
   readonly info: AppInfo | null;
   readonly i18n: I18n;
   readonly toasts: Toasts;
   readonly shortcuts: Shortcuts;
-  /** Height of a row in px: 26 or 32, by the density that is set. */
+  /** The row height in px: 26 or 32, depending on the density setting. */
   readonly rowPx: number;
-  /** Unix milliseconds, once a second; reading it re-renders then. */
+  /** The time in Unix milliseconds. It is reactive and updates once a second. */
   readonly nowMs: number;
-  /** Since when main does not answer, and what is shown may be out of date; null: it does. */
+  /** When the main process stopped responding, or null while it responds. */
   readonly lostSinceMs: number | null;
-  /** The one that commands are shown and copied for. */
+  /** The shell that commands are shown and copied for. */
   shell: Shell;
   /** Goes to a view of the current cluster: `navigate('keys', { prefix: '/config/' })`. */
   navigate(view: string, params?: Readonly<Record<string, string>>): void;
   /** Goes to a view of any cluster. */
   goTo(clusterId: string, view: string, params?: Readonly<Record<string, string>>): void;
   /**
-   * What a view of a cluster has kept, made if there is nothing. It is disposed when the cluster is
-   * removed or the page goes.
+   * Returns a view's retained state for a cluster, and creates it on first use. It is disposed when the cluster is
+   * removed or the window closes.
    */
   keep<T extends Kept>(clusterId: string, view: string, make: () => T): T;
-  /** Asks what goes into a report, and saves it. */
+  /** Opens the dialog that saves diagnostics. */
   showDiagnostics(): void;
-  /** What a new user can do first; null once that was closed, or where other clusters are. */
+  /** The suggestions for a new user. Null once they are dismissed or the user has more clusters. */
   readonly firstSteps: FirstSteps | null;
   /** Offers actions in the palette until the returned function is called. */
   offer(actions: () => readonly PaletteAction[]): () => void;
@@ -75,14 +75,14 @@ const [getAppContext, setAppContext] = createContext<AppContext>();
 
 export { setAppContext };
 
-/** Call while a component initialises. */
+/** Returns the app context. Must be called during component initialisation. */
 export function useApp(): AppContext {
   return getAppContext();
 }
 
 const VIA = Symbol('via');
 
-/** For all commands within: the way to their addresses, which programs have to find as well. */
+/** Sets the cluster's tunnel for the commands shown in child components, which warn that other clients need it too. */
 export function setVia(via: () => Reach['via']): void {
   setContext(VIA, via);
 }
@@ -91,23 +91,20 @@ export function useVia(): () => Reach['via'] {
   return getContext<(() => Reach['via']) | undefined>(VIA) ?? (() => undefined);
 }
 
-/** The app's own words: `const t = useT()`, then `t('common.cancel')`. */
+/** Returns the lookup for the app's own messages: `const t = useT()`, then `t('common.cancel')`. */
 export function useT(): <K extends AppKey>(key: K, ...params: ParamsOf<(typeof en)[K]>) => string {
   const { i18n } = getAppContext();
   return (key, ...params) => i18n.t(key, ...params);
 }
 
-/** A view's words: `const w = useMessages(keysMessages)`, then `w('title')`. */
+/** Returns the lookup for a catalogue: `const w = useMessages(keysMessages)`, then `w('title')`. */
 export function useMessages<C extends Readonly<Record<string, unknown>>>(
   words: Messages<C>,
 ): MessageLookup<C> {
   return getAppContext().i18n.messages(words);
 }
 
-/**
- * Registers shortcuts for as long as the component lives: `$effect(() => registerAll(app.shortcuts,
- * [...]))`.
- */
+/** Registers shortcuts and returns a function that removes them: `$effect(() => registerAll(app.shortcuts, [...]))`. */
 export function registerAll(shortcuts: Shortcuts, list: readonly Shortcut[]): () => void {
   const disposers = list.map((shortcut) => shortcuts.register(shortcut));
   return () => {

@@ -1,4 +1,4 @@
-/** Files that somebody drags over the page: each place says whether it takes them. */
+/** Handlers for `dragover` that accept or reject dragged files. */
 
 export type Drag = Pick<DragEvent, 'defaultPrevented'> & {
   preventDefault(): void;
@@ -9,14 +9,14 @@ function carriesFiles({ dataTransfer }: Drag): boolean {
   return dataTransfer?.types.includes('Files') === true;
 }
 
-/** For a place that takes a file, while it is over it. */
+/** Accepts files on a drop target. */
 export function acceptFiles(event: Drag): void {
   if (event.dataTransfer === null || !carriesFiles(event)) return;
   event.preventDefault();
   event.dataTransfer.dropEffect = 'copy';
 }
 
-/** For the rest of the page: a browser would open the file in its place. */
+/** Rejects files everywhere else, because the browser would navigate to the dropped file. */
 export function refuseFiles(event: Drag): void {
   if (event.defaultPrevented || event.dataTransfer === null || !carriesFiles(event)) return;
   event.preventDefault();

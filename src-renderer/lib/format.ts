@@ -1,7 +1,4 @@
-/**
- * Figures for people: the same everywhere, with separators, units after a space and no false
- * precision.
- */
+/** Formats numbers and times consistently: with separators, a space before the unit, and no false precision. */
 
 export type Language = 'en' | 'zh';
 
@@ -17,7 +14,7 @@ const UNITS: Readonly<Record<Language, { s: string; min: string; h: string; d: s
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
-/** Made once: a format that is made anew for each figure takes a list's whole time. */
+/** Created once, because creating a formatter per number dominates the rendering time of a list. */
 const INTEGERS = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 
 /** 48211 as "48,211". */
@@ -25,7 +22,7 @@ export function formatInteger(value: number): string {
   return INTEGERS.format(Math.round(value));
 }
 
-/** "412 B", "2.1 KiB", "31 KiB", "2.00 GiB": two or three digits that count. */
+/** Formats a size with two or three significant digits: "412 B", "2.1 KiB", "31 KiB", "2.00 GiB". */
 export function formatBytes(bytes: number): string {
   let value = Math.max(0, bytes);
   let unit = 0;
@@ -66,12 +63,12 @@ export function formatDuration(ms: number, language: Language = 'en'): string {
   return join(Math.floor(total / DAY_MS), units.d, hours % 24, units.h);
 }
 
-/** How long something was missing: an election takes tenths of a second, an outage minutes. */
+/** Formats an outage, which lasts tenths of a second for an election but can last minutes. */
 export function formatGap(ms: number, language: Language): string {
   return ms < 10 * SECOND_MS ? formatLatency(ms) : formatDuration(ms, language);
 }
 
-/** A TTL in seconds; "expired" is the caller's word for a negative one. */
+/** Formats a TTL. A negative TTL is shown as 0, so the caller must label an expired lease. */
 export function formatTtl(seconds: number, language: Language = 'en'): string {
   return formatDuration(Math.max(0, seconds) * SECOND_MS, language);
 }
@@ -94,7 +91,7 @@ export function formatDateTime(atMs: number): string {
   return `${day} ${formatClock(atMs)}`;
 }
 
-/** The clock for today, date and clock for another day. */
+/** Formats a time, and adds the date unless it is today. */
 export function formatWhen(atMs: number, nowMs: number): string {
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString();
   return isToday ? formatClock(atMs) : formatDateTime(atMs);
@@ -104,7 +101,7 @@ function pad2(value: number): string {
   return String(value).padStart(2, '0');
 }
 
-/** Chinese sentences follow each other without a blank. */
+/** Joins sentences with a space, or without one after Chinese punctuation. */
 export function joinSentences(...sentences: readonly string[]): string {
   const join = (first: string, next: string) =>
     first === '' || next === '' || /[。！？]$/.test(first) ? first + next : `${first} ${next}`;

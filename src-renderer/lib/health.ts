@@ -1,9 +1,10 @@
+import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterHealth, ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
 
 export type Tone = 'ok' | 'warn' | 'danger' | 'plain';
 
-/** The state of a cluster, as the rail and the title bar show it. Only trouble has a colour. */
+/** Returns the tone in which the rail and the title bar show a cluster's health. */
 export function healthTone(health: ClusterHealth): Tone {
   switch (health) {
     case 'healthy':
@@ -24,53 +25,49 @@ export function clusterTone(cluster: ClusterSummary): Tone {
   return cluster.alarms.length > 0 ? 'danger' : healthTone(cluster.health);
 }
 
-/** What an alarm of etcd means, for those who do not know its name. */
+/** Returns a readable name for an etcd alarm. */
 export function alarmText(alarm: string, t: I18n['t']): string {
   if (alarm === 'NOSPACE') return t('alarm.full');
   return alarm === 'CORRUPT' ? t('alarm.differs') : alarm;
 }
 
-/** How many of its members are up, or how many of them the app sees it through. */
+/** Returns how many members are up, or how many are reachable if the state of the others is unknown. */
 export function upText(cluster: ClusterSummary, t: I18n['t']): string {
-  const figures = { up: cluster.upCount, n: cluster.nodeCount };
+  const counts = { up: cluster.upCount, n: cluster.nodeCount };
   if (!cluster.isMemberListKnown && cluster.upCount > 0) return t('cluster.served');
-  if (cluster.unseenCount === 0) return t('cluster.up', figures);
-  return cluster.upCount === 0 ? t('cluster.served') : t('cluster.seen', figures);
+  if (cluster.unseenCount === 0) return t('cluster.up', counts);
+  return cluster.upCount === 0 ? t('cluster.served') : t('cluster.seen', counts);
 }
 
-/**
- * What is said of a cluster that elects nobody: of a remote one it is known only that those who
- * answer have no leader.
- */
-export function leaderlessKey({
-  kind,
-  isLeaderUnknown,
-}: ClusterSummary): 'cluster.noQuorum' | 'cluster.noLeader' | 'cluster.notResponding' {
-  if (isLeaderUnknown) return 'cluster.notResponding';
-  return kind === 'local' ? 'cluster.noQuorum' : 'cluster.noLeader';
+/** Returns the status of a cluster without a leader. Lost quorum can only be confirmed for nodes that Raftdeck runs. */
+export function leaderlessKey(
+  cluster: ClusterSummary,
+): 'cluster.noQuorum' | 'cluster.noLeader' | 'cluster.notResponding' {
+  if (cluster.isLeaderUnknown) return 'cluster.notResponding';
+  return can(cluster, 'processes') ? 'cluster.noQuorum' : 'cluster.noLeader';
 }
 
-/** "local, 3 nodes"; how many members there are is not known of every remote one. */
+/** Returns a label such as "local, 3 nodes". The count is omitted if the member list is unknown. */
 export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
-  const { kind, nodeCount: n, isMemberListKnown, store } = cluster;
+  const { kind, nodeCount: n, isMemberListKnown } = cluster;
   if (!isMemberListKnown) return t('cluster.remote');
   if (kind === 'local') return t('cluster.kindLocal', { n });
-  return t(store === 'database' ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });
+  return t(can(cluster, 'database') ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });
 }
 
-/** What is said of a cluster that cannot be used from here: its members refuse the user, or are learners. */
+/** Returns the status of an unusable cluster. Members that are up either reject the user or are learners. */
 export function outOfReachKey({ upCount }: ClusterSummary) {
   return upCount > 0 ? ('cluster.refused' as const) : ('cluster.unreachable' as const);
 }
 
-/** What is said of a cluster whose members have yet to answer. */
-export function startingKey({ kind }: ClusterSummary): 'cluster.starting' | 'cluster.connecting' {
-  return kind === 'local' ? 'cluster.starting' : 'cluster.connecting';
+/** Returns the status of a cluster whose members have not responded yet. */
+export function startingKey(cluster: ClusterSummary): 'cluster.starting' | 'cluster.connecting' {
+  return can(cluster, 'processes') ? 'cluster.starting' : 'cluster.connecting';
 }
 
 /**
- * Two letters for each cluster in the rail: "dev" is De, "prod-eu" is Pe, "raft lab" is Rl. Addresses and ports differ at
- * their ends: "10.0.0.12" is 12, "localhost-2391" is 91. Who comes later and would look like one before has others.
+ * Returns a two-letter monogram for each cluster: "dev" is De, "prod-eu" is Pe, "raft lab" is Rl. An IP address uses
+ * its last digits: "10.0.0.12" is 12. A later name gets other letters if its first choice is taken.
  */
 export function monograms(names: readonly string[]): string[] {
   const taken = new Set<string>();
@@ -97,7 +94,7 @@ function candidates(name: string): string[] {
   return others.length === 0 ? [initial] : others.map((letter) => initial + letter.toLowerCase());
 }
 
-/** How many nodes may fail before there is no quorum: 3 nodes need 2. */
+/** Returns the size of a majority: 2 of 3 nodes. */
 export function quorumOf(nodes: number): number {
   return Math.floor(nodes / 2) + 1;
 }

@@ -1,4 +1,4 @@
-/** An attachment: a question has the focus while it stands, and gives it back. */
+/** An attachment that focuses an inline prompt and restores the focus when the prompt is removed. */
 export function holdFocus(question: HTMLElement): () => void {
   const before = document.activeElement;
   question.querySelector('button')?.focus();

@@ -1,22 +1,21 @@
 /**
- * Keyboard shortcuts: registered by whoever has the action, listed on one sheet, handled in one
- * place.
+ * The shortcut registry. Components register their shortcuts; the shell dispatches them and lists them on one sheet.
  */
 
-/** Shortcuts that may be registered at once: a guard against a view that never disposes its own. */
+/** The limit on registered shortcuts, which catches a view that never disposes its own. */
 export const MAX_SHORTCUTS = 200;
 
 export interface Shortcut {
   /** "mod+k", "mod+/", "/", "n", "shift+?"; mod is Cmd on a Mac and Ctrl elsewhere. */
   keys: string;
-  /** What it does, in the language of now. */
+  /** The action's name in the current language. */
   label: () => string;
   /** Heading on the sheet. */
   group: () => string;
   run: () => void;
-  /** Also while someone types; default: only chords with mod. */
+  /** Whether the shortcut also works in a text field. By default only chords with mod do. */
   inFields?: boolean;
-  /** Absent: always. */
+  /** Enables the shortcut conditionally. */
   when?: () => boolean;
 }
 
@@ -32,12 +31,12 @@ export type KeyEvent = Pick<
   'key' | 'ctrlKey' | 'metaKey' | 'altKey' | 'shiftKey' | 'target'
 > & { preventDefault(): void; defaultPrevented: boolean };
 
-/** Safari says so of the key that ends a conversion, after its end. */
+/** Safari sends this key code for the key that ends a composition, after `isComposing` has become false. */
 const KEY_OF_INPUT_METHOD = 229;
 
 /**
- * Capture with it on the window: while Japanese or Chinese is typed, keys belong to the conversion. Escape takes it back,
- * and closes or empties nothing.
+ * Stops key events during IME composition, so that Escape cancels the composition instead of closing a dialog. Register
+ * it on the window in the capture phase.
  */
 export function leaveToInputMethod(event: KeyboardEvent): void {
   if (event.isComposing || event.keyCode === KEY_OF_INPUT_METHOD) event.stopImmediatePropagation();
@@ -48,13 +47,13 @@ export class Shortcuts {
   readonly #hasSingleKeys: () => boolean;
   readonly #list: { shortcut: Shortcut; chord: Chord }[] = [];
 
-  /** Who speaks to the computer, or whose hands tremble, can turn off those of a single character. */
+  /** Single-key shortcuts can be disabled, because speech input or a tremor triggers them by accident. */
   constructor(isMac: boolean, hasSingleKeys: () => boolean = () => true) {
     this.#isMac = isMac;
     this.#hasSingleKeys = hasSingleKeys;
   }
 
-  /** Newer ones win over older ones with the same keys. Returns how to remove it. */
+  /** Registers a shortcut, which overrides older ones with the same keys. Returns a function that removes it. */
   register(shortcut: Shortcut): () => void {
     if (this.#list.length >= MAX_SHORTCUTS) throw new Error('too many shortcuts');
     const entry = { shortcut, chord: parseChord(shortcut.keys) };
@@ -65,7 +64,7 @@ export class Shortcuts {
     };
   }
 
-  /** All that apply now, oldest first. */
+  /** Returns the enabled shortcuts, oldest first. */
   list(): Shortcut[] {
     return this.#list
       .filter(({ chord }) => this.#isOn(chord))
@@ -73,14 +72,14 @@ export class Shortcuts {
       .filter((s) => s.when?.() ?? true);
   }
 
-  /** Does what these keys do now; false if that is nothing. */
+  /** Runs the shortcut for these keys. Returns false if there is none. */
   run(keys: string): boolean {
     const shortcut = this.list().findLast((listed) => listed.keys === keys);
     shortcut?.run();
     return shortcut !== undefined;
   }
 
-  /** Runs what the keys stand for, if it is `among` those that count; true if there was something. */
+  /** Runs the event's shortcut if `among` accepts it. Returns whether a shortcut ran. */
   handle(event: KeyEvent, among?: (shortcut: Shortcut) => boolean): boolean {
     const shortcut = this.find(event, among);
     if (shortcut === undefined) return false;
@@ -89,7 +88,7 @@ export class Shortcuts {
     return true;
   }
 
-  /** What the keys stand for now. */
+  /** Returns the enabled shortcut that matches an event. */
   find(event: KeyEvent, among: (shortcut: Shortcut) => boolean = () => true): Shortcut | undefined {
     if (event.defaultPrevented) return undefined;
     const inField = isTextField(event.target) && !isLetterOnClosedList(event);
@@ -153,7 +152,7 @@ function capitalized(key: string): string {
   return key.charAt(0).toUpperCase() + key.slice(1);
 }
 
-/** It would choose an entry that begins with it, unseen. */
+/** A letter on a closed select counts as a shortcut. Otherwise it would silently change the selection. */
 function isLetterOnClosedList({ key, target }: KeyEvent): boolean {
   if (typeof HTMLSelectElement === 'undefined' || !(target instanceof HTMLSelectElement))
     return false;

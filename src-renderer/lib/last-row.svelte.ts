@@ -1,13 +1,16 @@
 import { tick } from 'svelte';
 import { isFocusLost } from './lost-focus.ts';
 
-/** A list that is read anew is away for a moment: who was in it is there again in `back`. */
+/** Describes a list that disappears while it reloads. `back` restores the focus to it afterwards. */
 export interface Reading {
   isReading: () => boolean;
   back: () => void;
 }
 
-/** The last row takes its list with it, and the focus: that goes on in `next`. Called while a component is made. */
+/**
+ * Calls `next` to move the focus when a focused list loses its last row. Must be called during component
+ * initialisation.
+ */
 export function afterLastRow(hasRows: () => boolean, next: () => void, reading?: Reading): void {
   let had = false;
   let isLost = false;

@@ -1,6 +1,6 @@
 /**
- * The contract's limits that forms check beforehand. Copies, because importing them would bundle
- * zod; see the test.
+ * The contract's limits that forms validate. They are copied because an import would bundle zod; a test keeps them
+ * equal.
  */
 export const MAX_KEY_BYTES = 64 * 1024;
 export const MAX_CLUSTER_NAME_CHARS = 64;

@@ -1,7 +1,7 @@
 /** Compares two texts line by line, and lays out the differences as rows. */
 import { diffArrays } from 'diff';
 
-/** Lines [aFrom, aTo) of the one stand where lines [bFrom, bTo) of the other do. */
+/** Lines [aFrom, aTo) of the old text are replaced by lines [bFrom, bTo) of the new text. */
 export interface Hunk {
   aFrom: number;
   aTo: number;
@@ -10,8 +10,8 @@ export interface Hunk {
 }
 
 /**
- * Edits that are searched for. Two texts that differ in more are shown as one whole replaced by the
- * other: no one reads that line by line, and the search's time and memory grow with its square.
+ * The maximum edit distance. Texts that differ more are shown as one replacement, because such a diff is unreadable and
+ * its cost grows quadratically.
  */
 export const MAX_EDITS = 1_500;
 
@@ -21,7 +21,7 @@ export function splitLines(text: string): string[] {
 
 export interface LineDiff {
   hunks: Hunk[];
-  /** There is more between the texts than was searched for: one hunk holds it all. */
+  /** True if the texts differ by more than MAX_EDITS, so that one hunk covers all changes. */
   gaveUp: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface DiffRow {
   /** 1-based, in the text that the line is from. */
   line: number;
   text: string;
-  /** The line that stands in its place on the other side, where they pair up one to one. */
+  /** The corresponding line on the other side, if the hunk's lines pair up one to one. */
   partner: string | null;
 }
 
@@ -84,7 +84,7 @@ export function countChanged(hunks: readonly Hunk[]): { added: number; removed: 
   return { added, removed };
 }
 
-/** The changes with some lines around them, as rows to show. */
+/** Returns the rows to show: the changes and their context lines. */
 export function diffRows(
   a: readonly string[],
   b: readonly string[],
@@ -101,7 +101,7 @@ export function diffRows(
   const between = (from: number, to: number, isFirst: boolean, isLast: boolean) => {
     const keepHead = isFirst ? 0 : context;
     const keepTail = isLast ? 0 : context;
-    // A gap takes a row itself: one line is shown rather than left out.
+    // A gap takes a row, so omitting a single line would save nothing.
     if (to - from <= keepHead + keepTail + 1) return equal(from, to);
     equal(from, from + keepHead);
     rows.push({ sign: '…', count: to - from - keepHead - keepTail });
@@ -124,7 +124,7 @@ export function diffRows(
   return rows;
 }
 
-/** What of a line is not in the other: the part between their equal heads and tails. */
+/** Returns the range of a line between the prefix and suffix that it shares with the other line. */
 export function changedPart(line: string, other: string): { from: number; to: number } {
   let head = 0;
   const shorter = Math.min(line.length, other.length);
@@ -144,7 +144,7 @@ export interface MarkedLine {
 }
 
 export interface MarkLimits {
-  /** A line of no more characters is shown whole. */
+  /** A line up to this length is not shortened. */
   wholeUpTo: number;
   /** Characters of equal text kept on either side of what changed. */
   around: number;
@@ -152,7 +152,7 @@ export interface MarkLimits {
   changed: number;
 }
 
-/** What is shown of a line of which `partner` stands in its place on the other side. */
+/** Splits a line around the part that differs from `partner`, and shortens it to the limits. */
 export function markLine(line: string, partner: string | null, limits: MarkLimits): MarkedLine {
   const { from, to } = partner === null ? { from: 0, to: 0 } : changedPart(line, partner);
   if (line.length <= limits.wholeUpTo) {

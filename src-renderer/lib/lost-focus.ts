@@ -1,26 +1,26 @@
-/** Parts of the page that are large enough to show that they have the focus. */
+/** The regions that are large enough to show a focus outline. */
 const PARTS =
   'main, section, form, aside, header, footer, nav, [role="group"], [role="tabpanel"], [tabindex="0"]';
 
-/** Has the focus in place of a control that went away. */
+/** The region that holds the focus after the focused control was removed. */
 let standIn: HTMLElement | null = null;
 
-/** Nothing has the focus that anybody chose. */
+/** Returns true if the focus is not on an element that the user chose. */
 export function isFocusLost(): boolean {
   const at = document.activeElement;
   return at === null || at === document.body || at === standIn;
 }
 
 /**
- * A part of the page has the focus until something else has. A click in it is not meant for it. Browsers do not take
- * Ctrl 2 for a use of the keyboard, after which they mark the focus: `byKeys` marks it in any case.
+ * Focuses a region, and makes it focusable only until it loses the focus so that clicks do not select it. `byKeys`
+ * forces the outline, because browsers do not count a chord such as Ctrl+2 as keyboard navigation.
  */
 export function focusPart(part: HTMLElement, byKeys = false): void {
   const isOurs = !part.hasAttribute('tabindex');
   if (isOurs) part.tabIndex = -1;
   part.dataset.entered = byKeys ? 'keys' : '';
   const leave = () => {
-    // A dialog gives it back.
+    // A dialog returns the focus to the region when it closes.
     if (document.querySelector('dialog[open]') !== null) return;
     part.removeEventListener('blur', leave);
     delete part.dataset.entered;
@@ -31,11 +31,11 @@ export function focusPart(part: HTMLElement, byKeys = false): void {
 }
 
 /**
- * An attachment: a control that goes away while it has the focus leaves it to the part of the page that it stood in, and
- * Tab goes on from there. No other control takes it: who presses Enter twice would press that one, too.
+ * An attachment that moves the focus to the enclosing region when the focused control is removed, so that Tab continues
+ * from there. It never focuses another control, because a second Enter would activate that control.
  */
 export function keepFocus(page: HTMLElement): () => void {
-  /** What had the focus last, and all that it stands in. */
+  /** The last focused element and its ancestors. */
   let path: HTMLElement[] = [];
 
   function onfocusin({ target }: FocusEvent): void {
@@ -50,7 +50,7 @@ export function keepFocus(page: HTMLElement): () => void {
     if (lost === undefined || (lost.isConnected && lost.closest('[hidden]') === null)) return;
     const at = document.activeElement;
     if (at !== document.body && at !== lost) return;
-    // Dialogs and menus give the focus back themselves.
+    // Dialogs and menus restore the focus themselves.
     if (path.some((element) => element.matches('dialog, [popover]'))) return;
     const part = around.find(
       (element) => element.matches(PARTS) && element.isConnected && element.checkVisibility(),

@@ -4,7 +4,7 @@ export function notificationPermission(): Permission {
   return 'Notification' in globalThis ? Notification.permission : 'unsupported';
 }
 
-/** Asks the user if the browser requires it; the desktop app needs no permission. */
+/** Requests permission from the browser. The desktop app needs none. */
 export async function requestNotifications(): Promise<Permission> {
   return 'Notification' in globalThis ? Notification.requestPermission() : 'unsupported';
 }
@@ -12,11 +12,11 @@ export async function requestNotifications(): Promise<Permission> {
 export interface NotificationText {
   title: string;
   body: string;
-  /** One of the same tag takes the place of the last. */
+  /** A notification replaces the previous notification with the same tag. */
   tag: string;
 }
 
-/** By the host's own notifications; a click brings the page to the front first. */
+/** Shows a system notification. A click focuses the window and then calls `onclick`. */
 export function notify({ title, body, tag }: NotificationText, onclick: () => void): void {
   const notification = new Notification(title, { body, tag });
   notification.onclick = () => {

@@ -1,3 +1,4 @@
+// Interprets etcd's permissions: their ranges, and the access that they give to users.
 import { type Right, ROOT } from '../../src-main/contract/users/rights.ts';
 import type { Permission, UserTable } from '../../src-main/contract/users/users.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
@@ -9,14 +10,14 @@ export type Reach = (typeof REACHES)[number];
 
 const isOpenEnd = (end: Uint8Array) => end.length === 1 && end[0] === 0;
 
-/** What a permission is about, as people say it. */
+/** Classifies the key range of a permission. */
 export function reachOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): Reach {
   if (rangeEnd.length === 0) return 'one';
   if (isOpenEnd(rangeEnd)) return isOpenEnd(key) ? 'all' : 'from';
   return equalBytes(rangeEnd, prefixRangeEnd(key)) ? 'prefix' : 'range';
 }
 
-/** The other way round: what is typed, as etcd has it. */
+/** Builds a permission from the form's values. This is the inverse of `reachOf`. */
 export function permissionFor(
   reach: Reach,
   key: Uint8Array,
@@ -35,7 +36,7 @@ export interface Granted {
   role: string;
 }
 
-/** All that the roles of a user allow, in key order. */
+/** Returns the permissions of all of a user's roles, in key order. */
 export function grantedTo(name: string, { users, roles }: UserTable): Granted[] {
   const own = users.find((user) => user.name === name)?.roles ?? [];
   return roles
@@ -46,7 +47,7 @@ export function grantedTo(name: string, { users, roles }: UserTable): Granted[] 
     .sort((a, b) => compareBytes(a.permission.key, b.permission.key));
 }
 
-/** Where a user may read, each beginning once; none if all can be read. */
+/** Returns the distinct starts of the ranges that a user can read. The list is empty if the user can read every key. */
 export function readableBy(
   name: string,
   table: UserTable,
@@ -62,12 +63,12 @@ export function readableBy(
   );
 }
 
-/** Whether a user may do everything. */
+/** Returns whether a user has the root role. */
 export function isRoot(name: string, { users }: UserTable): boolean {
   return users.find((user) => user.name === name)?.roles.includes(ROOT) ?? false;
 }
 
-/** Whether a user may change any key at all. */
+/** Returns whether a user can write at least one key. */
 export function mayChange(name: string, table: UserTable): boolean {
   return (
     isRoot(name, table) ||
@@ -75,7 +76,7 @@ export function mayChange(name: string, table: UserTable): boolean {
   );
 }
 
-/** Whether a permission covers all keys from `start` to before `end`; an empty end is the one key. */
+/** Returns whether a permission covers [start, end). An empty `end` means the single key `start`. */
 export function covers({ key, rangeEnd }: Permission, start: Uint8Array, end: Uint8Array): boolean {
   if (rangeEnd.length === 0) return end.length === 0 && equalBytes(key, start);
   if (compareBytes(key, start) > 0) return false;
@@ -87,11 +88,11 @@ export function covers({ key, rangeEnd }: Permission, start: Uint8Array, end: Ui
 export interface Answer {
   user: string;
   right: Right | 'all';
-  /** The first permission that says so; null for root. */
+  /** The first permission that grants the access, or null for root. */
   by: Granted | null;
 }
 
-/** Who may read or change one key, those who may do most first. */
+/** Returns the users who can read or write a key, those with the most access first. */
 export function whoMay(key: Uint8Array, table: UserTable): Answer[] {
   const answers = table.users.flatMap(({ name }): Answer[] => {
     if (isRoot(name, table)) return [{ user: name, right: 'all', by: null }];
@@ -109,7 +110,7 @@ export function whoMay(key: Uint8Array, table: UserTable): Answer[] {
   return answers.sort((a, b) => order.indexOf(a.right) - order.indexOf(b.right));
 }
 
-/** Whether one of these alone allows what `wanted` does, to read and to change each on its own. */
+/** Returns whether a single permission covers `wanted`. Read and write access are checked separately. */
 export function allow(permissions: readonly Permission[], wanted: Permission): boolean {
   const rights: Right[] = wanted.right === 'both' ? ['read', 'write'] : [wanted.right];
   return rights.every((right) =>
@@ -120,10 +121,10 @@ export function allow(permissions: readonly Permission[], wanted: Permission): b
   );
 }
 
-/** `part_…`: not the whole folder; what may be done somewhere in it. */
+/** The access to a prefix. `part_…` applies to only some of its keys. */
 export type Cover = Right | `part_${Right}` | 'none';
 
-/** How much of a folder somebody may see and change. */
+/** Returns the access that the permissions give to a prefix. */
 export function coverOf(prefix: Uint8Array, granted: readonly Granted[]): Cover {
   const end = prefixRangeEnd(prefix);
   const permissions = granted.map(({ permission }) => permission);

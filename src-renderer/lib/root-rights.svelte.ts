@@ -2,8 +2,8 @@ import { isRoot } from './rights.ts';
 import type { ViewProps } from './view.ts';
 
 /**
- * Whether this app is logged in as somebody to whom etcd refuses what is for root alone. For the set-up of a component: it
- * follows a login as somebody else.
+ * Tracks whether the logged-in user lacks the root role, and updates after another login. Must be called during
+ * component initialisation.
  */
 export function useRootRights(view: () => Pick<ViewProps, 'client' | 'cluster'>): {
   readonly areMissing: boolean;
@@ -20,7 +20,7 @@ export function useRootRights(view: () => Pick<ViewProps, 'client' | 'cluster'>)
         if (isCurrent) areMissing = table.enabled && !isRoot(user, table);
       },
       () => {
-        // Whoever may not even ask that is told by what is tried.
+        // If the roles cannot be read, the actions stay enabled and report their own errors.
       },
     );
     return () => {

@@ -9,7 +9,7 @@ export function saveBlob(name: string, blob: Blob): void {
   setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }
 
-/** A name of letters, digits, dots and dashes only, with the time. */
+/** Returns a timestamped file name that has only letters, digits, dots and dashes. */
 export function fileName(words: readonly string[], extension: string, nowMs: number): string {
   const clean = words
     .map((word) => word.replace(/[^A-Za-z0-9.-]+/g, '-').replace(/^-+|-+$/g, ''))

@@ -1,4 +1,4 @@
-/** Settles once somebody can see the page: what is read again and again only to be shown waits for it. */
+/** Resolves when the window is visible. Polling loops that only feed the display wait for it. */
 export async function whenSeen(): Promise<void> {
   while (globalThis.document?.hidden) {
     await new Promise((resolve) => {

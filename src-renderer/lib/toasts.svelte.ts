@@ -1,15 +1,13 @@
-/**
- * Toasts are shown one at a time; a done one goes by itself, a failed one stays until it is closed.
- */
+/** How long a success toast is shown. A failure toast stays until it is closed. */
 export const TOAST_MS = 6_000;
-/** Beyond this many the oldest done one goes. */
+/** The limit on queued toasts. The oldest failure is dropped first. */
 export const MAX_TOASTS = 5;
 
 export interface Toast {
   id: number;
   kind: 'done' | 'failed';
   text: string;
-  /** The way on: Undo, Try again, Compare. */
+  /** A follow-up action, such as Undo, Try again or Compare. */
   action?: { label: string; run: () => void };
 }
 
@@ -18,12 +16,12 @@ export class Toasts {
   #nextId = 1;
   readonly #timers = new Map<number, ReturnType<typeof setTimeout>>();
 
-  /** The one that is shown: the newest. */
+  /** The newest toast, which is the only one shown. */
   get current(): Toast | null {
     return this.#list[this.#list.length - 1] ?? null;
   }
 
-  /** It worked. */
+  /** Shows a success toast. */
   done(text: string, action?: Toast['action']): void {
     const id = this.#add('done', text, action);
     this.#timers.set(
@@ -32,7 +30,7 @@ export class Toasts {
     );
   }
 
-  /** It did not. Never the only trace of a failure: the place where it happened says so too. */
+  /** Shows a failure toast. The control or view that failed should show the error as well. */
   failed(text: string, action?: Toast['action']): void {
     this.#add('failed', text, action);
   }

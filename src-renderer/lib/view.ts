@@ -5,7 +5,7 @@ import type { ContractClient } from '../api/client.ts';
 /** From the route: `#/c/<id>/keys?prefix=%2Fconfig%2F`. */
 export type ViewParams = Readonly<Record<string, string>>;
 
-/** What every view gets. */
+/** The props of every view. */
 export interface ViewProps {
   cluster: ClusterSummary;
   /** The newest item of the shared overview stream; null until the first. */

@@ -1,15 +1,14 @@
 /**
- * Which rows of a long list are to be drawn, and where. Browsers cap an element's height (Chrome
- * near 33.5 million pixels, Firefox near 17.9), and compositors count in floats that are coarser
- * than a pixel well below that, so a longer list scrolls in pages of the real
- * height that are shifted against the virtual one: small steps move pixel by pixel, a drag of the
- * scroll bar jumps in proportion.
+ * Computes which rows of a long list to render, and where. Browsers limit an element's height (Chrome to about 33.5
+ * million pixels, Firefox to 17.9), and compositors lose pixel precision well below that. A taller list therefore keeps
+ * an offset between its real and virtual positions: small steps scroll pixel by pixel, and dragging the scroll bar
+ * jumps proportionally.
  */
 
 export const MAX_HEIGHT_PX = 4_000_000;
-/** Rows drawn above and below what is seen. */
+/** The number of rows rendered above and below the viewport. */
 export const OVERSCAN_ROWS = 6;
-/** In a stream all rows change at once, and those that nobody sees cost as much as the others. */
+/** Streams overscan less, because all their rows change together and hidden rows cost as much as visible rows. */
 export const STREAM_OVERSCAN_ROWS = 2;
 
 export interface RowRange {
@@ -26,7 +25,7 @@ export class VirtualWindow {
   #rowPx = 26;
   #viewportPx = 0;
   #scrollTop = 0;
-  /** What has to be added to the real scroll position to get the virtual one. */
+  /** The virtual scroll position minus the real position. */
   #shift = 0;
 
   constructor(maxHeightPx = MAX_HEIGHT_PX, overscanRows = OVERSCAN_ROWS) {
@@ -36,7 +35,7 @@ export class VirtualWindow {
 
   resize(count: number, rowPx: number, viewportPx: number): void {
     const virtual = this.virtualTop;
-    // The list got lower, as when a bar opens below it: the end stays in view.
+    // Keeps the end in view when the viewport shrinks, for example when a bar opens below it.
     const staysAtEnd =
       count === this.#count &&
       viewportPx < this.#viewportPx &&
@@ -70,12 +69,12 @@ export class VirtualWindow {
     };
   }
 
-  /** Where a row stands inside the element of `heightPx`. */
+  /** Returns a row's offset inside the element of `heightPx`. */
   rowTop(index: number): number {
     return index * this.#rowPx - this.#shift;
   }
 
-  /** The user scrolled. Returns the real position to set, which differs where a page was turned. */
+  /** Records a scroll by the user and returns the real position. */
   onScroll(scrollTop: number): number {
     const moved = scrollTop - this.#scrollTop;
     if (this.#maxShift === 0) {
@@ -84,19 +83,17 @@ export class VirtualWindow {
     } else if (Math.abs(moved) < this.#viewportPx && !this.#isAtEdge(scrollTop)) {
       this.#scrollTop = scrollTop;
     } else {
-      // A jump, or an end of the bar: the position on the bar says where in the list.
+      // After a jump, or at either end, the scroll bar's position maps proportionally to the list.
       const ratio = this.#maxReal === 0 ? 0 : scrollTop / this.#maxReal;
       this.#place(ratio * this.#maxVirtualTop);
-      // Keep the scroll bar where it is held.
+      // Keeps the scroll bar under the pointer.
       this.#shift += this.#scrollTop - scrollTop;
       this.#scrollTop = scrollTop;
     }
     return this.#scrollTop;
   }
 
-  /**
-   * Scrolls no further than is needed for the row to be whole. Returns the real position to set.
-   */
+  /** Scrolls a row fully into view by the shortest distance. Returns the real position to set. */
   reveal(index: number): number {
     const top = index * this.#rowPx;
     const bottom = top + this.#rowPx;
@@ -105,7 +102,7 @@ export class VirtualWindow {
     return this.#scrollTop;
   }
 
-  /** Rows that fit whole. */
+  /** The number of rows that Page Up and Page Down move by. */
   get pageRows(): number {
     return Math.max(1, Math.floor(this.#viewportPx / this.#rowPx) - 1);
   }

@@ -1,6 +1,6 @@
 /**
- * Reads "8,412,906", "8 412 906" and "8412906"; NaN for anything else. In "1,5" the comma separates no thousands: that is
- * not 15.
+ * Parses "8,412,906", "8 412 906" and "8412906". Returns NaN for anything else, including "1,5", where the comma is not
+ * a thousands separator.
  */
 export function parseWhole(text: string): number {
   const plain = text.trim();

@@ -82,7 +82,7 @@ test('a cluster is renamed, and removed with what that loses said first', {
   await expect(page.getByTestId('look-name')).toHaveValue('dev');
   await expect(page.getByTestId('look-save')).toBeDisabled();
   await page.getByTestId('look-name').fill(' ');
-  await expect(page.getByTestId('cluster-look')).toContainText('A cluster needs a name.');
+  await expect(page.getByTestId('cluster-look')).toContainText('Enter a name.');
   await expect(page.getByTestId('look-save')).toBeDisabled();
   await page.getByTestId('look-name').fill('payments');
   await page.getByTestId('look-name').press('Enter');
@@ -93,7 +93,7 @@ test('a cluster is renamed, and removed with what that loses said first', {
   await menu('menu-remove');
   await expect(page.getByTestId('remove-cluster')).toContainText('3');
   await page.getByTestId('remove-delete-data').check();
-  await expect(page.getByTestId('remove-data-text')).toContainText('No undo');
+  await expect(page.getByTestId('remove-data-text')).toContainText('permanently deleted');
   await screenshots(page, 'remove-cluster');
   await page.getByTestId('remove-do').click();
   await expect(page.getByTestId('add-screen')).toBeVisible();

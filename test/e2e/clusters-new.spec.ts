@@ -45,8 +45,8 @@ test(
     const found = page.getByRole('radio', { name: /^etcd 3/ });
     await expect(found).toBeVisible();
     await expect(options).not.toContainText('found on PATH');
-    await page.getByRole('radio', { name: 'Another etcd' }).click();
-    await expect(options).toContainText('Real etcd');
+    await page.getByRole('radio', { name: 'Custom etcd' }).click();
+    await expect(options).toContainText('supervises the etcd binary');
     await expect(options).not.toContainText('found on PATH');
     await found.click();
     await expect(options).toContainText('/etcd, found on PATH');
@@ -54,8 +54,8 @@ test(
     await page.getByTestId('local-quota').fill('0.5');
     await page.getByTestId('local-compaction').getByText('By revisions').click();
     await page.getByTestId('local-keep-revisions').fill('500');
-    await page.getByTestId('local-keep').getByText('Deleted on stop').click();
-    await expect(page.getByTestId('local-thrown')).toContainText('Nothing survives');
+    await page.getByTestId('local-keep').getByText('Delete on stop').click();
+    await expect(page.getByTestId('local-thrown')).toContainText('permanently deleted');
     await screenshots(page, 'add-options');
 
     const command = (await page.getByTestId('add-screen').locator('code').textContent()) ?? '';
@@ -83,7 +83,9 @@ test(
     // Stopping says what it does first.
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-stop').click();
-    await expect(page.getByTestId('remove-cluster')).toContainText('stopping deletes it');
+    await expect(page.getByTestId('remove-cluster')).toContainText(
+      'Stopping a temporary cluster deletes it',
+    );
     await screenshots(page, 'stop-throw-away');
     expect(existsSync(join(dataDir, 'clusters', 'real'))).toBe(true);
     await page.getByTestId('remove-do').click();
@@ -130,7 +132,7 @@ test('the options and the guard speak Chinese', inFull, async ({ page }) => {
 test('a binary that is no etcd is refused with the reason', inFull, async ({ page }) => {
   await page.getByTestId('add-cluster').click();
   await page.getByTestId('local-more').click();
-  await page.getByTestId('local-engine').getByText('Another etcd').click();
+  await page.getByTestId('local-engine').getByText('Custom etcd').click();
   await page.getByTestId('local-engine-path').fill(process.execPath);
   await page.getByTestId('local-engine-check').click();
   await expect(page.getByTestId('local-options')).toContainText('is no etcd');

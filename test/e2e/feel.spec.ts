@@ -120,7 +120,7 @@ test(
     await page.keyboard.press('Control+/');
     const sheet = page.getByTestId('shortcut-sheet');
     await expect(sheet).toContainText('Pause or resume');
-    await expect(sheet).toContainText('Next part of the window');
+    await expect(sheet).toContainText('Focus next region');
     await expectAccessible(page, 'shortcut-sheet');
     await screenshots(page, 'shortcuts');
     await page.keyboard.press('w');

@@ -27,11 +27,11 @@ test('a guarded cluster wants its name for whatever destroys something, and for 
   await withNode(page, 'n1', 'kill');
   const dialog = page.getByTestId('guard-dialog');
   await expectAccessible(page, 'guard-dialog');
-  await expect(dialog).toContainText('n1 is killed.');
+  await expect(dialog).toContainText('n1 will be killed.');
   await page.getByTestId('guard-name').fill('prod');
   await expect(page.getByTestId('guard-do')).toHaveAttribute('aria-disabled', 'true');
   await page.keyboard.press('Enter');
-  await expect(dialog).toContainText('This is not the name of the cluster.');
+  await expect(dialog).toContainText('The name does not match.');
   await screenshots(page, 'guard');
   await page.keyboard.press('Escape');
   await expect(dialog).toBeHidden();
@@ -46,7 +46,7 @@ test('a guarded cluster wants its name for whatever destroys something, and for 
   // Taking the guard off wants the name, too.
   await page.getByTestId('cluster-menu').click();
   await page.getByTestId('menu-unguard').click();
-  await expect(dialog).toContainText('Protection is removed');
+  await expect(dialog).toContainText('will no longer require confirmation');
   await page.getByTestId('guard-name').fill('dev');
   await page.getByTestId('guard-do').click();
   await expect(page.getByTestId('guarded')).toBeHidden();

@@ -46,7 +46,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
     await page.getByTestId('connect-paste').fill(pod('true', 'value: word'));
     await page.getByTestId('connect-name').fill('open');
     await page.getByTestId('connect-try').click();
-    await expect(result.getByRole('heading')).toHaveText('The cluster answers TLS not verified');
+    await expect(result.getByRole('heading')).toHaveText('Connection successful TLS not verified');
     await screenshots(page, 'connect-unverified');
     await page.getByTestId('connect-save').click();
 
@@ -76,7 +76,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
         expect(page.getByTestId('try-result')).toHaveAttribute('data-problem', code);
       const tryIt = async () => {
         await page.getByTestId('connect-try').click();
-        await expect(page.getByTestId('connect-try')).not.toContainText('Trying');
+        await expect(page.getByTestId('connect-try')).not.toContainText('Testing');
       };
       await shows('untrusted');
       await screenshots(page, 'connect-untrusted');

@@ -22,7 +22,7 @@ test(
     const killedBefore = await killed();
     await menu('menu-secure');
     await expectAccessible(page, 'secure-cluster');
-    await expect(page.getByTestId('secure-programs')).toHaveText('No other program');
+    await expect(page.getByTestId('secure-programs')).toHaveText('No other clients');
     await screenshots(page, 'secure');
     await page.getByTestId('secure-do').click();
     const code = page.getByTestId('connection-code').locator('code');

@@ -97,7 +97,7 @@ test(
     await expect(page.getByTestId('watch-status')).toHaveText('Live');
     await goTo(page, 'storage');
     await expect(page.getByRole('button', { name: 'Defragment…' })).toBeDisabled();
-    await expect(page.getByTestId('snapshot-start')).toHaveAttribute('title', /^Only root may/);
+    await expect(page.getByTestId('snapshot-start')).toHaveAttribute('title', /^Only root can/);
     await goTo(page, 'members');
     await expect(page.getByTestId('member-add')).toBeDisabled();
   },

@@ -63,7 +63,7 @@ test('a new local cluster', async () => {
   await page.getByTestId('local-more').click();
   await page.getByTestId('local-quota').fill('0.01');
   await page.getByTestId('local-compaction').getByRole('radio', { name: 'By time' }).click();
-  await expect(page.getByTestId('local-engine')).not.toContainText('Looking');
+  await expect(page.getByTestId('local-engine')).not.toContainText('Searching');
   await take('new-cluster', 790);
   await page.getByTestId('local-start').click();
   await expect(page.getByTestId('cluster-menu')).toContainText('shop');

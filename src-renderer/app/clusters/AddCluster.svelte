@@ -199,7 +199,7 @@ function connect(event: SubmitEvent): void {
   .go {
     display: flex;
     gap: var(--s-2);
-    /* Beside the boxes, whose labels stand above. */
+    /* Aligns the button with the inputs rather than with their labels. */
     padding-top: 18px;
   }
   .line {

@@ -9,7 +9,7 @@ import type { AppState } from '../app-state.svelte.ts';
 
 interface Props {
   app: AppState;
-  /** It is open while this is the app's dialog. */
+  /** The dialog is open while `app.dialog` has this value. */
   dialog: NonNullable<AppState['dialog']>;
   title: string;
   intro?: string | undefined;
@@ -18,13 +18,13 @@ interface Props {
   busyLabel?: string | undefined;
   submitTestid: string;
   danger?: boolean | undefined;
-  /** Something in the form is wrong, and says so there. */
+  /** Disables the submit button. The form shows the error itself. */
   invalid?: boolean | undefined;
-  /** There is nothing to do. */
+  /** Disables the submit button because nothing has changed. */
   unchanged?: boolean | undefined;
-  /** Each time it opens. */
+  /** Called each time the dialog opens. */
   onopen?: (() => void) | undefined;
-  /** The dialog closes once it is done, and says why it failed. */
+  /** The dialog closes when this resolves, and shows the error when it rejects. */
   submit: () => Promise<void>;
   children: Snippet;
 }
@@ -52,7 +52,7 @@ let failure = $state<string | null>(null);
 
 const open = $derived(app.dialog === dialog);
 
-// What was typed or went wrong the last time is of no interest.
+// Resets the form each time the dialog opens.
 $effect(() => {
   if (!open) return;
   failure = null;
@@ -60,7 +60,7 @@ $effect(() => {
 });
 
 function close(): void {
-  // Another one may have come after it.
+  // `submit` may have opened another dialog.
   if (open) app.dialog = null;
 }
 
@@ -80,10 +80,10 @@ async function onsubmit(event: Event): Promise<void> {
 }
 </script>
 
-<Dialog {open} {title} {intro} {testid} width="440px" locked={busy} isLeft={app.isDialogLeft} onclose={close}>
+<Dialog {open} {title} {intro} {testid} width="440px" locked={busy} isLeft={app.hasLeftDialogCluster} onclose={close}>
   <form {onsubmit} oninput={() => (failure = null)}>
     {@render children()}
-    <!-- Enter in a field sends the form: the buttons stand outside of it. -->
+    <!-- Makes Enter submit the form, because the buttons are outside it. -->
     <input type="submit" hidden />
   </form>
   {#if failure !== null}<Notice tone="danger">{failure}</Notice>{/if}

@@ -23,7 +23,7 @@ const COLORS = ['none', 'blue', 'teal', 'amber', 'red', 'grey'] as const;
 let name = $state('');
 let color = $state<(typeof COLORS)[number]>('none');
 let group = $state('');
-/** Past a neighbour, which needs no saving. */
+/** True after the cluster was moved in the list. A move is saved immediately. */
 let isMoved = $state(false);
 
 const others = $derived(app.clusters.list.filter((other) => other.id !== cluster.id));
@@ -48,7 +48,7 @@ function onopen(): void {
   isMoved = false;
 }
 
-/** Past its neighbour in the rail, at once. */
+/** Saves the new order of the clusters immediately. */
 async function move(clusterIds: readonly string[]): Promise<void> {
   try {
     await app.client.call('clusters.arrange', { clusterIds: [...clusterIds] });

@@ -138,7 +138,7 @@ function describe(cluster: ClusterSummary): string {
     font-weight: var(--weight-medium);
     cursor: default;
   }
-  /* Drawn, not written: the button's name is the cluster's. */
+  /* The monogram is generated content, so that the button's name is only the cluster's name. */
   .monogram::before {
     content: attr(data-letters);
   }

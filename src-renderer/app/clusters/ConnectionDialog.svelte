@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import { reachAs } from '../../../src-main/contract/clusters/reach.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../api/client.ts';
@@ -25,11 +26,11 @@ const t = useT();
 const w = useMessages(clusterLookMessages);
 
 let form = $state<ConnectionForm>('etcdctl');
-/** Of a local cluster with access control, where programs can be anybody. */
+/** The users that a client can log in as. Loaded only for a local cluster with authentication. */
 let users = $state.raw<string[]>([]);
 let user = $state('');
 
-/** By user: the certificates in their names that were asked for. */
+/** The paths of the client certificates issued in this dialog, by user. */
 let files = $state.raw<Readonly<Record<string, string>>>({});
 
 const open = $derived(app.dialog === 'connect');
@@ -49,15 +50,15 @@ $effect(() => {
   const clusterId = cluster.id;
   users = [];
   files = {};
-  // Another program may have the ports of one that is stopped.
-  if (cluster.kind === 'remote' || cluster.health === 'stopped') return;
+  // Another process may be using the ports of a stopped cluster.
+  if (!can(cluster, 'processes') || cluster.health === 'stopped') return;
   app.client.call('users.table', { clusterId }).then(
     (table) => {
       if (clusterId !== cluster.id || !table.enabled) return;
       users = table.users.map(({ name }) => name);
       user = table.me ?? users[0] ?? '';
     },
-    // Without a leader they cannot be named.
+    // Users cannot be listed without a leader.
     () => {},
   );
 });
@@ -80,7 +81,7 @@ async function certify(isWanted: boolean): Promise<void> {
   {open}
   title={w('connectTitle', { name: clusterLabel(cluster, app.i18n) })}
   width="640px"
-  isLeft={app.isDialogLeft}
+  isLeft={app.hasLeftDialogCluster}
   testid="connection"
   onclose={() => {
     app.dialog = null;
@@ -129,7 +130,7 @@ async function certify(isWanted: boolean): Promise<void> {
 </Dialog>
 
 <style>
-  /* Tabs keep a view's gutter, which a dialog has itself. */
+  /* Cancels the gutter of the tabs, because the dialog has its own padding. */
   .forms {
     margin: 0 calc(-1 * var(--gutter));
   }

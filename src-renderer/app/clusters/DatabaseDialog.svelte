@@ -12,7 +12,7 @@ const w = useMessages(localClusterMessages);
 
 let url = $state('');
 
-const isWrong = $derived(parseDatabaseUrl(url) === null);
+const isInvalid = $derived(parseDatabaseUrl(url) === null);
 
 async function submit(): Promise<void> {
   await app.client.call('clusters.setDatabase', { clusterId: cluster.id, url: url.trim() });
@@ -28,7 +28,7 @@ async function submit(): Promise<void> {
   submitLabel={w('changeDatabaseDo')}
   busyLabel={w('changingDatabase')}
   submitTestid="change-database-do"
-  invalid={isWrong}
+  invalid={isInvalid}
   unchanged={url.trim() === cluster.databaseUrl}
   onopen={() => {
     url = cluster.databaseUrl ?? '';
@@ -39,7 +39,7 @@ async function submit(): Promise<void> {
     bind:value={url}
     label={w('databaseUrl')}
     mono
-    error={isWrong ? w('errDatabase') : null}
+    error={isInvalid ? w('errDatabase') : null}
     testid="change-database-url"
   />
 </ClusterFormDialog>

@@ -15,13 +15,13 @@ const w = useMessages(guardMessages);
 let typed = $state('');
 let tried = $state(false);
 
-const asked = $derived(app.guard.asked);
-const cluster = $derived(asked === null ? null : app.clusters.byId(asked.clusterId));
+const prompt = $derived(app.guard.prompt);
+const cluster = $derived(prompt === null ? null : app.clusters.byId(prompt.clusterId));
 const name = $derived(cluster?.name ?? '');
 
-// Each question begins empty.
+// Clears the field for each confirmation.
 $effect(() => {
-  if (asked === null) return;
+  if (prompt === null) return;
   typed = '';
   tried = false;
 });
@@ -29,22 +29,22 @@ $effect(() => {
 function submit(event: Event): void {
   event.preventDefault();
   tried = true;
-  if (typed.trim() === name) app.guard.answer(name);
+  if (typed.trim() === name) app.guard.resolve(name);
 }
 </script>
 
 <Dialog
-  open={asked !== null}
+  open={prompt !== null}
   title={w('title', { name: cluster === null ? '' : clusterLabel(cluster, app.i18n) })}
   intro={w('intro')}
   width="440px"
   testid="guard-dialog"
-  onclose={() => app.guard.answer(null)}
+  onclose={() => app.guard.resolve(null)}
 >
-  {#if asked !== null}
+  {#if prompt !== null}
     <form onsubmit={submit}>
       <p class="xs faint">{w('about')}</p>
-      <p class="what" data-testid="guard-what">{actionText(w, asked.what)}</p>
+      <p class="what" data-testid="guard-what">{actionText(w, prompt.what)}</p>
       <div data-autofocus>
         <TextField
           bind:value={typed}
@@ -56,7 +56,7 @@ function submit(event: Event): void {
     </form>
   {/if}
   {#snippet footer()}
-    <Button kbd="Esc" onclick={() => app.guard.answer(null)}>{t('common.cancel')}</Button>
+    <Button kbd="Esc" onclick={() => app.guard.resolve(null)}>{t('common.cancel')}</Button>
     <Button
       variant="dangerFill"
       disabled={typed.trim() !== name}

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
@@ -19,15 +20,15 @@ let busy = $state(false);
 let failure = $state<string | null>(null);
 
 const open = $derived(app.dialog === 'remove');
-const isLocal = $derived(cluster.kind === 'local');
-const isOnDatabase = $derived(cluster.engine === 'database');
+const hasProcesses = $derived(can(cluster, 'processes'));
+const isOnDatabase = $derived(hasProcesses && can(cluster, 'database'));
 const title = $derived.by(() => {
   const name = clusterLabel(cluster, app.i18n);
   return cluster.throwAway ? w('stopTitle', { name }) : t('cluster.removeTitle', { name });
 });
 const intro = $derived.by(() => {
   if (cluster.throwAway) return w('stopIntro');
-  return t(isLocal ? 'cluster.removeLocalIntro' : 'cluster.removeRemoteIntro');
+  return t(hasProcesses ? 'cluster.removeLocalIntro' : 'cluster.removeRemoteIntro');
 });
 const nodes = $derived(app.overview.current?.nodes ?? []);
 const running = $derived(nodes.filter((node) => node.process?.pid != null).length);
@@ -35,7 +36,7 @@ const sizes = $derived(nodes.flatMap((n) => (n.dbSizeBytes === null ? [] : [n.db
 const endpoints = $derived(cluster.endpoints.map((e) => e.replace(/^https?:\/\//, '')).join(', '));
 
 const dataText = $derived.by(() => {
-  if (!isLocal) return t('cluster.removeRemoteData');
+  if (!hasProcesses) return t('cluster.removeRemoteData');
   if (isOnDatabase) return w('databaseStays');
   if (!deleteData) return t('cluster.removeDataKept');
   if (sizes.length < cluster.nodeCount) return t('cluster.removeDataUnknown');
@@ -43,7 +44,7 @@ const dataText = $derived.by(() => {
   return t('cluster.removeDataGone', { size, n: cluster.nodeCount });
 });
 
-// Each removal begins with the default choice.
+// Resets the choice each time the dialog opens.
 $effect(() => {
   if (!open) return;
   deleteData = cluster.throwAway;
@@ -57,12 +58,12 @@ async function remove(): Promise<void> {
   try {
     await app.client.call('clusters.remove', {
       clusterId: id,
-      deleteData: isLocal && (deleteData || isOnDatabase),
+      deleteData: hasProcesses && (deleteData || isOnDatabase),
     });
     app.dialog = null;
     const { route } = app.router;
     if (route.kind !== 'cluster' || route.clusterId !== id) return;
-    // The list may still have it for a moment: home would lead back to it.
+    // The home route could redirect to the removed cluster, which may still be in the list.
     const { locals, remotes } = app.clusters;
     const next = [...locals, ...remotes].find((other) => other.id !== id);
     if (next === undefined) app.router.go({ kind: 'add' });
@@ -80,14 +81,14 @@ async function remove(): Promise<void> {
   {title}
   {intro}
   locked={busy}
-  isLeft={app.isDialogLeft}
+  isLeft={app.hasLeftDialogCluster}
   testid="remove-cluster"
   onclose={() => {
     app.dialog = null;
   }}
 >
   <dl class="kv">
-    {#if isLocal}
+    {#if hasProcesses}
       <dt>{t('cluster.removeNodes')}</dt>
       <dd>
         {running === 0
@@ -99,9 +100,9 @@ async function remove(): Promise<void> {
       <dd class="mono">{endpoints}</dd>
     {/if}
     <dt>{t('cluster.removeData')}</dt>
-    <dd class:t-warn={isLocal && deleteData} data-testid="remove-data-text">{dataText}</dd>
+    <dd class:t-warn={hasProcesses && deleteData} data-testid="remove-data-text">{dataText}</dd>
   </dl>
-  {#if isLocal && !cluster.throwAway && !isOnDatabase}
+  {#if hasProcesses && !cluster.throwAway && !isOnDatabase}
     <Checkbox bind:checked={deleteData} testid="remove-delete-data">
       {t('cluster.deleteData')}
     </Checkbox>
@@ -123,7 +124,7 @@ async function remove(): Promise<void> {
       testid="remove-do"
       onclick={() => void remove()}
     >
-      {isLocal && deleteData
+      {hasProcesses && deleteData
         ? t('cluster.removeDoData', { n: cluster.nodeCount })
         : t('cluster.removeDo')}
     </Button>

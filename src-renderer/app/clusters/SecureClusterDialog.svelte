@@ -10,12 +10,12 @@ import { securityMessages } from './security-messages.ts';
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(securityMessages);
 
-/** What the dialog was opened for: the cluster changes before it closes. */
+/** The state when the dialog opened. The cluster changes before the dialog closes. */
 let isSecure = $state(false);
 let isStopped = $state(false);
-/** undefined: not known yet; null: nobody tells. */
+/** Undefined while loading. Null if the clients cannot be listed. */
 let programs = $state.raw<ConnectedProgram[] | null | undefined>(undefined);
-/** Beside root. */
+/** The users other than root that have write permission. */
 let writers = $state.raw<string[]>([]);
 
 function onopen(): void {
@@ -24,7 +24,7 @@ function onopen(): void {
   writers = [];
   isStopped = cluster.health === 'stopped';
   const input = { clusterId: cluster.id };
-  // An answer may come after the dialog was opened for another cluster.
+  // A response may arrive after the dialog was reopened for another cluster.
   const isCurrent = () => input.clusterId === cluster.id;
   app.client.call('clusters.programs', input).then(
     (found) => {
@@ -34,7 +34,7 @@ function onopen(): void {
       if (isCurrent()) programs = null;
     },
   );
-  // Another program may have its ports by now.
+  // Another process may be using the ports of a stopped cluster.
   if (isStopped) return;
   app.client.call('users.table', input).then(
     (table) => {
@@ -43,7 +43,7 @@ function onopen(): void {
         .map(({ name }) => name)
         .filter((name) => name !== ROOT && mayChange(name, table));
     },
-    // Without a leader they cannot be named.
+    // Users cannot be listed without a leader.
     () => {},
   );
 }
@@ -52,8 +52,8 @@ async function submit(): Promise<void> {
   const { id: clusterId, name } = cluster;
   await app.client.call(isSecure ? 'clusters.unsecure' : 'clusters.secure', { clusterId });
   if (isSecure) app.toasts.done(w('unsecured', { name }));
-  // Programs need it now.
-  else if (!app.isDialogLeft) app.dialog = 'connect';
+  // Clients now need the new connection settings.
+  else if (!app.hasLeftDialogCluster) app.dialog = 'connect';
 }
 </script>
 

@@ -19,7 +19,7 @@ function close(): void {
   open={app.dialog === 'stop'}
   title={w('stopTitle', { name: cluster.name })}
   width="440px"
-  isLeft={app.isDialogLeft}
+  isLeft={app.hasLeftDialogCluster}
   testid="stop-dialog"
   onclose={close}
 >

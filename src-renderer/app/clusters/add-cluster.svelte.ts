@@ -14,7 +14,7 @@ export function nameProblem(name: string, others: readonly ClusterSummary[]): Na
   return others.some((other) => other.name === trimmed) ? 'errNameTaken' : null;
 }
 
-/** A name that is free: "dev", "dev-2", and so on. */
+/** Returns an unused name: "dev", "dev-2", and so on. */
 export function freeName(base: string, others: readonly ClusterSummary[]): string {
   const taken = new Set(others.map((other) => other.name));
   let name = base;
@@ -22,11 +22,11 @@ export function freeName(base: string, others: readonly ClusterSummary[]): strin
   return name;
 }
 
-/** Starts a cluster on this machine. */
+/** The form that creates and starts a local cluster. */
 export class LocalForm {
   name = $state('');
   nodes = $state<NodeCount>('3');
-  /** Empty: any that are free. */
+  /** Empty selects free ports. */
   port = $state('');
   busy = $state(false);
   failure = $state<string | null>(null);
@@ -45,10 +45,10 @@ export class LocalForm {
     this.name = name;
   }
 
-  /** The new cluster, or null if it was refused; `failure` then says why. */
+  /** Returns the new cluster. Returns null if a field is invalid or the call failed, which sets `failure`. */
   async submit(others: readonly ClusterSummary[]): Promise<ClusterSummary | null> {
-    const isWrong = this.portProblem !== null || this.options.isWrong;
-    if (this.busy || nameProblem(this.name, others) !== null || isWrong) return null;
+    const isInvalid = this.portProblem !== null || this.options.isInvalid;
+    if (this.busy || nameProblem(this.name, others) !== null || isInvalid) return null;
     this.busy = true;
     this.failure = null;
     const port = this.port.trim();

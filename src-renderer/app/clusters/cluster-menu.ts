@@ -1,4 +1,5 @@
 import type { CallInput, CallName } from '../../../src-main/contract/calls.ts';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { asCallError, errorText } from '../../api/client.ts';
 import type { MenuItem } from '../../components/Menu.svelte';
@@ -12,7 +13,7 @@ import { localClusterMessages } from './local-messages.ts';
 import { clusterLookMessages } from './look-messages.ts';
 import { securityMessages } from './security-messages.ts';
 
-/** The name of the cluster leads to the others, which the palette lists, and to what can be done with it. */
+/** Returns the title bar's menu: the cluster's actions, after an item that lists the other clusters in the palette. */
 export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const [first, ...rest] = clusterMenu(app, cluster);
   if (first === undefined || app.clusters.list.length < 2) return clusterMenu(app, cluster);
@@ -29,15 +30,16 @@ export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   return [others, { ...first, separated: true }, ...rest];
 }
 
-/** What can be done with the cluster on show; the palette offers the same. */
+/** Returns the actions for a cluster. The palette offers the same actions. */
 export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const { i18n } = app;
   const w = i18n.messages(clusterLookMessages);
+  const hasProcesses = can(cluster, 'processes');
   const dialog = (name: OpenDialog) => () => {
     app.dialog = name;
   };
   return [
-    ...(cluster.kind === 'local' ? [powerItem(app, cluster)] : []),
+    ...(hasProcesses ? [powerItem(app, cluster)] : []),
     {
       id: 'copy-endpoints',
       label: i18n.t('cluster.copyEndpoints'),
@@ -46,7 +48,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     },
     { id: 'connect', label: w('connect'), icon: 'terminal', run: dialog('connect') },
     ...protectionItems(app, cluster),
-    ...(cluster.kind === 'local' && !cluster.readOnly
+    ...(hasProcesses && !cluster.readOnly
       ? [
           {
             id: 'secure',
@@ -77,7 +79,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
           },
         ]),
     { id: 'look', label: w('look'), icon: 'edit', run: dialog('look') },
-    ...(cluster.engine === 'database'
+    ...(hasProcesses && can(cluster, 'database')
       ? [
           {
             id: 'database',
@@ -87,7 +89,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
           },
         ]
       : []),
-    ...(cluster.kind === 'local' && cluster.engine !== 'database'
+    ...(hasProcesses && can(cluster, 'raft')
       ? [{ id: 'clone', label: w('clone'), icon: 'plus' as const, run: dialog('clone') }]
       : []),
     {
@@ -101,7 +103,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
   ];
 }
 
-/** The next cluster that is not on show; this one again where there is no other. */
+/** Returns the first cluster that no pane shows, or the current cluster if there is none. */
 function besideOf(app: AppState, cluster: ClusterSummary): string {
   const shown = new Set([cluster.id, ...app.panes.list.map((pane) => pane.route.clusterId)]);
   return app.clusters.list.find((other) => !shown.has(other.id))?.id ?? cluster.id;
@@ -115,7 +117,7 @@ function powerItem(app: AppState, { id, health, throwAway }: ClusterSummary): Me
   const label = throwAway
     ? app.i18n.messages(localClusterMessages)('stop')
     : app.i18n.t('cluster.stop');
-  return { id: 'stop', label, icon: 'stop', run: () => app.askStop() };
+  return { id: 'stop', label, icon: 'stop', run: () => app.requestStop() };
 }
 
 function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
@@ -135,7 +137,7 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
         icon: 'shield',
         run: () => void change(app, 'clusters.guard', { clusterId }, w('made', { name })),
       };
-  // What cannot be changed needs no guard, and its guard cannot be taken off.
+  // A read-only cluster rejects all changes, including a change of the confirmation setting.
   if (cluster.readOnly) {
     const run = () => {
       app.dialog = 'allowWriting';
@@ -155,7 +157,7 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
   ];
 }
 
-/** A failure is told in a toast, and so is success where there are words for it. */
+/** Makes a call and shows a toast if it fails. `done` is the toast for success. */
 async function change<N extends CallName>(
   app: AppState,
   name: N,
@@ -166,7 +168,7 @@ async function change<N extends CallName>(
     await app.client.call(name, input);
     if (done !== null) app.toasts.done(done);
   } catch (error) {
-    // The user chose not to confirm: that needs no message.
+    // A cancelled confirmation needs no message.
     if (asCallError(error).code !== 'Cancelled') app.toasts.failed(errorText(error));
   }
 }

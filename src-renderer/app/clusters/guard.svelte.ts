@@ -2,34 +2,34 @@ import type { Unconfirmed } from '../../api/confirming-transport.ts';
 import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
 import { guardMessages } from './guard-messages.ts';
 
-export interface Asked {
+export interface Prompt {
   clusterId: string;
   what: Unconfirmed;
 }
 
-/** Asks for the name of a guarded cluster: one question at a time, in the order they came. */
+/** Prompts for the name of a guarded cluster. Prompts are queued and shown one at a time. */
 export class Guard {
-  asked = $state.raw<Asked | null>(null);
-  #answer: (name: string | null) => void = () => {};
-  #turns: Promise<unknown> = Promise.resolve();
+  prompt = $state.raw<Prompt | null>(null);
+  #resolve: (name: string | null) => void = () => {};
+  #queue: Promise<unknown> = Promise.resolve();
 
-  ask(what: Unconfirmed): Promise<string | null> {
+  confirm(what: Unconfirmed): Promise<string | null> {
     const { clusterId = '' } = what.input as { clusterId?: string };
-    const turn = this.#turns.then(
+    const result = this.#queue.then(
       () =>
         new Promise<string | null>((resolve) => {
-          this.#answer = resolve;
-          this.asked = { clusterId, what };
+          this.#resolve = resolve;
+          this.prompt = { clusterId, what };
         }),
     );
-    this.#turns = turn;
-    return turn;
+    this.#queue = result;
+    return result;
   }
 
-  /** With the name that was typed; null: cancelled. */
-  answer(name: string | null): void {
-    this.asked = null;
-    this.#answer(name);
+  /** Resolves the current prompt with the typed name, or with null if the user cancelled. */
+  resolve(name: string | null): void {
+    this.prompt = null;
+    this.#resolve(name);
   }
 }
 
@@ -40,14 +40,14 @@ export function actionKey(name: string): string {
   return `do_${name.replace('.', '_')}`;
 }
 
-/** What is about to happen, in one sentence. */
+/** Returns one sentence that describes the action to confirm. */
 export function actionText(w: MessageLookup<GuardMessages>, { name, input }: Unconfirmed): string {
   const key = actionKey(name);
   if (!Object.hasOwn(guardMessages.en, key)) return name;
   const { node = '', revision = '', ...rest } = input as Record<string, unknown>;
   const list = [rest.keys, rest.ids, rest.nodes].find(Array.isArray) ?? [];
-  const say = w as (key: ActionKey, params: Record<string, string | number>) => string;
-  return say(key as ActionKey, {
+  const format = w as (key: ActionKey, params: Record<string, string | number>) => string;
+  return format(key as ActionKey, {
     node: String(node),
     n: list.length,
     revision: typeof revision === 'number' ? revision : '',

@@ -8,7 +8,7 @@ import { guardMessages } from './guard-messages.ts';
 const kill = { name: 'nodes.kill', input: { clusterId: 'prod', node: 'n2' } };
 
 describe('the guard', () => {
-  it('has words for everything that destroys, and for nothing else', () => {
+  it('has a message for every destructive call, and for no other', () => {
     const destroys = Object.entries({ ...CALLS, ...STREAMS })
       .filter(([, { effect }]) => effect === 'destroy')
       .map(([name]) => actionKey(name));
@@ -16,27 +16,27 @@ describe('the guard', () => {
     expect(said.sort()).toEqual(destroys.sort());
   });
 
-  it('says what is about to happen', () => {
+  it('describes the action to confirm', () => {
     const w = new I18n().messages(guardMessages);
-    expect(actionText(w, kill)).toBe('n2 is killed.');
+    expect(actionText(w, kill)).toBe('n2 will be killed.');
     const keys = [Uint8Array.of(1), Uint8Array.of(2)];
-    expect(actionText(w, { name: 'keys.delete', input: { keys } })).toBe('2 keys are deleted.');
+    expect(actionText(w, { name: 'keys.delete', input: { keys } })).toBe('2 keys will be deleted.');
     const compact = { name: 'storage.compact', input: { revision: 12_345 } };
     expect(actionText(w, compact)).toContain('revision 12,345');
   });
 
-  it('asks one question at a time', async () => {
+  it('shows one prompt at a time', async () => {
     const guard = new Guard();
-    const first = guard.ask(kill);
-    const second = guard.ask({ ...kill, name: 'nodes.stop' });
+    const first = guard.confirm(kill);
+    const second = guard.confirm({ ...kill, name: 'nodes.stop' });
     await Promise.resolve();
-    expect(guard.asked?.what.name).toBe('nodes.kill');
-    guard.answer('prod');
+    expect(guard.prompt?.what.name).toBe('nodes.kill');
+    guard.resolve('prod');
     expect(await first).toBe('prod');
     await Promise.resolve();
-    expect(guard.asked?.what.name).toBe('nodes.stop');
-    guard.answer(null);
+    expect(guard.prompt?.what.name).toBe('nodes.stop');
+    guard.resolve(null);
     expect(await second).toBeNull();
-    expect(guard.asked).toBeNull();
+    expect(guard.prompt).toBeNull();
   });
 });

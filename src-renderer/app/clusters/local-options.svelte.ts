@@ -21,16 +21,16 @@ const MIN_QUOTA_GIB = 0.01;
 export class LocalOptions {
   isOpen = $state(false);
   engine = $state<EngineChoice>('bundled');
-  /** The etcd on PATH: undefined until main has looked, null where there is none. */
+  /** The etcd on PATH. Undefined before the search, null if there is none. */
   found = $state.raw<EtcdBinary | null | undefined>(undefined);
   path = $state('');
-  /** What the path turned out to be; null until it was checked. */
+  /** The binary at `path`. Null until the path has been checked. */
   checked = $state.raw<EtcdBinary | null>(null);
   databaseUrl = $state('');
   checking = $state(false);
   engineFailure = $state<string | null>(null);
   timing = $state<TimingPreset>('local');
-  /** GiB; empty: etcd's 2. */
+  /** In GiB. Empty uses etcd's default of 2. */
   quota = $state('');
   compaction = $state<CompactionChoice>('off');
   keepTime = $state('1h');
@@ -61,7 +61,7 @@ export class LocalOptions {
     this.engine === 'database' && this.#database === null ? 'errDatabase' : null,
   );
   readonly quotaProblem = $derived(
-    // A database has none, so nobody sees what was typed before.
+    // The field is hidden for a database, so a leftover value must not block the form.
     this.engine !== 'database' && this.quota.trim() !== '' && this.quotaBytes === null
       ? 'errQuota'
       : null,
@@ -73,7 +73,7 @@ export class LocalOptions {
     if (this.compaction === 'off') return null;
     return /^[1-9]\d{0,11}$/.test(this.keepRevisions.trim()) ? null : 'errRevisions';
   });
-  readonly isWrong = $derived(
+  readonly isInvalid = $derived(
     this.pathProblem !== null ||
       this.databaseProblem !== null ||
       this.quotaProblem !== null ||
@@ -84,14 +84,14 @@ export class LocalOptions {
     this.#client = client;
   }
 
-  /** Opens or closes the part; the first time, main looks for an etcd. */
+  /** Shows or hides the options. The first call searches PATH for etcd. */
   async toggle(): Promise<void> {
     this.isOpen = !this.isOpen;
     if (!this.isOpen || this.found !== undefined) return;
     try {
       this.found = await this.#client.call('engines.look', {});
     } catch (error) {
-      // One that is there and cannot be used: the page says why, and offers a path.
+      // The binary on PATH is unusable. The form shows the error, and the user can enter another path.
       this.found = null;
       this.engineFailure = errorText(error);
     }
@@ -113,7 +113,7 @@ export class LocalOptions {
     }
   }
 
-  /** Leaves out what has its default. */
+  /** Returns the options that differ from their defaults. */
   input(): Omit<Created, 'name' | 'nodes'> {
     const { compaction } = this;
     return {
@@ -129,7 +129,7 @@ export class LocalOptions {
     return { engine: { kind: 'database', url: this.databaseUrl.trim() } };
   }
 
-  /** What only nodes that keep their keys themselves have. */
+  /** Returns the options that apply only to Raft members. */
   #onMembers(): Partial<Created> {
     const { enginePath: path, quotaBytes } = this;
     const isBundled = this.engine === 'bundled';
@@ -143,14 +143,14 @@ export class LocalOptions {
     };
   }
 
-  /** The same as flags of `raftdeck up`. */
+  /** Returns the options as flags of `raftdeck up`. */
   flags(): string[] {
     const { engine, timing, quotaBytes, autoCompaction, ...more } = this.input();
     const flags: string[] = [];
     if (engine?.kind === 'binary') {
       flags.push('--engine', this.engine === 'found' ? 'etcd' : engine.path);
     }
-    // Commands are copied and shown: the password goes by the environment.
+    // The command is displayed and copied, so it omits the password, which is passed in the environment.
     if (engine?.kind === 'database') flags.push('--database-url', this.#database?.url ?? '');
     if (timing !== undefined) flags.push('--timing', timing);
     if (quotaBytes !== undefined) flags.push('--quota-backend-bytes', `${quotaBytes}`);

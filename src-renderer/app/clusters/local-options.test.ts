@@ -14,7 +14,7 @@ describe('the options of a local cluster', () => {
     const { fake, options } = opened();
     expect(options.input()).toEqual({});
     expect(options.flags()).toEqual([]);
-    expect(options.isWrong).toBe(false);
+    expect(options.isInvalid).toBe(false);
     expect(fake.calls).toEqual([]);
   });
 
@@ -29,7 +29,7 @@ describe('the options of a local cluster', () => {
     options.strict = true;
     options.secure = true;
     options.keep = 'thrown';
-    expect(options.isWrong).toBe(false);
+    expect(options.isInvalid).toBe(false);
     expect(options.input()).toEqual({
       engine: { kind: 'binary', path: "/opt/it's/etcd" },
       timing: 'paper',
@@ -65,7 +65,7 @@ describe('the options of a local cluster', () => {
     expect(options.databaseProblem).toBe('errDatabase');
     const url = 'postgres://me:s3cret@db:5432/keys';
     options.databaseUrl = ` ${url} `;
-    expect(options.isWrong).toBe(false);
+    expect(options.isInvalid).toBe(false);
     // What only members with data of their own have does not count.
     expect(options.input()).toEqual({ engine: { kind: 'database', url } });
     expect(options.flags()).toEqual(['--database-url', 'postgres://me@db:5432/keys']);
@@ -99,7 +99,7 @@ describe('the options of a local cluster', () => {
   it.each(['0', '1025', '-1', 'two', '1e3'])('refuse a quota of %s', (quota) => {
     const { options } = opened();
     options.quota = quota;
-    expect([options.quotaProblem, options.isWrong]).toEqual(['errQuota', true]);
+    expect([options.quotaProblem, options.isInvalid]).toEqual(['errQuota', true]);
   });
 
   it('refuse a retention that is none', () => {
@@ -111,6 +111,6 @@ describe('the options of a local cluster', () => {
     options.keepRevisions = '0';
     expect(options.retentionProblem).toBe('errRevisions');
     options.compaction = 'off';
-    expect(options.isWrong).toBe(false);
+    expect(options.isInvalid).toBe(false);
   });
 });

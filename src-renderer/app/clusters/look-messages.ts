@@ -1,12 +1,12 @@
 import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
-/** Words of colours and groups of clusters, of clones, and of connection settings. */
+/** Messages for a cluster's name, colour and group, for cloning, and for client connection settings. */
 const en = {
   look: 'Rename, colour, group…',
-  place: 'Place in the list',
+  place: 'Position in the list',
   up: 'Up',
   down: 'Down',
-  lookTitle: 'How {name} is listed',
+  lookTitle: 'Name, colour and group of {name}',
   color: 'Colour',
   color_none: 'None',
   color_blue: 'Blue',
@@ -15,7 +15,7 @@ const en = {
   color_red: 'Red',
   color_grey: 'Grey',
   group: 'Group',
-  groupHint: 'Clusters of one group stand together. Empty: in none.',
+  groupHint: 'Clusters in a group are listed together. Leave empty for no group.',
   groupPick: 'Existing groups',
   errGroup: 'At most 32 characters.',
   save: 'Save',
@@ -23,18 +23,18 @@ const en = {
 
   clone: 'Clone…',
   cloneTitle: 'Clone {name}',
-  cloneIntro: 'A new cluster with the same settings, on ports of its own. {name} is not touched.',
+  cloneIntro: 'Creates a cluster with the same settings on other ports. {name} is not changed.',
   cloneName: 'Name of the new cluster',
-  cloneData: 'With its data as it is now',
-  cloneStopped: 'Only a cluster that has a leader can give its data.',
+  cloneData: 'Copy the current data',
+  cloneStopped: 'Data can only be copied from a cluster that has a leader.',
   cloneDo: 'Clone',
   cloning: 'Cloning',
 
-  connect: 'Connect my program…',
-  connectTitle: 'Connect a program to {name}',
-  connectForm: 'As',
+  connect: 'Connect a client…',
+  connectTitle: 'Connect a client to {name}',
+  connectForm: 'Client',
   connectUser: 'As user',
-  connectCertificate: 'Without a password, by a certificate in the name of {user}',
+  connectCertificate: 'Use a client certificate for {user} instead of a password',
   form_etcdctl: 'etcdctl',
   form_env: 'Variables',
   form_typescript: 'TypeScript',
@@ -43,13 +43,14 @@ const en = {
   form_java: 'Java',
   copySettings: 'Copy the connection settings',
   note_pasted:
-    'Certificates and keys that were pasted, or are in Kubernetes, are not shown: save them in the files that are named.',
-  note_serverName: 'etcdctl cannot be told the server name of this connection.',
-  note_verifies: 'This client always verifies the certificate, which Raftdeck does not here.',
-  note_oneEndpoint: 'This client takes one endpoint: the first is used.',
+    'Pasted certificates and keys, and those in Kubernetes, are not shown. Save them under the file names above.',
+  note_serverName: 'etcdctl has no option for this connection’s TLS server name.',
+  note_verifies:
+    'This client always verifies the server certificate, although Raftdeck skips that here.',
+  note_oneEndpoint: 'This client accepts only one endpoint, so the first is used.',
   note_passwordAsked:
-    'The password is left out: etcdctl takes it from ETCDCTL_PASSWORD, or asks for it.',
-  note_passwordVariable: 'The password is left out: put it into ETCD_PASSWORD.',
+    'The password is omitted. etcdctl reads it from ETCDCTL_PASSWORD or prompts for it.',
+  note_passwordVariable: 'The password is omitted. Set it in ETCD_PASSWORD.',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -57,7 +58,7 @@ const zh: Translation<typeof en> = {
   place: '列表中的位置',
   up: '上移',
   down: '下移',
-  lookTitle: '{name} 在列表中的显示',
+  lookTitle: '{name} 的名称、颜色和分组',
   color: '颜色',
   color_none: '无',
   color_blue: '蓝',
@@ -67,7 +68,7 @@ const zh: Translation<typeof en> = {
   color_grey: '灰',
   group: '分组',
   groupHint: '同组的集群排在一起。留空则不属于任何组。',
-  groupPick: '已有',
+  groupPick: '已有分组',
   errGroup: '最多 32 个字符。',
   save: '保存',
   saving: '正在保存',
@@ -77,15 +78,15 @@ const zh: Translation<typeof en> = {
   cloneIntro: '设置相同、使用独立端口的新集群。{name} 不受影响。',
   cloneName: '新集群的名称',
   cloneData: '包含当前的数据',
-  cloneStopped: '只有存在领导者的集群才能提供数据。',
+  cloneStopped: '只能从有领导者的集群复制数据。',
   cloneDo: '克隆',
   cloning: '正在克隆',
 
-  connect: '连接我的程序…',
-  connectTitle: '将程序连接到 {name}',
-  connectForm: '形式',
+  connect: '连接客户端…',
+  connectTitle: '将客户端连接到 {name}',
+  connectForm: '客户端',
   connectUser: '用户',
-  connectCertificate: '不使用密码，而使用以 {user} 为名的证书',
+  connectCertificate: '使用 {user} 的客户端证书代替密码',
   form_etcdctl: 'etcdctl',
   form_env: '环境变量',
   form_typescript: 'TypeScript',
@@ -93,12 +94,12 @@ const zh: Translation<typeof en> = {
   form_python: 'Python',
   form_java: 'Java',
   copySettings: '复制连接设置',
-  note_pasted: '不显示粘贴的或位于 Kubernetes 中的证书和密钥：请将它们保存到所写的文件中。',
+  note_pasted: '粘贴的或 Kubernetes 中的证书和密钥不会显示。请按上面的文件名保存。',
   note_serverName: '无法向 etcdctl 指定此连接的服务器名称。',
   note_verifies: '此客户端始终验证证书，而 Raftdeck 在此处不验证。',
   note_oneEndpoint: '此客户端只接受一个端点：此处为第一个。',
-  note_passwordAsked: '不包含密码：etcdctl 从 ETCDCTL_PASSWORD 读取，否则会询问。',
-  note_passwordVariable: '不包含密码：请放入 ETCD_PASSWORD。',
+  note_passwordAsked: '已省略密码。etcdctl 会从 ETCDCTL_PASSWORD 读取，或提示输入。',
+  note_passwordVariable: '已省略密码。请在 ETCD_PASSWORD 中设置。',
 };
 
 export const clusterLookMessages: Messages<typeof en> = { en, zh };

@@ -1,12 +1,12 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 
 export interface RailGroup {
-  /** null for those that are in no group: first the local ones, then the remote ones. */
+  /** Null for the two sections of ungrouped clusters, local and remote. */
   name: string | null;
   clusters: readonly ClusterSummary[];
 }
 
-/** The clusters as the rail lists them; each keeps main's order inside of its group. */
+/** Groups the clusters for the rail, keeping their order within each group. */
 export function railGroups(list: readonly ClusterSummary[]): RailGroup[] {
   const free = list.filter((cluster) => cluster.group === null);
   const names = [...new Set(list.flatMap((cluster) => cluster.group ?? []))];
@@ -18,7 +18,10 @@ export function railGroups(list: readonly ClusterSummary[]): RailGroup[] {
   ].filter(({ clusters }) => clusters.length > 0);
 }
 
-/** The order in which a cluster has changed places with its neighbour in the rail; null: it has none. */
+/**
+ * Returns the order of all clusters after swapping one with its neighbour in the rail, or null if it has no such
+ * neighbour.
+ */
 export function movedOrder(
   list: readonly ClusterSummary[],
   clusterId: string,

@@ -13,96 +13,98 @@ const { form, sshHosts }: { form: ConnectForm; sshHosts: readonly string[] } = $
 const t = useT();
 const w = useMessages(connectMessages);
 
+const { fields } = $derived(form);
+const { tunnel, login } = $derived(fields);
 const addressError = $derived.by(() => {
-  const problem = form.addressProblem;
+  const problem = fields.addressProblem;
   if (!form.touched || problem === null) return null;
   return w(problem.key, { address: 'address' in problem ? problem.address : '' });
 });
-const reaches = ['direct', 'ssh', 'proxy', 'kubernetes'] as const;
+const tunnelKinds = ['direct', 'ssh', 'proxy', 'kubernetes'] as const;
 const changes = ['free', 'guarded', 'readOnly'] as const;
 </script>
 
 <div>
   <span class="field-label" aria-hidden="true">{w('reach')}</span>
   <Segments
-    bind:value={form.reach}
+    bind:value={tunnel.kind}
     label={w('reach')}
-    options={reaches.map((value) => ({ value, label: w(`reach_${value}`) }))}
+    options={tunnelKinds.map((value) => ({ value, label: w(`reach_${value}`) }))}
     testid="connect-reach"
   />
 </div>
-{#if form.reach === 'ssh'}
+{#if tunnel.kind === 'ssh'}
   <TextField
-    bind:value={form.sshHost}
+    bind:value={tunnel.sshHost}
     label={w('sshHost')}
     mono
     hint={w('sshHint')}
     options={sshHosts}
-    error={form.touched && form.viaProblem ? w('errSsh') : null}
+    error={form.touched && tunnel.isInvalid ? w('errSsh') : null}
     testid="connect-ssh"
   />
-{:else if form.reach === 'proxy'}
+{:else if tunnel.kind === 'proxy'}
   <TextField
-    bind:value={form.proxy}
+    bind:value={tunnel.proxy}
     label={w('proxy')}
     mono
     hint={w('proxyHint')}
-    error={form.touched && form.viaProblem ? w('errProxy') : null}
+    error={form.touched && tunnel.isInvalid ? w('errProxy') : null}
     testid="connect-proxy"
   />
-{:else if form.reach === 'kubernetes'}
+{:else if tunnel.kind === 'kubernetes'}
   <KubernetesFields {form} />
 {/if}
-{#if form.reach !== 'kubernetes' || form.kube.chosen !== null}
+{#if tunnel.kind !== 'kubernetes' || tunnel.kube.chosen !== null}
   <TextField
-    bind:value={form.addresses}
+    bind:value={fields.addresses}
     label={w('addresses')}
     mono
     hint={w('addressesHint')}
     error={addressError}
-    oninput={() => form.addressesTyped()}
+    oninput={(text) => fields.setAddresses(text)}
     testid="connect-addresses"
   />
 {/if}
 <div class="two">
   <TextField
-    bind:value={form.user}
+    bind:value={login.user}
     label={w('user')}
     hint={w('userHint')}
     testid="connect-user"
   />
   <TextField
-    bind:value={form.password}
+    bind:value={login.password}
     label={w('password')}
-    type={readSecretFile(form.password) === null ? 'password' : 'text'}
-    placeholder={form.keepsPassword ? w('unchanged') : undefined}
-    disabled={form.user.trim() === ''}
+    type={readSecretFile(login.password) === null ? 'password' : 'text'}
+    placeholder={login.keepsPassword ? w('unchanged') : undefined}
+    disabled={!login.hasUser}
     testid="connect-password"
   />
 </div>
-{#if form.isPasswordOpen}
+{#if fields.exposesPassword}
   <p class="xs t-warn" data-testid="connect-plain-password">{w('plainPassword')}</p>
 {/if}
 <div>
   <span class="field-label" aria-hidden="true">{w('security')}</span>
   <Segments
-    bind:value={form.transport}
+    bind:value={fields.transport}
     label={w('security')}
     options={[
       { value: 'plain', label: w('plain') },
       { value: 'tls', label: w('tls') },
     ]}
-    onchange={() => form.transportChosen()}
+    onchange={(transport) => fields.setTransport(transport)}
     testid="connect-transport"
   />
 </div>
-{#if form.transport === 'tls'}<ConnectCertificates {form} />{/if}
+{#if fields.transport === 'tls'}<ConnectCertificates tls={fields.tls} touched={form.touched} />{/if}
 <div class="two">
   <TextField
     bind:value={form.name}
     label={t('add.name')}
     placeholder={form.suggestedName}
-    error={form.touched && form.nameProblem !== null && form.addressProblem === null
+    error={form.touched && form.nameProblem !== null && fields.addressProblem === null
       ? t(`add.${form.nameProblem}`)
       : null}
     testid="connect-name"
@@ -116,21 +118,21 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
     />
   {/if}
 </div>
-<details open={form.timeout !== '' || form.keepAlive !== ''}>
+<details open={fields.timeout !== '' || fields.keepAlive !== ''}>
   <summary>{w('more')}</summary>
   <div class="two">
     <TextField
-      bind:value={form.timeout}
+      bind:value={fields.timeout}
       label={w('timeout')}
       placeholder="5"
-      error={form.touched && form.timeoutProblem ? w('errTimeout') : null}
+      error={form.touched && fields.timeoutProblem ? w('errTimeout') : null}
       testid="connect-timeout"
     />
     <TextField
-      bind:value={form.keepAlive}
+      bind:value={fields.keepAlive}
       label={w('keepAlive')}
       placeholder="10"
-      error={form.touched && form.keepAliveProblem ? w('errKeepAlive') : null}
+      error={form.touched && fields.keepAliveProblem ? w('errKeepAlive') : null}
       testid="connect-keep-alive"
     />
   </div>

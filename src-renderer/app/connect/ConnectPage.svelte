@@ -17,7 +17,7 @@ import TryResult from './TryResult.svelte';
 
 interface Props {
   app: AppState;
-  /** The one whose connection is edited; null for a new one. */
+  /** The cluster to edit, or null for a new connection. */
   clusterId: string | null;
 }
 
@@ -32,9 +32,7 @@ let found = $state.raw<Pasted | null>(null);
 let first: HTMLTextAreaElement | undefined = $state();
 let result: HTMLElement | undefined = $state();
 const edited = $derived(clusterId === null ? null : app.clusters.byId(clusterId));
-const keepsSecrets = $derived(
-  form.password !== '' || [form.ca, form.cert, form.key].some((field) => field.isSecret),
-);
+const keepsSecrets = $derived(form.fields.login.password !== '' || form.fields.tls.hasSecrets);
 const foundText = $derived.by((): string => {
   if (found === null || pasted.trim() === '') return w('pasteHint');
   const parts = [
@@ -47,7 +45,7 @@ const foundText = $derived.by((): string => {
 });
 
 const warnings = $derived.by((): string[] => {
-  // A wrong port has a message of its own.
+  // An invalid port has its own message.
   const fields = (found?.unreadable ?? []).filter(
     (field) => field !== 'skipVerify' && (field !== 'addresses' || found?.wrongPort === undefined),
   );
@@ -71,17 +69,17 @@ const warnings = $derived.by((): string[] => {
   ];
 });
 
-// In a narrow window it stands below the fields.
+// In a narrow window the result is below the fields, so it must be scrolled into view.
 $effect(() => {
-  const isTold = form.failure !== null || form.tests.length > 0;
-  if (isTold && !form.trying && result !== undefined) reveal(result);
+  const hasResult = form.failure !== null || form.test.results.length > 0;
+  if (hasResult && !form.test.isRunning && result !== undefined) reveal(result);
 });
 
 onMount(() => {
   const setHosts = (hosts: readonly string[]) => {
     sshHosts = hosts;
   };
-  // Any host can be typed in all the same.
+  // The hosts are only suggestions, so an error is ignored.
   app.client.call('ssh.hosts', {}).then(setHosts, () => {});
   if (clusterId !== null) {
     void load(clusterId);
@@ -108,8 +106,8 @@ function leave(): void {
   else app.router.toView(clusterId, 'overview');
 }
 
-async function save(isWanted = false): Promise<void> {
-  const saved = await form.save(isWanted);
+async function save(force = false): Promise<void> {
+  const saved = await form.save(force);
   if (saved === null) return;
   if (clusterId !== null) app.toasts.done(w('saved', { name: clusterLabel(saved, app.i18n) }));
   app.router.toView(saved.id, 'overview');
@@ -159,15 +157,15 @@ async function save(isWanted = false): Promise<void> {
   <div class="foot-bar">
     <span class="faint ell">{keepsSecrets && app.secrets !== null ? w(`kept_${app.secrets.keeping}`) : ''}</span>
     <span class="grow"></span>
-    {#if form.tests.length > 0 && !form.works && !form.trying && !form.tests.some(({ problem }) => problem === 'mixedClusters')}
+    {#if form.test.results.length > 0 && !form.test.passed && !form.test.isRunning && !form.test.results.some(({ problem }) => problem === 'mixedClusters')}
       <Button variant="quiet" onclick={() => void save(true)} testid="connect-anyway">
         {w('saveAnyway')}
       </Button>
     {/if}
     <Button
-      busy={form.trying && !form.saving}
+      busy={form.test.isRunning && !form.saving}
       busyLabel={w('trying')}
-      onclick={() => void form.try()}
+      onclick={() => void form.runTest()}
       testid="connect-try">{w('try')}</Button>
     <Button
       type="submit"

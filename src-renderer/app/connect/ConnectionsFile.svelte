@@ -11,7 +11,7 @@ const w = useMessages(connectMessages);
 
 let input: HTMLInputElement | undefined = $state();
 let failure = $state<string | null>(null);
-let said = $state<string | null>(null);
+let summary = $state<string | null>(null);
 let imported = $state.raw<readonly string[]>([]);
 const unverified = $derived(
   app.clusters.list
@@ -25,7 +25,7 @@ async function exportAll(): Promise<void> {
     const { text, count } = await app.client.call('profiles.export', {});
     const name = fileName(['raftdeck', 'connections'], 'json', Date.now());
     saveBlob(name, new Blob([text], { type: 'application/json' }));
-    said = w('exported', { n: count });
+    summary = w('exported', { n: count });
   } catch (error) {
     failure = errorText(error);
   }
@@ -35,18 +35,18 @@ async function importFile(): Promise<void> {
   const file = input?.files?.[0];
   if (file === undefined) return;
   failure = null;
-  said = null;
+  summary = null;
   imported = [];
   try {
     const text = await file.text();
     const { names, incomplete } = await app.client.call('profiles.import', { text });
     imported = names;
     const rest = incomplete.length === 0 ? '' : w('incomplete', { names: incomplete.join(', ') });
-    said = `${w('imported', { n: names.length })}. ${rest}`;
+    summary = `${w('imported', { n: names.length })}. ${rest}`;
   } catch (error) {
     failure = errorText(error);
   } finally {
-    // The same file may be chosen again.
+    // Resets the input so that the same file can be selected again.
     if (input !== undefined) input.value = '';
   }
 }
@@ -73,7 +73,7 @@ async function importFile(): Promise<void> {
     <span class="xs t-danger" role="alert">{failure}</span>
   {:else}
     <span class="xs faint" role="status" data-testid="profiles-said">
-      {said ?? w('transferText')}
+      {summary ?? w('transferText')}
       {#if unverified.length > 0}
         <b class="t-warn">{w('importedUnverified', { names: unverified.join(', ') })}</b>
       {/if}

@@ -10,32 +10,33 @@ import TextArea from '../../components/TextArea.svelte';
 import TextField from '../../components/TextField.svelte';
 import { inShell } from '../../lib/code/command.ts';
 import { useMessages } from '../../lib/context.ts';
+import { pasteCertificates } from './apply-paste.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import { kubeMessages } from './kube-messages.ts';
 
 const { form }: { form: ConnectForm } = $props();
 const w = useMessages(kubeMessages);
 const name = $props.id();
-const kube = $derived(form.kube);
+const kube = $derived(form.fields.tunnel.kube);
 const refusal = $derived(kube.credentials?.refused ?? kube.found?.refused ?? null);
 const onNode = $derived(kube.credentials?.onNode ?? null);
-const isMissing = $derived(!form.ca.isGiven || !form.cert.isGiven);
-/** One that is gone is still shown as what was chosen. */
+const isMissing = $derived(!form.fields.tls.ca.isGiven || !form.fields.tls.cert.isGiven);
+/** Includes the saved context, even if the kubeconfig no longer has it. */
 const names = $derived([...new Set([...(kube.contexts?.names ?? []), kube.context])]);
 const looked = $derived(kube.found?.namespaces?.join(', ') ?? null);
 
 onMount(() => void choose(kube.open()));
 
-/** What there is but once needs no click. */
+/** Selects the result automatically if the search found exactly one etcd. */
 async function choose(search: Promise<KubeEtcd | null>): Promise<void> {
   const only = await search;
-  if (only !== null) form.etcdChosen(only);
+  if (only !== null) form.fields.selectEtcd(only);
 }
 
-/** Once the role is there. */
-function lookAgain(): void {
+/** Repeats the denied request, after the user has applied the role. */
+function searchAgain(): void {
   const chosen = kube.found?.clusters.find((etcd) => kube.isChosen(etcd));
-  if (chosen !== undefined && kube.credentials?.refused) form.etcdChosen(chosen);
+  if (chosen !== undefined && kube.credentials?.refused) form.fields.selectEtcd(chosen);
   else void choose(kube.find());
 }
 
@@ -64,7 +65,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
     bind:value={kube.namespace}
     label={w('namespace')}
     placeholder={w('allNamespaces')}
-    onblur={() => void choose(kube.left())}
+    onblur={() => void choose(kube.searchIfChanged())}
     testid="connect-namespace"
   />
 </div>
@@ -74,7 +75,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
   placeholder={kube.contexts?.files.join(', ') ?? '~/.kube/config'}
   mono
   error={kube.failure}
-  onblur={() => void choose(kube.left())}
+  onblur={() => void choose(kube.searchIfChanged())}
   testid="connect-kubeconfig"
 />
 <fieldset>
@@ -88,7 +89,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
         type="radio"
         {name}
         checked={kube.isChosen(etcd)}
-        onchange={() => form.etcdChosen(etcd)}
+        onchange={() => form.fields.selectEtcd(etcd)}
       />
       <span class="kind">{w(`kind_${etcd.kind}`)}</span>
       <span class="faint ell" title={etcd.labels}>{describe(etcd)}</span>
@@ -111,7 +112,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
     <p class="sm">{w('allow')}</p>
     <CodeLine code={refusal.manifest} testid="connect-roles" />
     <div class="again">
-      <Button onclick={lookAgain} busy={kube.busy} testid="connect-look-again">{w('again')}</Button>
+      <Button onclick={searchAgain} busy={kube.busy} testid="connect-look-again">{w('again')}</Button>
     </div>
   {/if}
   {#if onNode !== null && isMissing}
@@ -122,7 +123,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
         value=""
         label={w('pasteNode')}
         secret
-        oninput={(text) => form.pasteCertificates(text)}
+        oninput={(text) => pasteCertificates(form.fields, text)}
         testid="connect-node-paste"
       />
     </div>

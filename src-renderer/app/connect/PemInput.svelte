@@ -2,8 +2,8 @@
 import Button from '../../components/Button.svelte';
 import TextArea from '../../components/TextArea.svelte';
 import { useMessages } from '../../lib/context.ts';
-import type { PemField } from './connect-form.svelte.ts';
 import { connectMessages } from './messages.ts';
+import type { PemField } from './tls-fields.svelte.ts';
 
 interface Props {
   field: PemField;
@@ -21,7 +21,7 @@ let chooser: HTMLInputElement | undefined = $state();
 async function choose(): Promise<void> {
   const file = chooser?.files?.[0];
   if (file !== undefined) await field.read(file);
-  // The same file may be chosen again.
+  // Resets the input so that the same file can be selected again.
   if (chooser !== undefined) chooser.value = '';
 }
 </script>

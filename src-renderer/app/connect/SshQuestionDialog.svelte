@@ -8,14 +8,14 @@ import { useMessages, useT } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { connectMessages } from './messages.ts';
 
-/** What ssh would ask in a terminal. */
+/** Shows the prompts that ssh would print in a terminal. */
 const { app }: { app: AppState } = $props();
 const t = useT();
 const w = useMessages(connectMessages);
 
 let questions = $state.raw<readonly SshQuestion[]>([]);
 let typed = $state('');
-const asked = $derived(questions[0] ?? null);
+const question = $derived(questions[0] ?? null);
 
 $effect(() => {
   const onItems = (items: readonly SshQuestion[][]) => {
@@ -24,39 +24,39 @@ $effect(() => {
   const stream = follow(app.client, 'ssh.questions', {}, { onItems });
   return () => stream.close();
 });
-// Each question begins empty, and keeps what is typed when another one lines up behind it.
-const askedId = $derived(asked?.id);
+// Clears the field for each new prompt, but not when another prompt is only queued.
+const questionId = $derived(question?.id);
 $effect(() => {
-  if (askedId !== undefined) typed = '';
+  if (questionId !== undefined) typed = '';
 });
 
 function answer(text: string | null): void {
-  if (asked === null) return;
-  // Where the app is gone, so is the question.
-  app.client.call('ssh.answer', { id: asked.id, text }).catch(() => {});
+  if (question === null) return;
+  // If the main process has exited, the prompt no longer exists.
+  app.client.call('ssh.answer', { id: question.id, text }).catch(() => {});
 }
 </script>
 
 <Dialog
-  open={asked !== null}
-  title={w('sshTitle', { host: asked?.host ?? '' })}
+  open={question !== null}
+  title={w('sshTitle', { host: question?.host ?? '' })}
   width="480px"
   testid="ssh-question"
   onclose={() => answer(null)}
 >
-  {#if asked !== null}
+  {#if question !== null}
     <form
       onsubmit={(event) => {
         event.preventDefault();
         answer(typed);
       }}
     >
-      <p class="said">{asked.text}</p>
+      <p class="said">{question.text}</p>
       <div data-autofocus>
         <TextField
           bind:value={typed}
           label={w('sshAnswer')}
-          type={asked.isSecret ? 'password' : 'text'}
+          type={question.isSecret ? 'password' : 'text'}
           testid="ssh-answer"
         />
       </div>

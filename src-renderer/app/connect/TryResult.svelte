@@ -9,62 +9,72 @@ import { useMessages } from '../../lib/context.ts';
 import { formatLatency } from '../../lib/format.ts';
 import type { ConnectForm } from './connect-form.svelte.ts';
 import { connectMessages } from './messages.ts';
-import { failedStep, farthest, STEPS, type Step, stateOf } from './try-steps.ts';
+import { failedStep, furthest, STEPS, type Step, stateOf } from './try-steps.ts';
 
 const { form }: { form: ConnectForm } = $props();
 const w = useMessages(connectMessages);
 
 const ICONS = { done: 'check', failed: 'close', untried: null } as const;
+/** The common name of the CA that kubeadm creates. */
+const KUBEADM_ISSUER = /(?<![\w-])etcd-ca(?![\w-])/;
 const KUBEADM_CA = '/etc/kubernetes/pki/etcd/ca.crt';
 
-const test = $derived(farthest(form.tests));
-const answering = $derived(form.tests.filter(({ ok }) => ok).length);
+const test = $derived(furthest(form.test.results));
+const responding = $derived(form.test.results.filter(({ ok }) => ok).length);
 const others = $derived(
-  form.tests.filter((other) => other !== test && other.problem !== test?.problem),
+  form.test.results.filter((other) => other !== test && other.problem !== test?.problem),
 );
 const steps = $derived(test === undefined ? [] : STEPS.filter((step) => isShown(step, test)));
 const host = $derived(test?.endpoint.replace(/^https?:\/\//, '').replace(/:\d+$/, '') ?? '');
 
 function isShown(step: Step, shown: EndpointTest): boolean {
-  if (step === 'cluster') return form.tests.length > 1 && (shown.ok || failedStep(shown) === step);
-  if (step === 'own' || step === 'way')
-    return failedStep(shown) === step || (step === 'way' && form.reach !== 'direct');
-  return step !== 'login' || form.user.trim() !== '' || failedStep(shown) === 'login';
+  if (step === 'cluster')
+    return form.test.results.length > 1 && (shown.ok || failedStep(shown) === step);
+  if (step === 'certificates' || step === 'tunnel')
+    return (
+      failedStep(shown) === step || (step === 'tunnel' && form.fields.tunnel.kind !== 'direct')
+    );
+  return step !== 'login' || form.fields.login.user.trim() !== '' || failedStep(shown) === 'login';
 }
 
 function stepText(step: Step, { endpoint }: EndpointTest): string {
   if (step === 'reach') return w('step_reach', { address: endpoint });
-  if (step === 'speak' && form.isTriedUnverified) return w('step_speak_unverified');
-  if (step === 'speak') return w(`step_speak_${form.transport}`);
-  if (step === 'way') {
-    if (form.reach === 'ssh') return w('step_way_ssh', { host: form.sshHost });
-    return w(form.reach === 'kubernetes' ? 'step_way_kubernetes' : 'step_way_proxy');
+  if (step === 'handshake' && form.test.wasUnverified) return w('step_handshake_unverified');
+  if (step === 'handshake') return w(`step_handshake_${form.fields.transport}`);
+  if (step === 'tunnel') {
+    if (form.fields.tunnel.kind === 'ssh')
+      return w('step_tunnel_ssh', { host: form.fields.tunnel.sshHost });
+    return w(
+      form.fields.tunnel.kind === 'kubernetes' ? 'step_tunnel_kubernetes' : 'step_tunnel_proxy',
+    );
   }
-  return step === 'login' ? w('step_login', { user: form.user.trim() }) : w(`step_${step}`);
+  return step === 'login'
+    ? w('step_login', { user: form.fields.login.user.trim() })
+    : w(`step_${step}`);
 }
 
 function headline({ ok, problem }: EndpointTest): string {
   if (!ok) return w(`problem_${problem ?? 'other'}`);
-  const all = form.tests.length;
-  return answering === all ? w('works') : w('worksPartly', { n: answering, all });
+  const all = form.test.results.length;
+  return responding === all ? w('works') : w('worksPartly', { n: responding, all });
 }
 </script>
 
-<section aria-label={w('result')} aria-live="polite" aria-busy={form.trying}>
+<section aria-label={w('result')} aria-live="polite" aria-busy={form.test.isRunning}>
   {#if form.failure !== null}
     <p class="t-danger" role="alert">{form.failure}</p>
-  {:else if form.trying}
+  {:else if form.test.isRunning}
     <h2>{w('trying')}</h2>
   {:else if test === undefined}
     <h2>{w('untried')}</h2>
     <p>{w('untriedText')}</p>
   {:else}
     <div data-testid="try-result" data-ok={test.ok} data-problem={test.problem}>
-      <h2 class={{ dim: form.isStale }}>
+      <h2 class={{ dim: form.test.isStale }}>
         {headline(test)}
-        {#if form.isTriedUnverified}<UnverifiedTls />{/if}
+        {#if form.test.wasUnverified}<UnverifiedTls />{/if}
       </h2>
-      {#if form.isStale}<p class="faint">{w('stale')}</p>{/if}
+      {#if form.test.isStale}<p class="faint">{w('stale')}</p>{/if}
       <ul>
         {#each steps as step (step)}
           {@const state = stateOf(step, test)}
@@ -76,7 +86,7 @@ function headline({ ok, problem }: EndpointTest): string {
               {#if state === 'untried'}{w('notTried')}
               {:else if state === 'failed'}{w('stepFailed')}
               {:else if step === 'reach' && test.latencyMs !== null}{formatLatency(test.latencyMs)}
-              {:else if step === 'speak' && test.ok}
+              {:else if step === 'handshake' && test.ok}
                 {test.version === null ? w('versionUntold') : w('version', { version: test.version })}
               {/if}
             </span>
@@ -93,7 +103,7 @@ function headline({ ok, problem }: EndpointTest): string {
       {#if test.problem !== null}
         {#if test.error !== null}<p class="said">{asSentence(test.error)}</p>{/if}
         <p><b>{w('whatToDo')}</b> {test.hint === null ? w(`todo_${test.problem}`) : localize(test.hint)}</p>
-        {#if test.problem === 'untrusted' && test.error?.includes('“etcd-ca”')}
+        {#if test.problem === 'untrusted' && KUBEADM_ISSUER.test(test.error ?? '')}
           <p>{w('kubeadm')}</p>
           <CommandLine command={inShell({ words: ['ssh', host, 'sudo', 'cat', KUBEADM_CA] })} />
         {/if}

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.ts';
 import { ContractCallError } from '../../api/client.ts';
 import { FakeClient, summary } from '../../testing/fake-client.ts';
-import { addressProblem, ConnectForm } from './connect-form.svelte.ts';
+import { addressProblem } from './addresses.ts';
+import { ConnectForm } from './connect-form.svelte.ts';
 
 const result = (problem: EndpointTest['problem'] = null): EndpointTest => ({
   ...{ endpoint: 'a', ok: problem === null, version: '3.5.9', latencyMs: 1 },
@@ -18,7 +19,7 @@ function form(clusterId?: string) {
 const settled = () => new Promise((resolve) => setTimeout(resolve));
 
 describe('addresses', () => {
-  it('need no port, and are at least one and not too many', () => {
+  it('need no port, and must number 1 to 32', () => {
     expect(addressProblem('etcd-1, https://b:1')).toBeNull();
     expect(addressProblem(' , ')).toEqual({ key: 'errNone' });
     expect(addressProblem('a, ftp://b')).toEqual({ key: 'errAddress', address: 'ftp://b' });
@@ -27,51 +28,48 @@ describe('addresses', () => {
 });
 
 describe('a connection', () => {
-  it('to another port of a host that has a name is called by the port, too', () => {
+  it('includes the port in its name if the host name is taken', () => {
     const { form: connect } = form();
-    connect.addresses = 'etcd.shop:2391, etcd.shop:2392';
+    connect.fields.addresses = 'etcd.shop:2391, etcd.shop:2392';
     expect(connect.suggestedName).toBe('etcd.shop-2391');
-    connect.addresses = '10.0.0.7:2391';
+    connect.fields.addresses = '10.0.0.7:2391';
     expect(connect.suggestedName).toBe('10.0.0.7');
   });
 
-  it('to this machine is called by its port: all of them have one host', () => {
+  it('to a loopback address includes the port in its name', () => {
     const { form: connect } = form();
     const names = ['127.0.0.1:2379', 'http://127.0.0.1:2391', 'localhost'].map((address) => {
-      connect.addresses = address;
+      connect.fields.addresses = address;
       return connect.suggestedName;
     });
     expect(names).toEqual(['127.0.0.1-2379', '127.0.0.1-2391', 'localhost-2379']);
   });
 
-  it('says the same of its transport in the addresses and beside them', () => {
+  it('keeps the address schemes and the transport in sync', () => {
     const { form: connect } = form();
-    connect.addresses = 'https://a, HTTPS://b:1';
-    connect.addressesTyped();
-    expect(connect.transport).toBe('tls');
-    connect.transport = 'plain';
-    connect.transportChosen();
-    expect(connect.addresses).toBe('http://a, http://b:1');
+    connect.fields.setAddresses('https://a, HTTPS://b:1');
+    expect(connect.fields.transport).toBe('tls');
+    connect.fields.setTransport('plain');
+    expect(connect.fields.addresses).toBe('http://a, http://b:1');
   });
 
-  it('warns of a password that a network can read, and not of one that stays here', () => {
+  it('warns about an unencrypted password, except on loopback', () => {
     const { form: connect } = form();
-    connect.user = 'ann';
+    connect.fields.login.user = 'ann';
     for (const [addresses, isOpen] of [
       ['localhost:2379, 127.0.0.1:1, http://[::1]:2', false],
       ['localhost:2379, etcd.shop', true],
       ['127.example', true],
     ] as const) {
-      connect.addresses = addresses;
-      expect(connect.isPasswordOpen).toBe(isOpen);
+      connect.fields.addresses = addresses;
+      expect(connect.fields.exposesPassword).toBe(isOpen);
     }
   });
 
-  it('is tried, and saved when it works, under a name that is free', async () => {
+  it('is tested, then saved under an unused name', async () => {
     const { fake, form: connect } = form();
-    connect.addresses = 'https://etcd.shop';
-    connect.addressesTyped();
-    expect(connect.transport).toBe('tls');
+    connect.fields.setAddresses('https://etcd.shop');
+    expect(connect.fields.transport).toBe('tls');
     const saved = connect.save();
     expect(fake.calls.map(({ name }) => name)).toEqual(['clusters.testEndpoints']);
     fake.lastCall('clusters.testEndpoints').resolve([result()]);
@@ -84,14 +82,14 @@ describe('a connection', () => {
     expect(await saved).toMatchObject({ id: 'r-1' });
   });
 
-  it('that fails is not saved, unless that is wanted', async () => {
+  it('that fails its test is saved only when forced', async () => {
     const { fake, form: connect } = form();
-    connect.addresses = 'a';
+    connect.fields.addresses = 'a';
     connect.changes = 'readOnly';
     const saved = connect.save();
     fake.lastCall('clusters.testEndpoints').resolve([result('refused')]);
     expect(await saved).toBeNull();
-    expect(connect.tests[0]?.problem).toBe('refused');
+    expect(connect.test.results[0]?.problem).toBe('refused');
     const wanted = connect.save(true);
     fake.lastCall('clusters.addRemote').resolve(summary({ id: 'r-1' }));
     await settled();
@@ -106,10 +104,10 @@ describe('a connection', () => {
     expect(fake.lastCall('profiles.edit').input).toMatchObject({ clusterId: 'r-1' });
   });
 
-  it('to a domain at which nobody answers goes to the members that its DNS names', async () => {
+  it('falls back to SRV discovery if a domain does not respond', async () => {
     const { fake, form: connect } = form();
-    connect.addresses = 'shop.example';
-    const works = connect.try();
+    connect.fields.addresses = 'shop.example';
+    const works = connect.runTest();
     fake.lastCall('clusters.testEndpoints').resolve([result('refused')]);
     await settled();
     fake.lastCall('clusters.discover').resolve({ endpoints: ['https://a.shop.example:2379'] });
@@ -119,13 +117,13 @@ describe('a connection', () => {
     });
     fake.lastCall('clusters.testEndpoints').resolve([result()]);
     expect(await works).toBe(true);
-    expect([connect.name, connect.transport]).toEqual(['shop.example', 'tls']);
+    expect([connect.name, connect.fields.transport]).toEqual(['shop.example', 'tls']);
   });
 
-  it('looks a domain up at once that was pasted as one, and says what its DNS lacks', async () => {
+  it('resolves a pasted discovery domain first, and reports its error', async () => {
     const { fake, form: connect } = form();
     connect.paste('etcdctl --discovery-srv shop.example --discovery-srv-name=eu get a');
-    const works = connect.try();
+    const works = connect.runTest();
     const { input, reject } = fake.lastCall('clusters.discover');
     expect(input).toEqual({ domain: 'shop.example', name: 'eu' });
     reject(new ContractCallError('NotFound', 'it names no etcd'));
@@ -133,23 +131,23 @@ describe('a connection', () => {
     expect(connect.failure).toBe('It names no etcd.');
   });
 
-  it('finds out whether TLS is spoken', async () => {
+  it('switches to TLS if the server expects it', async () => {
     const { fake, form: connect } = form();
-    connect.addresses = 'http://a:1';
-    const works = connect.try();
+    connect.fields.addresses = 'http://a:1';
+    const works = connect.runTest();
     fake.lastCall('clusters.testEndpoints').resolve([result('tlsExpected')]);
     await settled();
-    expect(connect.transport).toBe('tls');
+    expect(connect.fields.transport).toBe('tls');
     expect(fake.lastCall('clusters.testEndpoints').input).toMatchObject({
       endpoints: ['https://a:1'],
     });
     fake.lastCall('clusters.testEndpoints').resolve([result()]);
     expect(await works).toBe(true);
-    connect.user = 'root';
-    expect([connect.works, connect.isStale]).toEqual([false, true]);
+    connect.fields.login.user = 'root';
+    expect([connect.test.passed, connect.test.isStale]).toEqual([false, true]);
   });
 
-  it('that is edited keeps what is not shown, for its own user alone', async () => {
+  it('keeps its saved secrets when edited, but not for another user', async () => {
     const { fake, form: connect } = form('r-9');
     connect.load({
       ...{ name: 'far', endpoints: ['https://a:1'], user: 'ops', hasPassword: true, via: null },
@@ -159,7 +157,7 @@ describe('a connection', () => {
       },
       ...{ keepAliveSeconds: null, timeoutSeconds: 20, secretsFile: '/s' },
     });
-    void connect.try();
+    void connect.runTest();
     expect(fake.lastCall('clusters.testEndpoints').input).toEqual({
       clusterId: 'r-9',
       endpoints: ['https://a:1'],
@@ -172,8 +170,8 @@ describe('a connection', () => {
       user: { name: 'ops' },
       timeoutSeconds: 20,
     });
-    connect.user = 'root';
-    expect(connect.keepsPassword).toBe(false);
+    connect.fields.login.user = 'root';
+    expect(connect.fields.login.keepsPassword).toBe(false);
   });
 });
 
@@ -183,7 +181,7 @@ describe('a paste', () => {
   const sent = (...texts: string[]) => {
     const { fake, form: connect } = form();
     for (const text of texts) connect.paste(text);
-    void connect.try();
+    void connect.runTest();
     return fake.lastCall('clusters.testEndpoints').input;
   };
 
@@ -199,11 +197,11 @@ describe('a paste', () => {
 
   it('keeps typed fields that it does not mention, but not the password of another user', () => {
     const { form: connect } = form();
-    Object.assign(connect, { user: 'ann', password: 'pw' });
+    Object.assign(connect.fields.login, { user: 'ann', password: 'pw' });
     connect.paste('a:1');
-    expect([connect.user, connect.password]).toEqual(['ann', 'pw']);
+    expect([connect.fields.login.user, connect.fields.login.password]).toEqual(['ann', 'pw']);
     connect.paste('etcdctl --endpoints=a:1 --user=bob');
-    expect([connect.user, connect.password]).toEqual(['bob', '']);
+    expect([connect.fields.login.user, connect.fields.login.password]).toEqual(['bob', '']);
   });
 
   it.each(['--user=ann:pw', '--cacert=/ca', '--cert=/c'])(
@@ -211,10 +209,10 @@ describe('a paste', () => {
     async (flag) => {
       const { fake, form: connect } = form();
       connect.paste(`etcdctl --endpoints=https://a:1 ${flag}`);
-      void connect.try();
+      void connect.runTest();
       fake.lastCall('clusters.testEndpoints').resolve([result('plainExpected')]);
       await settled();
-      expect([connect.transport, fake.calls.length]).toEqual(['tls', 1]);
+      expect([connect.fields.transport, fake.calls.length]).toEqual(['tls', 1]);
     },
   );
 });

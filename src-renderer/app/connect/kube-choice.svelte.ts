@@ -8,28 +8,28 @@ import type {
 import { type ContractClient, errorText } from '../../api/client.ts';
 
 const SYSTEM = 'kube-system';
-/** Less than a cluster's name may have, which may get a number. */
+/** Shorter than the limit for cluster names, which leaves space for a numeric suffix. */
 const MAX_NAME_CHARS = 54;
 
-/** Which etcd of which Kubernetes is meant. */
+/** Finds the etcd clusters in a Kubernetes context, and holds the user's selection. */
 export class KubeChoice {
   readonly #client: Pick<ContractClient, 'call'>;
-  /** Empty: as kubectl finds it. */
+  /** Empty uses kubectl's default. */
   kubeconfig = $state('');
   context = $state('');
-  /** Empty: all, or those that the user may look into. */
+  /** Empty searches all namespaces that the user has permission to list. */
   namespace = $state('');
   contexts = $state.raw<KubeContexts | null>(null);
   found = $state.raw<FoundInKubernetes | null>(null);
-  /** By namespace and labels, as a saved connection has it. */
+  /** The selected etcd, identified as in a saved connection. */
   chosen = $state.raw<Pick<KubeEtcd, 'namespace' | 'labels'> | null>(null);
-  /** Of the chosen one; null while they are looked for. */
+  /** The credentials of the selected etcd. Null while they are loading. */
   credentials = $state.raw<KubeCredentials | null>(null);
   busy = $state(false);
   failure = $state<string | null>(null);
-  /** What the fields had when it was looked for. */
-  #asked = { kubeconfig: '', namespace: '' };
-  /** Of the newest search: an answer to another question comes too late. */
+  /** The field values that the last search used. */
+  #searched = { kubeconfig: '', namespace: '' };
+  /** The number of the latest request. Responses to earlier requests are dropped. */
   #searches = 0;
 
   constructor(client: Pick<ContractClient, 'call'>) {
@@ -46,10 +46,13 @@ export class KubeChoice {
   via(): ViaKubernetes | null {
     if (this.chosen === null) return null;
     const { namespace, labels } = this.chosen;
-    return { kind: 'kubernetes', ...this.#place(), namespace, labels };
+    return { kind: 'kubernetes', ...this.#target(), namespace, labels };
   }
 
-  /** For the connection: "prod" for arn:aws:eks:eu-west-1:1234:cluster/prod, "prod-shop" for an etcd of a shop there. */
+  /**
+   * Suggests a connection name: "prod" for arn:aws:eks:eu-west-1:1234:cluster/prod, or "prod-shop" for an etcd in its
+   * namespace "shop".
+   */
   get name(): string {
     const cluster = this.context.replace(/.*[/:]/, '');
     const namespace = this.chosen?.namespace ?? SYSTEM;
@@ -60,70 +63,76 @@ export class KubeChoice {
     return this.chosen?.namespace === namespace && this.chosen.labels === labels;
   }
 
-  /** The contexts, and what is in the current one. Gives the only etcd there, if nothing was chosen yet. */
+  /** Loads the contexts and searches the current one. Returns the same as `find`. */
   async open(): Promise<KubeEtcd | null> {
     this.contexts = null;
     this.found = null;
-    this.#asked.kubeconfig = this.kubeconfig;
+    this.#searched.kubeconfig = this.kubeconfig;
     const input = this.kubeconfig.trim() === '' ? {} : { kubeconfig: this.kubeconfig.trim() };
-    const contexts = await this.#ask(() => this.#client.call('kubernetes.contexts', input));
+    const contexts = await this.#request(() => this.#client.call('kubernetes.contexts', input));
     if (contexts === null) return null;
     this.contexts = contexts;
     const { names, current } = contexts;
-    // What was chosen in a context that is gone is not in another one: looking for it says so.
+    // Keeps a saved context that no longer exists, so that the search reports it instead of using another context.
     if (!names.includes(this.context) && this.chosen === null) {
       this.context = current ?? names[0] ?? '';
     }
     return this.find();
   }
 
+  /** Searches the context. Returns the result if there is exactly one etcd and none is selected yet. */
   async find(): Promise<KubeEtcd | null> {
     this.found = null;
-    this.#asked.namespace = this.namespace;
+    this.#searched.namespace = this.namespace;
     const namespace = this.namespace.trim();
-    const input = { ...this.#place(), ...(namespace === '' ? {} : { namespace }) };
-    this.found = await this.#ask(() => this.#client.call('kubernetes.find', input));
+    const input = { ...this.#target(), ...(namespace === '' ? {} : { namespace }) };
+    this.found = await this.#request(() => this.#client.call('kubernetes.find', input));
     const [first = null, ...others] = this.found?.clusters ?? [];
     return others.length === 0 && this.chosen === null ? first : null;
   }
 
-  /** What it wants of a client; null if another one was chosen since. */
+  /** Selects an etcd and returns its client credentials. Returns null on failure, or if a newer request has started. */
   async choose(etcd: KubeEtcd): Promise<KubeCredentials | null> {
     this.chosen = etcd;
     this.credentials = null;
     const { namespace, labels } = etcd;
-    const input = { ...this.#place(), namespace, labels };
-    this.credentials = await this.#ask(() => this.#client.call('kubernetes.credentials', input));
+    const input = { ...this.#target(), namespace, labels };
+    this.credentials = await this.#request(() =>
+      this.#client.call('kubernetes.credentials', input),
+    );
     return this.credentials;
   }
 
-  /** Somebody left a field. As it was, the list stays: the click that left it may choose from there. */
-  async left(): Promise<KubeEtcd | null> {
-    const { kubeconfig, namespace } = this.#asked;
+  /**
+   * Searches again when a changed field loses the focus. Otherwise the list stays, because the same click may select
+   * from it.
+   */
+  async searchIfChanged(): Promise<KubeEtcd | null> {
+    const { kubeconfig, namespace } = this.#searched;
     if (this.kubeconfig !== kubeconfig || this.failure !== null) return this.open();
     return this.namespace === namespace ? null : this.find();
   }
 
-  /** Of another context, nothing that was chosen is meant. */
+  /** Clears the selection and searches the new context. */
   async contextChosen(): Promise<KubeEtcd | null> {
     this.chosen = null;
     this.credentials = null;
     return this.find();
   }
 
-  #place(): { kubeconfig?: string; context: string } {
+  #target(): { kubeconfig?: string; context: string } {
     const kubeconfig = this.kubeconfig.trim();
     return { ...(kubeconfig === '' ? {} : { kubeconfig }), context: this.context };
   }
 
-  /** null: it failed, or something else was asked since. */
-  async #ask<T>(call: () => Promise<T>): Promise<T | null> {
+  /** Makes a call. Returns null if it failed or a newer request has started. */
+  async #request<T>(call: () => Promise<T>): Promise<T | null> {
     const search = ++this.#searches;
     this.busy = true;
     this.failure = null;
     try {
-      const answer = await call();
-      return search === this.#searches ? answer : null;
+      const response = await call();
+      return search === this.#searches ? response : null;
     } catch (error) {
       if (search === this.#searches) this.failure = errorText(error);
       return null;

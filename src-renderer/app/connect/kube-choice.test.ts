@@ -18,7 +18,7 @@ const nothing: KubeCredentials = {
 const ca = { name: 'shop-certs', key: 'ca.crt' };
 const login = { user: 'root', password: { name: 'team', key: 'password' } };
 
-it('an etcd in Kubernetes fills in what it wants, and takes nothing along to the next', async () => {
+it('selecting an etcd in Kubernetes replaces the credentials of the previous selection', async () => {
   const fake = new FakeClient();
   const clusters = [etcd('shop', true), etcd('team', false)] as const;
   fake.answer('kubernetes.contexts', () => ({ files: [], names: ['prod'], current: 'prod' }));
@@ -29,14 +29,14 @@ it('an etcd in Kubernetes fills in what it wants, and takes nothing along to the
     namespace === 'shop' ? { ...nothing, ca } : { ...nothing, login },
   );
   const form = new ConnectForm(fake.client, () => []);
-  form.reach = 'kubernetes';
-  expect(await form.kube.open()).toBeNull();
+  form.fields.tunnel.kind = 'kubernetes';
+  expect(await form.fields.tunnel.kube.open()).toBeNull();
   const choose = async (chosen: KubeEtcd) => {
-    form.etcdChosen(chosen);
-    void form.try();
+    form.fields.selectEtcd(chosen);
+    void form.runTest();
     await expect.poll(() => fake.calls.at(-1)?.name).toBe('clusters.testEndpoints');
     fake.lastCall('clusters.testEndpoints').resolve([]);
-    await expect.poll(() => form.trying).toBe(false);
+    await expect.poll(() => form.test.isRunning).toBe(false);
     return fake.lastCall('clusters.testEndpoints').input;
   };
   expect(await choose(clusters[0])).toMatchObject({
@@ -46,20 +46,20 @@ it('an etcd in Kubernetes fills in what it wants, and takes nothing along to the
   const next = await choose(clusters[1]);
   expect(next).toMatchObject({ user: { name: 'root', password: 'secret:team/password' } });
   expect(next).not.toHaveProperty('tls');
-  expect(form.ca.text).toBe('');
+  expect(form.fields.tls.ca.text).toBe('');
 
   const asked = fake.calls.length;
-  await form.kube.left();
+  await form.fields.tunnel.kube.searchIfChanged();
   expect(fake.calls).toHaveLength(asked);
-  form.kube.namespace = 'shop';
-  await form.kube.left();
+  form.fields.tunnel.kube.namespace = 'shop';
+  await form.fields.tunnel.kube.searchIfChanged();
   expect(fake.calls.at(-1)?.input).toEqual({ context: 'prod', namespace: 'shop' });
 });
 
-it('a saved connection whose context is gone is not taken for another one', async () => {
+it('a saved connection keeps its context even if the kubeconfig no longer has it', async () => {
   const fake = new FakeClient();
   fake.answer('kubernetes.contexts', () => ({ files: [], names: ['test'], current: 'test' }));
-  const { kube } = new ConnectForm(fake.client, () => []);
+  const { kube } = new ConnectForm(fake.client, () => []).fields.tunnel;
   kube.load({ kind: 'kubernetes', context: 'prod', namespace: 'shop', labels: 'app=etcd' });
   void kube.open();
   await expect.poll(() => fake.calls.at(-1)?.name).toBe('kubernetes.find');

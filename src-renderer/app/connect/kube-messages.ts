@@ -1,24 +1,24 @@
 import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
-/** Words of the way into Kubernetes. */
+/** Messages for connecting to an etcd in Kubernetes. */
 const en = {
   context: 'Context',
   namespace: 'Namespace',
   allNamespaces: 'all',
   kubeconfig: 'Kubeconfig',
   found: 'etcd in this context',
-  looking: 'Looking…',
-  none: 'No etcd is found here. Managed clusters, such as EKS, GKE and AKS, hide their own.',
-  noneIn: 'No etcd is found in {namespaces}.',
-  onlyIn: 'Only {namespaces} could be looked into.',
-  elsewhere: 'If your etcd is in another namespace, name that above.',
+  looking: 'Searching…',
+  none: 'No etcd found. Managed clusters such as EKS, GKE and AKS do not expose theirs.',
+  noneIn: 'No etcd found in {namespaces}.',
+  onlyIn: 'Only {namespaces} could be searched.',
+  elsewhere: 'If your etcd is in another namespace, enter it above.',
   allow:
-    'This allows it, and no more. Somebody who may change roles there runs kubectl apply on it:',
-  onNode: 'Its certificates lie on the node {node}. This shows them:',
-  pasteNode: 'Paste what it prints',
-  again: 'Look again',
-  choose: 'Choose an etcd.',
-  saved: 'Chosen: {labels} in {namespace}.',
+    'This manifest grants only the required permissions. Have an administrator run kubectl apply on it:',
+  onNode: 'The certificates are on the node {node}. This command prints them:',
+  pasteNode: 'Paste the output',
+  again: 'Search again',
+  choose: 'Select an etcd.',
+  saved: 'Selected: {labels} in {namespace}.',
   pods: { one: '{n} pod', other: '{n} pods' },
   notReady: '{n} not ready',
   plain: 'no TLS',
@@ -26,8 +26,8 @@ const en = {
   kind_vcluster: 'vcluster',
   kind_cilium: 'Cilium',
   kind_calico: 'Calico',
-  kind_operator: 'By an operator',
-  kind_chart: 'By a chart',
+  kind_operator: 'Operator',
+  kind_chart: 'Helm chart',
   kind_other: 'etcd',
 } as const;
 

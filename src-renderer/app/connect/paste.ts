@@ -16,7 +16,7 @@ import { parseFragment, yamlStart } from './paste/yaml-fragment.ts';
 export type { Pasted };
 
 const PEM = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
-/** Stands for a certificate or key while the text around it is parsed. */
+/** The placeholder for a certificate or key while the text around it is parsed. */
 const BLOCK = /PEMBLOCK(\d+)_/g;
 /** Text next to certificates that could pass for an address: "CA", "ca.crt", or part of a hex dump. */
 const NO_ADDRESS = /^[a-z]+$|\.(crt|cer|pem|key)$|^[\da-f]{2}(:[\da-f]{2})+$/i;
@@ -28,7 +28,7 @@ const MEMBER =
 const MEMBER_JSON = /"clientURLs":\s*\[([^\]]*)\]/g;
 /** A list of addresses that continues after a space or on the next line. */
 const BROKEN_LIST = /(?<=:\d{1,5}\/?,)[\s\\]+(?=(?:https?:\/\/)?[\w.:[\]-]+:\d)/g;
-/** A here-document that etcdctl reads is a value, whatever it looks like. */
+/** A here-document that etcdctl reads is a value, even if it resembles settings. */
 const INPUT = /(\betcdctl .*?)<<-? ?['"]?(\w+)['"]?.*\n[\s\S]*?^\t*\2$/gm;
 
 interface Reading {
@@ -109,7 +109,7 @@ function readScript(text: string): Reading {
   };
 }
 
-/** Among other words, only one with a scheme or a port is meant as an address. A link to a page is not. */
+/** In prose, only a word with a scheme or a port counts as an address. A link to a web page does not. */
 function isSurelyAddress(word: string): boolean {
   if (/^https?:\/\//i.test(word)) return !/\/\/[^/]+\/\w/.test(word) || ETCD_URL.test(word);
   return (

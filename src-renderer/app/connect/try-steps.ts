@@ -3,29 +3,29 @@ import type {
   EndpointTest,
 } from '../../../src-main/contract/clusters/profiles.ts';
 
-/** The way to the first key, in order. */
-export const STEPS = ['own', 'way', 'reach', 'speak', 'login', 'cluster'] as const;
+/** The steps of a connection test, in order. */
+export const STEPS = ['certificates', 'tunnel', 'reach', 'handshake', 'login', 'cluster'] as const;
 export type Step = (typeof STEPS)[number];
 
 const STEP_OF: Readonly<Record<EndpointProblem, Step>> = {
-  access: 'own',
-  way: 'way',
+  access: 'certificates',
+  way: 'tunnel',
   dns: 'reach',
   refused: 'reach',
   unreachable: 'reach',
   timeout: 'reach',
-  tlsExpected: 'speak',
-  plainExpected: 'speak',
-  tlsFailed: 'speak',
-  untrusted: 'speak',
-  wrongName: 'speak',
-  expired: 'speak',
-  notYetValid: 'speak',
-  certificateDemanded: 'speak',
-  certificateRefused: 'speak',
-  notEtcd: 'speak',
-  version: 'speak',
-  other: 'speak',
+  tlsExpected: 'handshake',
+  plainExpected: 'handshake',
+  tlsFailed: 'handshake',
+  untrusted: 'handshake',
+  wrongName: 'handshake',
+  expired: 'handshake',
+  notYetValid: 'handshake',
+  certificateDemanded: 'handshake',
+  certificateRefused: 'handshake',
+  notEtcd: 'handshake',
+  version: 'handshake',
+  other: 'handshake',
   authRequired: 'login',
   authFailed: 'login',
   authOff: 'login',
@@ -35,13 +35,13 @@ const STEP_OF: Readonly<Record<EndpointProblem, Step>> = {
 
 export type StepState = 'done' | 'failed' | 'untried';
 
-/** null: it got to the end. */
+/** Returns the step at which a test failed, or null if it passed. */
 export function failedStep({ ok, problem }: EndpointTest): Step | null {
   return ok || problem === null ? null : STEP_OF[problem];
 }
 
-/** The one that got farthest: what stops it is what is to be mended next. */
-export function farthest(tests: readonly EndpointTest[]): EndpointTest | undefined {
+/** Returns the test that got furthest, because its error is the next to fix. */
+export function furthest(tests: readonly EndpointTest[]): EndpointTest | undefined {
   const distance = (test: EndpointTest) => {
     const step = failedStep(test);
     return step === null ? STEPS.length : STEPS.indexOf(step);

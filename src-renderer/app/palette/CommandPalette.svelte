@@ -15,12 +15,12 @@ import {
   withRecents,
 } from './palette.svelte.ts';
 import { paletteItems } from './palette-items.ts';
-import { loadRecents, noteRecent } from './recents.ts';
+import { addRecent, loadRecents } from './recents.ts';
 
 const { app }: { app: AppState } = $props();
 const t = useT();
 const id = $props.id();
-// The app lives as long as the page.
+// `app` never changes, so it need not be tracked.
 const keys = untrack(() => new KeySearch(app.client));
 
 let dialog: HTMLDialogElement | undefined = $state();
@@ -38,7 +38,7 @@ const results = $derived.by(() => {
 });
 const at = $derived(Math.min(cursor, results.length - 1));
 
-// showModal traps the focus and makes the page behind inert.
+// showModal traps the focus and makes the background inert.
 $effect(() => {
   if (dialog === undefined) return;
   if (open && !dialog.open) {
@@ -51,11 +51,11 @@ $effect(() => {
     dialog.close();
   }
 });
-// A letter by itself begins too many keys to help anybody.
+// A single letter matches too many keys to be useful.
 $effect(() => {
   const wanted = open && (prefix.length > 1 || prefix === '/') ? prefix : '';
   const clusterId = app.cluster?.id ?? null;
-  untrack(() => keys.ask(clusterId, wanted));
+  untrack(() => keys.request(clusterId, wanted));
   return () => keys.cancel();
 });
 
@@ -66,15 +66,15 @@ function close(): void {
 function run(result: PaletteResult | undefined): void {
   if (result === undefined) return;
   close();
-  // At once, since this gives the focus back: what runs may take it, or remember who had it.
+  // Closing restores the focus. That must happen before the action, which may move or save the focus.
   dialog?.close();
-  noteRecent(localStorage, result.item.id);
+  addRecent(localStorage, result.item.id);
   const { route } = app.router;
   result.item.run();
   if (result.item.group === 'views' || app.router.route !== route) enterView(document);
 }
 
-/** The field keeps the focus: Tab moves on in the list, as the arrows do. */
+/** The field keeps the focus, so Tab moves through the list like the arrow keys. */
 function onkeydown(event: KeyboardEvent): void {
   const steps: Record<string, number> = {
     ...{ ArrowDown: 1, ArrowUp: -1, PageDown: 8, PageUp: -8 },

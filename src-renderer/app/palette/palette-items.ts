@@ -1,3 +1,4 @@
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { IconName } from '../../components/icons.ts';
 import { ICONS } from '../../components/icons.ts';
 import { clusterLabel } from '../../lib/cluster-label.ts';
@@ -10,10 +11,11 @@ import { SECTION_ICONS, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
 
-/** Everything that can be done from the palette now. */
+/** Returns all items that the palette currently offers. */
 export function paletteItems(app: AppState, keys: KeySearch, prefix: string): PaletteItem[] {
   return [
     ...viewActions(app),
+    ...undoItems(app),
     ...clusterActions(app),
     ...keyItems(app, keys, prefix),
     ...viewItems(app),
@@ -38,6 +40,15 @@ function viewActions(app: AppState): PaletteItem[] {
     danger: action.danger === true,
     run: action.run,
   }));
+}
+
+/** Undo is in the operations list of the Keys view. This item opens that list from the other views. */
+function undoItems(app: AppState): PaletteItem[] {
+  const action = 'keys.operations';
+  if (app.cluster === null || app.offered.some(({ id }) => id === action)) return [];
+  const label = app.i18n.t('palette.undo');
+  const run = () => app.runInView('keys', action);
+  return [{ id: 'undo', group: 'actions', label, icon: 'history', detail: '', run }];
 }
 
 function clusterActions(app: AppState): PaletteItem[] {
@@ -65,7 +76,7 @@ function keyItems(app: AppState, keys: KeySearch, typed: string): PaletteItem[] 
     detail: '',
     run: () => app.navigate('keys', { find: typed }),
   };
-  // None starts so: there is nothing to show.
+  // No key has this prefix.
   if (keys.prefix !== null && keys.keys.length === 0) return [find];
   return [
     {
@@ -91,7 +102,7 @@ function keyItems(app: AppState, keys: KeySearch, typed: string): PaletteItem[] 
   ];
 }
 
-/** There is a key with a digit for so many of them. */
+/** Only the first nine views have a digit shortcut. */
 const MAX_DIGIT = 9;
 
 function viewItems(app: AppState): PaletteItem[] {
@@ -100,7 +111,7 @@ function viewItems(app: AppState): PaletteItem[] {
     group: 'views',
     label: app.i18n.t('palette.goTo', { view: app.i18n.t(`nav.${section}`) }),
     icon: SECTION_ICONS[section],
-    // Its actions are offered there alone.
+    // A view offers its actions only while it is open, so the detail lists them for the search.
     detail: app.i18n.t(`palette.at.${section}`),
     byDetail: true,
     ...(app.cluster === null || index >= MAX_DIGIT
@@ -110,10 +121,11 @@ function viewItems(app: AppState): PaletteItem[] {
   }));
 }
 
-/** By its name alone: in the whole list they would be in the way. */
+/** Returns an item for each node's log, but only during a search: they would clutter the full list. */
 function nodeItems(app: AppState, typed: string): PaletteItem[] {
   const { current } = app.overview;
-  if (typed === '' || current === null || app.cluster?.kind !== 'local') return [];
+  const hasLogs = app.cluster !== null && can(app.cluster, 'processes');
+  if (typed === '' || current === null || !hasLogs) return [];
   return current.nodes.map(({ name }) => ({
     id: `node-${name}`,
     group: 'views',
@@ -172,7 +184,7 @@ function clusterItems(app: AppState): PaletteItem[] {
 }
 
 function appItems(app: AppState): PaletteItem[] {
-  const { t } = { t: app.i18n.t.bind(app.i18n) };
+  const t = app.i18n.t.bind(app.i18n);
   const w = app.i18n.messages(aboutAppMessages);
   const { theme, language, density } = app.settings.current;
   const item = (id: string, label: string, icon: IconName, isOn: boolean, run: () => void) => ({

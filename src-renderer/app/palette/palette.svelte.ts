@@ -1,11 +1,12 @@
 import { asCallError, type ContractClient } from '../../api/client.ts';
 import type { IconName } from '../../components/icons.ts';
 import { displayBytes, typedBytes } from '../../lib/bytes.ts';
+import { matchKeyword } from './keywords.ts';
 
-/** Rows shown at once; more than that is no choice. */
+/** The maximum number of rows in the list. */
 export const MAX_RESULTS = 60;
 const MAX_KEYS = 12;
-/** Pause in typing after which keys are asked for. */
+/** The pause in typing after which keys are requested. */
 const KEYS_DELAY_MS = 120;
 
 export type PaletteGroup = 'recent' | 'actions' | 'views' | 'clusters' | 'app' | 'keys';
@@ -16,23 +17,23 @@ export interface PaletteItem {
   label: string;
   icon: IconName;
   detail: string;
-  /** It is found by the words of its detail as well. */
+  /** If true, the search also matches `detail`. */
   byDetail?: boolean;
-  /** The shortcut that does the same, as it is shown. */
+  /** The equivalent shortcut, formatted for display. */
   kbd?: string;
   mono?: boolean;
-  /** Found by its words only: Enter alone must never come upon it. */
+  /** A destructive item is listed only for a query, so that a stray Enter cannot run it. */
   danger?: boolean;
   run: () => void;
 }
 
 export interface PaletteResult {
   item: PaletteItem;
-  /** Marked parts of the label: [from, to) pairs in order. */
+  /** The highlighted parts of the label, as sorted [from, to) pairs. */
   marks: readonly (readonly [number, number])[];
 }
 
-/** The scope that a first character chooses: / keys, @ clusters, > actions. */
+/** Splits off the first character that selects a scope: / for keys, @ for clusters, > for actions. */
 export function scopeOf(query: string): {
   scope: 'all' | 'keys' | 'clusters' | 'actions';
   text: string;
@@ -43,12 +44,15 @@ export function scopeOf(query: string): {
   return { scope: 'all', text: query };
 }
 
-/** Every word of the query has to be in the label, in any order; null if one is not. */
+function wordsOf(query: string): string[] {
+  return query.toLowerCase().match(/\S+/gu) ?? [];
+}
+
+/** Returns the ranges of the query's words in the label, or null if a word is missing. Word order is ignored. */
 export function matchWords(label: string, query: string): [number, number][] | null {
   const text = label.toLowerCase();
   const marks: [number, number][] = [];
-  for (const word of query.toLowerCase().split(/\s+/u)) {
-    if (word === '') continue;
+  for (const word of wordsOf(query)) {
     const at = text.indexOf(word);
     if (at === -1) return null;
     marks.push([at, at + word.length]);
@@ -58,7 +62,7 @@ export function matchWords(label: string, query: string): [number, number][] | n
     .filter((m, i, all) => i === 0 || m[0] >= (all[i - 1]?.[1] ?? 0));
 }
 
-/** The commands that were run last, as a group of their own before all others. */
+/** Moves the recently run commands into their own group at the top. */
 export function withRecents(
   items: readonly PaletteItem[],
   recents: readonly string[],
@@ -68,18 +72,17 @@ export function withRecents(
   return [...recent.map((item): PaletteItem => ({ ...item, group: 'recent' })), ...rest];
 }
 
-/**
- * Items that match, those with a match at the start of a word first; the order is kept otherwise.
- */
+/** Returns the matching items, best match first. Equal matches keep their order. */
 export function search(items: readonly PaletteItem[], query: string): PaletteResult[] {
   const { scope, text } = scopeOf(query);
+  const words = wordsOf(text);
   const results: (PaletteResult & { score: number; order: number })[] = [];
   for (const [order, item] of items.entries()) {
     if (item.danger && text.trim() === '') continue;
     if (scope === 'clusters' && item.group !== 'clusters') continue;
     if (scope === 'actions' && item.group !== 'actions' && item.group !== 'app') continue;
     if (scope === 'keys' && item.group !== 'keys') continue;
-    // Any text may begin a key: keys come after what was found by its name.
+    // Any text can be a key prefix, so keys rank below the commands that match.
     const isKey = item.group === 'keys';
     const marks = isKey ? [] : matchWords(item.label, text);
     const inDetail = marks === null && item.byDetail ? matchWords(item.detail, text) : null;
@@ -87,23 +90,32 @@ export function search(items: readonly PaletteItem[], query: string): PaletteRes
       results.push({ item, marks, score: isKey ? KEY_SCORE : scoreOf(item.label, marks), order });
     } else if (inDetail !== null) {
       results.push({ item, marks: [], score: scoreOf(item.detail, inDetail), order });
+    } else {
+      const keyword = matchKeyword(item.id, item.label, words);
+      if (keyword === null) continue;
+      // Showing the keyword explains why the item is listed.
+      const shown = item.detail === '' ? { ...item, detail: keyword } : item;
+      const score = words.includes(keyword) ? 1 : PARTIAL_KEYWORD_SCORE;
+      results.push({ item: shown, marks: [], score, order });
     }
   }
   results.sort((a, b) => a.score - b.score || a.order - b.order);
   return byGroup(results).slice(0, MAX_RESULTS);
 }
 
-/** After every match of a name. */
+/** A complete keyword ranks like a word in the label. A partly typed keyword ranks below every label. */
+const PARTIAL_KEYWORD_SCORE = 2.5;
+/** Ranks below every match of a command. */
 const KEY_SCORE = 3;
 
-/** 0 at the start of the label, 1 at the start of a word, 2 inside of one. */
+/** Scores a match: 0 at the start of the label, 1 at the start of a word, 2 inside a word. */
 function scoreOf(label: string, marks: readonly (readonly [number, number])[]): number {
   const first = marks[0]?.[0] ?? 0;
   if (first === 0) return 0;
   return /[\s:/_-]/u.test(label.charAt(first - 1)) ? 1 : 2;
 }
 
-/** Groups stay together, in the order in which their best matches come. */
+/** Keeps each group together, and orders the groups by their best match. */
 function byGroup(results: readonly PaletteResult[]): PaletteResult[] {
   const groups = new Map<PaletteGroup, PaletteResult[]>();
   for (const { item, marks } of results) {
@@ -115,13 +127,13 @@ function byGroup(results: readonly PaletteResult[]): PaletteResult[] {
 }
 
 /**
- * Keys of the current cluster that start with what was typed; if there are none, those that have a
- * slash before it, as most keys do and few people type.
+ * Finds the keys that start with the typed text. If there are none, it retries with a leading slash, which most keys
+ * have and few users type.
  */
 export class KeySearch {
   keys = $state.raw<readonly { name: string; bytes: Uint8Array }[]>([]);
   error = $state<string | null>(null);
-  /** What the keys start with; null while nothing is known of what was typed. */
+  /** The prefix that `keys` were found under. Null until the response arrives. */
   prefix = $state<string | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -131,8 +143,8 @@ export class KeySearch {
     this.#client = client;
   }
 
-  /** Asks after a pause in typing; '' forgets what was found. */
-  ask(clusterId: string | null, prefix: string): void {
+  /** Starts a search after a pause in typing. An empty prefix clears the results. */
+  request(clusterId: string | null, prefix: string): void {
     this.cancel();
     this.error = null;
     this.prefix = null;

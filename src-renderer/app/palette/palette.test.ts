@@ -97,13 +97,13 @@ describe('KeySearch', () => {
   it('asks once after a pause, and drops what is no longer wanted', async () => {
     const fake = new FakeClient();
     const keys = new KeySearch(fake.client);
-    keys.ask('c1', '/a');
-    keys.ask('c1', '/ab');
+    keys.request('c1', '/a');
+    keys.request('c1', '/ab');
     await vi.advanceTimersByTimeAsync(500);
     expect(fake.calls).toHaveLength(1);
     const first = fake.lastCall('keys.list');
     expect(first.input).toMatchObject({ prefix: utf8Encode('/ab') });
-    keys.ask('c1', '/abc');
+    keys.request('c1', '/abc');
     expect(first.signal?.aborted).toBe(true);
     first.reject(new ContractCallError('Cancelled', 'cancelled'));
     await vi.advanceTimersByTimeAsync(500);
@@ -111,14 +111,14 @@ describe('KeySearch', () => {
     await vi.advanceTimersByTimeAsync(0);
     expect(keys.keys.map((key) => key.name)).toEqual(['/abc']);
     expect(keys.error).toBeNull();
-    keys.ask('c1', '');
+    keys.request('c1', '');
     expect(keys.keys).toEqual([]);
   });
 
   it('looks behind a slash for what no key starts with', async () => {
     const fake = new FakeClient();
     const keys = new KeySearch(fake.client);
-    keys.ask('c1', 'users');
+    keys.request('c1', 'users');
     await vi.advanceTimersByTimeAsync(500);
     fake.lastCall('keys.list').resolve({ rows: [] });
     await vi.advanceTimersByTimeAsync(0);
@@ -126,14 +126,14 @@ describe('KeySearch', () => {
     fake.lastCall('keys.list').resolve({ rows: [{ key: utf8Encode('/users/1') }] });
     await vi.advanceTimersByTimeAsync(0);
     expect(keys).toMatchObject({ prefix: '/users', keys: [{ name: '/users/1' }] });
-    keys.ask('c1', 'userss');
+    keys.request('c1', 'userss');
     expect(keys.prefix).toBeNull();
   });
 
   it('says why there are none', async () => {
     const fake = new FakeClient();
     const keys = new KeySearch(fake.client);
-    keys.ask('c1', '/a');
+    keys.request('c1', '/a');
     await vi.advanceTimersByTimeAsync(500);
     fake.lastCall('keys.list').reject(new ContractCallError('NoLeader', 'no leader'));
     await vi.advanceTimersByTimeAsync(0);

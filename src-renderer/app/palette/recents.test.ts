@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadRecents, MAX_RECENTS, noteRecent } from './recents.ts';
+import { addRecent, loadRecents, MAX_RECENTS } from './recents.ts';
 
 function memory() {
   const values = new Map<string, string>();
@@ -12,7 +12,7 @@ function memory() {
 
 test('the newest comes first, each once, a few in all, and never a key', () => {
   const store = memory();
-  for (const id of ['a', 'b', 'a', 'key-/secret', 'c', 'd', 'e', 'f']) noteRecent(store, id);
+  for (const id of ['a', 'b', 'a', 'key-/secret', 'c', 'd', 'e', 'f']) addRecent(store, id);
   expect(loadRecents(store)).toEqual(['f', 'e', 'd', 'c', 'a']);
   expect(loadRecents(store)).toHaveLength(MAX_RECENTS);
 });

@@ -1,4 +1,4 @@
-/** Commands that were run last, newest first, so that they stand at the top of an empty palette. */
+/** Stores the recently run commands, newest first, for the top of an empty palette. */
 
 export const MAX_RECENTS = 5;
 const SLOT = 'raftdeck.palette';
@@ -15,13 +15,13 @@ export function loadRecents(store: Store): string[] {
   }
 }
 
-/** Keys are data of a cluster, not commands: they are not noted. */
-export function noteRecent(store: Store, id: string): void {
+/** Records a command. Keys are cluster data, so they are not recorded. */
+export function addRecent(store: Store, id: string): void {
   if (id.startsWith('key-')) return;
   const list = [id, ...loadRecents(store).filter((other) => other !== id)];
   try {
     store.setItem(SLOT, JSON.stringify(list.slice(0, MAX_RECENTS)));
   } catch {
-    // Without storage there are no recent commands, and nothing else is missing.
+    // If the storage fails, only the list of recent commands is lost.
   }
 }

@@ -11,21 +11,21 @@ import { secretsMessages } from './messages.ts';
 interface Props {
   app: AppState;
   cluster: ClusterSummary;
-  /** The view asks by itself. */
-  isAsked: boolean;
+  /** True if the current view has its own login form. */
+  hasOwnForm: boolean;
 }
 
-/** A cluster that refuses the app's own user: the password was not kept, or is another one now. */
-const { app, cluster, isAsked }: Props = $props();
+/** Prompts for a login when a cluster rejects the saved user, because the password was not stored or has changed. */
+const { app, cluster, hasOwnForm }: Props = $props();
 const w = useMessages(secretsMessages);
 
 const model = $derived(new UsersModel(app.client, cluster.id));
 const user = $derived(cluster.refusedUser);
-/** By cluster: those that somebody closed, until they let the app in. */
+/** The clusters whose dialog the user has dismissed. A successful login removes the entry. */
 let closed = $state.raw<readonly string[]>([]);
 const close = (id: string) => (closed = [...closed, id]);
 const open = $derived(
-  user !== undefined && !isAsked && app.mayAskForLogin && !closed.includes(cluster.id),
+  user !== undefined && !hasOwnForm && app.canPromptForLogin && !closed.includes(cluster.id),
 );
 
 $effect(() => {
@@ -43,7 +43,7 @@ $effect(() => {
   testid="login-dialog"
   onclose={() => close(cluster.id)}
 >
-  <!-- What was typed for one cluster is not for the next. -->
+  <!-- Clears the form when the cluster changes. -->
   {#key cluster.id}
     {@const { id } = cluster}
     <LoginForm {model} {user} onclose={() => close(id)} />

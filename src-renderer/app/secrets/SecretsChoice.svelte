@@ -13,7 +13,7 @@ import SecretsUnlock from './SecretsUnlock.svelte';
 const { app, secrets }: { app: AppState; secrets: SecretsState } = $props();
 const w = useMessages(secretsMessages);
 
-/** A passphrase has yet to be typed in. */
+/** True while the user is entering a new passphrase. */
 let isTyping = $state(false);
 let passphrase = $state('');
 let again = $state('');
@@ -35,7 +35,7 @@ const keepings = $derived(
   ),
 );
 const isElsewhere = $derived(secrets.isLocked && secrets.keeping === 'keychain');
-/** As it is, or as it is about to be; nothing while it is still to be decided. */
+/** The current or pending choice. Null while the user has yet to choose. */
 const chosen = $derived(
   (isTyping ? 'passphrase' : secrets.areOpen || isElsewhere ? null : secrets.keeping) as Keeping,
 );

@@ -8,7 +8,7 @@ import type { AppState } from '../app-state.svelte.ts';
 import { secretsMessages } from './messages.ts';
 import SecretsChoice from './SecretsChoice.svelte';
 
-/** Asks once in each page for what passwords and keys wait for: their passphrase, or a decision. */
+/** Prompts once per window for the passphrase, or for a choice of how to store secrets. */
 const { app }: { app: AppState } = $props();
 const w = useMessages(secretsMessages);
 
@@ -25,14 +25,14 @@ $effect(() => {
 </script>
 
 <Dialog
-  open={app.asksForSecrets}
+  open={app.needsSecretsPrompt}
   title={isLocked ? w('lockedTitle') : w('askTitle')}
   intro={isLocked ? w('lockedText') : w('askText')}
   testid="secrets"
-  onclose={() => (app.areSecretsPutOff = true)}
+  onclose={() => (app.areSecretsDismissed = true)}
 >
   {#if secrets !== null}<SecretsChoice {app} {secrets} />{/if}
   {#snippet footer()}
-    <Button kbd="Esc" testid="secrets-later" onclick={() => (app.areSecretsPutOff = true)}>{w('later')}</Button>
+    <Button kbd="Esc" testid="secrets-later" onclick={() => (app.areSecretsDismissed = true)}>{w('later')}</Button>
   {/snippet}
 </Dialog>

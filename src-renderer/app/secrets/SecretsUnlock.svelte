@@ -11,7 +11,7 @@ const w = useMessages(secretsMessages);
 
 let passphrase = $state('');
 let failure = $state('');
-/** To forget is for good: it takes a second click. */
+/** Deleting the secrets cannot be undone, so it takes a second click. */
 let isSure = $state(false);
 
 async function unlock(event: SubmitEvent): Promise<void> {
@@ -22,8 +22,8 @@ async function unlock(event: SubmitEvent): Promise<void> {
   try {
     await app.client.call('secrets.unlock', { passphrase });
   } catch (error) {
-    const isWrong = asCallError(error).code === 'Unauthenticated';
-    failure = isWrong ? w('wrong') : errorText(error);
+    const isInvalid = asCallError(error).code === 'Unauthenticated';
+    failure = isInvalid ? w('wrong') : errorText(error);
   } finally {
     passphrase = '';
     app.isUnlocking = false;

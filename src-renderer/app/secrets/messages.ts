@@ -1,53 +1,54 @@
 import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
-/** What becomes of passwords and pasted keys when the app ends. */
+/** Messages about how passwords and pasted keys are stored. */
 const en = {
   title: 'Passwords and pasted keys',
   keep_keychain: 'In the keychain',
   keep_passphrase: 'With a passphrase',
-  keep_memory: 'Until Raftdeck ends',
-  text_keychain: 'The keychain of this computer encrypts them.',
+  keep_memory: 'Keep until I quit',
+  text_keychain: 'They are encrypted with the system keychain.',
   text_passphrase:
-    'They are in a file that only the passphrase opens. Raftdeck asks for it when it starts. Nobody can restore it.',
-  text_memory: 'They are in memory alone: you log in again after a restart.',
+    'They are stored in an encrypted file. Raftdeck prompts for the passphrase at startup. A lost passphrase cannot be recovered.',
+  text_memory: 'They are kept only in memory, so you must log in again after a restart.',
   text_open:
-    'Until you choose, those of an earlier version stay in their file. A passphrase lets them outlive a restart.',
+    'Until you choose, secrets saved by an earlier version stay in an unencrypted file. Use a passphrase to keep them across restarts.',
   checking: 'Checking the keychain…',
-  noKeyring: 'This desktop has no keyring that could protect them.',
+  noKeyring: 'No secure keyring is available on this desktop.',
   elsewhere:
-    'They are in the keychain of the desktop app, which opens them there. A choice made here forgets them.',
+    'They are in the keychain, which only the desktop app can open. Choosing an option here deletes them.',
   passphrase: 'Passphrase',
   again: 'Repeat the passphrase',
   errEmpty: 'Enter a passphrase.',
-  errDiffers: 'The two passphrases differ.',
+  errDiffers: 'The passphrases do not match.',
   use: 'Use this passphrase',
   using: 'Encrypting',
   askTitle: 'Where should passwords be kept?',
   askText:
-    'Earlier versions wrote passwords and pasted keys into a file without protecting them. They still work. Choose what becomes of them.',
+    'Earlier versions stored passwords and pasted keys in an unencrypted file. They still work. Choose how to store them from now on.',
   later: 'Later',
   lockedTitle: 'Unlock passwords and keys',
-  lockedText: 'Without them you log in to each cluster by hand.',
+  lockedText: 'Until they are unlocked, you must log in to each cluster manually.',
   unlock: 'Unlock',
   unlocking: 'Unlocking',
-  wrong: 'This is not the passphrase.',
-  forget: 'Forget them all',
-  forgetSure: 'Yes, forget them for good',
+  wrong: 'Wrong passphrase.',
+  forget: 'Delete all',
+  forgetSure: 'Yes, delete permanently',
   forgetText:
-    'Is the passphrase lost? Forget them all, and each cluster asks for its password again.',
-  loginTitle: '{name} wants a login',
-  loginText: 'The password of {user} is not known here, or not taken any more.',
+    'If you lost the passphrase, delete all saved passwords and keys, then enter them again for each cluster.',
+  loginTitle: 'Log in to {name}',
+  loginText: 'The password for {user} is not saved or is no longer valid.',
 } as const;
 
 const zh: Translation<typeof en> = {
   title: '密码和粘贴的密钥',
   keep_keychain: '保存在钥匙串',
   keep_passphrase: '用口令加密',
-  keep_memory: '直到 Raftdeck 结束',
+  keep_memory: '保留到退出',
   text_keychain: '由本机的钥匙串加密。',
   text_passphrase: '保存在只有口令才能打开的文件中。Raftdeck 启动时会询问口令；口令无法找回。',
   text_memory: '仅保存在内存中：重启后需要重新登录。',
-  text_open: '在你选择之前，早期版本保存的内容仍留在其文件中。使用口令可在重启后继续使用。',
+  text_open:
+    '在你选择之前，早期版本保存的密码和密钥仍留在未加密的文件中。使用口令可在重启后继续使用。',
   checking: '正在检查钥匙串…',
   noKeyring: '此桌面没有可以保护它们的密钥环。',
   elsewhere: '它们保存在桌面应用的钥匙串中，只能在那里打开。在此处选择会将其删除。',

@@ -22,23 +22,23 @@ function openWindow(): AppState {
 
 it('asks for the passphrase first, and for a login only once that is settled', () => {
   const app = openWindow();
-  expect(app.mayAskForLogin).toBe(false);
+  expect(app.canPromptForLogin).toBe(false);
   app.secrets = locked;
-  expect([app.asksForSecrets, app.mayAskForLogin]).toEqual([true, false]);
+  expect([app.needsSecretsPrompt, app.canPromptForLogin]).toEqual([true, false]);
   // They are open before the clusters are entered with them.
   app.isUnlocking = true;
   app.secrets = { ...locked, isLocked: false };
-  expect([app.asksForSecrets, app.mayAskForLogin]).toEqual([false, false]);
+  expect([app.needsSecretsPrompt, app.canPromptForLogin]).toEqual([false, false]);
   app.isUnlocking = false;
-  expect(app.mayAskForLogin).toBe(true);
+  expect(app.canPromptForLogin).toBe(true);
 });
 
 it('asks for a login where the passphrase is put off, or only the desktop app has the keys', () => {
   const app = openWindow();
   app.secrets = locked;
-  app.areSecretsPutOff = true;
-  expect([app.asksForSecrets, app.mayAskForLogin]).toEqual([false, true]);
-  app.areSecretsPutOff = false;
+  app.areSecretsDismissed = true;
+  expect([app.needsSecretsPrompt, app.canPromptForLogin]).toEqual([false, true]);
+  app.areSecretsDismissed = false;
   app.secrets = { ...locked, keeping: 'keychain' };
-  expect([app.asksForSecrets, app.mayAskForLogin]).toEqual([false, true]);
+  expect([app.needsSecretsPrompt, app.canPromptForLogin]).toEqual([false, true]);
 });

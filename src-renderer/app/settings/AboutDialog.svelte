@@ -18,7 +18,7 @@ let about = $state.raw<About | null>(null);
 let failure = $state<string | null>(null);
 const open = $derived(app.dialog === 'about');
 
-// Asked for with every opening: an etcd may have been installed meanwhile.
+// Reloads each time the dialog opens, because etcd may have been installed in the meantime.
 $effect(() => {
   if (!open) return;
   failure = null;

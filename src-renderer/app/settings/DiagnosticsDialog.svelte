@@ -23,16 +23,16 @@ $effect(() => {
   if (!open) return;
   found = null;
   failure = null;
-  const asked = new AbortController();
-  app.client.call('app.diagnostics', {}, { signal: asked.signal }).then(
+  const abort = new AbortController();
+  app.client.call('app.diagnostics', {}, { signal: abort.signal }).then(
     (diagnostics) => {
-      if (!asked.signal.aborted) found = diagnostics;
+      if (!abort.signal.aborted) found = diagnostics;
     },
     (error: unknown) => {
-      if (!asked.signal.aborted) failure = errorText(error);
+      if (!abort.signal.aborted) failure = errorText(error);
     },
   );
-  return () => asked.abort();
+  return () => abort.abort();
 });
 
 function save(): void {

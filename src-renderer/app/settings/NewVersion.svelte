@@ -12,7 +12,7 @@ const isWanted = $derived(app.settings.current.tellNewVersion && app.info?.relea
 
 $effect(() => {
   if (!isWanted) return;
-  // Without an answer nothing is said: there may be no network.
+  // Errors are ignored, because the machine may be offline.
   const asked = app.client.call('app.newVersion', {}).catch(() => ({ found: null }));
   void asked.then((answer) => {
     found = answer.found;

@@ -23,7 +23,7 @@ const sw = useMessages(secretsMessages);
 const settings = $derived(app.settings.current);
 const info = $derived(app.info);
 const isDesktop = $derived(info?.host === 'electron');
-/** A host that cannot do it says so; until it is known nothing is claimed. */
+/** Assumes support until the host reports otherwise. */
 const canLeave = $derived(info?.canLeaveNodes !== false);
 let permission = $state(notificationPermission());
 let folderError = $state<string | null>(null);
@@ -40,7 +40,7 @@ function set(change: Partial<Settings>): void {
   void app.settings.set(change);
 }
 
-/** Asks the browser only once the user turns notifications on. */
+/** Requests the browser's permission only when the user enables notifications. */
 async function setNotify(on: boolean): Promise<void> {
   if (on) permission = await requestNotifications();
   set({ notifyTrouble: on && permission === 'granted' });

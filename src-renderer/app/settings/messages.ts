@@ -1,72 +1,74 @@
 import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
-/** Words of the settings, of what the app says of itself, and of what goes wrong in it. */
+/** Messages for the settings, the About and Diagnostics dialogs, and notifications. */
 const en = {
   appearance: 'Appearance',
-  shell: 'Copied commands are for',
-  singleKeys: 'Shortcuts of a single key, such as N and /',
+  shell: 'Shell for commands',
+  singleKeys: 'Enable single-key shortcuts, such as N and /',
   clusters: 'Local clusters',
   window: 'Window and notifications',
   data: 'Data',
 
   start: 'When Raftdeck starts',
-  start_lastRun: 'Start those that were running',
+  start_lastRun: 'Restore last session',
   start_all: 'Start all',
   start_none: 'Start none',
-  quit: 'When Raftdeck ends',
+  quit: 'When Raftdeck quits',
   quit_stop: 'Stop them',
   quit_leave: 'Leave them running',
   leaveText:
-    'They go on without Raftdeck, which takes them over when it opens. Nobody restarts one that crashes meanwhile.',
+    'The nodes keep running, and Raftdeck reattaches to them when it starts. A node that crashes in the meantime is not restarted.',
   leaveNot:
-    'An AppImage takes its files with it when it ends, and the nodes run from them. Close it to the tray to keep them running.',
-  confirmStop: 'Ask before a cluster is stopped',
+    'The nodes run from the AppImage, which is unmounted on quit. Close the window to the tray to keep them running.',
+  confirmStop: 'Confirm before stopping a cluster',
 
   tray: 'Stay in the tray when the window is closed',
-  trayNot: 'Only the desktop app has a tray. This one runs until it is ended in its terminal.',
-  notify: 'Notify me when a cluster takes no more writes or a node crashes',
-  notifyDenied:
-    'This browser does not allow notifications from this page. Allow them in its settings for the site.',
-  notifyNot: 'This browser has no notifications.',
-  tellNew: 'Tell me when there is a newer version',
-  tellNewText: 'Asks github.com each time this page opens. Nothing is installed by itself.',
-  newVersion: 'Raftdeck {version} is out',
+  trayNot:
+    'Only the desktop app has a tray icon. This server runs until you stop it in its terminal.',
+  notify: 'Notify me when a cluster stops accepting writes or a node crashes',
+  notifyDenied: 'The browser blocks notifications from Raftdeck. Allow them in its site settings.',
+  notifyNot: 'This browser does not support notifications.',
+  tellNew: 'Check for new versions',
+  tellNewText:
+    'Contacts github.com each time this window opens. Nothing is installed automatically.',
+  newVersion: 'Raftdeck {version} is available',
 
   folder: 'Data folder',
   showFolder: 'Show',
-  showFolderFailed: 'The folder cannot be shown: {error}',
+  showFolderFailed: 'Cannot open the folder: {error}',
   copyFolder: 'Copy the path',
   folderText:
-    'To use another one, end Raftdeck and start it with {flag} or with {variable} set. Clusters are not moved; to take them along, move the folder while Raftdeck is closed.',
+    'To use another folder, restart Raftdeck with {flag} or {variable}. To keep your clusters, move the folder while Raftdeck is closed.',
   about: 'About Raftdeck',
 
   stopTitle: 'Stop {name}',
   stopText: {
-    one: '{n} node stops, and clients on {endpoints} are cut off. Its data stays.',
-    other: '{n} nodes stop, and clients on {endpoints} are cut off. Their data stays.',
+    one: '{n} node will stop, and clients on {endpoints} will be disconnected. The data is kept.',
+    other:
+      '{n} nodes will stop, and clients on {endpoints} will be disconnected. The data is kept.',
   },
   stopDo: 'Stop cluster',
 
   diagTitle: 'Diagnostics',
-  diagIntro: 'One zip for a report. Nothing is sent: look into it, then pass it on yourself.',
+  diagIntro: 'A zip file for a bug report. Nothing is uploaded: review it before you share it.',
   diagCollecting: 'Collecting',
-  diagFailed: 'Not collected: {error}',
+  diagFailed: 'Cannot collect diagnostics: {error}',
   diagFile: 'File',
   diagSize: 'Size',
   diagRedacted: {
-    one: '{n} value was taken out: passwords, tokens, certificates, users, home folders and values of keys never go in.',
+    one: '{n} value was redacted. Passwords, tokens, certificates, user names, home folders and key values are never included.',
     other:
-      '{n} values were taken out: passwords, tokens, certificates, users, home folders and values of keys never go in.',
+      '{n} values were redacted. Passwords, tokens, certificates, user names, home folders and key values are never included.',
   },
   diagStill:
-    'Names and addresses of clusters are still in it, and names of keys where a log mentions them.',
+    'The file still contains cluster names and addresses, and any key names that appear in logs.',
   diagSave: 'Save zip',
 
-  aboutText: 'Local Raft key-value clusters that speak etcd’s v3 API, and a window onto any etcd.',
+  aboutText: 'Runs local etcd-compatible clusters, and browses and manages any etcd.',
   host: 'Runs as',
   host_electron: 'desktop app',
-  host_browser: 'page of a local server',
-  host_cli: 'command',
+  host_browser: 'local web server',
+  host_cli: 'command line',
   platform: 'System',
   engine: 'API version of {name}',
   etcd: 'etcd on PATH',
@@ -77,26 +79,26 @@ const en = {
   raftSite: 'The Raft paper and site',
   copyVersions: 'Copy versions',
 
-  brokeText: 'The rest of Raftdeck goes on, and so do your clusters.',
+  brokeText: 'Your clusters and the rest of Raftdeck are still running.',
   reloadView: 'Reload this view',
   copyDetails: 'Copy details',
 
   lostQuorum: '{name} has no quorum',
-  lostQuorumText: '{up} of {n} nodes are up. Writes wait until more of them are.',
+  lostQuorumText: '{up} of {n} nodes are up. Writes are blocked until a majority is up.',
   lostLeader: '{name} has no leader',
-  lostLeaderText: 'Reads and writes through the members that answer here are waiting.',
+  lostLeaderText: 'Reads and writes through the reachable members are blocked.',
   notResponding: '{name} is not responding',
   notRespondingText: 'Requests from Raftdeck are timing out.',
-  lostDatabase: 'The database of {name} does not answer',
-  lostDatabaseText: 'Reads and writes wait for it.',
+  lostDatabase: 'The database of {name} is not responding',
+  lostDatabaseText: 'Reads and writes are blocked until it recovers.',
   crashed: '{node} of {name} crashed',
-  crashedText: 'It is started again unless it keeps crashing.',
+  crashedText: 'Raftdeck restarts the node unless it keeps crashing.',
 } as const;
 
 const zh: Translation<typeof en> = {
   appearance: '外观',
-  shell: '复制的命令用于',
-  singleKeys: '单键快捷键，例如 N 和 /',
+  shell: '命令所用的 shell',
+  singleKeys: '启用单键快捷键，例如 N 和 /',
   clusters: '本地集群',
   window: '窗口与通知',
   data: '数据',
@@ -110,15 +112,15 @@ const zh: Translation<typeof en> = {
   quit_leave: '保持运行',
   leaveText: '它们在没有 Raftdeck 时继续运行，下次打开时由它接管。其间崩溃的节点不会被重启。',
   leaveNot:
-    'AppImage 结束时会带走自己的文件，而节点正是从这些文件运行的。关闭到托盘可让它们继续运行。',
-  confirmStop: '停止集群前先说明后果',
+    '节点从 AppImage 中运行，而退出时 AppImage 会被卸载。将窗口关闭到托盘可让节点继续运行。',
+  confirmStop: '停止集群前确认',
 
   tray: '关闭窗口后留在托盘',
-  trayNot: '只有桌面应用有托盘。当前这个会一直运行，直到终端将它结束。',
+  trayNot: '只有桌面应用有托盘图标。此服务器会一直运行，直到在终端中将其停止。',
   notify: '集群无法写入或节点崩溃时通知我',
   notifyDenied: '此浏览器不允许本页面发送通知。请在浏览器的网站设置中允许。',
   notifyNot: '此浏览器没有通知功能。',
-  tellNew: '有新版本时告诉我',
+  tellNew: '检查新版本',
   tellNewText: '每次打开此页面时向 github.com 查询。不会自动安装任何内容。',
   newVersion: 'Raftdeck {version} 已发布',
 
@@ -140,15 +142,15 @@ const zh: Translation<typeof en> = {
   diagFailed: '未能收集：{error}',
   diagFile: '文件',
   diagSize: '大小',
-  diagRedacted: '已去除 {n} 处内容：密码、令牌、证书、用户、主目录和键的值都不会写入。',
+  diagRedacted: '已脱敏 {n} 处内容。密码、令牌、证书、用户名、主目录和键的值都不会写入。',
   diagStill: '其中仍有集群的名称和地址，以及日志中提到的键名。',
   diagSave: '保存 zip',
 
   aboutText: '支持 etcd v3 API 的本地 Raft 键值集群，也可查看任何 etcd。',
   host: '运行方式',
   host_electron: '桌面应用',
-  host_browser: '本地服务器的页面',
-  host_cli: '命令',
+  host_browser: '本地 Web 服务器',
+  host_cli: '命令行',
   platform: '系统',
   engine: '{name} 的 API 版本',
   etcd: 'PATH 中的 etcd',
@@ -164,13 +166,13 @@ const zh: Translation<typeof en> = {
   copyDetails: '复制详情',
 
   lostQuorum: '{name} 失去法定人数',
-  lostQuorumText: '{n} 个节点中有 {up} 个在运行。写入会等待更多节点恢复。',
+  lostQuorumText: '{n} 个节点中有 {up} 个在线。多数节点恢复之前无法写入。',
   lostLeader: '{name} 没有领导者',
-  lostLeaderText: '通过此处有应答的成员进行的读写正在等待。',
+  lostLeaderText: '通过可达成员进行的读写已被阻塞。',
   notResponding: '{name} 无响应',
   notRespondingText: 'Raftdeck 的请求超时。',
   lostDatabase: '{name} 的数据库无响应',
-  lostDatabaseText: '读写正在等待它恢复。',
+  lostDatabaseText: '数据库恢复之前无法读写。',
   crashed: '{name} 的 {node} 崩溃了',
   crashedText: '除非反复崩溃，否则会重新启动它。',
 };

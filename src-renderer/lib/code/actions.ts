@@ -1,10 +1,10 @@
-/** What is done to keys, as data: from it the same can be said for etcdctl and in TypeScript. */
+/** An operation on keys as data, from which the etcdctl command and the TypeScript code are generated. */
 export type KeyAction =
   | {
       kind: 'get';
       key: Uint8Array;
       prefix?: boolean;
-      /** Half-open; one zero byte: to the end of all keys. */
+      /** Exclusive. A single zero byte means the end of the key space. */
       rangeEnd?: Uint8Array | undefined;
       revision?: number;
       keysOnly?: boolean;
@@ -15,7 +15,7 @@ export type KeyAction =
       value: Uint8Array;
       /** In hex. */
       lease?: string;
-      /** Keeps the lease that the key has. */
+      /** Keeps the key's current lease. */
       ignoreLease?: boolean;
     }
   | { kind: 'delete'; key: Uint8Array; prefix?: boolean }
@@ -23,10 +23,10 @@ export type KeyAction =
       kind: 'watch';
       key: Uint8Array;
       prefix?: boolean;
-      /** Half-open; one zero byte: to the end of all keys. */
+      /** Exclusive. A single zero byte means the end of the key space. */
       rangeEnd?: Uint8Array | undefined;
       startRevision?: number;
-      /** Also prints the value before each event; only etcdctl is asked for it. */
+      /** Also prints the previous value of each event. Only the etcdctl command uses it. */
       prevValue?: boolean;
     }
   | Transaction;
@@ -42,13 +42,13 @@ export interface Transaction {
 
 export interface Comparison {
   key: Uint8Array;
-  /** etcd's targets; a mod revision of 0 says that the key is not there. */
+  /** etcd's compare targets. A mod revision of 0 means that the key does not exist. */
   target: 'mod' | 'create' | 'version' | 'value';
   operator: '=' | '!=' | '<' | '>';
   value: number | Uint8Array;
 }
 
-/** A put only if the key is still at this mod revision; 0: only if it is not there. */
+/** Returns a put that applies only if the key is still at this mod revision. With 0, the key must not exist. */
 export function putIf(
   key: Uint8Array,
   value: Uint8Array,
@@ -63,7 +63,7 @@ export function putIf(
   };
 }
 
-/** A deletion only if the key is still at this mod revision. */
+/** Returns a delete that applies only if the key is still at this mod revision. */
 export function deleteIf(key: Uint8Array, modRevision: number): Transaction {
   return {
     kind: 'txn',

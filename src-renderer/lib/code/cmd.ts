@@ -1,15 +1,15 @@
 /**
- * The command prompt of Windows. Between quotes it takes all as it is but `%`, `!` (if delayed expansion is on) and quotes.
- * No sign escapes these both there and in a batch file that hands them on, as npm makes one of each program.
+ * Quotes commands for cmd.exe. Inside quotes everything is literal except `%`, `!` (with delayed expansion) and quotes.
+ * No escape for those works both at the prompt and through the batch wrapper that npm installs for each program.
  */
 import { hasHidden, utf8Decode } from '../bytes.ts';
-import type { Command, Word } from './command.ts';
+import type { Command, Word } from './command-types.ts';
 
-/** Of one line. */
+/** The length limit of a command line. */
 const MAX_CHARS = 8_191;
 const PLAIN = /^[A-Za-z0-9_/.:=,@+-]+$/;
 
-/** What a program reads and its variables cannot be given in the same line without a second reading of it. */
+/** Returns null for a command with input or variables, because cmd would parse that line twice. */
 export function toCmd({ words, env, input }: Command): string | null {
   if (env || input) return null;
   const quoted = words.map(quote);
@@ -24,7 +24,7 @@ export function cmdSetting(name: string, value: string): string | null {
 function quote(word: Word): string | null {
   const text = typeof word === 'string' ? word : utf8Decode(word);
   if (text === null || !isExact(text)) return null;
-  // To the program a backslash before the last quote would escape it.
+  // Trailing backslashes are doubled, or the program would read the closing quote as escaped.
   return PLAIN.test(text) ? text : `"${text.replace(/\\+$/, '$&$&')}"`;
 }
 

@@ -1,8 +1,10 @@
 /**
- * The one writer of commands. What is copied is pasted into somebody's shell, where a key's name must stay a name:
- * so a command is data until it is written for one shell, exactly or not at all.
+ * Renders commands for each shell. Users paste them into a terminal, where a key name must never run as code. A command
+ * therefore stays data until it is rendered, and is rendered exactly or not at all.
  */
+
 import { cmdSetting, toCmd } from './cmd.ts';
+import type { Command, Word } from './command-types.ts';
 import { posixSetting, toPosix } from './posix.ts';
 import { powershellSetting, toPowershell } from './powershell.ts';
 
@@ -15,24 +17,10 @@ export const SHELL_NAMES: Readonly<Record<Shell, string>> = {
   cmd: 'cmd',
 };
 
-/** What is said in a shell. Null: it cannot be said exactly in this one. */
+/** Renders text for a shell. Returns null if that shell cannot express it exactly. */
 export type ShellText = (shell: Shell) => string | null;
 
-/** Bytes need not be text. */
-export type Word = string | Uint8Array;
-
-export interface Command {
-  /** The program, then its arguments. */
-  words: readonly Word[];
-  /** Variables for this command alone. */
-  env?: Readonly<Record<string, Word>>;
-  /** The lines that it reads, if it takes either kind of line break. */
-  input?: readonly string[];
-  /** Its input stays open after them, as it ends with it. */
-  readsOn?: boolean;
-  /** A variable without which it would ask, and take a line of its input for the answer: it says so instead. */
-  needs?: string | undefined;
-}
+export type { Command, Word };
 
 interface Writer {
   command: (command: Command) => string | null;
@@ -47,12 +35,14 @@ const WRITERS: Readonly<Record<Shell, Writer>> = {
   cmd: { command: toCmd, setting: cmdSetting },
 };
 
-/** Null: it cannot be said exactly in this shell. */
+/** Renders a command. Returns null if the shell cannot express it exactly. */
 export function commandFor(shell: Shell, command: Command): string | null {
   return WRITERS[shell].command(command);
 }
 
-/** Sets a variable for all commands that follow. Null: as above. */
+/**
+ * Renders an assignment that applies to all following commands. Returns null if the shell cannot express it exactly.
+ */
 export function settingFor(shell: Shell, name: string, value: string): string | null {
   return WRITERS[shell].setting(name, value);
 }
@@ -61,7 +51,7 @@ export function inShell(command: Command): ShellText {
   return (shell) => commandFor(shell, command);
 }
 
-/** One below the other. */
+/** Joins commands, one per line. */
 export function linesOf(texts: readonly ShellText[]): ShellText {
   return (shell) => {
     const lines = texts.map((text) => text(shell));
@@ -69,7 +59,7 @@ export function linesOf(texts: readonly ShellText[]): ShellText {
   };
 }
 
-/** What people use there unless they say otherwise. */
+/** Returns the platform's default shell. */
 export function shellOf(platform: string): Shell {
   if (/mac/i.test(platform)) return 'zsh';
   return /^win/i.test(platform) ? 'powershell' : 'bash';

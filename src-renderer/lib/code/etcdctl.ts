@@ -5,12 +5,12 @@ import { pemFiles } from './pem-files.ts';
 
 type Watch = Extract<KeyAction, { kind: 'watch' }>;
 
-/** A command of plain words, such as `lease grant 60`. */
+/** Returns an etcdctl command with text arguments, such as `lease grant 60`. */
 export function etcdctl(reach: Reach, ...words: readonly string[]): ShellText {
   return inShell({ words: [...program(reach), ...words] });
 }
 
-/** http:// is left out: it is the default. */
+/** Returns the program and its connection flags. http:// is omitted because it is the default. */
 function program(reach: Reach): string[] {
   const endpoints = reach.endpoints.map((endpoint) => endpoint.replace(/^http:\/\//, ''));
   return ['etcdctl', ...accessFlags({ ...reach, endpoints })];
@@ -22,7 +22,9 @@ export function accessFlags(reach: Reach): string[] {
   );
 }
 
-/** Its flags and variables have the same names. For the password of a user it asks. */
+/**
+ * Returns the connection settings, whose names are the same for flags and variables. etcdctl prompts for the password.
+ */
 export function accessSettings(reach: Reach): [name: string, value: string][] {
   const { ca, cert, key } = pemFiles(reach);
   const settings: [string, string | undefined][] = [
@@ -36,34 +38,35 @@ export function accessSettings(reach: Reach): [name: string, value: string][] {
   return settings.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
 }
 
-/** Words that are no flags, whatever they begin with. */
+/** Prepends `--` if an operand could be mistaken for a flag. */
 export function operands(...words: readonly string[]): string[] {
   return words.some((word) => word.startsWith('-')) ? ['--', ...words] : [...words];
 }
 
-/** Drops the revisions below this one; `isPhysical` waits until they are gone from disk. */
+/** Returns the command that compacts the history below a revision. `isPhysical` waits until it is removed from disk. */
 export function compactCommand(reach: Reach, revision: number, isPhysical: boolean): ShellText {
   return etcdctl(reach, 'compact', ...(isPhysical ? ['--physical'] : []), `${revision}`);
 }
 
 /**
- * The command that does the same. Keys and values that cannot be arguments go through etcdctl's
- * standard input, whose strings can hold any byte.
+ * Returns the etcdctl command for an action. Keys and values that cannot be arguments go through standard input, where
+ * strings can hold any byte.
  */
 export function toEtcdctl(action: KeyAction, reach: Reach): ShellText {
   const begin = program(reach);
-  const ways = action.kind === 'watch' ? watchWays(action, begin) : keyWays(action, begin);
+  const variants =
+    action.kind === 'watch' ? watchVariants(action, begin) : keyVariants(action, begin);
   const password = reach.user === undefined ? undefined : 'ETCDCTL_PASSWORD';
   return (shell) => {
-    for (const way of ways) {
-      const text = commandFor(shell, { ...way, needs: way.input && password });
+    for (const variant of variants) {
+      const text = commandFor(shell, { ...variant, needs: variant.input && password });
       if (text !== null) return text;
     }
     return null;
   };
 }
 
-function keyWays(action: Exclude<KeyAction, Watch>, begin: readonly Word[]): Command[] {
+function keyVariants(action: Exclude<KeyAction, Watch>, begin: readonly Word[]): Command[] {
   const asTxn = (txn: Transaction) => ({ words: [...begin, 'txn'], input: txnLines(txn) });
   if (action.kind === 'txn') return [asTxn(action)];
   const args = argsOf(action);
@@ -74,8 +77,8 @@ function keyWays(action: Exclude<KeyAction, Watch>, begin: readonly Word[]): Com
   ];
 }
 
-/** To `etcdctl watch`, what follows `--` is a program to run, so a dash cannot be escaped by it. */
-function watchWays(action: Watch, begin: readonly Word[]): Command[] {
+/** `etcdctl watch` runs the words after `--` as a program, so `--` cannot protect a key that starts with a dash. */
+function watchVariants(action: Watch, begin: readonly Word[]): Command[] {
   const words = wordsOf(action);
   const args = argsOf(action);
   if (args.some(startsWithDash)) {
@@ -119,7 +122,10 @@ function wordsOf(action: Exclude<KeyAction, Transaction>): string[] {
   }
 }
 
-/** Compares, then what is done on success, then on failure, each list ended by an empty line. */
+/**
+ * Returns the input of `etcdctl txn`: the compares, the success operations and the failure operations, each followed by
+ * an empty line.
+ */
 function txnLines(transaction: Transaction): string[] {
   return [
     ...transaction.compare.map(comparisonLine),
@@ -146,7 +152,7 @@ function startsWithDash(bytes: Uint8Array): boolean {
   return bytes[0] === 0x2d;
 }
 
-/** A string literal of Go, as etcdctl reads it from its standard input. */
+/** Returns a Go string literal, which is the syntax of etcdctl's standard input. */
 function goQuote(bytes: Uint8Array): string {
   let out = '';
   for (const byte of bytes) {

@@ -7,7 +7,10 @@ export interface PemFiles {
   key: string | undefined;
 }
 
-/** Paths as copied text has them; what was pasted has to be saved under the name that stands here. */
+/**
+ * Returns the paths for generated code. A pasted certificate or key gets a default file name, under which the user must
+ * save it.
+ */
 export function pemFiles({ tls }: Reach): PemFiles {
   const path = (pem: PemView | null | undefined, name: string) => {
     if (pem == null) return undefined;

@@ -1,10 +1,10 @@
-/** bash and zsh. */
+/** Quotes commands for bash and zsh. */
 import { hasHidden, utf8Decode, utf8Encode } from '../bytes.ts';
-import type { Command, Word } from './command.ts';
+import type { Command, Word } from './command-types.ts';
 
-/** Linux takes no longer argument (MAX_ARG_STRLEN, 32 pages, with a zero byte at its end). */
+/** Linux's limit for one argument: MAX_ARG_STRLEN (32 pages), less the terminating zero byte. */
 const MAX_WORD_BYTES = 131_071;
-/** macOS takes a million bytes (ARG_MAX) with the environment, which has some of them. */
+/** macOS allows 1 MiB (ARG_MAX) for the arguments and the environment together. */
 const MAX_BYTES = 900_000;
 
 export function toPosix({ words, env = {}, input, readsOn, needs }: Command): string | null {
@@ -14,7 +14,7 @@ export function toPosix({ words, env = {}, input, readsOn, needs }: Command): st
   const variables = Object.entries(env).map(([name, value]) => `${name}=${quote(value)}`);
   if (needs !== undefined) variables.push(`${needs}="\${${needs}:?set it first}"`);
   const command = [...variables, ...words.map(quote)].join(' ');
-  // No here-document: a shell that is typed into replaces `!…` in its lines.
+  // A here-document is unsafe, because an interactive shell expands `!…` in it.
   if (input === undefined) return command;
   const lines = `printf '%s\\n' ${input.map(quote).join(' ')}`;
   return `${readsOn ? `{ ${lines}; cat; }` : lines} | ${command}`;
@@ -24,15 +24,15 @@ export function posixSetting(name: string, value: string): string | null {
   return value.includes('\0') ? null : `export ${name}=${quote(value)}`;
 }
 
-/** Null: no program can be given it, as a zero byte ends an argument. */
+/** Returns the argument's length, or null if it contains a zero byte, which no argument can. */
 function argumentBytes(word: Word): number | null {
   const bytes = typeof word === 'string' ? utf8Encode(word) : word;
   return bytes.includes(0) ? null : bytes.length;
 }
 
 /**
- * An argument as bash and zsh take it, with $'…' where it is no text or has what cannot be seen. No argument can hold a
- * zero byte. zsh replaces a word that begins with `=`.
+ * Quotes an argument, using $'…' for invalid UTF-8 and invisible characters. A leading `=` is quoted because zsh
+ * expands it.
  */
 function quote(arg: string | Uint8Array): string {
   const text = typeof arg === 'string' ? arg : utf8Decode(arg);
@@ -48,9 +48,9 @@ function ansiQuote(bytes: Uint8Array): string {
     if (byte === 0x5c || byte === 0x27) out += `\\${String.fromCharCode(byte)}`;
     else if (byte === 0x0a) out += '\\n';
     else if (byte === 0x09) out += '\\t';
-    // An older bash sees its history in `!`, as it takes \' for the end.
+    // `!` is escaped because older bash versions take \' as the end of the string and then expand history.
     else if (byte >= 0x20 && byte < 0x7f && byte !== 0x21) out += String.fromCharCode(byte);
-    // Three octal digits: \xNN would take a following hex digit with it in some shells.
+    // Uses three octal digits, because in some shells \xNN would consume a following hex digit.
     else out += `\\${byte.toString(8).padStart(3, '0')}`;
   }
   return `$'${out}'`;

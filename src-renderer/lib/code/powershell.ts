@@ -1,17 +1,17 @@
 /**
- * PowerShell, from the 5.1 that Windows brings. Until 7.2 it hands a program its arguments in one line without escaping
- * the quotes in them; since 7.3 it escapes them, unless `Legacy` is asked for, which older ones ignore. So where that
- * matters we ask for it, and escape by ourselves: that is right in all of them.
+ * Quotes commands for PowerShell 5.1 and later. Up to 7.2 it does not escape quotes in a program's arguments. Since 7.3
+ * it does, unless `Legacy` is set, which older versions ignore. Where that matters, the command sets `Legacy` and
+ * escapes the quotes itself, which works in every version.
  */
 import { hasHidden, utf8Decode } from '../bytes.ts';
-import type { Command, Word } from './command.ts';
+import type { Command, Word } from './command-types.ts';
 
 const LEGACY = "$PSNativeCommandArgumentPassing = 'Legacy'";
-/** Windows takes 32,767 characters, among them the program's path. */
+/** Windows allows 32,767 characters, including the program's path. */
 const MAX_CHARS = 32_000;
 /**
- * Bare: no comma, which makes lists, no number that has another form, no flag with a dot, which would end it, and no
- * `--`, which scripts do not get.
+ * The words that need no quotes. This excludes commas (list syntax), numbers that would be reformatted, flags with a
+ * dot (which splits them), and `--` (which scripts do not receive).
  */
 const PLAIN = /^(?:[A-Za-z/][\w/.:=-]*|--?[a-z][\w/=-]*|[1-9]\d{0,8})$/;
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '`n', '\r': '`r', '\t': '`t' };
@@ -20,7 +20,7 @@ export function toPowershell({ words, env = {}, input, readsOn, needs }: Command
   const texts = words.map(textOf);
   const values = Object.values(env).map(textOf);
   if (!texts.every(isText) || !values.every(isText)) return null;
-  // It encodes what it pipes, the older ones as ASCII.
+  // PowerShell re-encodes piped text, and older versions use ASCII.
   if (input?.some((line) => /[^\t\x20-\x7e]/.test(line))) return null;
   // An empty value removes a variable.
   if (values.includes('') || readsOn) return null;
@@ -51,17 +51,17 @@ function isText(text: string | null): text is string {
   return text !== null && !text.includes('\0');
 }
 
-/** Whether older ones would hand it on as something else: they leave out what is empty. */
+/** Returns whether older versions would alter the argument. They also drop an empty argument. */
 function isMangled(text: string): boolean {
   return text === '' || text === '--%' || text.includes('"') || text.endsWith('\\');
 }
 
-/** As programs of Windows take apart their command line: backslashes escape only before a quote. */
+/** Quotes an argument for a Windows command line, where backslashes escape only before a quote. */
 function windowsArgument(text: string): string {
   return `"${text.replace(/(\\*)"/g, '$1$1\\"').replace(/\\+$/, '$&$&')}"`;
 }
 
-/** Typographic quotes end a string, too. */
+/** Returns a string literal. PowerShell also ends a string at a typographic quote. */
 function literal(text: string): string {
   if (!hasHidden(text)) return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
   const chars = [...text].map((char) => {

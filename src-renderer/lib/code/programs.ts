@@ -1,8 +1,8 @@
-/** Small programs that connect to a cluster and print its version. */
+/** Generates sample programs that connect to a cluster and print its version. */
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import { pemFiles } from './pem-files.ts';
 
-/** A string of Go, Python and Java alike. */
+/** Returns a string literal that is valid in Go, Python and Java. */
 function quoted(text: string): string {
   return JSON.stringify(text);
 }
@@ -49,7 +49,7 @@ export function toGo(reach: Reach): string {
   ].join('\n');
 }
 
-/** With the values below each other, as gofmt has them. */
+/** Formats struct fields with aligned values, as gofmt does. */
 function fieldsOfGo(fields: readonly [name: string, value: string][]): string {
   const width = Math.max(...fields.map(([name]) => name.length)) + 2;
   const lines = fields.map(([name, value]) => `\t\t${`${name}:`.padEnd(width)}${value},\n`);

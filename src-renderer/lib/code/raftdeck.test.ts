@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '../../../src-main/base/prng.ts';
 import type { BulkAction, BulkRange, BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import { type ScopeFlags, scopeOf } from '../../../src-main/hosts/cli/keys/scope.ts';
-import { readWord } from '../../../src-main/hosts/cli/keys/spelling.ts';
+import { parseArgument } from '../../../src-main/hosts/cli/keys/spelling.ts';
 import { buildProgram } from '../../../src-main/hosts/cli/program.ts';
 import { toHex, utf8Encode } from '../bytes.ts';
 import type { ShellText } from './command.ts';
@@ -71,9 +71,9 @@ it('says every scope and every name exactly', async () => {
     const action = { kind: 'move', from: some(), to: some(), replace: i % 2 === 0 } as const;
     const { operands, flags } = await read(changeCommand(place, scope, action));
     expect(partsOf(scopeOf(operands, flags))).toEqual(partsOf(scope));
-    expect(toHex(readWord(flags.to ?? '', flags))).toBe(toHex(action.to));
+    expect(toHex(parseArgument(flags.to ?? '', flags))).toBe(toHex(action.to));
     if (flags.from !== undefined)
-      expect(toHex(readWord(flags.from, flags))).toBe(toHex(action.from));
+      expect(toHex(parseArgument(flags.from, flags))).toBe(toHex(action.from));
     expect(flags.overwrite === true).toBe(action.replace);
   }
 });
@@ -94,7 +94,7 @@ it('is one short line where nothing is odd', () => {
         ...{ overwrite: true, except: [utf8Encode('/ü')] },
         ...{ format: 'etcdctl', to: utf8Encode('/b/'), skipFaults: true },
       }),
-      `import --cluster dev --escapes --format etcdctl --to /b/ --skip-faults --overwrite --except '/\\xc3\\xbc' a.jsonl`,
+      `import --cluster dev --escapes --format etcdctl --to /b/ --skip-errors --overwrite --except '/\\xc3\\xbc' a.jsonl`,
     ],
   ];
   for (const [line, text] of lines) expect(line('bash')).toBe(`raftdeck keys ${text}`);

@@ -1,7 +1,6 @@
 /**
- * What the page does to many keys, as one line of `raftdeck keys`: that checks, goes on and back as
- * the page does, which no script around etcdctl can. The line is plain ASCII, and so the same in all
- * shells.
+ * Generates the `raftdeck keys` command for a bulk operation. Unlike a script around etcdctl, it has the UI's conflict
+ * checks, resume and undo. Keys are escaped to plain ASCII, so they work in every shell.
  */
 import type { BulkAction, BulkRange, BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import { equalBytes } from '../bytes.ts';
@@ -9,26 +8,26 @@ import { inShell, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';
 import { rangesOf } from './reads.ts';
 
-/** Where the command is to do it. */
+/** The cluster and data folder that a command runs against. */
 export interface CommandPlace {
   cluster: { id: string; kind: 'local' | 'remote'; name: string };
-  /** null: the command finds the app's data folder by itself. */
+  /** Null for the default data folder. */
   dataDir: string | null;
 }
 
-/** How a file is read, and what becomes of keys that exist with another value than it has. */
+/** How to read a file, and how to treat existing keys whose value differs. */
 export interface ImportRule {
   overwrite: boolean;
-  /** Keys for which the other choice applies. */
+  /** The keys for which `overwrite` is inverted. */
   except: readonly Uint8Array[];
-  /** null: the content tells. */
+  /** Null detects the format from the content. */
   format: string | null;
-  /** Before each key. */
+  /** The prefix to add to each key. */
   to: Uint8Array;
   skipFaults: boolean;
 }
 
-/** Bytes are a key, or a part of one; text is a word of the command itself. */
+/** Bytes are a key or part of a key. A string is an argument that needs no key escapes. */
 type KeysWord = string | Uint8Array;
 
 export function changeCommand(
@@ -45,7 +44,7 @@ export function undoCommand(place: CommandPlace, id: string): ShellText {
   return keysCommand(place, 'undo', [], [id]);
 }
 
-/** `revision` null: as it is now. */
+/** Returns the export command. A null `revision` exports the current state. */
 export function exportCommand(
   place: CommandPlace,
   scope: BulkScope,
@@ -65,7 +64,7 @@ export function importCommand(
   const options: KeysWord[] = [
     ...(format === null ? [] : ['--format', format]),
     ...(to.length === 0 ? [] : ['--to', to]),
-    ...(skipFaults ? ['--skip-faults'] : []),
+    ...(skipFaults ? ['--skip-errors'] : []),
     ...(overwrite ? ['--overwrite'] : []),
     ...except.flatMap((key) => ['--except', key]),
   ];
@@ -78,19 +77,21 @@ function keysCommand(
   options: readonly KeysWord[],
   rest: readonly KeysWord[],
 ): ShellText {
-  const isOdd = [...options, ...rest].some((word) => typeof word !== 'string' && !isPlain(word));
-  const say = (word: KeysWord) => {
+  const needsEscapes = [...options, ...rest].some(
+    (word) => typeof word !== 'string' && !isPlain(word),
+  );
+  const toArgument = (word: KeysWord) => {
     if (typeof word === 'string') return word;
-    return isOdd ? asciiEscapes(word) : String.fromCharCode(...word);
+    return needsEscapes ? asciiEscapes(word) : String.fromCharCode(...word);
   };
   const name = cluster.kind === 'local' ? cluster.id : cluster.name;
   const where = ['--cluster', name, ...(dataDir === null ? [] : ['--data-dir', dataDir])];
-  const escapes = isOdd ? ['--escapes'] : [];
+  const escapes = needsEscapes ? ['--escapes'] : [];
   return inShell({
     words: [
       ...['raftdeck', 'keys', verb, ...where, ...escapes],
-      ...options.map(say),
-      ...operands(...rest.map(say)),
+      ...options.map(toArgument),
+      ...operands(...rest.map(toArgument)),
     ],
   });
 }
@@ -110,17 +111,17 @@ function keysOf(scope: BulkScope): readonly Uint8Array[] {
   return scope.kind === 'prefix' ? [] : scope.keys;
 }
 
-/** A folder that is renamed itself need not be named twice. */
+/** Omits `--from` if it equals the selected prefix. */
 function renameWords(scope: BulkScope, action: BulkAction): KeysWord[] {
   if (action.kind !== 'copy' && action.kind !== 'move') return [];
   const { from, to, replace } = action;
-  const isIt =
+  const isSamePrefix =
     scope.kind === 'prefix' && scope.rangeEnd === undefined && equalBytes(scope.prefix, from);
   const overwrite = replace ? ['--overwrite'] : [];
-  return [...(isIt ? [] : ['--from', from]), '--to', to, ...overwrite];
+  return [...(isSamePrefix ? [] : ['--from', from]), '--to', to, ...overwrite];
 }
 
-/** Of these signs no shell makes anything else between quotes. */
+/** Returns whether every shell treats these bytes literally inside quotes. */
 function isPlain(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte >= 0x20 && byte < 0x7f && !'"%!'.includes(ascii(byte)));
 }

@@ -8,7 +8,7 @@ export function rangesOf(scope: BulkScope): readonly BulkRange[] {
   return scope.kind === 'prefix' ? [scope] : [];
 }
 
-/** Reads all keys of a scope. */
+/** Returns the etcdctl commands that read all keys of a scope. */
 export function readsInShell(scope: BulkScope, reach: Reach): ShellText {
   const ranges = rangesOf(scope).map(({ prefix: key, rangeEnd }) =>
     toEtcdctl({ kind: 'get', key, prefix: rangeEnd === undefined, rangeEnd }, reach),

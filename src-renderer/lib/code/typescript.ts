@@ -6,13 +6,13 @@ import { pemFiles } from './pem-files.ts';
 const TARGETS = { mod: 'Mod', create: 'Create', version: 'Version', value: 'Value' } as const;
 const OPERATORS = { '=': '==', '!=': '!=', '<': '<', '>': '>' } as const;
 
-/** The same as a program for the npm package etcd3, complete and ready to run. */
+/** Returns a runnable program that performs the action with the npm package etcd3. */
 export function toTypeScript(action: KeyAction, reach: Reach): string {
-  // A watch goes on until it is told to stop.
+  // A watch runs until the user stops the program.
   return program(body(action), reach, { closes: action.kind !== 'watch' });
 }
 
-/** Lines that use `client`, with what has to stand around them. */
+/** Wraps lines that use `client` in the imports and client setup. */
 export function program(
   lines: readonly string[],
   reach: Reach,
@@ -95,7 +95,7 @@ function transactionLines({ compare, success, failure }: Transaction): string[] 
     i === 0 ? `client.if(${condition(one)})` : `  .and(${condition(one)})`,
   );
   const list = (operations: readonly KeyOperation[]) => operations.map(operation).join(', ');
-  // etcd3 begins a transaction with a comparison; version >= 0 is not among its operators.
+  // etcd3 requires a comparison and has no >= operator, so this uses one that is always true.
   if (steps.length === 0) steps.push("client.if('\\0', 'Version', '>', -1)");
   if (success.length > 0) steps.push(`  .then(${list(success)})`);
   if (failure.length > 0) steps.push(`  .else(${list(failure)})`);
@@ -126,7 +126,7 @@ function operation(action: KeyOperation): string {
     : `client.get(${key})${revision}`;
 }
 
-/** Text as a string, anything else as a buffer: both are the very bytes. */
+/** Returns a literal for exactly these bytes: a string for UTF-8, otherwise a buffer. */
 export function literal(bytes: Uint8Array): string {
   const text = utf8Decode(bytes);
   return text === null ? `Buffer.from('${toBase64(bytes)}', 'base64')` : quoted(text);

@@ -1,6 +1,6 @@
 import { formatInteger } from '../format.ts';
 
-/** A sentence, or one for n = 1 and one for every other n. `{name}` is filled in. */
+/** A message, or its singular and plural forms, selected by `n`. `{name}` is a parameter. */
 export type Message = string | { readonly one: string; readonly other: string };
 export type Catalogue = Readonly<Record<string, Message>>;
 export type Params = Readonly<Record<string, string | number>>;
@@ -14,10 +14,10 @@ type NamesIn<S extends string> = S extends `${string}{${infer P}}${infer R}`
   ? P | NamesIn<R>
   : never;
 
-/** What chooses between one and other is wanted even where no sentence shows it. */
+/** A plural message requires `n` even if its text does not use it. */
 type NumberOf<M> = M extends { one: string } ? 'n' : never;
 
-/** The parameters that a message wants; for a catalogue that is not `as const` any are taken. */
+/** The parameters that a message requires. A catalogue that is not `as const` accepts any parameters. */
 export type ParamsOf<M> =
   string extends TextOf<M>
     ? [params?: Params]
@@ -25,7 +25,7 @@ export type ParamsOf<M> =
       ? [params?: Params]
       : [params: Readonly<Record<NamesIn<TextOf<M>> | NumberOf<M>, string | number>>];
 
-/** What a translation of a catalogue must have: every key of it. */
+/** A translation, which must have every key of its catalogue. */
 export type Translation<C> = { readonly [K in keyof C]: Message };
 
 /** A catalogue in both languages. The keys of both must be the same, which the type checks. */
@@ -34,7 +34,7 @@ export interface Messages<C> {
   readonly zh: Translation<C>;
 }
 
-/** Fills a message in. Numbers get thousands separators; pass a string for a port or a pid. */
+/** Substitutes the parameters. Numbers get thousands separators, so pass a port or a pid as a string. */
 export function fill(message: Message, params: Params = {}): string {
   const text = typeof message === 'string' ? message : params.n === 1 ? message.one : message.other;
   return text.replace(/\{(\w+)\}/g, (whole, name: string) => {

@@ -6,7 +6,7 @@ import { zh } from './zh.ts';
 type AppCatalogue = typeof en;
 export type AppKey = keyof AppCatalogue;
 
-/** The words of one language. Reading them in a template or a `$derived` follows a change of language. */
+/** Looks up messages in the current language. A lookup in a template or `$derived` reruns when the language changes. */
 export class I18n {
   language = $state<Language>('en');
 
@@ -31,7 +31,7 @@ export class I18n {
 
 export type MessageLookup<C> = <K extends keyof C>(key: K, ...params: ParamsOf<C[K]>) => string;
 
-/** The language to use: what was chosen, else the system's if we have it, else English. */
+/** Returns the chosen language. For "system" it returns the system's language if supported, or else English. */
 export function resolveLanguage(
   chosen: 'system' | Language,
   systemLanguages: readonly string[],

@@ -1,4 +1,4 @@
-/** A generator of small numbers that does the same for every run. */
+/** Returns a seeded generator of small integers. */
 export function numbers(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {

@@ -1,8 +1,8 @@
-/** The lexical rules of each shell whose text can be pasted. `words.ts` applies them. */
+/** The lexical rules of each shell whose text can be pasted. `tokenizer.ts` applies them. */
 
 /**
- * Stands for text that cannot be determined, such as `$(cat file)` or an undefined variable. No real argument contains a
- * zero byte, so a value that includes it is never mistaken for a literal.
+ * The placeholder for text that cannot be determined, such as `$(cat file)` or an undefined variable. No real argument
+ * contains a zero byte, so a value that includes it is never mistaken for a literal.
  */
 export const UNKNOWN = '\0';
 

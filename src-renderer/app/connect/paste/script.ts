@@ -133,7 +133,7 @@ export class ScriptReader {
     this.#other(['installer', ...installed, ...args], variables, true);
   }
 
-  /** Everything before `--` is kubectl's, wherever it stands. */
+  /** All arguments before `--` belong to kubectl. */
   #kubectl(args: readonly string[]): void {
     const end = args.includes('--') ? args.indexOf('--') : args.length;
     const variables: Variables = new Map();
@@ -156,7 +156,7 @@ export class ScriptReader {
     this.container([...entrypoint, ...operands.slice(1)], variables, operands[0]);
   }
 
-  /** Reads a container's command. If there is no program, the image's name stands for it. */
+  /** Reads a container's command. If the command has no program, the image's name is used. */
   container(words: readonly string[], variables: Variables, image = 'image'): void {
     const [sources, prose] = [this.sources.length, this.prose.length];
     const program = programName(image).replace(/[:@].*/, '');

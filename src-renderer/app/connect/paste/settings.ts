@@ -111,7 +111,7 @@ export function environmentSource(variables: ReadonlyMap<string, string>): Sourc
     ...sectionSettings(withPrefix(variables, /^PATRONI_ETCD3?_/)),
     ...clientSettings(withPrefix(variables, EMBEDDED)),
   };
-  // Next to a server's settings, ETCD_USER alone is the account that the process runs as.
+  // Next to a server's settings, ETCD_USER without a password is the account that the process runs as.
   if (server.addresses !== undefined && embedded.password === undefined) delete embedded.user;
   const client = { ...embedded, ...clientSettings(withPrefix(variables, /^ETCDCTL_/i)) };
   const root = variables.has('ETCD_ROOT_PASSWORD_FILE')

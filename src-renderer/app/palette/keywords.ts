@@ -1,0 +1,70 @@
+// Synonyms for the palette's search. English and Chinese both match, whatever the UI language.
+
+const BACKUP = 'backup snapshot dump 备份 快照';
+const RESTORE = 'restore recover 恢复 还原';
+const UNDO = 'undo revert rollback resume 撤销 回滚';
+const DELETE = 'delete remove 删除 移除';
+const TUNNEL = 'ssh kubernetes k8s kubectl tunnel proxy tls 隧道 代理';
+const COMPACT = 'compact compaction 压缩';
+const DEFRAGMENT = 'defragment 碎片整理';
+
+/** By item id. A view also has the keywords of its actions, because those are offered only while it is open. */
+const KEYWORDS: Readonly<Record<string, string>> = {
+  undo: UNDO,
+  'action-keys.operations': UNDO,
+  'action-keys.create': 'new create add put set 新建 添加',
+  'action-keys.bulk': `${DELETE} rename move copy 批量 重命名 移动 复制`,
+  'action-keys.find': 'search find filter grep 搜索 查找',
+  'action-keys.trash': `${RESTORE} undelete trash 回收站`,
+  'action-keys.export': 'export backup dump download 导出 备份',
+  'action-keys.import': 'import restore upload 导入 恢复',
+  'action-keys.txn': 'transaction txn 事务',
+  'action-storage.snapshot': BACKUP,
+  'action-storage.restore': `${RESTORE} ${BACKUP}`,
+  'action-storage.compact': COMPACT,
+  'action-storage.defragment': DEFRAGMENT,
+
+  'cluster-remove': DELETE,
+  'cluster-profile': `${TUNNEL} connection 连接`,
+  'cluster-secure': 'tls ssl certificate security 证书 安全',
+  'cluster-clone': 'clone duplicate 克隆',
+  'cluster-guard': 'confirmation protect guard 确认 保护',
+  'cluster-read-only': 'read-only readonly 只读',
+  'cluster-beside': 'split pane 分屏 并排',
+
+  'view-overview': 'overview status dashboard 概览 状态',
+  'view-keys': 'keys values delete import export transaction 键 值 删除 导入 导出 事务',
+  'view-watch': 'watch subscribe 监听 订阅',
+  'view-leases': 'leases ttl revoke renew 租约 续约 撤销租约',
+  'view-storage': `storage quota alarm nospace 存储 配额 告警 ${BACKUP} ${RESTORE} ${COMPACT} ${DEFRAGMENT}`,
+  'view-raft': 'election partition chaos fault 选举 分区 故障',
+  'view-members': 'members learner leader 成员 学习者 领导者',
+  'view-database': 'database postgresql sql 数据库',
+  'view-users': 'users roles authentication permissions rbac login 用户 角色 身份认证 权限 登录',
+  'view-logs': 'logs 日志',
+  'view-notes': 'compare 对比',
+
+  connect: `${TUNNEL} connect remote 连接 远程`,
+  'add-cluster': 'new create local 新建 本地',
+  settings: 'settings preferences options 设置',
+  shortcuts: 'shortcuts keybindings hotkeys 快捷键',
+};
+
+/** A single Latin letter would match too many keywords. */
+const TOO_SHORT = /^[a-z]$/;
+
+/**
+ * Returns the keyword by which a query finds an item, or null. Each word of the query must start a keyword or occur in
+ * the label, so that "delete cluster" finds "Remove cluster".
+ */
+export function matchKeyword(id: string, label: string, words: readonly string[]): string | null {
+  const keywords = KEYWORDS[id]?.split(' ') ?? [];
+  let first: string | null = null;
+  for (const word of words) {
+    if (label.toLowerCase().includes(word)) continue;
+    const keyword = keywords.find((candidate) => candidate.startsWith(word));
+    if (keyword === undefined || TOO_SHORT.test(word)) return null;
+    first ??= keyword;
+  }
+  return first;
+}

@@ -1,0 +1,72 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { Language } from '../../lib/format.ts';
+import { FakeClient, summary } from '../../testing/fake-client.ts';
+import { AppState } from '../app-state.svelte.ts';
+import { KeySearch, search } from './palette.svelte.ts';
+import { paletteItems } from './palette-items.ts';
+
+function openPalette(language: Language) {
+  const fake = new FakeClient();
+  const storage = { getItem: () => null, setItem: () => {} };
+  const host = {
+    location: { hash: '#/c/c1/overview' },
+    addEventListener: () => {},
+    removeEventListener: () => {},
+    localStorage: storage,
+    sessionStorage: storage,
+    navigator: { platform: 'Linux', languages: [language] },
+  };
+  const app = new AppState(fake.client, host, null);
+  app.i18n.language = language;
+  fake.lastStream('clusters.follow').push([summary({ id: 'c1' })]);
+  const find = (query: string) =>
+    search(paletteItems(app, new KeySearch(fake.client), query), query).map(({ item }) => item);
+  const offer = (id: string, run = () => {}) => app.offer(() => [{ id, label: () => '…', run }]);
+  return { app, find, offer };
+}
+
+describe.each(['en', 'zh'] as const)('the palette in %s', (language) => {
+  it.each([
+    ['backup', 'view-storage'],
+    ['备份', 'view-storage'],
+    ['restore', 'view-storage'],
+    ['undo', 'undo'],
+    ['撤销', 'undo'],
+    ['撤销租约', 'view-leases'],
+    ['Kubernetes', 'connect'],
+    ['kube', 'connect'],
+    ['ssh', 'connect'],
+    ['delete', 'cluster-remove'],
+  ])('lists the right item first for %s', (query, id) => {
+    expect(openPalette(language).find(query)[0]?.id).toBe(id);
+  });
+
+  it.each([
+    ['backup', 'storage.snapshot'],
+    ['备份', 'storage.snapshot'],
+    ['undo', 'keys.operations'],
+    ['撤销', 'keys.operations'],
+  ])("finds the open view's own action for %s, and shows the keyword", (query, id) => {
+    const { find, offer } = openPalette(language);
+    offer(id);
+    expect(find(query)[0]).toMatchObject({ id: `action-${id}`, detail: query });
+  });
+});
+
+it('does not match a keyword by one letter, by its middle, or with an unknown word', () => {
+  const { find } = openPalette('en');
+  for (const query of ['k', 'bernetes', 'ssh nonsense']) {
+    expect(find(query).map(({ id }) => id)).not.toContain('connect');
+  }
+});
+
+it('opens the Keys view for Undo, and its operations list once', async () => {
+  const { app, find, offer } = openPalette('en');
+  const run = vi.fn();
+  find('undo')[0]?.run();
+  expect(app.router.route).toMatchObject({ view: 'keys' });
+  offer('keys.operations', run)();
+  offer('keys.operations', run);
+  await Promise.resolve();
+  expect(run).toHaveBeenCalledOnce();
+});

@@ -1,6 +1,7 @@
 import type { Templates } from '../base/message.ts';
 import { clustersMessage } from './clusters.ts';
 import { databaseMessage } from './database.ts';
+import { experimentsMessage } from './experiments.ts';
 import { featuresMessage } from './features.ts';
 import { keysMessage } from './keys.ts';
 import { remoteMessage } from './remote.ts';
@@ -10,6 +11,7 @@ import { supervisorMessage } from './supervisor.ts';
 export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...clustersMessage.templates,
   ...databaseMessage.templates,
+  ...experimentsMessage.templates,
   ...featuresMessage.templates,
   ...keysMessage.templates,
   ...remoteMessage.templates,

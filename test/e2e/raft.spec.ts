@@ -212,7 +212,7 @@ test(
     await page.getByRole('button', { name: 'Run: A leader in the minority' }).click();
     const steps = page.getByTestId('scenario-step');
     await expect(steps.first()).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
-    await expect(steps.nth(1)).toContainText(`Every link of ${leader} is cut`);
+    await expect(steps.nth(1)).toContainText(`All links of ${leader} are cut`);
     // It goes on while another view is looked at.
     await goTo(page, 'overview');
     await goTo(page, 'raft');

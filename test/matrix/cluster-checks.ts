@@ -120,7 +120,7 @@ async function freesSpace(scene: Scene): Promise<void> {
 
 /** What etcd itself cannot do. */
 function refusalOf({ wayName }: Scene, { role }: NodeView): RegExp | null {
-  if (wayName === 'proxy') return /gives each call to another member/;
+  if (wayName === 'proxy') return /sends each request to a different member/;
   return role === 'learner' ? /is a learner/ : null;
 }
 

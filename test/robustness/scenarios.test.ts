@@ -173,7 +173,7 @@ describe('scenarios on a real cluster', () => {
     await until('it is refused', async () => stream.ends.length > 0 || undefined);
     expect(stream.ends[0]).toMatchObject({
       code: 'NotFound',
-      message: 'there is no scenario flood',
+      message: 'scenario flood does not exist',
     });
   });
 });

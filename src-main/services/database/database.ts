@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { DatabaseSample, DatabaseView } from '../../contract/database/database.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
 import type { Access } from '../../remote/access.ts';
@@ -10,11 +11,11 @@ import { readMetrics } from '../shared/prometheus-text.ts';
 import { countsOf, type NodeCounts, workSince } from './node-counts.ts';
 
 const POLL_MS = 2_000;
-/** While the app looks at the cluster for another reason: so that there is a past to be shown. */
+/** The sampling interval while the cluster is monitored for another view, so that the charts have a history. */
 const BACKGROUND_MS = 5_000;
-/** Twenty minutes, or most of an hour. */
+/** Twenty minutes at POLL_MS, or fifty at BACKGROUND_MS. */
 const MAX_SAMPLES = 600;
-/** After a longer pause nobody knows when the work was done. */
+/** A longer gap between readings produces no sample, because the work cannot be placed in time. */
 const MAX_SPAN_MS = 4 * BACKGROUND_MS;
 
 interface Options {
@@ -24,16 +25,16 @@ interface Options {
   wallClockMs: () => number;
 }
 
-/** What the nodes of a cluster do with the database that has their keys. */
+/** Samples the database activity of a cluster whose nodes store their keys in SQL. */
 export class DatabaseInspector implements Disposable {
   readonly #options: Options;
   readonly #poller: Poller;
   #monitorInterest: Disposable | null = null;
   readonly #observing: Disposable;
   #isReading = false;
-  /** By the name of the node. */
+  /** By node name. */
   #counts: ReadonlyMap<string, NodeCounts> = new Map();
-  /** All nodes see the same tables, which stay when the nodes are stopped. */
+  /** All nodes see the same tables. The last reading is kept while the nodes are stopped. */
   #tables: Pick<NodeCounts, 'tables' | 'oldestRevision'> = { tables: [], oldestRevision: null };
   #readAtMs = Number.NEGATIVE_INFINITY;
   #samples: DatabaseSample[] = [];
@@ -43,7 +44,7 @@ export class DatabaseInspector implements Disposable {
     const { clock, monitor } = options;
     this.#observing = monitor.observe(({ cluster }) => {
       const isDue = clock.nowMs() - this.#readAtMs >= BACKGROUND_MS;
-      if (cluster.store === 'database' && isDue) void this.#round();
+      if (can(cluster, 'database') && isDue) void this.#round();
     });
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
   }
@@ -62,7 +63,7 @@ export class DatabaseInspector implements Disposable {
     };
   }
 
-  /** Oldest first. */
+  /** Returns the samples after a time, oldest first. */
   samplesAfter(atMs: number): DatabaseSample[] {
     return this.#samples.filter((sample) => sample.atMs > atMs);
   }
@@ -90,9 +91,9 @@ export class DatabaseInspector implements Disposable {
 
   async #read(): Promise<void> {
     const { monitor, clock, wallClockMs } = this.#options;
-    const asked = monitor.overview().nodes.filter(({ reach }) => reach === 'answers');
+    const online = monitor.overview().nodes.filter(({ reach }) => reach === 'answers');
     const read = await Promise.all(
-      asked.map(async (node) => [node.name, await this.#countsOf(node)] as const),
+      online.map(async (node) => [node.name, await this.#countsOf(node)] as const),
     );
     const counts = new Map(read.flatMap(([name, own]) => (own === null ? [] : [[name, own]])));
     const nowMs = clock.nowMs();
@@ -111,7 +112,7 @@ export class DatabaseInspector implements Disposable {
     this.#readAtMs = nowMs;
   }
 
-  /** Nothing where the address gives the figures of another node, as a load balancer may. */
+  /** Returns null if the address serves the metrics of another node, as a load balancer may. */
   async #countsOf({ clientUrl, memberId }: NodeView): Promise<NodeCounts | null> {
     const metrics = await readMetrics(clientUrl, this.#options.access);
     const ids = metrics?.by('etcd_server_id', 'server_id');

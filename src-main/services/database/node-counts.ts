@@ -1,4 +1,4 @@
-/** What a node on a database tells by its metrics, which count from its start. */
+/** Reads the metrics of a node that runs on a database. The counters start at 0 with each process. */
 import type { DatabaseTable, DatabaseWork } from '../../contract/database/database.ts';
 import type { Metrics } from '../shared/prometheus-text.ts';
 
@@ -13,7 +13,7 @@ export interface NodeCounts {
   oldestRevision: number | null;
 }
 
-/** null for what is no node on a database. */
+/** Returns null if the metrics are not from a node on a database. */
 export function countsOf(metrics: Metrics | null): NodeCounts | null {
   if (metrics?.value(`${PREFIX}_up`) == null) return null;
   const value = (name: string) => metrics.value(`${PREFIX}_${name}`) ?? 0;
@@ -43,7 +43,7 @@ export function countsOf(metrics: Metrics | null): NodeCounts | null {
   };
 }
 
-/** What was done between two readings. A process that was started again counts anew. */
+/** Returns the work done between two readings. A restart resets the counters. */
 export function workSince(before: NodeCounts, { startedAtS, work }: NodeCounts): DatabaseWork {
   if (startedAtS !== before.startedAtS) return work;
   return {

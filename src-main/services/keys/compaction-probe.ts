@@ -5,17 +5,16 @@ import { FIRST_KEY } from './keys.ts';
 const PROBE_TIMEOUT_MS = 2_000;
 
 /**
- * Learns the compacted revision of a store that does not tell it. Reading below it fails with
- * Compacted, so it is the lowest revision that can still be read: found by bisection, and
- * afterwards confirmed with one cheap read.
+ * Finds the compact revision of a store that does not report it. Reads below that revision fail with Compacted, so a
+ * binary search finds the lowest readable revision. Later probes confirm it with one cheap read.
  */
 export class CompactionProbe {
   readonly #etcd: EtcdConnection;
   readonly #key: Buffer;
-  /** null: not known yet; 0: nothing was compacted. */
+  /** Null until it is known; 0 if nothing was compacted. */
   #compactRevision: number | null = null;
 
-  /** `key` is looked for at every revision: it need not exist, but the user must be let read it. */
+  /** The probes read `key`. It does not have to exist, but the user needs permission to read it. */
   constructor(etcd: EtcdConnection, key = FIRST_KEY) {
     this.#etcd = etcd;
     this.#key = key;
@@ -25,14 +24,14 @@ export class CompactionProbe {
     return this.#compactRevision;
   }
 
-  /** From elsewhere. It never goes backwards. */
+  /** Records a compact revision from another source. The value never decreases. */
   learned(revision: number): void {
     // etcd's gauge is -1 before the first compaction.
     this.#compactRevision = Math.max(this.#compactRevision ?? 0, revision, 0);
   }
 
-  /** Throws RemoteError when the store cannot be asked. */
-  async look(currentRevision: number): Promise<void> {
+  /** Updates the compact revision. Throws RemoteError if the store is unreachable. */
+  async refresh(currentRevision: number): Promise<void> {
     const lowest = Math.max(1, this.#compactRevision ?? 1);
     if (currentRevision < lowest) return;
     if (await this.#canRead(lowest)) {

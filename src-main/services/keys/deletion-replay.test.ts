@@ -1,23 +1,29 @@
-/** Orders of answers that real servers give only by chance. */
+/** Response orders that real servers produce only by chance. */
+
 import { EventEmitter } from 'node:events';
-import { afterEach, expect, test, vi } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import type { Clock } from '../../base/clock.ts';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { replayDeletions } from './deletion-replay.ts';
 
 const key = Buffer.from('k');
 const NEWEST = 9;
+const TICK_MS = 50;
 
-afterEach(() => {
-  vi.useRealTimers();
-  vi.restoreAllMocks();
-});
-
-/** A replay whose watch and fence are open. Time passes only by `pass`. */
+/** Starts a replay and opens its watch and fence. `pass` runs one tick, after a stall if `ms` is longer. */
 async function opened(progress: 'early' | 'never') {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  const clock = new FakeClock();
+  let stalledMs = 0;
+  const stalling: Clock = {
+    nowMs: () => clock.nowMs() + stalledMs,
+    setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
+  };
   const pass = async (ms: number) => {
-    now.mockReturnValue(performance.now() + ms);
-    await vi.advanceTimersToNextTimerAsync();
+    await setImmediate();
+    stalledMs += ms - TICK_MS;
+    await clock.advance(TICK_MS);
+    await setImmediate();
   };
   let stream = new EventEmitter();
   const duplex = () => {
@@ -29,7 +35,7 @@ async function opened(progress: 'early' | 'never') {
     stream.emit('data', { events: [], header, watchId: 0, ...response });
   const etcd = { range: async () => ({ header }), candidates: () => [{ duplex }] };
   const found: unknown[] = [];
-  const replayed = replayDeletions(etcd as never, { key }, (kv) => found.push(kv), {});
+  const replayed = replayDeletions(etcd as never, { key }, (kv) => found.push(kv), {}, stalling);
   await pass(50);
   say({ created: progress === 'never' });
   await pass(progress === 'never' ? 3_001 : 50);
@@ -46,7 +52,7 @@ async function opened(progress: 'early' | 'never') {
 
 const DELETION = { events: [{ kv: { key } }] };
 
-test('a pause of the app is not taken for the silence of a proxy', async () => {
+test('an event-loop stall does not count as the silence of a proxy', async () => {
   const { pass, say, found, replayed } = await opened('never');
   await pass(3_000);
   say(DELETION);
@@ -55,7 +61,7 @@ test('a pause of the app is not taken for the silence of a proxy', async () => {
   expect(found).toEqual([{ key }]);
 });
 
-test('the turns of an old etcd count only once it has all revisions', async () => {
+test('the sync rounds of an old etcd count only once it has all revisions', async () => {
   const { say, turn, found, replayed } = await opened('early');
   for (let id = 2; id < 12; id++) await turn(id, NEWEST - 1);
   for (let id = 12; id < 18; id++) await turn(id);
@@ -65,7 +71,7 @@ test('the turns of an old etcd count only once it has all revisions', async () =
   expect(found).toEqual([{ key }]);
 });
 
-test('turns in which a crowd of watches catches up do not count', async () => {
+test('sync rounds in which too many watches catch up do not count', async () => {
   const { say, turn, found, replayed } = await opened('early');
   for (let id = 2; id < 7; id++) await turn(id);
   say({ canceled: true, watchId: 3, compactRevision: -1 });
@@ -76,13 +82,13 @@ test('turns in which a crowd of watches catches up do not count', async () => {
   expect(found).toEqual([{ key }]);
 });
 
-test('an old etcd that stays silent has not told all', async () => {
+test('the replay is incomplete if an old etcd stays silent', async () => {
   const { pass, replayed } = await opened('early');
   for (let i = 0; i < 310; i++) await pass(50);
   expect(await replayed).toEqual({ compactedAt: 0, since: NEWEST + 1, isComplete: false });
 });
 
-test('a newer etcd that had caught up before it was asked is asked again', async () => {
+test('a newer etcd that had caught up before the progress request is polled again', async () => {
   const { say, replayed } = await opened('early');
   const cancelReason = 'etcdserver: mvcc: required revision has been compacted';
   say({ created: true, canceled: true, watchId: -1, cancelReason });

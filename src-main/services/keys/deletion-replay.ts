@@ -1,53 +1,56 @@
+import { type Clock, systemClock } from '../../base/clock.ts';
+import { keysMessage } from '../../messages/keys.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
 import { failure } from '../shared/errors.ts';
-import { DeletionWatch, type End, type Plan } from './deletion-watch.ts';
+import { DeletionWatch, type Plan, type ReplayEnd } from './deletion-watch.ts';
 import { revisionNow } from './keys.ts';
 
-/** A search of the history for deletions ends after this long, and says so. */
+/** A search for deletions stops after this time and is reported as incomplete. */
 const SEARCH_TIMEOUT_MS = 15_000;
 /**
- * So many of the newest revisions are searched: etcd hands a watch 1,000 at a time, and more would take too long.
- * History is told oldest first, so a search that ends early lacks the newest deletions: a shorter one follows it.
+ * How many of the newest revisions are searched. etcd sends a watch 1,000 revisions at a time, so more would take too
+ * long. History is replayed oldest first, so a search that times out lacks the newest deletions, and a shorter one
+ * follows.
  */
 const SEARCHED_REVISIONS = [50_000, 2_000];
 
 export interface ReplayRange {
   key: Buffer;
-  /** Absent: the one key. One zero byte: to the end of the key space. */
+  /** Absent for a single key. One zero byte means the end of the key space. */
   rangeEnd?: Buffer;
-  /** Deletions up to this revision are known; absent: none is. */
+  /** Deletions up to this revision are already known and are not searched. */
   after?: number;
 }
 
 export interface Replayed {
-  /** What came before this is not known; 0: nothing was compacted. */
+  /** The history before this revision is lost; 0 if nothing was compacted. */
   compactedAt: number;
-  /** A deletion that was told of an earlier revision may not be the last one of its key. */
+  /** A reported deletion before this revision may not be the last deletion of its key. */
   since: number;
-  /** False: there is more history than is searched, or it took too long. */
+  /** False if the history is longer than the searched part, or if the search timed out. */
   isComplete: boolean;
 }
 
 /**
- * The newest deletions within a range, oldest first, back to the compaction: the history is replayed
- * to a watch that lets deletions through only. The server reads all of the history for it, so this
- * is asked for, not done by itself.
+ * Reports the newest deletions in a range, oldest first, back to the compact revision. It replays the history to a
+ * watch that filters out puts. The server has to read the whole history, so this runs only at the user's request.
  */
 export async function replayDeletions(
   etcd: Pick<EtcdConnection, 'candidates' | 'range' | 'report'>,
   range: ReplayRange,
   onDeletion: (kv: KeyValue) => void,
   options: CallOptions,
+  clock: Clock = systemClock,
 ): Promise<Replayed> {
   const newest = await revisionNow(etcd, range.key, options);
   const firsts = SEARCHED_REVISIONS.map((n) => Math.max(1, newest - n, (range.after ?? 0) + 1));
   let compactedAt = 0;
   for (const first of new Set(firsts)) {
-    const deadline = performance.now() + SEARCH_TIMEOUT_MS;
-    const plan = { range, newest, deadline, onDeletion, signal: options.signal };
+    const deadline = clock.nowMs() + SEARCH_TIMEOUT_MS;
+    const plan = { range, newest, deadline, clock, onDeletion, signal: options.signal };
     const replay = () => replayAnywhere(etcd, { ...plan, from: Math.max(first, compactedAt) });
     let end = await replay();
     for (; end.kind === 'compacted'; end = await replay()) compactedAt = end.revision;
@@ -61,7 +64,7 @@ export async function replayDeletions(
 async function replayAnywhere(
   etcd: Pick<EtcdConnection, 'candidates' | 'report'>,
   plan: Plan,
-): Promise<End> {
+): Promise<ReplayEnd> {
   const channels = etcd.candidates();
   for (const [i, channel] of channels.entries()) {
     try {
@@ -72,5 +75,5 @@ async function replayAnywhere(
       etcd.report(channel, false);
     }
   }
-  throw failure('Unavailable', 'no endpoint to ask');
+  throw failure('Unavailable', keysMessage('noEndpoint'));
 }

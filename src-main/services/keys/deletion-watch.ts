@@ -1,4 +1,6 @@
-/** One member replays its history to a watch. What is hard is to know when it has told all. */
+/** Replays the history of one member to a watch. The hard part is detecting when the replay is complete. */
+import type { Clock } from '../../base/clock.ts';
+import { keysMessage } from '../../messages/keys.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import {
   WatchCreateRequest,
@@ -10,92 +12,109 @@ import {
 import type { EndpointChannel } from '../../remote/channel.ts';
 import { RemoteError, toRemoteError } from '../../remote/errors.ts';
 
-/** A member that opens no watch for so long hangs; another may not. One that opens it and says no more is a proxy. */
-const ANSWER_TIMEOUT_MS = 3_000;
-/** etcd hands a watch that catches up so many, and lets it wait for its next turn. */
-const REVISIONS_A_TURN = 1_000;
-/** How long a turn takes at most, by and large, where nobody tells when they are over. */
-const TURN_MS = 200;
-/** A busy server comes late to its first turn. */
-const FIRST_TURN_MS = 1_000;
-const ASK_EVERY_MS = 50;
+/**
+ * A member that does not open a watch in this time is hung, so another one is tried. A server that opens the watch but
+ * sends no progress is a proxy.
+ */
+const RESPONSE_TIMEOUT_MS = 3_000;
+/** etcd sends a watch that is catching up at most this many revisions per sync round. */
+const REVISIONS_PER_ROUND = 1_000;
+/** Approximate upper bound of one sync round, for servers that do not signal the end of the replay. */
+const ROUND_MS = 200;
+/** A busy server starts its first sync round late. */
+const FIRST_ROUND_MS = 1_000;
+const TICK_MS = 50;
 
 export interface Plan {
   range: { key: Buffer; rangeEnd?: Buffer };
   from: number;
   newest: number;
-  /** By performance.now(). */
+  /** A time of `clock`. */
   deadline: number;
-  /** What a member told before it failed comes again from the next one. */
+  clock: Clock;
+  /** May receive a deletion twice, if a member fails and the next one repeats the replay. */
   onDeletion: (kv: KeyValue) => void;
   signal: AbortSignal | undefined;
 }
 
-/** `quiet`: a proxy says no more, which may or may not mean that it has told all. */
-export type End = { kind: 'done' | 'quiet' | 'late' } | { kind: 'compacted'; revision: number };
+/** `quiet`: a proxy stopped sending, which does not prove that the replay is complete. */
+export type ReplayEnd =
+  | { kind: 'done' | 'quiet' | 'late' }
+  | { kind: 'compacted'; revision: number };
 
-type Ask = (request: WatchRequest) => void;
+type Send = (request: WatchRequest) => void;
 
-/** Reads the answers of a watch stream until one of them, or the clock, brings the end. */
+/** Reads a watch stream until `onResponse` or `onTick` returns a result. */
 async function listen<T>(
   channel: EndpointChannel,
+  clock: Clock,
   requests: readonly WatchRequest[],
-  onResponse: (response: WatchResponse, ask: Ask) => T | null,
-  /** Looks at the clock, and may ask something. */
-  onTick: (ask: Ask) => T | null,
+  onResponse: (response: WatchResponse, send: Send) => T | null,
+  /** Called periodically to check deadlines and send requests. */
+  onTick: (send: Send) => T | null,
 ): Promise<T> {
   const stream = channel.duplex(WatchService.watch, { requireLeader: true });
   const failed = (cause: unknown) =>
     toRemoteError(cause, { endpoint: channel.endpoint.address, method: 'Watch' });
-  let timer: NodeJS.Timeout | undefined;
+  let cancelTick = () => {};
   try {
     return await new Promise<T>((resolve, reject) => {
-      const settle = (look: () => T | null) => {
+      const settle = (check: () => T | null) => {
         try {
-          const end = look();
+          const end = check();
           if (end !== null) resolve(end);
         } catch (error) {
           reject(error instanceof RemoteError ? error : failed(error));
         }
       };
       stream.on('error', (error) => reject(failed(error)));
-      stream.on('end', () => reject(failed(new Error('the server ended the stream'))));
-      const ask: Ask = (request) => void stream.write(request);
-      stream.on('data', (response: WatchResponse) => settle(() => onResponse(response, ask)));
-      requests.forEach(ask);
-      timer = setInterval(() => settle(() => onTick(ask)), ASK_EVERY_MS);
+      stream.on('end', () => reject(failed(new Error(keysMessage('streamClosed').text))));
+      const send: Send = (request) => void stream.write(request);
+      stream.on('data', (response: WatchResponse) => settle(() => onResponse(response, send)));
+      requests.forEach(send);
+      const scheduleTick = () => {
+        cancelTick = clock.setTimer(TICK_MS, () => {
+          scheduleTick();
+          settle(() => onTick(send));
+        });
+      };
+      scheduleTick();
     });
   } finally {
-    clearInterval(timer);
+    cancelTick();
     stream.removeAllListeners();
-    // The cancellation comes back as an error that nobody needs.
+    // Cancelling the stream emits an error, which is expected.
     stream.on('error', () => {});
     stream.cancel();
   }
 }
 
 /**
- * Whether anybody answers questions for progress, which etcd's grpc-proxy does not. Asked beside a watch that has nothing
- * to catch up with: one that has may take long over large values.
+ * Returns whether the server responds to progress requests; etcd's grpc-proxy does not. The probe uses a watch with no
+ * history to replay, because a replay of large values can delay the response.
  */
-function answersProgress(channel: EndpointChannel, { range, signal }: Plan): Promise<boolean> {
-  const untilMs = performance.now() + ANSWER_TIMEOUT_MS;
+function supportsProgress(
+  channel: EndpointChannel,
+  { range, signal, clock }: Plan,
+): Promise<boolean> {
+  const untilMs = clock.nowMs() + RESPONSE_TIMEOUT_MS;
   let isOpen = false;
   return listen<boolean>(
     channel,
+    clock,
     [createRequest({ ...WatchCreateRequest.create(), key: range.key, filters: NOTHING })],
     ({ created, canceled }) => {
       isOpen ||= created;
-      // What was refused is refused again, and told then.
+      // A rejected watch is rejected again by the replay, which reports the error.
       return canceled || !created ? true : null;
     },
-    (ask) => {
+    (send) => {
       if (signal?.aborted) throw new Error('cancelled');
-      if (performance.now() > untilMs) {
+      if (clock.nowMs() > untilMs) {
         if (isOpen) return false;
         throw openTimeout(channel);
       }
-      if (isOpen) ask(PROGRESS);
+      if (isOpen) send(PROGRESS);
       return null;
     },
   );
@@ -105,63 +124,67 @@ function openTimeout(channel: EndpointChannel): RemoteError {
   const endpoint = channel.endpoint.address;
   return new RemoteError(
     { code: 'Timeout', outcome: 'unsent', elsewhere: true, endpoint },
-    `${endpoint} did not open the watch in time`,
+    keysMessage('watchOpenTimeout', { endpoint }),
   );
 }
 
-/** The second watch on a stream; the witnesses follow it. */
+/** The index of the second watch on the stream. The witness watches follow it. */
 const FENCE = 1;
 /**
- * Below every compact revision: that of a store that was never compacted is -1. Not -1 itself, which an old etcd would
- * take, and for which it would skip the events of all other watches that are catching up.
+ * A revision below every compact revision, which is -1 on a store that was never compacted. An old etcd would accept -1
+ * itself, and would then skip the events of all other watches that are catching up.
  */
 const COMPACTED_ANYWHERE = -2;
-/** Turns that are counted at least: in so many a crowd all but surely shows. */
-const MIN_TURNS = 6;
+/**
+ * The minimum number of sync rounds to count. In this many rounds, an overload of watches is almost certain to show.
+ */
+const MIN_ROUNDS = 6;
 
 /**
- * A watch, and a question for progress right behind it: whoever answers that before it opens a second
- * watch, the fence, may not wait until the first one has caught up (etcd before 3.4.25 and 3.5.8). All others
- * are asked until they answer.
+ * Opens a watch, sends a progress request, then opens a second watch, the fence. A server that sends the progress
+ * response before it opens the fence may not wait for the first watch to catch up (etcd before 3.4.25 and 3.5.8). Other
+ * servers are polled with progress requests until they respond.
  *
- * Of those that answer early the turns are counted, since silence may be that of a stalled server. They cancel a watch of
- * a compacted revision in their next turn, ahead of its events: one such witness follows the other. While more than 512
- * watches catch up, a turn serves only some of them. Witnesses are cancelled again and again then, and the count begins anew.
+ * On servers that respond early, sync rounds are counted instead, because silence could also mean a stalled server.
+ * They cancel a watch on a compacted revision in their next round, before sending that round's events, so a chain of
+ * such witness watches counts the rounds. While more than 512 watches are catching up, a round serves only some of
+ * them. Witnesses are then cancelled repeatedly, which restarts the count.
  */
 export class DeletionWatch {
   readonly #channel: EndpointChannel;
   readonly #plan: Plan;
-  #isAnswered = true;
+  #supportsProgress = true;
   #progressSeen = false;
-  /** null: not known yet. */
-  #answersEarly: boolean | null = null;
-  /** Of the watches that were opened, in their order. */
+  /** Null until the fence is open. */
+  #respondsEarly: boolean | null = null;
+  /** The ids of the opened watches, in order. */
   readonly #ids: number[] = [];
-  /** That the history takes at most. */
-  readonly #turns: number;
-  #turnsBegun = 0;
-  /** The one that waits for its turn; at a member that lags it counts for nothing. */
+  /** The maximum number of sync rounds that the replay needs. */
+  readonly #maxRounds: number;
+  #roundsSeen = 0;
+  /** The witness that waits for the next round. It does not count on a member that lags. */
   #witness: { id: number; counts: boolean } | null = null;
-  /** From then on nothing is expected of a server that never answers. */
+  /** When to stop waiting for a server that does not respond to progress requests. */
   #quietAtMs = Number.POSITIVE_INFINITY;
-  #lookedAtMs = 0;
+  #checkedAtMs = 0;
 
   constructor(channel: EndpointChannel, plan: Plan) {
     this.#channel = channel;
     this.#plan = plan;
-    this.#turns = Math.ceil((plan.newest - plan.from + 1) / REVISIONS_A_TURN);
+    this.#maxRounds = Math.ceil((plan.newest - plan.from + 1) / REVISIONS_PER_ROUND);
   }
 
-  async run(): Promise<End> {
-    this.#isAnswered = await answersProgress(this.#channel, this.#plan);
-    this.#lookedAtMs = performance.now();
+  async run(): Promise<ReplayEnd> {
+    this.#supportsProgress = await supportsProgress(this.#channel, this.#plan);
+    this.#checkedAtMs = this.#plan.clock.nowMs();
     return listen(
       this.#channel,
+      this.#plan.clock,
       this.#requests(),
-      (response, ask) => this.#onResponse(response, ask),
-      (ask) => {
-        if (this.#answersEarly === false) ask(PROGRESS);
-        return this.#look();
+      (response, send) => this.#onResponse(response, send),
+      (send) => {
+        if (this.#respondsEarly === false) send(PROGRESS);
+        return this.#checkDeadlines();
       },
     );
   }
@@ -181,70 +204,72 @@ export class DeletionWatch {
     ];
   }
 
-  #onResponse(response: WatchResponse, ask: Ask): End | null {
+  #onResponse(response: WatchResponse, send: Send): ReplayEnd | null {
     const { newest, onDeletion } = this.#plan;
-    const now = performance.now();
+    const now = this.#plan.clock.nowMs();
     if (response.created) this.#ids.push(response.watchId);
     const isWitness = this.#ids.lastIndexOf(response.watchId) > FENCE;
-    if (isWitness && (response.created || response.canceled)) return this.#onWitness(response, ask);
+    if (isWitness && (response.created || response.canceled))
+      return this.#onWitness(response, send);
     if (response.canceled) {
       const { compactRevision, cancelReason } = response;
       // The compact revision itself can still be read.
       if (compactRevision > 0) return { kind: 'compacted', revision: compactRevision };
-      // It names no watch, or the one that was asked for, by the server's version.
+      // Depending on the server version, the response has no watch id or the requested one.
       throw this.#refusal(cancelReason);
     }
     if (response.created) {
-      this.#quietAtMs = now + Math.max(FIRST_TURN_MS, TURN_MS * this.#turns);
+      this.#quietAtMs = now + Math.max(FIRST_ROUND_MS, ROUND_MS * this.#maxRounds);
       if (this.#ids.length <= FENCE) return null;
-      this.#answersEarly = this.#progressSeen;
-      if (this.#answersEarly) this.#callWitness(ask);
+      this.#respondsEarly = this.#progressSeen;
+      if (this.#respondsEarly) this.#openWitness(send);
       return null;
     }
     if (response.events.length === 0) {
       this.#progressSeen = true;
-      const hasAll = this.#answersEarly === false && (response.header?.revision ?? 0) >= newest;
+      const hasAll = this.#respondsEarly === false && (response.header?.revision ?? 0) >= newest;
       return hasAll ? { kind: 'done' } : null;
     }
-    this.#quietAtMs = Math.max(this.#quietAtMs, now + TURN_MS);
+    this.#quietAtMs = Math.max(this.#quietAtMs, now + ROUND_MS);
     for (const { kv } of response.events) if (kv !== undefined) onDeletion(kv);
     return null;
   }
 
-  #callWitness(ask: Ask): void {
+  #openWitness(send: Send): void {
     this.#witness = null;
     const { key } = this.#plan.range;
     const startRevision = COMPACTED_ANYWHERE;
-    ask(createRequest({ ...WatchCreateRequest.create(), key, startRevision, filters: NOTHING }));
+    send(createRequest({ ...WatchCreateRequest.create(), key, startRevision, filters: NOTHING }));
   }
 
-  #onWitness(response: WatchResponse, ask: Ask): End | null {
+  #onWitness(response: WatchResponse, send: Send): ReplayEnd | null {
     const { created, canceled, cancelReason, watchId, header } = response;
     if (created && canceled) {
       if (!/compacted/.test(cancelReason)) throw this.#refusal(cancelReason);
-      // Only servers that wait refuse it at once: this one had caught up before it was asked.
-      this.#answersEarly = false;
+      // Only servers that wait for the catch-up reject a witness immediately. This one had caught up before the
+      // request.
+      this.#respondsEarly = false;
     } else if (created) {
       this.#witness = { id: watchId, counts: (header?.revision ?? 0) >= this.#plan.newest };
     } else if (watchId === this.#witness?.id) {
-      if (this.#witness.counts) this.#turnsBegun += 1;
-      // The events of the last turn came before the witness of the next one.
-      if (this.#turnsBegun > Math.max(this.#turns, MIN_TURNS)) return { kind: 'done' };
-      this.#callWitness(ask);
+      if (this.#witness.counts) this.#roundsSeen += 1;
+      // The events of the last round arrive before the witness of the next round.
+      if (this.#roundsSeen > Math.max(this.#maxRounds, MIN_ROUNDS)) return { kind: 'done' };
+      this.#openWitness(send);
     } else {
-      this.#turnsBegun = 0;
+      this.#roundsSeen = 0;
     }
     return null;
   }
 
-  #look(): End | null {
+  #checkDeadlines(): ReplayEnd | null {
     const { signal, deadline } = this.#plan;
-    const now = performance.now();
+    const now = this.#plan.clock.nowMs();
     if (signal?.aborted) throw new Error('cancelled');
-    // While this process did not run it heard nothing, whatever was said.
-    this.#quietAtMs += Math.max(0, now - this.#lookedAtMs - 2 * ASK_EVERY_MS);
-    this.#lookedAtMs = now;
-    if (!this.#isAnswered && now > this.#quietAtMs) return { kind: 'quiet' };
+    // Time during which this process was stalled does not count as server silence.
+    this.#quietAtMs += Math.max(0, now - this.#checkedAtMs - 2 * TICK_MS);
+    this.#checkedAtMs = now;
+    if (!this.#supportsProgress && now > this.#quietAtMs) return { kind: 'quiet' };
     return now > deadline ? { kind: 'late' } : null;
   }
 
@@ -252,13 +277,10 @@ export class DeletionWatch {
     const endpoint = this.#channel.endpoint.address;
     const rule = { outcome: 'refused', elsewhere: false, endpoint } as const;
     return /permission denied/.test(reason)
-      ? new RemoteError(
-          { code: 'PermissionDenied', ...rule },
-          'permission denied: not all may be read',
-        )
+      ? new RemoteError({ code: 'PermissionDenied', ...rule }, keysMessage('historyDenied'))
       : new RemoteError(
           { code: 'FailedPrecondition', ...rule },
-          `the watch was refused: ${reason}`,
+          keysMessage('watchRejected', { reason }),
         );
   }
 }

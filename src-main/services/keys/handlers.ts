@@ -1,3 +1,4 @@
+import type { Clock } from '../../base/clock.ts';
 import type { KEY_CALLS } from '../../contract/keys/keys.ts';
 import type { KEY_LEVEL_CALLS } from '../../contract/keys/level.ts';
 import type { KEY_PAST_CALLS } from '../../contract/keys/past.ts';
@@ -30,21 +31,23 @@ interface KeysCluster {
   etcd: EtcdConnection;
   monitor: ClusterMonitor;
   pageEnds: PageEnds;
+  times: { clock: Clock };
   storage: { readonly compactRevision: number | null };
 }
 
 export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandlers<Names> {
   const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
   const reader: ClusterLookup<KeyReader> = (input) => readerOf(cluster(input));
+  const clock: ClusterLookup<Clock> = (input) => cluster(input).times.clock;
   return {
     calls: {
       'keys.list': (input, context) =>
         listKeys(reader(input), input, context, cluster(input).pageEnds),
-      'keys.trash': (input, context) => keyTrash(etcd(input), input, context),
+      'keys.trash': (input, context) => keyTrash(etcd(input), input, context, clock(input)),
       'keys.bounds': (input, context) =>
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
       'keys.txn': (input, context) => runTxn(etcd(input), input, context),
-      'keys.level': (input, context) => keyLevel(reader(input), input, context),
+      'keys.level': (input, context) => keyLevel(reader(input), input, context, clock(input)),
       'keys.countFolders': (input, context) => countFolders(reader(input), input, context),
       'keys.count': (input, context) =>
         countKeys(reader(input), input, context, cluster(input).pageEnds),
@@ -55,7 +58,7 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.delete': (input) => deleteKeys(etcd(input), input, {}),
       'keys.deleteRange': (input) => deleteKeyRange(etcd(input), input, {}),
       'keys.history': (input, context) => keyHistory(reader(input), input, context),
-      'keys.deletions': (input, context) => keyDeletions(etcd(input), input, context),
+      'keys.deletions': (input, context) => keyDeletions(etcd(input), input, context, clock(input)),
     },
     streams: {
       'keys.search': {

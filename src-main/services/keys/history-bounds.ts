@@ -6,8 +6,8 @@ import { listedRange } from './key-list.ts';
 import { revisionNow } from './keys.ts';
 
 /**
- * How far back the history can be read. `known`: compacted as far as known, which saves reads.
- * `prefix`: of keys that the user may read.
+ * Returns the range of readable revisions. `known` is the last known compact revision, which saves probes. The user
+ * must have permission to read `prefix`.
  */
 export async function historyBounds(
   etcd: EtcdConnection,
@@ -19,6 +19,6 @@ export async function historyBounds(
   const newest = await revisionNow(etcd, key, options);
   const probe = new CompactionProbe(etcd, key);
   if (known !== null) probe.learned(known);
-  await probe.look(newest);
+  await probe.refresh(newest);
   return { compactedAt: probe.compactRevision ?? 0, newest };
 }

@@ -1,3 +1,4 @@
+import type { Clock } from '../../base/clock.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { KeyHistoryPage, KeyVersion } from '../../contract/keys/rows.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
@@ -8,13 +9,12 @@ import { leaseToHex } from '../shared/ids.ts';
 import { replayDeletions } from './deletion-replay.ts';
 import { KEYS_WITH_LEASES } from './key-leases.ts';
 
-/** Deletions of one key that are told; the newest ones. */
+/** Only this many of a key's newest deletions are returned. */
 const MAX_DELETIONS = 1_000;
 /**
- * The versions of a key, newest first, from `before` (exclusive) or from now. Each step is a range
- * at the revision before the last one's, so a page costs one small request per version; values are
- * left out and read when they are shown. The walk ends where the key was created, where it is
- * absent, or at the compaction.
+ * Returns the versions of a key, newest first, starting before `before` or at the current revision. Each version costs
+ * one small range request at the revision before the previous version; values are loaded later, on display. The walk
+ * stops where the key was created, where it is absent, or at the compact revision.
  */
 export async function keyHistory(
   etcd: Pick<EtcdConnection, 'range'>,
@@ -61,18 +61,25 @@ function toVersion(kv: KeyValue): KeyVersion {
 }
 
 /**
- * Revisions at which a key was deleted, newest first, back to the compaction. Ranges cannot tell
- * them: a key that is absent at a revision may have lived before it.
+ * Returns the revisions at which a key was deleted, newest first, back to the compact revision. Range requests cannot
+ * find them, because a key that is absent at one revision may have existed earlier.
  */
 export async function keyDeletions(
   etcd: EtcdConnection,
   input: CallParsed<'keys.deletions'>,
   options: CallOptions,
+  clock?: Clock,
 ): Promise<CallOutput<'keys.deletions'>> {
   const found = new Set<number>();
   const note = ({ modRevision }: KeyValue) => found.add(modRevision);
   const range = { key: Buffer.from(input.key) };
-  const { compactedAt, since, isComplete } = await replayDeletions(etcd, range, note, options);
+  const { compactedAt, since, isComplete } = await replayDeletions(
+    etcd,
+    range,
+    note,
+    options,
+    clock,
+  );
   const known = [...found].filter((revision) => revision >= since);
   const revisions = known.sort((a, b) => b - a).slice(0, MAX_DELETIONS);
   const isWhole = revisions.length === found.size;

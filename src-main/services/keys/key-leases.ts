@@ -1,6 +1,6 @@
 /**
- * The leases of keys that are read without their values. etcd 3.7 answers `keys_only` from an index
- * that has no leases; it looks at the keys themselves only where it must sort them by value.
+ * Reads the leases of keys without their values. etcd 3.7 serves `keys_only` from an index that has no leases, and
+ * loads the stored keys only if it has to sort by value.
  */
 import { successor } from '../../base/bytes.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
@@ -12,8 +12,8 @@ import {
 import type { EtcdConnection } from '../../remote/connection.ts';
 
 /**
- * What to ask for instead of `keysOnly` alone: for one key, or for a range without a limit, since a
- * limit would cut the keys as they are sorted.
+ * Use this instead of plain `keysOnly` for one key or for a range without a limit. A limit would apply after the sort
+ * by value, and select the wrong keys.
  */
 export const KEYS_WITH_LEASES = {
   keysOnly: true,
@@ -22,14 +22,11 @@ export const KEYS_WITH_LEASES = {
 
 export interface LeaseReader<Options> {
   range(request: Partial<RangeRequest>, options: Options): Promise<RangeResponse>;
-  /** Absent: nobody can tell, so that the leases are read. */
+  /** If absent, the server version is unknown and the leases are always read. */
   mayBe?: EtcdConnection['mayBe'];
 }
 
-/**
- * Keys of one answer to `keysOnly`, or some of them, with their leases. `at` is how that answer was
- * read.
- */
+/** Fills in the leases of keys from one `keysOnly` response. `at` must match the request of that response. */
 export async function withLeases<Options>(
   etcd: LeaseReader<Options>,
   kvs: readonly KeyValue[],

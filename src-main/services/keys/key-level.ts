@@ -1,9 +1,10 @@
 /**
- * One level of the key space as a tree. etcd knows no folders: a level is found by leaping from the
- * end of each folder to what comes after it, so that what it costs follows from the entries of the
- * level and not from the keys below them.
+ * Lists one level of the key space as a tree. etcd has no folders, so the listing skips from the end of each folder to
+ * the next key. Its cost depends on the number of entries in the level, not on the number of keys below them.
  */
+
 import { prefixEnd } from '../../base/bytes.ts';
+import { type Clock, systemClock } from '../../base/clock.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import type { KeyLevel, KeyLevelEntry } from '../../contract/keys/level.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
@@ -16,18 +17,19 @@ import { countAll } from './key-seek.ts';
 import { toRow } from './keys.ts';
 import { RangeCursor } from './range-cursor.ts';
 
-/** Keys of the first request, and of one that follows a leap. */
+/** Row limit of the first request, and of a request after a skipped folder. */
 const LEAP_ROWS = 16;
-/** Keys of a request where keys stand side by side. */
+/** Row limit where most keys belong to the level itself. */
 const MAX_ROWS = 1_000;
-/** A page is cut short after so long: the rest is asked for when it comes into view. */
+/** A page is returned early after this time. The UI requests the rest when it scrolls into view. */
 const PAGE_MS = 80;
 
-/** Entries of the level below a prefix, in the order of their bytes. */
+/** Returns the entries directly below a prefix, in byte order. */
 export async function keyLevel(
   etcd: Pick<EtcdConnection, 'range'>,
   input: CallParsed<'keys.level'>,
   options: CallOptions,
+  clock: Clock = systemClock,
 ): Promise<KeyLevel> {
   const { limit } = input;
   const prefix = Buffer.from(input.prefix);
@@ -37,15 +39,15 @@ export async function keyLevel(
     key: input.from === undefined ? key : Buffer.from(input.from),
     end,
     revision: input.revision ?? 0,
-    // What comes next in a level is a neighbour.
+    // The next entry of a level usually differs only in the last byte.
     reachBytes: input.from === undefined ? undefined : 1,
   });
-  const until = performance.now() + PAGE_MS;
+  const until = clock.nowMs() + PAGE_MS;
   let rows = LEAP_ROWS;
   const entries: KeyLevelEntry[] = [];
   while (!cursor.hasEnded && entries.length < limit) {
-    const room = Math.min(rows, limit - entries.length);
-    const kvs = await cursor.read(room);
+    const rowLimit = Math.min(rows, limit - entries.length);
+    const kvs = await cursor.read(rowLimit);
     const isOwn = ({ key: name }: KeyValue) => folderOf(name, prefix.length, separator) === null;
     const { revision } = cursor;
     const own = (await withLeases(etcd, kvs.filter(isOwn), { revision }, options)).values();
@@ -60,10 +62,10 @@ export async function keyLevel(
           : { kind: 'folder', prefix: folder, first: kv.key },
       );
     }
-    if (folder !== null) cursor.leap(prefixEnd(folder));
-    const isDense = entries.length - before > room / 2;
+    if (folder !== null) cursor.skipTo(prefixEnd(folder));
+    const isDense = entries.length - before > rowLimit / 2;
     rows = isDense ? Math.min(MAX_ROWS, rows * 4, rowsPerChunk(kvs)) : LEAP_ROWS;
-    if (entries.length > 0 && performance.now() > until) break;
+    if (entries.length > 0 && clock.nowMs() > until) break;
   }
   return { entries, revision: cursor.revision, next: cursor.hasEnded ? null : cursor.key };
 }
@@ -80,7 +82,7 @@ export async function countFolders(
   return { counts: await countAll(etcd, folders, revision, options) };
 }
 
-/** The folder that a key is in, up to and with its separator; null: it is of the level itself. */
+/** Returns the subfolder that contains a key, including its separator, or null for a key directly in the level. */
 function folderOf(key: Buffer, from: number, separator: Buffer): Buffer | null {
   const at = key.indexOf(separator, from);
   return at < 0 ? null : key.subarray(0, at + separator.length);

@@ -1,4 +1,4 @@
-/** Pages of keys without their values. */
+/** Lists keys page by page, without their values. */
 import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import type { KeyPage, KeyRow } from '../../contract/keys/rows.ts';
@@ -6,15 +6,12 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
 import { rowsPerChunk } from './key-chunks.ts';
 import { withLeases } from './key-leases.ts';
-import { seekPlace } from './key-seek.ts';
+import { seekOffset } from './key-seek.ts';
 import { FIRST_KEY, toRow } from './keys.ts';
 import { PageEnds } from './page-ends.ts';
 import { NO_END, RangeCursor, ROW_REACH_BYTES } from './range-cursor.ts';
 
-/**
- * Keys of the first request of a page; how many the next ones take follows from how long these keys
- * were.
- */
+/** Row limit of a page's first request. Later limits depend on the length of the returned keys. */
 const FIRST_CHUNK_ROWS = 1_000;
 
 export async function listKeys(
@@ -27,20 +24,20 @@ export async function listKeys(
   const { key: first, end } = listedRange(input);
   const key = input.after === undefined ? first : successor(input.after);
   const revision = input.revision ?? 0;
-  const place =
-    skip === 0 ? { key, left: 0 } : await seekPlace(etcd, { key, end, revision }, skip, options);
+  const position =
+    skip === 0 ? { key, left: 0 } : await seekOffset(etcd, { key, end, revision }, skip, options);
   const isFirst = input.after === undefined && skip === 0;
   const firstUntil = isFirst && input.mayCountLater ? endWithin(ends.after(key), end) : undefined;
   const reachBytes = isFirst && firstUntil === undefined ? undefined : ROW_REACH_BYTES;
   const cursor = new RangeCursor((request) => etcd.range({ ...request, keysOnly: true }, options), {
-    key: place.key,
+    key: position.key,
     end,
     revision,
     reachBytes,
     firstUntil,
   });
   let chunkRows = FIRST_CHUNK_ROWS;
-  let { left } = place;
+  let { left } = position;
   const rows: KeyRow[] = [];
   while (!cursor.hasEnded && rows.length < limit) {
     const wanted = left + limit - rows.length;
@@ -62,7 +59,7 @@ function endWithin(until: Buffer | undefined, end: Buffer): Buffer | undefined {
   return compareBytes(until, end) < 0 ? until : undefined;
 }
 
-/** A prefix, or a half-open range; an empty key, which etcd does not take, is the first there is. */
+/** Converts a prefix or a half-open range to etcd's form. etcd rejects an empty key, so it becomes the smallest key. */
 export function listedRange(input: { prefix: Uint8Array; rangeEnd?: Uint8Array | undefined }): {
   key: Buffer;
   end: Buffer;

@@ -5,26 +5,28 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
 
-/** Keys that are read one by one are asked for so many at a time. */
-const AT_ONCE = 128;
-/** Others that lie between the keys are read along up to so many for each: a call of its own costs more. */
+/** Individual reads per transaction. */
+const READS_PER_TXN = 128;
+/** Range reads continue while they return at most this many rows per wanted key, because separate reads cost more. */
 const MAX_ROWS_PER_KEY = 16;
 const MAX_ROWS = 1_000;
-/** So that what is left is mostly read with the next range, and not with a few that get shorter and shorter. */
+/**
+ * Raises the row limit, so that the next range usually covers all remaining keys instead of a series of shorter ones.
+ */
 const SLACK = 1.5;
-/** What one answer should weigh. */
+/** The target size of a response. */
 const MAX_BYTES = 1024 * 1024;
 
 export type LookupEtcd = Pick<EtcdConnection, 'range' | 'txn'>;
 
 /**
- * Looks up keys by their names: with a few ranges while not too many others lie between them, as in a folder that was
- * exported or is copied, and otherwise each by itself.
+ * Looks up a list of keys. It uses a few range requests while the keys are close together, as in an exported or copied
+ * folder, and otherwise reads each key individually.
  */
 export class KeyLookup {
   readonly #etcd: LookupEtcd;
   readonly #keysOnly: boolean;
-  /** Somebody may read these keys, but not what lies between. */
+  /** Set when the user lacks permission for the range between the keys. */
   #isRefused = false;
 
   constructor(etcd: LookupEtcd, { keysOnly }: { keysOnly: boolean }) {
@@ -32,7 +34,7 @@ export class KeyLookup {
     this.#keysOnly = keysOnly;
   }
 
-  /** What there is of each, in their order; null: nothing. With `keysOnly` leases may be missing. */
+  /** Returns the key-value of each key in order, or null for a missing key. With `keysOnly`, leases may be missing. */
   async find(
     keys: readonly Uint8Array[],
     revision: number,
@@ -46,7 +48,7 @@ export class KeyLookup {
     return keys.map((key) => found.get(nameOf(key)) ?? null);
   }
 
-  /** Each range goes on with the next key that is wanted. Returns the keys that are better asked for one by one. */
+  /** Reads ranges, each starting at the next wanted key. Returns the keys that are cheaper to read individually. */
   async #together(
     sorted: readonly Uint8Array[],
     revision: number,
@@ -89,8 +91,8 @@ export class KeyLookup {
     options: CallOptions,
     take: (kv: KeyValue) => void,
   ): Promise<void> {
-    for (let at = 0; at < keys.length; at += AT_ONCE) {
-      const success = keys.slice(at, at + AT_ONCE).map((name): RequestOp => {
+    for (let at = 0; at < keys.length; at += READS_PER_TXN) {
+      const success = keys.slice(at, at + READS_PER_TXN).map((name): RequestOp => {
         const request = { key: Buffer.from(name), revision, keysOnly: this.#keysOnly };
         const value = { ...RangeRequest.create(), ...request };
         return { request: { $case: 'requestRange', value } };

@@ -1,22 +1,23 @@
 /**
- * Tells which texts of a page a search matches. A pattern may backtrack for ever, so patterns run in a
- * worker thread that is ended when a page takes too long; the app's own thread never runs them. It looks
- * for plain texts itself, which is done before a thread has started.
+ * Matches a search against pages of keys and values. A regular expression can backtrack indefinitely, so it runs in a
+ * worker thread that is terminated if a page takes too long. Plain text is matched on the main thread, which is faster
+ * than starting a worker.
  */
 import { runInThisContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import type { TextMatch } from '../../contract/keys/search.ts';
+import { keysMessage } from '../../messages/keys.ts';
 import { failure } from '../shared/errors.ts';
 
 /**
- * Longest time that one page may take, in milliseconds: a thousand times what an honest pattern
- * needs, since a busy machine must not make it look slow.
+ * The time limit for one page. It is a thousand times what a reasonable pattern needs, so that a busy machine does not
+ * cause a timeout.
  */
 export const PAGE_TIME_LIMIT_MS = 5_000;
-/** Longest pattern or text to look for, in UTF-16 units. */
+/** The maximum length of a pattern or search text, in UTF-16 code units. */
 export const MAX_NEEDLE_LENGTH = 4096;
 
-/** With a longer text a page of values that nearly match everywhere would keep the app from answering. */
+/** A longer text could block the main thread on a page of values that almost match everywhere. */
 const MAX_PLAIN_LENGTH = 128;
 
 export interface MatchQuery {
@@ -25,12 +26,12 @@ export interface MatchQuery {
   readonly foldCase: boolean;
 }
 
-/** UTF-16 units of the text that are told with a match, and of the match itself. */
+/** Limits on the context around a match and on the match itself, in UTF-16 code units. */
 const CONTEXT_BEFORE = 40;
 const CONTEXT_AFTER = 100;
 const MAX_MATCH = 200;
 
-// Plain JavaScript in a string, so that it runs alike from the sources and from the compiled files.
+// This is JavaScript in a string, so that it runs the same from the sources and from the bundle.
 const FIND_SOURCE = `(regex) => {
   const decoder = new TextDecoder();
   return (bytes) => {
@@ -57,28 +58,25 @@ parentPort.postMessage('ready');`;
 
 export interface KeyMatcher {
   /**
-   * The first match in each text, in order; null: there is none. One page at a time. Throws Timeout
-   * and closes; Cancelled when it is closed meanwhile.
+   * Returns the first match in each text, or null. Calls must not overlap. Throws Timeout and closes the matcher if the
+   * page takes too long, and throws Cancelled if the matcher is closed meanwhile.
    */
   matchPage(texts: readonly Uint8Array[]): Promise<(TextMatch | null)[]>;
   close(): Promise<void>;
 }
 
-/** A plain text that is found quickly, whatever it is looked for in. */
+/** Returns whether the query is a plain text that is fast to match on any input. */
 export function isPlain({ mode, text }: MatchQuery): boolean {
   return mode === 'contains' && text.length <= MAX_PLAIN_LENGTH;
 }
 
-/** Checks the query and makes its matcher. Throws InvalidArgument; the caller must close it. */
+/** Validates the query and creates its matcher, which the caller must close. Throws InvalidArgument. */
 export function createKeyMatcher(
   query: MatchQuery,
   pageTimeLimitMs = PAGE_TIME_LIMIT_MS,
 ): KeyMatcher {
   if (query.text.length === 0 || query.text.length > MAX_NEEDLE_LENGTH) {
-    throw failure(
-      'InvalidArgument',
-      `the text to search for must have 1 to ${MAX_NEEDLE_LENGTH} characters`,
-    );
+    throw failure('InvalidArgument', keysMessage('searchLength', { n: MAX_NEEDLE_LENGTH }));
   }
   const escaped = query.text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
   const source = query.mode === 'regex' ? query.text : escaped;
@@ -102,7 +100,7 @@ function checkedPattern(source: string, flags: string): RegExp {
 class ThreadMatcher implements KeyMatcher {
   readonly #worker: Worker;
   readonly #pageTimeLimitMs: number;
-  /** Its start is not the pattern's fault, so that a page's time begins after it. */
+  /** Resolves when the worker has started. Startup does not count towards a page's time limit. */
   readonly #ready: Promise<unknown>;
   #closed = false;
 
@@ -113,16 +111,16 @@ class ThreadMatcher implements KeyMatcher {
       workerData: { source: pattern.source, flags: pattern.flags },
     });
     this.#worker.unref();
-    this.#ready = this.#answer();
-    // Whoever sends the first page hears of it.
+    this.#ready = this.#nextMessage();
+    // A startup error surfaces in the first call of matchPage.
     this.#ready.catch(() => {});
   }
 
   async matchPage(texts: readonly Uint8Array[]): Promise<(TextMatch | null)[]> {
     await this.#ready;
     if (this.#closed) throw closedError();
-    const found = this.#answer(this.#pageTimeLimitMs);
-    // One block of bytes, handed over: thousands of small ones would each be copied.
+    const found = this.#nextMessage(this.#pageTimeLimitMs);
+    // One buffer is transferred, because thousands of small buffers would each be copied.
     const bytes = new Uint8Array(texts.reduce((sum, text) => sum + text.length, 0));
     const lengths = new Uint32Array(texts.length);
     let at = 0;
@@ -140,13 +138,13 @@ class ThreadMatcher implements KeyMatcher {
     await this.#worker.terminate();
   }
 
-  /** The worker's next message. */
-  #answer(timeLimitMs?: number): Promise<unknown> {
+  /** Waits for the worker's next message. */
+  #nextMessage(timeLimitMs?: number): Promise<unknown> {
     const worker = this.#worker;
     return new Promise((resolve, reject) => {
       const settle = (act: () => void) => {
         clearTimeout(timer);
-        // One by one: the worker has listeners of its own, without which it falls silent.
+        // Do not use removeAllListeners: the worker has internal listeners, and stops delivering messages without them.
         worker.off('message', onMessage).off('error', onError).off('exit', onExit);
         act();
       };
@@ -157,6 +155,7 @@ class ThreadMatcher implements KeyMatcher {
         settle(() => reject(slowError(timeLimitMs ?? 0)));
         void this.close();
       };
+      // Real time, because the limit is on the work of a real thread.
       const timer = timeLimitMs === undefined ? undefined : setTimeout(onSlow, timeLimitMs);
       worker.on('message', onMessage).on('error', onError).on('exit', onExit);
     });
@@ -166,11 +165,11 @@ class ThreadMatcher implements KeyMatcher {
 function slowError(limitMs: number): Error {
   return failure(
     'Timeout',
-    `the pattern took more than ${limitMs} ms for a page`,
-    'Make the pattern simpler: nested repetitions are slow.',
+    keysMessage('patternTimeout', { n: limitMs }),
+    keysMessage('simplifyPattern'),
   );
 }
 
 function closedError(): Error {
-  return failure('Cancelled', 'the search has ended');
+  return failure('Cancelled', keysMessage('searchCancelled'));
 }

@@ -1,4 +1,4 @@
-/** Keys found by a text or a pattern: the whole prefix is read, since etcd has no such search. */
+/** Searches keys by text or regular expression. etcd has no search, so the whole range is scanned. */
 
 import { compareBytes, prefixEnd, startsWith } from '../../base/bytes.ts';
 import {
@@ -20,12 +20,12 @@ import { toRow } from './keys.ts';
 import { PAGE_TIMEOUT_MS, type RangeReader, type ScanPage, scanPages } from './paged-scan.ts';
 import { plainFilter } from './plain-filter.ts';
 
-/** Bytes of a hit besides its key, about. */
+/** Approximate size of a hit, excluding its key. */
 const HIT_BYTES = 400;
 
 export type KeySearch = Omit<StreamParsed<'keys.search'>, 'clusterId'>;
 
-/** Throws InvalidArgument for a pattern that is none, Timeout for one that is too slow. */
+/** Throws InvalidArgument for an invalid pattern, and Timeout for a pattern that is too slow. */
 export async function* searchKeys(
   etcd: RangeReader,
   search: KeySearch,
@@ -38,15 +38,15 @@ export async function* searchKeys(
   let found = 0;
   try {
     for await (const page of readAhead(pagesOf(etcd, search, signal))) {
-      const answer = answerOf(page.rows);
-      const isNone = mayBeIn !== null && answer !== undefined && !mayBeIn(answer);
+      const encoded = answerOf(page.rows);
+      const isNone = mayBeIn !== null && encoded !== undefined && !mayBeIn(encoded);
       const matches = isNone ? [] : await matchRows(matcher, page.rows, inValues);
       const total = looked + page.remaining;
       looked += page.rows.length;
-      const told = matches.slice(0, MAX_SEARCH_HITS - found);
-      found += told.length;
-      const isCapped = told.length < matches.length;
-      const hits = await toHits(etcd, told, page.revision, { inValues, signal });
+      const reported = matches.slice(0, MAX_SEARCH_HITS - found);
+      found += reported.length;
+      const isCapped = reported.length < matches.length;
+      const hits = await toHits(etcd, reported, page.revision, { inValues, signal });
       const { isMixed, isLast } = page;
       const isDone = isLast || isCapped;
       yield { hits, looked, total, revision: page.revision, isMixed, isCapped, isDone };
@@ -57,7 +57,7 @@ export async function* searchKeys(
   }
 }
 
-/** All that is looked through, page by page at one revision. */
+/** Yields the keys to search, page by page at one revision. */
 async function* pagesOf(
   etcd: RangeReader,
   search: KeySearch,
@@ -87,10 +87,13 @@ async function* pagesOf(
   }
 }
 
-/** What begins with the text, and then what comes before and after it; none if nothing can. */
+/**
+ * Splits the range so that keys starting with the search text come first, then the keys before and after them. Returns
+ * no pieces if no key in the range can start with the text.
+ */
 function piecesOf({ mode, text, rangeEnd, prefix }: KeySearch, key: Buffer, end: Buffer) {
   const named = Buffer.from(text);
-  // Within a folder one may type the whole name or the rest of it.
+  // Inside a folder, the user may type either the full key or the part after the prefix.
   const isWhole = rangeEnd !== undefined || startsWith(named, prefix);
   const from = isWhole ? named : Buffer.concat([prefix, named]);
   const until = prefixEnd(from);
@@ -137,7 +140,7 @@ async function matchRows(
   });
 }
 
-/** The search as a stream. It waits while the page does not take what was found. */
+/** Streams a search. Scanning pauses while the consumer applies backpressure. */
 export function openSearch(
   etcd: RangeReader,
   search: KeySearch,

@@ -1,7 +1,7 @@
 /**
- * Finds a key by its place in a range. etcd knows keys by name alone, but counts them: the range is
- * cut where its keys begin to differ, all pieces are counted in one transaction, and the one that
- * has the place is cut again. A million keys take some ten requests instead of two hundred pages.
+ * Finds a key by its offset in a range. etcd has no offsets but can count keys, so the range is split where its keys
+ * start to differ, all pieces are counted in one transaction, and the piece that contains the offset is split again. A
+ * million keys take about ten requests instead of two hundred pages.
  */
 import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
 import { RangeRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
@@ -9,68 +9,68 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
 import { NO_END } from './range-cursor.ts';
 
-/** So few keys are rather read than cut once more. */
+/** Reading this many keys is cheaper than another split. */
 const FEW_KEYS = 500;
-/** Pieces counted at once; etcd takes 128 operations in a transaction by default. */
+/** Pieces counted per transaction. etcd allows 128 operations by default. */
 const MAX_PIECES = 120;
 /** Printable ASCII, which most keys consist of. */
 const FIRST_ASCII = 0x20;
 const LAST_ASCII = 0x7e;
 
-export interface Place {
-  /** Where to read on from. */
+export interface Position {
+  /** The key to start reading at. */
   key: Buffer;
-  /** Keys from there to the place. */
+  /** Number of keys to skip from there. */
   left: number;
 }
 
 interface Piece {
   from: Buffer;
   until: Buffer;
-  /** All of its keys begin so and have a byte above `above` next; null: it is not known. */
+  /** The prefix of all keys in the piece, whose next byte is greater than `above`. Null if it is unknown. */
   stem: Buffer | null;
   above: number;
 }
 
 export interface SeekRange {
   key: Buffer;
-  /** Half-open; NO_END: to the end of the key space. */
+  /** Exclusive. NO_END means the end of the key space. */
   end: Buffer;
   revision: number;
 }
 
-/** The place of the key that has `skip` keys of the range before it. */
-export async function seekPlace(
+/** Returns a position at or shortly before the key at offset `skip` in the range. */
+export async function seekOffset(
   etcd: Pick<EtcdConnection, 'range' | 'txn'>,
   { key, end, revision }: SeekRange,
   skip: number,
   options: CallOptions,
-): Promise<Place> {
-  const pick = async (pieces: readonly Piece[], place: Place): Promise<Piece | undefined> => {
+): Promise<Position> {
+  const pick = async (pieces: readonly Piece[], position: Position): Promise<Piece | undefined> => {
     for (const [i, count] of (await countAll(etcd, pieces, revision, options)).entries()) {
-      if (place.left < count) return pieces[i];
-      place.left -= count;
+      if (position.left < count) return pieces[i];
+      position.left -= count;
     }
     return undefined;
   };
-  const place = { key, left: skip };
+  const position = { key, left: skip };
   let until = end;
-  while (place.left > FEW_KEYS) {
-    const request = { key: place.key, rangeEnd: until, limit: 1, revision, keysOnly: true };
+  while (position.left > FEW_KEYS) {
+    const request = { key: position.key, rangeEnd: until, limit: 1, revision, keysOnly: true };
     const first = (await etcd.range(request, options)).kvs[0]?.key;
     if (first === undefined) break;
     // The first key itself is in none of the pieces.
-    place.left -= 1;
-    const around = await pick(behind(first, until), place);
-    const piece = around?.stem ? await pick(byNextByte(around, around.stem), place) : around;
-    if (piece === undefined) return { key: until, left: place.left };
-    place.key = piece.from;
+    position.left -= 1;
+    const around = await pick(behind(first, until), position);
+    const piece = around?.stem ? await pick(byNextByte(around, around.stem), position) : around;
+    if (piece === undefined) return { key: until, left: position.left };
+    position.key = piece.from;
     until = piece.until;
   }
-  return place;
+  return position;
 }
 
-/** What comes after a key: first what it shares most bytes with. */
+/** Splits the range after a key into pieces, starting with the keys that share the longest prefix with it. */
 function behind(first: Buffer, until: Buffer): Piece[] {
   const pieces: Piece[] = [];
   let from = successor(first);
@@ -88,7 +88,7 @@ function behind(first: Buffer, until: Buffer): Piece[] {
   return pieces;
 }
 
-/** One piece for each printable character, and one for all that comes after these. */
+/** Splits a piece by its next byte: one piece per printable character, and one for all higher bytes. */
 function byNextByte(piece: Piece, stem: Buffer): Piece[] {
   const { above } = piece;
   const pieces: Piece[] = [];
@@ -111,7 +111,7 @@ function byNextByte(piece: Piece, stem: Buffer): Piece[] {
   return pieces;
 }
 
-/** How many keys each range has, at one revision. */
+/** Counts the keys in each range, at one revision. */
 export async function countAll(
   etcd: Pick<EtcdConnection, 'txn'>,
   pieces: readonly { from: Buffer; until: Buffer }[],
@@ -134,7 +134,7 @@ function sooner(a: Buffer, b: Buffer): Buffer {
   return isBefore(a, b) ? a : b;
 }
 
-/** NO_END comes after every key. */
+/** Compares two keys, treating NO_END as greater than every key. */
 export function isBefore(a: Buffer, b: Buffer): boolean {
   if (a.equals(NO_END)) return false;
   return b.equals(NO_END) || compareBytes(a, b) < 0;

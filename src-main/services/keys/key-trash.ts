@@ -1,4 +1,5 @@
 import { prefixEnd } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import { type DeletedKey, type KeyTrash, MAX_TRASH } from '../../contract/keys/trash.ts';
@@ -9,20 +10,21 @@ import { replayDeletions } from './deletion-replay.ts';
 import { KeyLookup } from './key-lookup.ts';
 import { FIRST_KEY } from './keys.ts';
 
-/** Deleted keys that are remembered during the replay; the oldest deletions are forgotten first. */
+/** Deleted keys held in memory during the replay. The oldest deletions are dropped first. */
 const MAX_REMEMBERED = 20_000;
-/** Keys looked up at a time. */
+/** Keys per lookup. */
 const LOOK_UPS = 128;
 
-/** Keys below a prefix that were deleted, newest deletion first, unless they exist again. */
+/** Returns the deleted keys below a prefix, newest deletion first. Keys that exist again are omitted. */
 export async function keyTrash(
   etcd: EtcdConnection,
   input: CallParsed<'keys.trash'>,
   options: CallOptions,
+  clock?: Clock,
 ): Promise<KeyTrash> {
   const prefix = Buffer.from(input.prefix);
   const key = prefix.length === 0 ? FIRST_KEY : prefix;
-  /** By key, in the order of their last deletions. */
+  /** Ordered by each key's last deletion. */
   const deleted = new Map<string, DeletedKey>();
   let isWhole = true;
   const remember = ({ key: gone, modRevision }: KeyValue) => {
@@ -39,11 +41,12 @@ export async function keyTrash(
     below,
     remember,
     options,
+    clock,
   ).catch((error: unknown) => {
-    // Somebody who may read this key alone is refused all that begin with it.
+    // A user who may read only this exact key is denied the prefix, so fall back to the key.
     const isDenied = error instanceof CodedError && error.code === 'PermissionDenied';
     if (!isDenied || prefix.length === 0) throw error;
-    return replayDeletions(etcd, { key }, remember, options);
+    return replayDeletions(etcd, { key }, remember, options, clock);
   });
   const newest = [...deleted.values()].filter((one) => one.deletedRevision >= since).reverse();
   const lookup = new KeyLookup(etcd, { keysOnly: true });
@@ -53,7 +56,7 @@ export async function keyTrash(
     const some = newest.slice(at, at + LOOK_UPS);
     const names = some.map((one) => one.key);
     const present = await lookup.find(names, 0, options);
-    // A deletion at the compact revision has no revision before it that could be read.
+    // A key deleted at the compact revision cannot be restored, because its last value is compacted.
     const isGone = (one: DeletedKey, i: number) =>
       present[i] === null && one.deletedRevision > compactedAt;
     keys.push(...some.filter(isGone));

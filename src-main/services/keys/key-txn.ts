@@ -31,7 +31,7 @@ const OPERATORS = {
   '>': Compare_CompareResult.GREATER,
 } as const;
 
-/** Runs a transaction as it stands; the cluster's refusals are passed on. */
+/** Runs the user's transaction unchanged, and passes on the cluster's errors. */
 export async function runTxn(
   etcd: Pick<EtcdConnection, 'txn'>,
   input: Input,

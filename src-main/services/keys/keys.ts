@@ -1,6 +1,7 @@
 import { successor } from '../../base/bytes.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { KeyDetail, KeyRow } from '../../contract/keys/rows.ts';
+import { keysMessage } from '../../messages/keys.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import {
   Compare,
@@ -19,20 +20,20 @@ import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
 import type { PageEnds } from './page-ends.ts';
 
-/** etcd's --max-txn-ops is 128 by default; where it is less, the refusal says so. */
+/** The default of etcd's --max-txn-ops. A server with a lower limit rejects the transaction, which is then split. */
 const MAX_TXN_OPS = 128;
-/** Keys in one delete transaction, well below etcd's limit of 1.5 MiB for a request. */
+/** Limit on the keys of one delete transaction, well below etcd's request limit of 1.5 MiB. */
 const MAX_TXN_BYTES = 1024 * 1024;
 
 const MAX_PUT_ATTEMPTS = 4;
-const LOOK_AGAIN = 'Look at the current value, then decide again.';
-/** Rows of a page of a listing. */
+const CONFLICT_HINT = keysMessage('checkCurrentValue');
+/** The number of rows in a page of a listing. */
 const LEARNED_ROWS = 500;
 
-/** Where an empty prefix begins: the smallest key there is. */
+/** The smallest possible key, where an empty prefix starts. */
 export const FIRST_KEY: Buffer = Buffer.from([0]);
 
-/** Of the store, as the answer for a key tells it: one that the user may read. */
+/** Returns the current revision, by reading a key that the user has permission to read. */
 export async function revisionNow(
   etcd: Pick<EtcdConnection, 'range'>,
   key: Buffer,
@@ -43,8 +44,8 @@ export async function revisionNow(
 }
 
 /**
- * To count keys costs a cluster no less than to name the first of them, so that a listing knows
- * beforehand where its first page ends.
+ * Counts the keys in a range. Listing the first keys costs the server no more than counting, so this also records in
+ * `ends` where the first page of the listing ends.
  */
 export async function countKeys(
   etcd: Pick<EtcdConnection, 'range'>,
@@ -76,16 +77,15 @@ export async function getKey(
     ...toRow(kv, kv.value.length),
     valueBytes: kv.value.length,
     value: kv.value,
-    // An old revision may name a lease that has ended since.
+    // An old revision may refer to a lease that has since expired.
     leaseTtl: ttl !== null && ttl < 0 ? null : ttl,
     revision: response.header?.revision ?? 0,
   };
 }
 
 /**
- * Writes a key. Without `lease` it keeps the one it has; with `expectModRevision` it is written
- * only if it is still at that revision, and with `expectValue` if it still has that value. All of it
- * holds at the moment of the write, not of an earlier read. Throws Conflict.
+ * Writes a key. Without `lease`, the key keeps its current lease. `expectModRevision` and `expectValue` make the write
+ * conditional, and are checked atomically with it. Throws Conflict.
  */
 export async function putKey(
   etcd: EtcdConnection,
@@ -112,9 +112,9 @@ export async function putKey(
 }
 
 /**
- * Not as one transaction of two branches: it would carry the value twice, and a value may be as
- * large as a request. The key may come and go between the two attempts, so they are repeated a few
- * times.
+ * Writes a key and keeps its lease. A transaction with two branches would carry the value twice, and a value can be as
+ * large as a request, so this takes two attempts. They are retried because the key can be created or deleted in
+ * between.
  */
 async function putKeepingLease(
   etcd: EtcdConnection,
@@ -126,22 +126,25 @@ async function putKeepingLease(
       const { header } = await etcd.put({ ...request, ignoreLease: true }, options);
       return { revision: header?.revision ?? 0 };
     } catch (error) {
-      // A key that is not there has no lease to keep, and etcd refuses to be told so.
+      // etcd rejects ignore_lease for a key that does not exist.
       if (!(error instanceof RemoteError) || !/key not found/.test(error.message)) throw error;
     }
     const response = await putIf(etcd, request, { modRevision: 0 }, options);
     if (response.succeeded) return { revision: response.header?.revision ?? 0 };
   }
-  throw failure('Conflict', 'the key comes and goes faster than it can be written');
+  throw failure('Conflict', keysMessage('keyFlapping'));
 }
 
 interface Found {
-  /** 0: it does not exist. */
+  /** 0 if the key must not exist. */
   modRevision: number;
   value?: Buffer | undefined;
 }
 
-/** As putIf. Where both values are too much for one request, the old one is compared just before. */
+/**
+ * Like putIf. If the old and new values do not fit into one request, the old value is compared in a separate read
+ * first.
+ */
 async function putOver(
   etcd: EtcdConnection,
   request: PutRequest,
@@ -224,14 +227,14 @@ export async function deleteKeyRange(
   return { deleted, revision: header?.revision ?? 0 };
 }
 
-/** The contract's range: an empty key, which etcd does not take, is the first there is. */
+/** Converts the contract's range to etcd's. etcd rejects an empty key, so it becomes the smallest key. */
 export function toRange(input: { key: Uint8Array; rangeEnd?: Uint8Array | undefined }): {
   key: Buffer;
   rangeEnd: Buffer;
 } {
   const rangeEnd = Buffer.from(input.rangeEnd ?? []);
   if (input.key.length === 0 && rangeEnd.length === 0) {
-    throw failure('InvalidArgument', 'a key has at least one byte');
+    throw failure('InvalidArgument', keysMessage('emptyKey'));
   }
   return { key: input.key.length === 0 ? FIRST_KEY : Buffer.from(input.key), rangeEnd };
 }
@@ -289,24 +292,23 @@ function conflict(expected: number, response: TxnResponse): Error {
   const part = response.responses[0]?.response;
   const now = part?.$case === 'responseRange' ? part.value.kvs[0]?.modRevision : undefined;
   if (now === undefined) {
-    return failure(
-      'Conflict',
-      `the key no longer exists; revision ${expected} was expected`,
-      LOOK_AGAIN,
-    );
+    return failure('Conflict', keysMessage('conflictDeleted', { expected }), CONFLICT_HINT);
   }
   if (now === expected) return otherValue(now);
-  const was = expected === 0 ? 'it was expected not to exist' : `revision ${expected} was expected`;
-  return failure('Conflict', `the key is at mod revision ${now} now; ${was}`, LOOK_AGAIN);
+  const message =
+    expected === 0
+      ? keysMessage('conflictExists', { now })
+      : keysMessage('conflictModified', { now, expected });
+  return failure('Conflict', message, CONFLICT_HINT);
 }
 
 function otherValue(revision: number): Error {
-  const message = `the key has another value at the same mod revision ${revision}: the cluster was restored`;
-  return failure('Conflict', message, LOOK_AGAIN);
+  const message = keysMessage('conflictRestored', { revision });
+  return failure('Conflict', message, CONFLICT_HINT);
 }
 
 function unique(keys: readonly Buffer[]): Buffer[] {
-  // etcd refuses a transaction that touches a key twice.
+  // etcd rejects a transaction that writes a key twice.
   return [...new Map(keys.map((key) => [key.toString('latin1'), key])).values()];
 }
 

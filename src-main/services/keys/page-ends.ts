@@ -1,17 +1,16 @@
 /**
- * Where the first pages of listings ended when they were last read. etcd counts all keys of a range
- * with every answer: of a million keys for a quarter of a second. A listing that is asked only for
- * what lies before the place where its first page ended last time is answered at once; it may be
- * wrong by now, and then the listing reads on from there.
+ * Remembers where the first page of each listing ended. etcd counts all keys of the range for every response, which
+ * takes a quarter of a second for a million keys. Requesting only the keys before the remembered end is fast. If that
+ * end is out of date, the listing continues from there.
  */
 import { compareBytes } from '../../base/bytes.ts';
 
-/** Listings that are remembered, newest first. */
+/** Number of most recent listings that are remembered. */
 const MAX_ENDS = 64;
 
 interface FirstPage {
   from: Buffer;
-  /** After the page's last key. */
+  /** Just after the page's last key. */
   until: Buffer;
   rows: number;
 }
@@ -20,8 +19,8 @@ export class PageEnds {
   #pages: FirstPage[] = [];
 
   /**
-   * So far reached the first rows of a listing that begins at `from`. Fewer rows than those of the last
-   * time say nothing of where a whole page ends.
+   * Records where the first rows of a listing from `from` ended. A result with fewer rows than the recorded one is
+   * ignored, because it does not show where a full page ends.
    */
   learn(from: Buffer, until: Buffer, rows: number): void {
     const known = this.#pages.find((page) => page.from.equals(from));
@@ -30,7 +29,7 @@ export class PageEnds {
     this.#pages = [{ from, until, rows }, ...others].slice(0, MAX_ENDS);
   }
 
-  /** An end that few keys lie before; undefined if nothing is known of that place. */
+  /** Returns a range end with few keys between `from` and it, or undefined if none is known. */
   after(from: Buffer): Buffer | undefined {
     const knows = (page: FirstPage) =>
       compareBytes(page.from, from) <= 0 && compareBytes(from, page.until) < 0;

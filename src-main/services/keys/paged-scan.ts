@@ -1,7 +1,6 @@
 /**
- * Reads all keys below a prefix page by page at one revision. Pages are measured in bytes: the next
- * one holds as many rows as fit by the largest of the last, so that no answer passes what a gRPC
- * client takes (4 MiB by default).
+ * Reads all keys below a prefix page by page at one revision. Each page's row limit is derived from the largest row of
+ * the previous page, to keep responses below the gRPC client limit (4 MiB by default).
  */
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { RangeRequest } from '../../proto/etcd/rpc.ts';
@@ -10,47 +9,45 @@ import type { LeaseReader } from './key-leases.ts';
 import { listedRange } from './key-list.ts';
 import { RangeCursor } from './range-cursor.ts';
 
-/** What a scan asks of a connection. */
+/** The part of a connection that a scan needs. */
 export type RangeReader = LeaseReader<{ signal: AbortSignal; timeoutMs: number }>;
 
-/** What one answer should weigh, in bytes. */
+/** The target size of a response. */
 const PAGE_BYTES = 1024 * 1024;
 const FIRST_PAGE_KEYS = 2;
 const MAX_PAGE_KEYS = 2_000;
-/** Rows without values are small and alike. */
+/** Rows without values are small and similar in size. */
 const FIRST_PAGE_NAMES = 500;
 const MAX_PAGE_NAMES = 5_000;
-/** Bytes of a row besides its key and value, about. */
+/** Approximate size of a row, excluding its key and value. */
 const ROW_OVERHEAD_BYTES = 32;
 export const PAGE_TIMEOUT_MS = 15_000;
 
 export interface ScanOptions {
-  /** With `rangeEnd` the first key, else what all keys begin with. */
+  /** The key prefix, or the first key if `rangeEnd` is set. */
   prefix: Uint8Array;
   rangeEnd?: Uint8Array | undefined;
-  /** Without values, and on some servers without leases (key-leases.ts). */
+  /** Omits values, and on some servers leases too (see key-leases.ts). */
   keysOnly: boolean;
-  /** 0: the revision of the first answer. */
+  /** 0 uses the revision of the first response. */
   revision: number;
   /**
-   * Goes on at the newest revision when that of the scan is compacted meanwhile; otherwise the
-   * scan fails with Compacted.
+   * Continues at the current revision if the scan's revision gets compacted. Otherwise the scan fails with Compacted.
    */
   mayMix: boolean;
 }
 
 export interface ScanPage {
   rows: readonly KeyValue[];
-  /** Revision of the page. */
   revision: number;
-  /** Keys from the first of this page to the end of the prefix, this page's included. */
+  /** Number of keys left in the range, including this page. */
   remaining: number;
-  /** Pages of more than one revision have come. */
+  /** Whether the pages so far come from more than one revision. */
   isMixed: boolean;
   isLast: boolean;
 }
 
-/** Ends after a page that is the last one. Throws RemoteError. */
+/** Yields pages up to and including the one with `isLast`. Throws RemoteError. */
 export async function* scanPages(
   etcd: RangeReader,
   options: ScanOptions,
@@ -59,7 +56,7 @@ export async function* scanPages(
   const { keysOnly } = options;
   const { key, end } = listedRange(options);
   const read = (request: Partial<RangeRequest>) => {
-    // The newest is what the members agree on; a revision that a member has is the same everywhere.
+    // Finding the current revision needs a linearizable read. A given revision is the same on every member that has it.
     const serializable = (request.revision ?? 0) > 0;
     const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
     return etcd.range({ ...request, keysOnly, serializable }, limits);
@@ -96,8 +93,8 @@ export async function* scanPages(
 }
 
 /**
- * At most four times as many as before: the rows that come next may be larger. A page that was cut
- * short, since a folder ended, says nothing against the last limit.
+ * Returns the next row limit. It grows by at most a factor of four, because later rows may be larger. A page that was
+ * short because a folder ended does not lower the limit.
  */
 function nextLimit(rows: readonly KeyValue[], limit: number, most: number): number {
   const largest = rows.reduce((max, row) => Math.max(max, row.key.length + row.value.length), 1);

@@ -1,18 +1,21 @@
 /**
- * Tells at a glance whether a plain text can be in an answer of the cluster, searched as one piece of bytes. Most pages of a
- * large cluster have no match, and need no look at each of their keys.
+ * A fast prefilter that searches a whole encoded response for a plain text. Most pages of a large cluster have no
+ * match, so their keys need not be matched one by one.
  */
 import { isPlain, type MatchQuery } from './key-matcher.ts';
 
-/** Letters that count as "s" and "k" where case is ignored, though they are no ASCII. */
+/** Non-ASCII letters that case-fold to "s" and "k". */
 const ODD_LETTERS = ['\u017f', '\u212a'];
-/** Made a text at a time: a longer one costs several times as much for each byte, since V8 keeps it with large objects. */
+/**
+ * Bytes converted to a string at a time. Longer strings cost several times more per byte, because V8 puts them in its
+ * large-object space.
+ */
 const PIECE_BYTES = 64 * 1024;
 
-/** null: it takes a look at each text. */
+/** Returns the prefilter, or null if the query needs each text to be matched individually. */
 export function plainFilter(query: MatchQuery): ((bytes: Buffer) => boolean) | null {
   const { text, foldCase } = query;
-  // What stands for broken bytes is not in the bytes.
+  // The replacement character stands for invalid bytes, so it does not appear in the raw bytes.
   if (!isPlain(query) || text.includes('\ufffd')) return null;
   const hasCase = text.toLowerCase() !== text.toUpperCase();
   if (!foldCase || !hasCase) return (bytes) => bytes.includes(text);
@@ -21,7 +24,7 @@ export function plainFilter(query: MatchQuery): ((bytes: Buffer) => boolean) | n
   const mayBeOdd = /[sk]/i.test(text);
   return (bytes) => {
     for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-      // With as much of the next piece as a match may reach into.
+      // Overlap the next piece, so that a match across the boundary is found.
       const end = at + PIECE_BYTES + text.length - 1;
       if (pattern.test(bytes.toString('latin1', at, end))) return true;
     }

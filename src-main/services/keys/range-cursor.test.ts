@@ -3,7 +3,7 @@ import { prefixEnd } from '../../base/bytes.ts';
 import { KeyValue } from '../../proto/etcd/kv.ts';
 import type { RangeRequest, RangeResponse, TxnRequest, TxnResponse } from '../../proto/etcd/rpc.ts';
 import { listKeys } from './key-list.ts';
-import { seekPlace } from './key-seek.ts';
+import { seekOffset } from './key-seek.ts';
 import { countKeys } from './keys.ts';
 import { PageEnds } from './page-ends.ts';
 import { NO_END, RangeCursor, ROW_REACH_BYTES } from './range-cursor.ts';
@@ -107,7 +107,7 @@ for (const [name, make] of Object.entries(SPACES)) {
         const skip = Math.floor(part * Math.max(0, length - 1));
         keys.requests = 0;
         const range = { key: FIRST, end: NO_END, revision: 1 };
-        const { key, left } = await seekPlace(keys, range, skip, {});
+        const { key, left } = await seekOffset(keys, range, skip, {});
         const from = keys.all.findIndex((other) => Buffer.compare(other, key) >= 0);
         expect(length === 0 ? skip : Math.max(0, from) + left).toBe(skip);
         // Three for each byte in which keys differ, at most.

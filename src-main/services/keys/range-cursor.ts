@@ -1,56 +1,55 @@
 /**
- * Reads on through a range, from key to key. etcd counts all keys that are left in a range with
- * every answer, whatever its limit: with a million keys that takes it longer than everything else.
- * So only the first request is for all that is left; the next ones end where the keys stop to
- * resemble the one they begin with, a little further each time that too little is there.
+ * A cursor over a key range. etcd counts all remaining keys of the range for every response, regardless of the limit,
+ * and with a million keys that count dominates the request. So only the first request covers the whole range. Later
+ * requests cover keys that share a prefix with their first key, and widen whenever they find too few.
  */
 import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
 import { clusterReplaced } from '../../remote/errors.ts';
 
-/** So many keys are counted in no time. */
+/** Counting this many keys takes negligible time. */
 const FEW_KEYS = 10_000;
-/** Bytes at the end of a key that the keys of the next request may differ in. */
+/** Number of trailing bytes in which the keys of the next request may differ. */
 export const ROW_REACH_BYTES = 4;
 
-/** What parts the folders of a key from each other, mostly. */
+/** The common folder separators. */
 const SEPARATORS = new Set(Buffer.from('/:.|'));
 
-/** What `prefixEnd` gives where there is no end. */
+/** The result of `prefixEnd` for a range without an end. */
 export const NO_END: Buffer = Buffer.from([0]);
 
 export interface CursorStart {
   key: Buffer;
-  /** Half-open; NO_END: to the end of the key space. */
+  /** Exclusive. NO_END means the end of the key space. */
   end: Buffer;
-  /** 0: the revision of the first answer, for all that follow. */
+  /** 0 pins all requests to the revision of the first response. */
   revision: number;
   /**
-   * Undefined: the first request is for the whole range. Otherwise nobody needs to know how many
-   * keys there are, and the first keys wanted differ from `key` in so many bytes at its end.
+   * If undefined, the first request covers the whole range and counts it. Otherwise no count is needed, and the first
+   * request covers the keys that differ from `key` only in this many trailing bytes.
    */
   reachBytes?: number | undefined;
-  /** With `reachBytes`: the first request ends here, since so far the keys are few. */
+  /** With `reachBytes`, an end for the first request that is known to cover few keys. */
   firstUntil?: Buffer | undefined;
 }
 
 export type ReadRange = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
 
 export class RangeCursor {
-  /** Of what was read; 0 before the first answer if none was given. */
+  /** The revision being read. If none was given, it is 0 until the first response. */
   revision: number;
-  /** Keys of the range, if the first request was for all of them. */
+  /** Number of keys in the range, if the first request covered all of it. */
   count: number | null = null;
   hasEnded = false;
   readonly #readRange: ReadRange;
   readonly #end: Buffer;
   #key: Buffer;
-  /** A request ends with the keys that share so many bytes with its first; 0: with the range. */
+  /** A request covers the keys that share this many bytes with its first key. 0 covers the rest of the range. */
   #shared: number;
-  /** Requests in a row that found nothing. */
+  /** Number of consecutive empty responses. */
   #empty = 0;
-  /** Bytes of the folder that is read; behind it the next one is looked for byte by byte. */
+  /** The length of the current folder's name. Past that folder, the search widens byte by byte. */
   #folder = 0;
   #isFirst: boolean;
   /** The cluster that served the first page; 0 before that. */
@@ -70,12 +69,12 @@ export class RangeCursor {
     this.#folder = folderBytes(key);
   }
 
-  /** The key that the next request begins with. */
+  /** The first key of the next request. */
   get key(): Buffer {
     return this.#key;
   }
 
-  /** The next keys, `limit` at most; none only at the end. After a failure it can be repeated. */
+  /** Returns up to `limit` keys, and an empty list only at the end. It can be called again after a failure. */
   async read(limit: number): Promise<readonly KeyValue[]> {
     while (!this.hasEnded) {
       const bound = this.#bound();
@@ -98,15 +97,15 @@ export class RangeCursor {
       else if (isWhole) this.hasEnded = true;
       else this.#goPast(bound, page.kvs.length / limit);
       if (last === undefined) continue;
-      // Too much was counted for it.
+      // The server had to count too many keys, so narrow the next request.
       if (page.count > FEW_KEYS) this.#shared = Math.max(0, this.#key.length - ROW_REACH_BYTES);
       return page.kvs;
     }
     return [];
   }
 
-  /** Passes over what comes before a key; NO_END: over all that is left. */
-  leap(key: Buffer): void {
+  /** Skips to a key. NO_END skips the rest of the range. */
+  skipTo(key: Buffer): void {
     if (key.equals(NO_END) || (hasEnd(this.#end) && compareBytes(key, this.#end) >= 0)) {
       this.hasEnded = true;
       return;
@@ -117,7 +116,7 @@ export class RangeCursor {
     this.#folder = this.#shared;
   }
 
-  /** The keys that resemble the next one, and their neighbours: a folder and the one after it. */
+  /** Returns the end of the next request, which covers the current shared prefix and the one after it. */
   #bound(): Buffer {
     if (this.#firstUntil !== undefined) return this.#firstUntil;
     if (this.#shared === 0) return this.#end;
@@ -128,8 +127,8 @@ export class RangeCursor {
   }
 
   /**
-   * Nothing is left before the bound; the less there was, the further one looks next: first behind
-   * the folder, then byte by byte, since a step too far has the server count everything.
+   * Moves past an exhausted bound, and widens the next request if this one found few keys: first to the folder, then
+   * byte by byte, because widening too far makes the server count everything.
    */
   #goPast(bound: Buffer, filled: number): void {
     this.#key = bound;
@@ -145,7 +144,7 @@ export class RangeCursor {
   }
 }
 
-/** Length of the folder that a key is in, without its separator. */
+/** Returns the length of the folder that contains a key, without its separator. */
 function folderBytes(key: Buffer): number {
   return Math.max(
     0,

@@ -1,4 +1,4 @@
-/** Keys to look around in: settings with a history, locks, and services that have registered. */
+/** Sample data for exploring the app: settings with a history, a lock, and registered services. */
 import type { CallOutput } from '../../contract/calls.ts';
 import { PutRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -28,7 +28,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   '/jobs/nightly-report/schedule': '0 2 * * *',
 };
 
-/** In this order, each with a revision of its own. */
+/** Applied in this order, each at its own revision. */
 const CHANGES: readonly [key: string, value: string][] = [
   ['/features/new-basket', '50 %'],
   ['/config/eu/payments/timeouts.json', timeouts(800, 5_000)],
@@ -44,7 +44,7 @@ const SERVICES = [
   'search/10.0.5.21:7700',
 ];
 
-/** All or nothing: where one of the keys exists already, nothing is changed. */
+/** Adds the sample keys, or changes nothing if any of them already exists. */
 export async function addSampleKeys(etcd: EtcdConnection): Promise<CallOutput<'keys.addSamples'>> {
   const grant = async () => (await etcd.leaseGrant({ ID: 0n, TTL: HOUR_SECONDS })).ID;
   const [services, deploy] = [await grant(), await grant()];
@@ -52,7 +52,7 @@ export async function addSampleKeys(etcd: EtcdConnection): Promise<CallOutput<'k
   const puts = [
     ...Object.entries(SETTINGS).map(([key, value]) => putOp(key, value)),
     ...SERVICES.map((name) => putOp(`/services/${name}`, version, services)),
-    // As etcd's own lock does: whose key is oldest, holds it.
+    // As in etcd's own lock, the oldest key holds the lock.
     putOp(`/locks/deploy/${deploy.toString(16)}`, 'build-7', deploy),
   ];
   const compare = puts.map(({ key }) => compareMod(key, 0));

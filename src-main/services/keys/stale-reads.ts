@@ -2,12 +2,12 @@ import { LeaseTimeToLiveResponse, type RequestOp } from '../../proto/etcd/rpc.ts
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 
-/** What the keys of a cluster are browsed with. */
+/** The part of a connection that is needed to browse keys. */
 export type KeyReader = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive' | 'mayBe'>;
 
 /**
- * Without a quorum it reads what one member has, which may be old: no other read is answered then,
- * and that is when somebody most needs to look at the keys, and to save them.
+ * Returns a reader that falls back to serializable, possibly stale reads while the cluster has no quorum. Other reads
+ * fail then, which is when the user most needs to inspect and export the keys.
  */
 export function readerOf(cluster: { monitor: ClusterMonitor; etcd: EtcdConnection }): KeyReader {
   const { monitor, etcd } = cluster;
@@ -24,7 +24,7 @@ function staleReader(etcd: KeyReader): KeyReader {
         { ...options, requireLeader: false },
       ),
     mayBe: (fact) => etcd.mayBe(fact),
-    // Only a leader knows how long a lease has left.
+    // Only the leader knows the remaining TTL of a lease.
     leaseTimeToLive: async () => ({ ...LeaseTimeToLiveResponse.create(), TTL: -1 }),
   };
 }

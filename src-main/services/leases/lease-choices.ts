@@ -5,13 +5,13 @@ import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import type { LeaseReader } from './lease-reader.ts';
 
-/** More than anybody reads; every other one can be named by its id. */
+/** The length of the list. Any other lease can be entered by its id. */
 const MAX_CHOICES = 100;
 const CONCURRENCY = 32;
-/** Of each lease: enough to know it by. */
+/** Keys shown per lease, enough to recognize it. */
 const SHOWN_KEYS = 2;
 
-/** Leases to choose from. Ids go up with time, so that the newest ones come first. */
+/** Returns leases for a picker, newest first. Generated ids increase with time. */
 export async function leaseChoices(
   etcd: Pick<EtcdConnection, 'leases'>,
   reader: LeaseReader,

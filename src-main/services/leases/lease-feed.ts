@@ -3,16 +3,16 @@ import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import type { LeaseRegister, RegisterChange } from './lease-register.ts';
 
-/** Rows in one item: so many are taken in by the page in a few milliseconds. */
+/** Rows per stream item. The renderer handles this many in a few milliseconds. */
 const ROWS_PER_ITEM = 500;
-/** About what an id and a row weigh on the wire, without the row's key. */
+/** Approximate wire sizes of an id and of a row without its key. */
 const ID_BYTES = 18;
 const ROW_BYTES = 120;
 
 export function weighLeaseChange(change: LeaseChange): Weight {
   const keys = change.rows.reduce((sum, row) => sum + (row.firstKey?.length ?? 0), 0);
   return {
-    // Rows are what the page has work with; a frame holds few of them.
+    // Rows are expensive for the renderer, so they count extra against the stream's window.
     count: 1 + 4 * change.rows.length,
     bytes:
       change.added.length +
@@ -22,13 +22,15 @@ export function weighLeaseChange(change: LeaseChange): Weight {
   };
 }
 
-/** One view of the register: what it was not told yet, told as fast as it listens. */
+/** Streams the register's changes to one subscriber, merging them while the subscriber is paused. */
 export class LeaseFeed implements StreamSource {
   readonly #register: LeaseRegister;
   readonly #sink: StreamSink<LeaseChange>;
   readonly #onDispose: () => void;
   readonly #read: 'all' | 'seen';
-  /** Whether they were many when it began: a number that changes a little does not change what is read. */
+  /**
+   * Whether there were many leases at the start. It is fixed then, so that small changes do not switch the read mode.
+   */
   #areMany = false;
   #started = false;
   #paused = false;
@@ -49,12 +51,12 @@ export class LeaseFeed implements StreamSource {
     this.#onDispose = onDispose;
   }
 
-  /** Also those that nobody looks at. */
-  get wantsAll(): boolean {
+  /** Whether leases that are not visible should be read too. */
+  get readsAll(): boolean {
     return this.#started && (this.#read === 'all' || !this.#areMany);
   }
 
-  /** A round is over: this is different now. */
+  /** Receives the changes of one polling round. */
   take(change: RegisterChange): void {
     if (this.#started) {
       for (const id of change.removed) {

@@ -1,4 +1,4 @@
-/** Finds leases without keys: by a look at all keys, or lease by lease where these are fewer. */
+/** Finds leases without keys, either by scanning all keys or by querying each lease, whichever is cheaper. */
 import { setImmediate } from 'node:timers/promises';
 import type { OrphanCheck } from '../../contract/leases/leases.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -9,19 +9,19 @@ import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import type { LeaseKeys, LeaseRegister } from './lease-register.ts';
 
-/** Leases whose keys are read between two words of progress. */
+/** Leases queried between two progress reports. */
 const PAGE = 256;
-/** Leases that are told what was found at all keys, in one turn of the app. */
-const TOLD_AT_ONCE = 5_000;
-/** So few leases are asked one by one in a moment. */
+/** Leases updated with the scan's result per event-loop tick. */
+const UPDATES_PER_TICK = 5_000;
+/** This many leases are quick to query individually. */
 const FEW_LEASES = 500;
-/** To ask for one lease takes as long as to read so many keys, about. */
+/** Querying one lease costs about as much as reading this many keys. */
 const KEYS_PER_LEASE = 30;
 const ALL_KEYS = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 
 /**
- * Reads which keys every lease has, until it is through or nobody listens. `onPage` is called whenever the register knows
- * more, so that the rows can be told as well.
+ * Reads the keys of every lease, until it finishes or the stream is closed. `onPage` is called after each update of the
+ * register, so that the changed rows can be sent too.
  */
 export function checkOrphans(
   etcd: EtcdConnection,
@@ -30,7 +30,7 @@ export function checkOrphans(
   onPage: () => void,
 ): StreamSource {
   return pausable(sink, async function* (signal) {
-    const ids = await register.readIdsAnew();
+    const ids = await register.reloadIds();
     for await (const progress of findOrphans(etcd, register, ids, signal)) {
       onPage();
       yield progress;
@@ -46,14 +46,14 @@ async function* findOrphans(
 ): AsyncGenerator<OrphanCheck, undefined> {
   try {
     if (await areKeysQuicker(etcd, ids.length, signal)) {
-      yield* lookAtKeys(etcd, register, ids, signal);
+      yield* scanKeys(etcd, register, ids, signal);
       return;
     }
   } catch (error) {
-    // Who may not read all keys may still ask for those of a lease.
+    // A user who may not read all keys may still list the keys of a lease.
     if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
   }
-  yield* askEach(register, signal);
+  yield* queryEachLease(register, signal);
 }
 
 async function areKeysQuicker(
@@ -66,7 +66,7 @@ async function areKeysQuicker(
   return count < leases * KEYS_PER_LEASE;
 }
 
-async function* lookAtKeys(
+async function* scanKeys(
   etcd: EtcdConnection,
   register: LeaseRegister,
   ids: readonly bigint[],
@@ -81,7 +81,7 @@ async function* lookAtKeys(
     for (const { key, lease } of await withLeases(etcd, rows, { revision }, limits)) {
       if (lease === 0n) continue;
       const known = found.get(lease);
-      // A copy: the key is a piece of the whole answer.
+      // Copy the key, because a slice would keep the whole response in memory.
       if (known === undefined) found.set(lease, { keyCount: 1, firstKey: new Uint8Array(key) });
       else known.keyCount += 1;
     }
@@ -90,8 +90,8 @@ async function* lookAtKeys(
     yield { checked: 0, total, orphans: 0, isDone: false, keys };
   }
   let orphans = 0;
-  for (let at = 0; at < total; at += TOLD_AT_ONCE) {
-    const some = ids.slice(at, at + TOLD_AT_ONCE);
+  for (let at = 0; at < total; at += UPDATES_PER_TICK) {
+    const some = ids.slice(at, at + UPDATES_PER_TICK);
     orphans += some.filter((id) => !found.has(id)).length;
     register.takeKeys(some, found);
     const checked = at + some.length;
@@ -100,13 +100,13 @@ async function* lookAtKeys(
   }
 }
 
-async function* askEach(
+async function* queryEachLease(
   register: LeaseRegister,
   signal: AbortSignal,
 ): AsyncGenerator<OrphanCheck, undefined> {
   const ids = register.ids();
   let orphans = 0;
-  // Revoked or expired since the list was read: neither checked nor without keys.
+  // Leases that were revoked or have expired since the list was read count neither as checked nor as orphans.
   let gone = 0;
   for (let from = 0; from < ids.length && !signal.aborted; from += PAGE) {
     const page = ids.slice(from, from + PAGE);

@@ -4,31 +4,33 @@ import type { LeaseTimeToLiveResponse } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 
-/** From so many keys on the list of them is long, and read seldom. */
+/** A lease with this many keys has its key list read less often. */
 const MANY_KEYS = 1_000;
 const MANY_KEYS_EVERY_MS = 60_000;
-/** A million keys keep a node busy for seconds: they are read in so small a part of the time. */
+/** Listing a million keys keeps a node busy for seconds, so such reads get at most this share of the time. */
 const SHARE = 0.01;
-/** Who got no answer may only have waited for the list of another: each has a turn of its own, so far apart. */
-const TURN_MS = 10_000;
+/**
+ * A read that timed out may only have been queued behind another lease's list, so retries are spaced this far apart.
+ */
+const RETRY_SPACING_MS = 10_000;
 
-/** To sort more would keep the app busy for seconds. */
+/** Sorting more keys would block the event loop for seconds. */
 const MAX_SORTED = 200_000;
 
-/** etcd names the keys of a lease in another order each time. */
+/** Sorts the keys of a lease, which etcd returns in a different order each time. */
 export function inOrder(lease: LeaseTimeToLiveResponse): LeaseTimeToLiveResponse {
   if (lease.keys.length > MAX_SORTED) return lease;
   return { ...lease, keys: lease.keys.toSorted(compareBytes) };
 }
 
-/** Reads single leases, with their keys where that is allowed and not too much to ask. */
+/** Reads single leases, including their keys if that is permitted and not too expensive. */
 export class LeaseReader {
   readonly #etcd: Pick<EtcdConnection, 'leaseTimeToLive'>;
   readonly #clock: Clock;
-  /** When long lists may be read again. */
+  /** The earliest time at which each throttled key list may be read again. */
   readonly #dueAtMs = new Map<bigint, number>();
-  readonly #underWay = new Map<bigint, Promise<LeaseTimeToLiveResponse>>();
-  #lastTurnMs = 0;
+  readonly #inFlight = new Map<bigint, Promise<LeaseTimeToLiveResponse>>();
+  #lastRetryAtMs = 0;
 
   constructor(etcd: Pick<EtcdConnection, 'leaseTimeToLive'>, clock: Clock) {
     this.#etcd = etcd;
@@ -40,38 +42,38 @@ export class LeaseReader {
     if (keys && startedMs >= (this.#dueAtMs.get(id) ?? 0)) {
       try {
         const response = await this.#withKeys(id);
-        if (response.keys.length >= MANY_KEYS) this.#putOff(id, startedMs);
+        if (response.keys.length >= MANY_KEYS) this.#throttle(id, startedMs);
         else this.#dueAtMs.delete(id);
         return { response, hasKeys: true };
       } catch (error) {
-        // Whoever may not read all keys of a lease may still know its time; and who waited in vain asks for less.
+        // After a permission error or a timeout, fall back to reading only the TTL.
         const code = error instanceof RemoteError ? error.code : null;
-        if (code === 'Timeout' && !this.#dueAtMs.has(id)) this.#lineUp(id);
-        else if (code === 'Timeout') this.#putOff(id, startedMs);
+        if (code === 'Timeout' && !this.#dueAtMs.has(id)) this.#scheduleRetry(id);
+        else if (code === 'Timeout') this.#throttle(id, startedMs);
         else if (code !== 'PermissionDenied') throw error;
       }
     }
     return { response: await this.#etcd.leaseTimeToLive(id, false), hasKeys: false };
   }
 
-  /** Who asks while a list is on its way gets the same one. */
+  /** Concurrent calls for the same lease share one request. */
   #withKeys(id: bigint): Promise<LeaseTimeToLiveResponse> {
     const reading =
-      this.#underWay.get(id) ??
+      this.#inFlight.get(id) ??
       this.#etcd
         .leaseTimeToLive(id, true)
         .then(inOrder)
-        .finally(() => this.#underWay.delete(id));
-    this.#underWay.set(id, reading);
+        .finally(() => this.#inFlight.delete(id));
+    this.#inFlight.set(id, reading);
     return reading;
   }
 
-  #lineUp(id: bigint): void {
-    this.#lastTurnMs = Math.max(this.#lastTurnMs, this.#clock.nowMs()) + TURN_MS;
-    this.#dueAtMs.set(id, this.#lastTurnMs);
+  #scheduleRetry(id: bigint): void {
+    this.#lastRetryAtMs = Math.max(this.#lastRetryAtMs, this.#clock.nowMs()) + RETRY_SPACING_MS;
+    this.#dueAtMs.set(id, this.#lastRetryAtMs);
   }
 
-  #putOff(id: bigint, startedMs: number): void {
+  #throttle(id: bigint, startedMs: number): void {
     const now = this.#clock.nowMs();
     this.#dueAtMs.set(id, now + Math.max(MANY_KEYS_EVERY_MS, (now - startedMs) / SHARE));
   }

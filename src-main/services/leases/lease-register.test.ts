@@ -20,7 +20,7 @@ const etcd = {
 it('tells the time of a lease whose keys the user may not read', async () => {
   const clock = new FakeClock({ startMs: 10_000 });
   const register = new LeaseRegister(etcd, clock, () => false);
-  await register.readIdsAnew();
+  await register.reloadIds();
   await register.read(register.ids(), 'always');
   expect(register.row(OWN)).toMatchObject({ ttl: 60, keyCount: 1 });
   expect(register.row(FOREIGN)).toMatchObject({ ttl: 60, keyCount: null });
@@ -47,7 +47,7 @@ it('counts what has ended once, and tells again of what is about to end', async 
     await register.read(register.ids(), 'never');
     return register.takeChange().rows;
   };
-  await register.readIdsAnew();
+  await register.reloadIds();
   expect(await read()).toEqual([OWN, FOREIGN]);
   ttl = 2;
   expect(await read()).toEqual([OWN]);
@@ -55,7 +55,7 @@ it('counts what has ended once, and tells again of what is about to end', async 
   await read();
   expect(register.total).toBe(1);
   // The server still lists it.
-  await register.readIdsAnew();
+  await register.reloadIds();
   expect(register.total).toBe(1);
   register.remove(OWN);
   expect([register.total, register.size]).toEqual([1, 1]);
@@ -64,7 +64,7 @@ it('counts what has ended once, and tells again of what is about to end', async 
 it('takes what was found at the keys, and reads first which leases have none', async () => {
   const clock = new FakeClock({ startMs: 10_000 });
   const register = new LeaseRegister(etcd, clock, () => false);
-  const ids = await register.readIdsAnew();
+  const ids = await register.reloadIds();
   const firstKey = Buffer.from('/app/a');
   register.takeKeys(ids, new Map([[OWN, { keyCount: 2, firstKey }]]));
   expect(register.firstUnread(1)).toEqual([FOREIGN]);
@@ -90,7 +90,7 @@ it('asks for a long list of keys as seldom as it takes long', async () => {
   } as unknown as EtcdConnection;
   const clock = { nowMs: () => nowMs, setTimer: () => () => {} };
   const register = new LeaseRegister(store, clock, () => false);
-  await register.readIdsAnew();
+  await register.reloadIds();
   const readAfter = async (ms: number) => {
     nowMs += ms;
     await register.read([OWN], 'due');
@@ -118,7 +118,7 @@ it('asks again for keys that had to wait for a long list of another lease', asyn
   } as unknown as EtcdConnection;
   const clock = { nowMs: () => nowMs, setTimer: () => () => {} };
   const register = new LeaseRegister(store, clock, () => false);
-  const ids = await register.readIdsAnew();
+  const ids = await register.reloadIds();
   await register.read(ids, 'due');
   expect(register.keyCount(FOREIGN)).toBeNull();
   areBlocked = false;

@@ -5,22 +5,22 @@ import { leaseToHex } from '../shared/ids.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { LeaseReader } from './lease-reader.ts';
 
-/** LeaseTimeToLive calls at a time. */
+/** Concurrent LeaseTimeToLive calls. */
 const CONCURRENCY = 32;
-/** Leases that are listed at all; a cluster with more is shown in part. As many again if they have no keys. */
+/** The maximum number of listed leases. Leases without keys may extend the list to twice this number. */
 const MAX_LEASES = 50_000;
-/** What was read less long ago than this is not asked again. */
+/** A reading newer than this is not repeated. */
 const FRESH_MS = 700;
-/** The list of a lease's keys may be long: it is read less often than the time left. */
+/** A lease's key list may be long, so it is read less often than its TTL. */
 const KEYS_EVERY_MS = 5_000;
-/** With no more leases than these, all are read with their keys: that is cheap. */
+/** Up to this many leases, reading all their keys is cheap. */
 const FEW_LEASES = 500;
 /**
- * What ends so soon is read in every round: either it is renewed, or gone in a moment. The page says so of the last 5
- * seconds, by a clock of its own.
+ * A lease that expires within this time is read in every round, because it is about to be renewed or to expire. This
+ * covers the last 5 seconds, which the renderer highlights by its own clock.
  */
 export const EXPIRING_MS = 7_000;
-/** Readings are whole seconds: one that differs by no more says nothing new. */
+/** TTLs are whole seconds, so a smaller difference is rounding. */
 const READING_ERROR_MS = 1_000;
 
 export interface LeaseKeys {
@@ -28,11 +28,11 @@ export interface LeaseKeys {
   firstKey: Uint8Array | null;
 }
 
-/** `never` is `due` where leases are few. */
+/** `never` acts as `due` while there are few leases. */
 export type WithKeys = 'always' | 'due' | 'never';
 
-interface Known {
-  /** Clock time at which it expires; a reading within its rounding does not move it. */
+interface CachedLease {
+  /** The clock time of expiry. A reading that differs only by rounding does not change it. */
   expiresAtMs: number;
   grantedTtl: number;
   keyCount: number | null;
@@ -42,7 +42,7 @@ interface Known {
   isGone: boolean;
 }
 
-const UNREAD: Known = {
+const UNREAD: CachedLease = {
   expiresAtMs: Number.POSITIVE_INFINITY,
   grantedTtl: 0,
   keyCount: null,
@@ -55,18 +55,18 @@ const UNREAD: Known = {
 export interface RegisterChange {
   added: readonly bigint[];
   removed: readonly bigint[];
-  /** Of these a row differs from what it was. */
+  /** Leases whose row has changed. */
   rows: readonly bigint[];
 }
 
-/** What is known of a cluster's leases, and what changed since it was asked last. */
+/** Caches a cluster's leases, and tracks what has changed since the last `takeChange`. */
 export class LeaseRegister {
   readonly reader: LeaseReader;
   readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
   readonly #isKept: (id: bigint) => boolean;
-  /** In the order of their readings, the oldest first. */
-  readonly #known = new Map<bigint, Known>();
+  /** Ordered by the time of the last reading, oldest first. */
+  readonly #known = new Map<bigint, CachedLease>();
   readonly #unread = new Set<bigint>();
   #added = new Set<bigint>();
   #removed = new Set<bigint>();
@@ -81,7 +81,7 @@ export class LeaseRegister {
     this.#isKept = isKept;
   }
 
-  /** The ids were read: no lease means that there is none. */
+  /** Whether the ids have been read, so that an empty register means there are no leases. */
   get isLoaded(): boolean {
     return this.#loaded;
   }
@@ -102,7 +102,7 @@ export class LeaseRegister {
     return this.#known.has(id);
   }
 
-  /** It was revoked or has expired, by what is known. */
+  /** Returns whether the lease is unknown, revoked or expired. */
   isGone(id: bigint): boolean {
     return this.#known.get(id)?.isGone ?? true;
   }
@@ -111,7 +111,7 @@ export class LeaseRegister {
     return this.#known.get(id)?.keyCount ?? null;
   }
 
-  /** Those of which there is more to tell than the id. */
+  /** Returns the leases that have been read at least once. */
   readIds(): bigint[] {
     return this.ids().filter((id) => !this.#unread.has(id));
   }
@@ -127,20 +127,20 @@ export class LeaseRegister {
     this.total = (await this.#etcd.leases()).leases.length;
   }
 
-  /** Resolves with all there are, of which only some may be listed. */
-  async readIdsAnew(): Promise<bigint[]> {
+  /** Reloads the lease ids. Returns all of them, even those beyond MAX_LEASES. */
+  async reloadIds(): Promise<bigint[]> {
     const all = (await this.#etcd.leases()).leases.map((lease) => lease.ID);
     this.#loaded = true;
     const living = new Set(all);
     for (const id of this.#known.keys()) if (!living.has(id)) this.remove(id);
     this.total = all.length;
-    // The server may list what has ended a moment longer.
+    // The server may list an expired lease for a moment longer.
     for (const { isGone } of this.#known.values()) if (isGone) this.total -= 1;
     for (const id of all.slice(0, MAX_LEASES)) this.#list(id);
     return all;
   }
 
-  /** These have the keys that were found, and no others. */
+  /** Records the result of a key scan. Leases in `ids` that are not in `found` have no keys. */
   takeKeys(ids: readonly bigint[], found: ReadonlyMap<bigint, LeaseKeys>): void {
     const keysReadAtMs = this.#clock.nowMs();
     for (const id of ids) {
@@ -150,7 +150,7 @@ export class LeaseRegister {
       if (known === undefined) continue;
       this.#known.set(id, { ...known, ...keys, keysReadAtMs });
       if (!this.#unread.has(id)) this.#rows.add(id);
-      // Whoever had this looked up waits for the others: those with keys are read after them.
+      // The user is waiting for the orphans, so leases with keys move to the end of the read queue.
       else if (keys.keyCount > 0 && this.#unread.delete(id)) this.#unread.add(id);
     }
   }
@@ -165,28 +165,28 @@ export class LeaseRegister {
     if (!this.#added.delete(id)) this.#removed.add(id);
   }
 
-  /** A row looks different although nothing new was read. */
+  /** Marks a row as changed without reading it. */
   touch(id: bigint): void {
     if (this.#known.has(id) && !this.#unread.has(id)) this.#rows.add(id);
   }
 
-  /** The next reading is not taken for one that is still fresh. */
+  /** Makes the next `read` query this lease even if its reading is fresh. */
   forgetReading(id: bigint): void {
     const known = this.#known.get(id);
     if (known !== undefined) known.readAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** The first `max` that were never read. */
+  /** Returns up to `max` leases that have never been read. */
   firstUnread(max: number): bigint[] {
     return take(this.#unread, max);
   }
 
-  /** The `max` whose reading is the oldest. */
+  /** Returns the `max` leases with the oldest readings. */
   oldest(max: number): bigint[] {
     return take(this.#known.keys(), max);
   }
 
-  /** At most `max` that expire within so long, by what is known. */
+  /** Returns up to `max` leases that are expected to expire within `ms`. */
   expiringWithin(ms: number, max: number): bigint[] {
     const untilMs = this.#clock.nowMs() + ms;
     const found: bigint[] = [];
@@ -198,7 +198,7 @@ export class LeaseRegister {
     return found;
   }
 
-  /** Reads what is not fresh of these: how many that were. `keys`: with their keys. */
+  /** Reads those of the leases whose reading is stale, and returns how many that were. */
   async read(ids: Iterable<bigint>, keys: WithKeys): Promise<number> {
     const now = this.#clock.nowMs();
     const due = [...new Set(ids)].filter((id) => {
@@ -214,7 +214,10 @@ export class LeaseRegister {
     return due.length;
   }
 
-  /** Of those that were never read. Not with their keys: a million of them keep all other answers waiting. */
+  /**
+   * Reads the leases that have never been read. Keys are left out, because a million keys would delay all other
+   * responses.
+   */
   async readFirstTimes(ids: readonly bigint[]): Promise<void> {
     const unread = ids.filter((id) => this.#unread.has(id));
     await inParallel(unread, CONCURRENCY, (id) => this.#readOne(id, false));
@@ -234,7 +237,7 @@ export class LeaseRegister {
     };
   }
 
-  /** What changed since this was called before. */
+  /** Returns and resets the changes since the last call. */
   takeChange(): RegisterChange {
     const change = { added: [...this.#added], removed: [...this.#removed], rows: [...this.#rows] };
     this.#added = new Set();
@@ -254,13 +257,13 @@ export class LeaseRegister {
   async #readOne(id: bigint, wantsKeys: boolean): Promise<void> {
     if (!this.#known.has(id)) return;
     const { response, hasKeys } = await this.reader.read(id, wantsKeys);
-    // It may have been removed, or read by somebody else, while this one waited.
+    // The lease may have been removed or read again during the request.
     const known = this.#known.get(id);
     if (known === undefined) return;
     const now = this.#clock.nowMs();
     const endMs = now + response.TTL * 1_000;
     const isSame = Math.abs(known.expiresAtMs - endMs) <= READING_ERROR_MS;
-    const after: Known = {
+    const after: CachedLease = {
       ...known,
       expiresAtMs: isSame ? known.expiresAtMs : endMs,
       grantedTtl: response.grantedTTL,
@@ -273,22 +276,22 @@ export class LeaseRegister {
       after.firstKey = response.keys[0] ?? null;
     }
     if (after.isGone && !known.isGone) this.total -= 1;
-    // That one is about to expire is news each time: others may renew it.
+    // A lease that is about to expire is always reported, because another client may renew it.
     const isEnding = after.expiresAtMs - now <= EXPIRING_MS;
     if (this.#unread.has(id) || isEnding || differs(known, after)) this.#rows.add(id);
     this.#unread.delete(id);
-    // Taken out first, so that it moves to the end.
+    // Deleting first moves the lease to the end of the map.
     this.#known.delete(id);
     this.#known.set(id, after);
   }
 
-  #wantsKeys(known: Known | undefined, keys: WithKeys): boolean {
+  #wantsKeys(known: CachedLease | undefined, keys: WithKeys): boolean {
     if (known === undefined || (keys === 'never' && this.#known.size > FEW_LEASES)) return false;
     return this.#clock.nowMs() - known.keysReadAtMs >= KEYS_EVERY_MS;
   }
 }
 
-function differs(a: Known, b: Known): boolean {
+function differs(a: CachedLease, b: CachedLease): boolean {
   return (
     a.expiresAtMs !== b.expiresAtMs ||
     a.grantedTtl !== b.grantedTtl ||

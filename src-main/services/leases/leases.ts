@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { LeaseChange, OrphanCheck } from '../../contract/leases/leases.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import { LeaseKeeper, renewOnce } from '../../remote/lease-keeper.ts';
@@ -17,22 +18,24 @@ import { inOrder } from './lease-reader.ts';
 import { EXPIRING_MS, LeaseRegister, type WithKeys } from './lease-register.ts';
 
 const POLL_MS = 1_000;
-/** The ids are read this often, a row more or less is seen this late: where they are few, or somebody looks, sooner. */
+/** How often the ids are read. With a subscriber and at most FEW_IDS leases, they are read in every round. */
 const IDS_EVERY_MS = 3_000;
 const FEW_IDS = 5_000;
-/** LeaseRevoke calls at a time. */
+/** Concurrent LeaseRevoke calls. */
 const CONCURRENCY = 32;
-/** Leases that are read for the first time in one round. */
+/** The maximum number of leases that are read for the first time in one round. */
 const FIRST_READS = 500;
 const MAX_EXPIRING = 200;
-/** There may be a million, and somebody waits for them. */
+/** A lease may have a million keys, and the user has requested them. */
 const ALL_KEYS_TIMEOUT_MS = 30_000;
-/** Nobody sees them, but they are sorted by the time they have left, which others may renew. */
+/**
+ * Rows refreshed per round even if they are not visible, because the list is sorted by TTL and other clients may renew.
+ */
 const BACKGROUND_READS = 32;
-/** Failed rounds in a row until the stream ends: an election is no reason. */
+/** Consecutive failed rounds before the stream fails, so that it survives an election. */
 const MAX_FAILED_ROUNDS = 5;
 
-/** The leases of one cluster. */
+/** Lists, grants, renews and revokes the leases of one cluster. */
 export class LeaseInspector implements Disposable {
   readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
@@ -41,20 +44,23 @@ export class LeaseInspector implements Disposable {
   readonly #register: LeaseRegister;
   readonly #applied: () => string | null;
   readonly #feeds = new Set<LeaseFeed>();
-  /** What members had applied when the leases were counted. */
+  /** The value of `applied` when the leases were last counted. */
   #countedAt: string | null = null;
   #idsReadAtMs = Number.NEGATIVE_INFINITY;
   #failedRounds = 0;
 
-  /** `applied`: differs once members have applied anything, as they do for each lease that comes or goes; null: unknown. */
+  /**
+   * `applied` returns a token that changes whenever the members apply an entry, which includes every grant and revoke.
+   * It returns null if that is unknown.
+   */
   constructor(etcd: EtcdConnection, clock: Clock, applied: () => string | null = () => null) {
     this.#etcd = etcd;
     this.#clock = clock;
     this.#applied = applied;
     this.#keeper = new LeaseKeeper(etcd, () => this.#readIdsSoon(), clock);
     this.#register = new LeaseRegister(etcd, clock, (id) => this.#keeper.has(id));
-    const isCalm = () => this.#feeds.size === 0 && this.#failedRounds === 0;
-    const intervalMs = () => (isCalm() ? IDS_EVERY_MS : POLL_MS);
+    const isIdle = () => this.#feeds.size === 0 && this.#failedRounds === 0;
+    const intervalMs = () => (isIdle() ? IDS_EVERY_MS : POLL_MS);
     this.#poller = new Poller({ read: () => this.#round(), intervalMs, clock });
   }
 
@@ -73,19 +79,19 @@ export class LeaseInspector implements Disposable {
   }
 
   count(sink: StreamSink<{ total: number }>): StreamSource {
-    let told: number | undefined;
+    let lastTotal: number | undefined;
     // The last count may be another user's.
     this.#idsReadAtMs = Number.NEGATIVE_INFINITY;
     return this.#poller.follow((error) => {
       const { total } = this.#register;
-      if (error === null && total !== told) sink.push({ total });
+      if (error === null && total !== lastTotal) sink.push({ total });
       else if (error !== null && this.#isBroken) sink.end(error);
-      if (error === null) told = total;
+      if (error === null) lastTotal = total;
     });
   }
 
   orphans(sink: StreamSink<OrphanCheck>): StreamSource {
-    return checkOrphans(this.#etcd, this.#register, sink, () => this.#tell());
+    return checkOrphans(this.#etcd, this.#register, sink, () => this.#publish());
   }
 
   async look(input: CallParsed<'leases.look'>): Promise<CallOutput<'leases.look'>> {
@@ -123,7 +129,7 @@ export class LeaseInspector implements Disposable {
   async keepAlive(input: CallParsed<'leases.keepAlive'>): Promise<CallOutput<'leases.keepAlive'>> {
     const id = hexToLease(input.id);
     if (input.on) {
-      // Once by hand: a lease that is gone is reported now, not in the background.
+      // Renew once first, so that a missing lease fails this call instead of the background renewal.
       await renewOnce(this.#etcd, id);
       this.#keeper.add(id);
     } else {
@@ -138,7 +144,7 @@ export class LeaseInspector implements Disposable {
     const limits = { timeoutMs: ALL_KEYS_TIMEOUT_MS };
     const lease = await this.#etcd.leaseTimeToLive(hexToLease(input.id), true, limits);
     const { TTL, grantedTTL, keys } = inOrder(lease);
-    if (TTL < 0) throw failure('NotFound', `lease ${input.id} has expired or is revoked`);
+    if (TTL < 0) throw failure('NotFound', featuresMessage('leaseGone', { id: input.id }));
     return { ttl: TTL, grantedTtl: grantedTTL, keys };
   }
 
@@ -156,7 +162,10 @@ export class LeaseInspector implements Disposable {
     this.#keeper.dispose();
   }
 
-  /** Why this one is not revoked: no reason to leave the others. NotFound: it has just ended. */
+  /**
+   * Returns the server's rejection instead of throwing it, so that the other leases are still revoked. NotFound means
+   * that the lease has just expired.
+   */
   async #revokeOne(id: bigint): Promise<RemoteError | null> {
     let refusal: RemoteError | null = null;
     try {
@@ -179,14 +188,14 @@ export class LeaseInspector implements Disposable {
     this.#poller.runSoon();
   }
 
-  /** Something was done to it here: that is shown at once. What cannot be read now comes later. */
+  /** Refreshes a lease immediately after the app has changed it. If the read fails, a later round catches up. */
   async #readAgain(id: bigint): Promise<void> {
     this.#register.forgetReading(id);
     await this.#register.read([id], 'never').catch(() => 0);
-    this.#tell();
+    this.#publish();
   }
 
-  #tell(): void {
+  #publish(): void {
     const change = this.#register.takeChange();
     for (const feed of this.#feeds) feed.take(change);
   }
@@ -197,11 +206,11 @@ export class LeaseInspector implements Disposable {
       const isDue = this.#feeds.size === 0 || this.#register.total <= FEW_IDS;
       if (isDue || startedMs - this.#idsReadAtMs >= IDS_EVERY_MS) {
         this.#idsReadAtMs = startedMs;
-        if (this.#feeds.size > 0) await this.#register.readIdsAnew();
+        if (this.#feeds.size > 0) await this.#register.reloadIds();
         else await this.#count();
-        this.#tell();
+        this.#publish();
       }
-      if ([...this.#feeds].some((feed) => feed.wantsAll)) await this.#readRows();
+      if ([...this.#feeds].some((feed) => feed.readsAll)) await this.#readRows();
       this.#failedRounds = 0;
     } catch (error) {
       this.#failedRounds += 1;
@@ -222,19 +231,19 @@ export class LeaseInspector implements Disposable {
     const register = this.#register;
     const first = register.firstUnread(FIRST_READS);
     const expiring = register.expiringWithin(EXPIRING_MS, MAX_EXPIRING);
-    // The first readings go on round after round; the others have time.
+    // First readings take priority over refreshing other rows.
     const others = first.length > 0 ? [] : register.oldest(BACKGROUND_READS);
     await this.#read([...expiring, ...first, ...others], 'never');
     if (register.unreadCount > 0) this.#poller.runSoon();
   }
 
-  /** Times are told before keys are asked for. */
+  /** Reads leases, and publishes their TTLs before requesting their keys. */
   async #read(ids: readonly bigint[], keys: WithKeys): Promise<number> {
     const { unreadCount } = this.#register;
     await this.#register.readFirstTimes(ids);
-    if (this.#register.unreadCount < unreadCount) this.#tell();
+    if (this.#register.unreadCount < unreadCount) this.#publish();
     const read = await this.#register.read(ids, keys);
-    this.#tell();
+    this.#publish();
     return read;
   }
 }

@@ -3,15 +3,14 @@ import type { LogLine } from '../../contract/logs/logs.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 
-/** Lines in one item at most. */
+/** The maximum number of lines per stream item. */
 const MAX_LINES = 500;
-/** Of a line, besides its message and fields. */
+/** Approximate size of a line, excluding its message and fields. */
 const LINE_OVERHEAD_BYTES = 64;
 
 /**
- * The newest `tail` lines of each node in the order of time, then what is written. While paused
- * nothing is kept here: the nodes' ring buffers hold the newest lines, and what they no longer hold
- * is missing afterwards.
+ * Streams the newest `tail` lines of each node in time order, then new lines as they are written. It buffers nothing
+ * while paused: on resume it reads the nodes' ring buffers, so lines that those have dropped are lost.
  */
 export class LogFollower implements StreamSource {
   readonly #supervisor: ClusterSupervisor;
@@ -30,7 +29,7 @@ export class LogFollower implements StreamSource {
   async #begin(tail: number): Promise<void> {
     const names = this.#supervisor.definition.nodes.map((node) => node.name);
     const logs = names.map((name) => ({ name, log: this.#supervisor.logs(name) }));
-    // While nobody follows them they are read now and then only.
+    // Logs without a subscriber are polled only occasionally, so catch up first.
     await Promise.all(logs.map(({ log }) => log.poll()));
     if (this.#disposed) return;
     const history: LogLine[] = [];
@@ -40,7 +39,7 @@ export class LogFollower implements StreamSource {
       this.#subscriptions.add(log.onLines((lines) => this.#onLines(name, lines)));
     }
     history.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
-    // The first item comes even where there is nothing yet: the view is then known to be open.
+    // An empty first item signals that the stream is open.
     this.#push(history, true);
   }
 

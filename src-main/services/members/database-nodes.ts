@@ -1,5 +1,6 @@
-/** Nodes on a database do not know each other: they come and go without a change of members. */
+/** Adds and removes nodes on a database. They do not know each other, so no membership change is needed. */
 
+import { featuresMessage } from '../../messages/features.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { clientUrl } from '../../supervisor/layout.ts';
@@ -15,7 +16,7 @@ export interface DatabaseNodes {
   supervisor: ClusterSupervisor;
 }
 
-/** Throws Unavailable if it does not serve soon; it goes on trying then. */
+/** Throws Unavailable if the node does not serve in time. The node then keeps trying to start. */
 export async function addDatabaseNode(
   cluster: DatabaseNodes,
 ): Promise<{ id: string; name: string }> {
@@ -25,28 +26,32 @@ export async function addDatabaseNode(
   const { name } = node;
   await supervisor.setNodes([...definition.nodes, node]);
   await supervisor.startNode(name);
-  call(cluster);
+  updateEndpoints(cluster);
   const idOf = (seen: ReturnType<ClusterMonitor['overview']>) =>
     seen.nodes.find((other) => other.name === name)?.memberId;
   const id = idOf(await monitor.until((seen) => Boolean(idOf(seen)), SERVES_WITHIN_MS));
   if (id) return { id, name };
-  throw failure('Unavailable', `${name} was started and does not answer yet`, 'See its log.');
+  throw failure(
+    'Unavailable',
+    featuresMessage('nodeNotServing', { name }),
+    featuresMessage('checkNodeLog'),
+  );
 }
 
-/** Throws NotFound, FailedPrecondition for the last one. */
+/** Throws NotFound, or FailedPrecondition for the last node. */
 export async function removeDatabaseNode(cluster: DatabaseNodes, id: string): Promise<void> {
   const { monitor, supervisor } = cluster;
   const { nodes } = await monitor.look();
   const node = nodes.find(({ memberId, process }) => memberId === id && process !== null);
-  if (node === undefined) throw failure('NotFound', `no node of this app has the id ${id}`);
+  if (node === undefined) throw failure('NotFound', featuresMessage('noLocalNode', { id }));
   if (supervisor.definition.nodes.length === 1) {
-    throw failure('FailedPrecondition', 'it is the last node of the cluster');
+    throw failure('FailedPrecondition', featuresMessage('lastNode'));
   }
   await supervisor.removeNode(node.name, true);
-  call(cluster);
+  updateEndpoints(cluster);
 }
 
-function call({ etcd, monitor, supervisor }: DatabaseNodes): void {
+function updateEndpoints({ etcd, monitor, supervisor }: DatabaseNodes): void {
   etcd.setEndpoints(supervisor.definition.nodes.map(clientUrl));
   monitor.poke();
 }

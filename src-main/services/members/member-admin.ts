@@ -3,9 +3,11 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { MemberRow, MemberTable, PromotionRisk } from '../../contract/members/members.ts';
 import { type MemberAction, quorumEffect } from '../../contract/members/quorum.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { MaintenanceService, Member } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
@@ -17,16 +19,18 @@ import { isMemberList, uniqueNames } from '../overview/member-list.ts';
 import { failure } from '../shared/errors.ts';
 import { addDatabaseNode, removeDatabaseNode } from './database-nodes.ts';
 import { MemberChanger } from './member-change.ts';
-import { MemberLine } from './member-line.ts';
+import { MemberClient } from './member-client.ts';
 import { isSame, readdress } from './member-urls.ts';
 
-/** How often a change that was cut short is looked at until the cluster can say how it went. */
+/** How often to retry resolving an interrupted change, until the cluster can report its outcome. */
 const SETTLE_EVERY_MS = 1_000;
 const LIST_TIMEOUT_MS = 3_000;
 const MOVE_TIMEOUT_MS = 10_000;
-/** A member that answers late is no member that is down: a refusal is thought over for so long. */
-const DOUBT_MS = 5_000;
-const DOUBT_EVERY_MS = 250;
+/**
+ * A slow member is not down, so a change that would lose the quorum is re-checked for this long before it is rejected.
+ */
+const RECHECK_FOR_MS = 5_000;
+const RECHECK_EVERY_MS = 250;
 
 export interface MemberAdminOptions {
   etcd: EtcdConnection;
@@ -36,18 +40,18 @@ export interface MemberAdminOptions {
 }
 
 /**
- * Changes who belongs to one cluster. A local node is written down before the cluster is asked,
- * with the change under way; whoever finds such a mark asks the cluster and ends or undoes it.
+ * Changes the membership of one cluster. A local node is marked in the cluster definition before the request is sent.
+ * If a mark is found later, the member list decides whether the change is completed or rolled back.
  */
 export class MemberAdmin implements Disposable {
   readonly #options: MemberAdminOptions;
   readonly #changer: MemberChanger;
   #cancelSettle: () => void = () => {};
   #disposed = false;
-  /** Who belonged to the cluster when the last change began. */
+  /** The members at the start of the last change. */
   #found: readonly Member[] = [];
-  /** One change at a time, as etcd itself demands. */
-  readonly #turns = new Sequencer();
+  /** etcd allows only one membership change at a time. */
+  readonly #sequencer = new Sequencer();
 
   constructor(options: MemberAdminOptions) {
     this.#options = options;
@@ -55,18 +59,18 @@ export class MemberAdmin implements Disposable {
     if (this.#unsettled().length > 0) this.#settleLater();
   }
 
-  /** Settles once no change is under way; after `dispose` that is soon. */
+  /** Settles when no change is in progress, which is soon after `dispose`. */
   get idle(): Promise<unknown> {
-    return this.#turns.idle;
+    return this.#sequencer.idle;
   }
 
   async list(): Promise<MemberTable> {
     const { etcd, supervisor, monitor } = this.#options;
     const { members } = await etcd.memberList({ timeoutMs: LIST_TIMEOUT_MS });
     await monitor.look();
-    if (!isMemberList(members)) return this.#heard();
-    // Others may have promoted one.
-    if (supervisor !== null) this.#callVoters(supervisor, members);
+    if (!isMemberList(members)) return this.#respondingMembers();
+    // Another client may have promoted a learner.
+    if (supervisor !== null) this.#useVoterEndpoints(supervisor, members);
     const hasLearner = members.some((member) => member.isLearner);
     const canUpdate = supervisor === null && hasLearner;
     const isLearnerUrlFixed = canUpdate && (await etcd.mayBe('learnerUpdateMakesVoter'));
@@ -74,8 +78,8 @@ export class MemberAdmin implements Disposable {
     return { ...this.#table(members), isLearnerUrlFixed, promotionRisks };
   }
 
-  /** Behind a gRPC proxy nobody tells who the members are: those that have answered. */
-  #heard(): MemberTable {
+  /** A gRPC proxy does not provide the member list, so this lists the members that have responded. */
+  #respondingMembers(): MemberTable {
     const { nodes } = this.#options.monitor.overview();
     const members = nodes.flatMap(({ memberId, name }) =>
       memberId === null ? [] : [{ ...Member.create(), ID: toId(memberId), name }],
@@ -108,19 +112,20 @@ export class MemberAdmin implements Disposable {
   }
 
   add(input: CallParsed<'members.add'>): Promise<CallOutput<'members.add'>> {
-    return this.#turns.take(async () => {
+    return this.#sequencer.take(async () => {
       const { supervisor } = this.#options;
-      if (supervisor !== null && isOnDatabase(supervisor))
+      if (supervisor !== null && this.#isOnDatabase)
         return addDatabaseNode({ ...this.#options, supervisor });
       await this.#check('add', null, input.insist);
       if (supervisor !== null) return this.#addLocal(supervisor);
-      if (input.peerUrls === undefined) throw failure('InvalidArgument', 'peer URLs are missing');
+      if (input.peerUrls === undefined)
+        throw failure('InvalidArgument', featuresMessage('peerUrlsRequired'));
       return { id: await this.#memberAdd(input.peerUrls), name: null };
     });
   }
 
   promote(input: CallParsed<'members.promote'>): Promise<Record<string, never>> {
-    return this.#turns.take(async () => {
+    return this.#sequencer.take(async () => {
       const { etcd, supervisor } = this.#options;
       await this.#check('promote', input.id, input.insist);
       const id = toId(input.id);
@@ -136,16 +141,16 @@ export class MemberAdmin implements Disposable {
   }
 
   update(input: CallParsed<'members.update'>): Promise<Record<string, never>> {
-    return this.#turns.take(async () => {
+    return this.#sequencer.take(async () => {
       if (this.#options.supervisor !== null) {
-        throw failure('Unsupported', 'the ports of a local node are those it was made with');
+        throw failure('Unsupported', featuresMessage('localPortsFixed'));
       }
       const row = await this.#check('update', input.id, input.insist);
       if (row?.isLearner && (await this.#options.etcd.mayBe('learnerUpdateMakesVoter'))) {
         throw failure(
           'Unsupported',
-          'this version of etcd would take the learner for a voter from then on, and could never promote it',
-          'remove the learner, and add it anew with the right peer URLs',
+          featuresMessage('learnerUrlFixed'),
+          featuresMessage('readdLearner'),
         );
       }
       const { peerUrls } = input;
@@ -161,9 +166,9 @@ export class MemberAdmin implements Disposable {
   }
 
   remove(input: CallParsed<'members.remove'>): Promise<Record<string, never>> {
-    return this.#turns.take(async () => {
+    return this.#sequencer.take(async () => {
       const { supervisor } = this.#options;
-      if (supervisor !== null && isOnDatabase(supervisor)) {
+      if (supervisor !== null && this.#isOnDatabase) {
         await removeDatabaseNode({ ...this.#options, supervisor }, input.id);
         return {};
       }
@@ -178,7 +183,7 @@ export class MemberAdmin implements Disposable {
       try {
         await this.#memberRemove(toId(input.id));
       } catch (error) {
-        // It may have happened all the same: the cluster knows.
+        // The change may have been applied despite the error, so check the member list.
         await this.#settleNow();
         if (supervisor.definition.nodes.every((other) => other.name !== node.name)) return {};
         throw error;
@@ -188,15 +193,15 @@ export class MemberAdmin implements Disposable {
     });
   }
 
-  /** Where the others reach each node; answers once all that run know it. Local clusters only. */
+  /** Changes the peer URLs of a local cluster's nodes, and resolves when all running nodes have applied them. */
   readdress(
     urlsOf: (node: NodeDefinition) => string[],
     running?: readonly NodeDefinition[],
   ): Promise<void> {
     const { etcd, supervisor } = this.#options;
     const nodes = supervisor?.definition.nodes ?? [];
-    if (supervisor !== null && isOnDatabase(supervisor)) return Promise.resolve();
-    return this.#turns.take(() =>
+    if (supervisor !== null && this.#isOnDatabase) return Promise.resolve();
+    return this.#sequencer.take(() =>
       readdress({ etcd, changer: this.#changer, nodes }, urlsOf, running),
     );
   }
@@ -204,9 +209,9 @@ export class MemberAdmin implements Disposable {
   async moveLeader(input: CallParsed<'members.moveLeader'>): Promise<Record<string, never>> {
     const { nodes } = await this.#options.monitor.look();
     const leader = nodes.find((node) => node.role === 'leader');
-    if (leader === undefined) throw failure('NoLeader', 'there is no leader now');
-    // Nobody else can give the leadership away.
-    const line = new MemberLine(this.#options.etcd, leader);
+    if (leader === undefined) throw failure('NoLeader', featuresMessage('noLeader'));
+    // Only the leader can transfer the leadership.
+    const line = new MemberClient(this.#options.etcd, leader);
     try {
       const channel = await line.connect();
       const request = { targetID: toId(input.id) };
@@ -234,7 +239,7 @@ export class MemberAdmin implements Disposable {
     try {
       id = await this.#memberAdd([peerUrl(node)]);
     } catch (error) {
-      // It may have happened all the same: the cluster knows.
+      // The change may have been applied despite the error, so check the member list.
       await this.#settleNow();
       throw error;
     }
@@ -260,25 +265,25 @@ export class MemberAdmin implements Disposable {
   async #followNodes(supervisor: ClusterSupervisor): Promise<void> {
     const sure = supervisor.definition.nodes.filter((node) => node.change === undefined);
     const members = await this.#changer.membersNow(sure.map(clientUrl)).catch(() => []);
-    this.#callVoters(supervisor, members);
+    this.#useVoterEndpoints(supervisor, members);
     this.#options.monitor.poke();
   }
 
-  /** A learner refuses most calls: none goes there while there is somebody else. */
-  #callVoters({ definition }: ClusterSupervisor, members: readonly Member[]): void {
+  /** Restricts the endpoints to voting members if there are any, because a learner rejects most requests. */
+  #useVoterEndpoints({ definition }: ClusterSupervisor, members: readonly Member[]): void {
     const urls = members.filter(({ isLearner }) => !isLearner).flatMap((one) => one.peerURLs);
     const voters = definition.nodes.filter((node) => urls.includes(peerUrl(node)));
     const called = voters.length > 0 ? voters : definition.nodes;
     this.#options.etcd.setEndpoints(called.map(clientUrl));
   }
 
-  /** Peer URLs belong to one member alone: they tell whether it was added. */
+  /** Peer URLs are unique, so they show whether the member was added. */
   #memberAdd(peerURLs: string[]): Promise<string> {
     const request = { peerURLs, isLearner: true };
     return this.#changer.run({
       make: async (limits) => {
         const { member } = await this.#options.etcd.memberAdd(request, limits);
-        if (member === undefined) throw failure('Internal', 'the answer names no member');
+        if (member === undefined) throw failure('Internal', featuresMessage('noMemberInResponse'));
         return idToHex(member.ID);
       },
       doneBy: (members) => {
@@ -297,7 +302,7 @@ export class MemberAdmin implements Disposable {
     });
   }
 
-  /** Refuses what would break the quorum, unless insisted on; NotFound for an unknown member. */
+  /** Rejects a change that would lose the quorum, unless `insist` is set. Throws NotFound for an unknown member. */
   async #check(
     action: MemberAction,
     id: string | null,
@@ -305,43 +310,48 @@ export class MemberAdmin implements Disposable {
   ): Promise<MemberRow | null> {
     const found = await this.#changer.members();
     if (!isMemberList(found)) {
-      const hint = 'Connect to a member itself.';
-      throw failure('Unsupported', 'a gRPC proxy does not tell who the members are', hint);
+      const hint = featuresMessage('connectToMember');
+      throw failure('Unsupported', featuresMessage('proxyHidesMembers'), hint);
     }
     this.#found = found;
-    const look = () => {
+    const assess = () => {
       const rows = this.#table(found).members;
       return { rows, effect: quorumEffect(rows, action, id) };
     };
     await this.#options.monitor.look();
-    let seen = look();
+    let seen = assess();
     const row = seen.rows.find((member) => member.id === id) ?? null;
-    if (id !== null && row === null) throw failure('NotFound', `there is no member ${id}`);
+    if (id !== null && row === null)
+      throw failure('NotFound', featuresMessage('unknownMember', { name: id }));
     const { clock } = this.#options;
-    const deadlineMs = clock.nowMs() + DOUBT_MS;
-    const isDoubtful = () =>
+    const deadlineMs = clock.nowMs() + RECHECK_FOR_MS;
+    const needsRecheck = () =>
       !insist &&
       !this.#disposed &&
       seen.effect.risk === 'noQuorum' &&
-      // Of a process that is known to be gone there is no error.
+      // A process that is known to be stopped has no error, so there is nothing to wait for.
       seen.rows.some((member) => !member.isUp && member.error !== null);
-    while (isDoubtful() && clock.nowMs() < deadlineMs) {
-      await new Promise<void>((resolve) => clock.setTimer(DOUBT_EVERY_MS, resolve));
+    while (needsRecheck() && clock.nowMs() < deadlineMs) {
+      await new Promise<void>((resolve) => clock.setTimer(RECHECK_EVERY_MS, resolve));
       await this.#options.monitor.look();
-      seen = look();
+      seen = assess();
     }
     const { after, risk } = seen.effect;
     if (risk === 'lastVoter') {
-      throw failure('FailedPrecondition', 'it is the last voter: the cluster would end with it');
+      throw failure('FailedPrecondition', featuresMessage('lastVoter'));
     }
     if (risk !== 'noQuorum' || insist) return row;
     throw failure(
       'FailedPrecondition',
-      `only ${after.up} of ${after.voters} voters would answer, and ${after.quorum} are needed`,
+      featuresMessage('wouldLoseQuorum', {
+        up: after.up,
+        voters: after.voters,
+        quorum: after.quorum,
+      }),
     );
   }
 
-  /** Voters that surely do not answer anybody, and the learner that is meant if it does not. */
+  /** Returns the voting members that are certainly down, and the given learner if it is down. */
   #missing(learnerId: string | null): string[] {
     const rows = this.#table(this.#found).members;
     const isNeeded = (row: MemberRow) => !row.isLearner || row.id === learnerId;
@@ -377,6 +387,10 @@ export class MemberAdmin implements Disposable {
     };
   }
 
+  get #isOnDatabase(): boolean {
+    return can(this.#options.monitor.summary(), 'database');
+  }
+
   #unsettled(): NodeDefinition[] {
     const nodes = this.#options.supervisor?.definition.nodes ?? [];
     return nodes.filter((node) => node.change !== undefined);
@@ -386,11 +400,13 @@ export class MemberAdmin implements Disposable {
     if (this.#disposed) return;
     this.#cancelSettle();
     this.#cancelSettle = this.#options.clock.setTimer(SETTLE_EVERY_MS, () => {
-      void this.#turns.take(() => this.#settleNow());
+      void this.#sequencer.take(() => this.#settleNow());
     });
   }
 
-  /** Ends or undoes what was cut short, as the cluster says it went; later if it cannot say. */
+  /**
+   * Completes or rolls back interrupted changes according to the member list. Retries later if the list is unavailable.
+   */
   async #settleNow(): Promise<void> {
     const { supervisor } = this.#options;
     if (supervisor === null || this.#disposed) return;
@@ -403,7 +419,7 @@ export class MemberAdmin implements Disposable {
         await this.#settleNode(supervisor, node, urls.has(peerUrl(node)));
       }
     } catch {
-      // Without a quorum nobody knows how it went.
+      // The outcome cannot be determined without a quorum.
       this.#settleLater();
     }
   }
@@ -422,10 +438,6 @@ export class MemberAdmin implements Disposable {
       await this.#removeLocal(supervisor, node.name, node.change === 'removingWithData');
     }
   }
-}
-
-function isOnDatabase({ definition }: ClusterSupervisor): boolean {
-  return definition.engine.kind === 'database';
 }
 
 function mark(

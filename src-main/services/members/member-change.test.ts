@@ -75,7 +75,7 @@ describe('a change of members', () => {
     expect(answers.count()).toBe(1);
   });
 
-  it('ends at once with a refusal that comes as an unknown error, and claims nothing else', async () => {
+  it('fails immediately on a rejection that has the code Unknown', async () => {
     const details = 're-configuration failed due to not enough started members';
     const answers = inTurn<bigint>(withUnknownOutcome(told(details, 'unknown')), 7n);
     const error = await changer([])
@@ -84,18 +84,18 @@ describe('a change of members', () => {
     expect(error).toMatchObject({
       code: 'FailedPrecondition',
       message: expect.stringContaining('have ever started'),
-      hint: expect.stringContaining('remove them first'),
+      hint: expect.stringContaining('added but never started'),
     });
     expect(String(error)).not.toContain('applied');
     expect(answers.count()).toBe(1);
   });
 
-  it('does not wait long for members that are gone, and names them', async () => {
+  it('does not wait long for members that are down, and names them', async () => {
     const answers = inTurn<bigint>(UNHEALTHY);
     const change = { make: answers.ask, doneBy, missing: () => ['n3'] };
     await expect(changer([]).run(change)).rejects.toMatchObject({
       code: 'FailedPrecondition',
-      message: expect.stringContaining('not all members answer: n3'),
+      message: expect.stringContaining('members are unreachable: n3'),
     });
     expect(answers.count()).toBeLessThan(15);
   });

@@ -1,87 +1,88 @@
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
+import type { Text } from '../../base/message.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import type { MemberWait } from '../../contract/members/members.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import type { Member } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
 import { failure } from '../shared/errors.ts';
 
-/** etcd waits for the change to be applied, and refuses a busy one only after some time. */
+/** etcd responds only after the change is applied, and rejects a concurrent change only after a delay. */
 const CHANGE_TIMEOUT_MS = 10_000;
 const LIST_TIMEOUT_MS = 3_000;
-const AGAIN_EVERY_MS = 500;
-/** A read that times out is asked again for so long: a busy machine is no broken cluster. */
-const READ_PATIENCE_MS = 10_000;
-/** How long a change is asked for again, from its beginning. */
-const PATIENCE_MS: Readonly<Record<MemberWait, number>> = {
-  // etcd refuses changes until its voters have been connected for five seconds.
+const RETRY_DELAY_MS = 500;
+/** Reads that time out are retried for this long, because the machine may only be busy. */
+const READ_RETRY_FOR_MS = 10_000;
+/** How long a change is retried for each reason, measured from its first attempt. */
+const RETRY_FOR_MS: Readonly<Record<MemberWait, number>> = {
+  // etcd rejects changes until its voters have been connected for five seconds.
   peers: 45_000,
   learner: 30_000,
   cluster: 15_000,
   outcome: 45_000,
 };
-/** And where somebody who must be there is not: it may be on its way. */
-const MISSING_PATIENCE_MS = 5_000;
+/** The shorter limit while a required member is down, in case it is just starting. */
+const MEMBER_DOWN_RETRY_FOR_MS = 5_000;
 
-/** What etcd says where asking again changes nothing; the same words from 3.4 to 3.7. */
+/** etcd's permanent errors, whose texts are the same from 3.4 to 3.7. */
 const REFUSALS: readonly {
   details: RegExp;
   code: ContractErrorCode;
-  message: string;
-  hint?: string;
+  message: Text;
+  hint?: Text;
 }[] = [
   {
-    // It comes as an unknown error, and nothing was done.
+    // etcd returns this with the code Unknown, although nothing was changed.
     details: /not enough started members/,
     code: 'FailedPrecondition',
-    message: 'etcd refuses the change: too few of the voters that would be left have ever started',
-    hint: 'start the members that were added and never ran, or remove them first',
+    message: featuresMessage('notEnoughStarted'),
+    hint: featuresMessage('startAddedMembers'),
   },
   {
     details: /too many learner members/,
     code: 'FailedPrecondition',
-    message: 'the cluster takes no further learner',
-    hint: 'promote or remove the learner that is there first',
+    message: featuresMessage('tooManyLearners'),
+    hint: featuresMessage('promoteLearnerFirst'),
   },
   {
     details: /Peer URLs already exists/,
     code: 'AlreadyExists',
-    message: 'a member with this peer URL belongs to the cluster already',
+    message: featuresMessage('peerUrlInUse'),
   },
   {
     details: /member not found/,
     code: 'NotFound',
-    message: 'the cluster has no such member: perhaps somebody has removed it',
+    message: featuresMessage('memberGone'),
   },
   {
     details: /can only promote a learner member(?! which)/,
     code: 'FailedPrecondition',
-    message: 'the member votes already',
+    message: featuresMessage('alreadyVoter'),
   },
   {
     details: /given member URLs are invalid/,
     code: 'InvalidArgument',
-    message: 'etcd does not take these peer URLs',
+    message: featuresMessage('invalidPeerUrls'),
   },
 ];
 
 export interface MemberChange<T> {
   make(limits: CallOptions): Promise<T>;
-  /** What it would have answered, if these members show that it was done; else undefined. */
+  /** Returns the result of the change if the member list shows that it was applied, otherwise undefined. */
   doneBy(members: readonly Member[]): T | undefined;
-  /** Members that it needs and that do not answer, as people know them. */
+  /** Returns the names of required members that are down. */
   missing?(): string[];
 }
 
 /**
- * Makes changes of members that end with a sure answer where there can be one. What was refused for
- * now is asked for again; after a time-out or a lost connection the members themselves tell whether
- * it was done, so that nothing is done twice.
+ * Applies membership changes with a definite outcome wherever possible. Temporary rejections are retried. After a
+ * timeout or a lost connection, the member list shows whether the change was applied, so it is never applied twice.
  */
 export class MemberChanger {
-  /** Why the change under way takes its time. */
+  /** What the current change is waiting for. */
   waiting: MemberWait | null = null;
   readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
@@ -104,14 +105,14 @@ export class MemberChanger {
           isUnsure ||= reason === 'outcome';
           if (isUnsure) {
             this.waiting = 'outcome';
-            const members = await this.#surely(beganMs + PATIENCE_MS.outcome);
+            const members = await this.#currentMembers(beganMs + RETRY_FOR_MS.outcome);
             const done = members === null ? undefined : change.doneBy(members);
             if (done !== undefined) return done;
           }
           this.waiting = reason;
           const missing =
             reason === 'peers' || reason === 'learner' ? (change.missing?.() ?? []) : [];
-          const isLate = this.#clock.nowMs() - beganMs > patienceFor(reason, missing);
+          const isLate = this.#clock.nowMs() - beganMs > retryLimitMs(reason, missing);
           if (isLate || this.#disposed) throw explained(error, reason, missing);
         }
         await this.#pause();
@@ -121,9 +122,9 @@ export class MemberChanger {
     }
   }
 
-  /** As any member has them; asked again where one only was too slow. */
+  /** Returns the member list from any member, which may be stale. Retries on timeouts. */
   async members(): Promise<Member[]> {
-    const deadlineMs = this.#clock.nowMs() + READ_PATIENCE_MS;
+    const deadlineMs = this.#clock.nowMs() + READ_RETRY_FOR_MS;
     for (;;) {
       try {
         return (await this.#etcd.memberList({ timeoutMs: LIST_TIMEOUT_MS })).members;
@@ -135,9 +136,9 @@ export class MemberChanger {
     }
   }
 
-  /** After all that was committed before, from the first endpoint that can tell; throws if none. */
+  /** Returns an up-to-date member list from the first endpoint that can provide one. Throws if none can. */
   async membersNow(endpoints: readonly string[]): Promise<Member[]> {
-    let last: unknown = failure('Unavailable', 'no node can be asked');
+    let last: unknown = failure('Unavailable', featuresMessage('noNodeAvailable'));
     for (const endpoint of endpoints) {
       try {
         return (await this.#etcd.memberListAt(endpoint, { timeoutMs: LIST_TIMEOUT_MS })).members;
@@ -152,8 +153,8 @@ export class MemberChanger {
     this.#disposed = true;
   }
 
-  /** null if nobody could tell until then. */
-  async #surely(deadlineMs: number): Promise<Member[] | null> {
+  /** Returns an up-to-date member list, or null if none is available before the deadline. */
+  async #currentMembers(deadlineMs: number): Promise<Member[] | null> {
     while (!this.#disposed) {
       const members = await this.membersNow(this.#etcd.endpoints).catch(() => null);
       if (members !== null || this.#clock.nowMs() >= deadlineMs) return members;
@@ -163,11 +164,11 @@ export class MemberChanger {
   }
 
   #pause(): Promise<void> {
-    return new Promise((resolve) => this.#clock.setTimer(AGAIN_EVERY_MS, resolve));
+    return new Promise((resolve) => this.#clock.setTimer(RETRY_DELAY_MS, resolve));
   }
 }
 
-/** What the change has to wait for; null if it was refused for good. */
+/** Returns what the change has to wait for, or null if the error is permanent. */
 function waitFor(error: unknown): MemberWait | null {
   if (!(error instanceof RemoteError) || refusalOf(error) !== undefined) return null;
   const text = errorMessage(error);
@@ -182,23 +183,23 @@ function refusalOf(error: unknown) {
   return REFUSALS.find(({ details }) => details.test(text));
 }
 
-function patienceFor(reason: MemberWait | null, missing: readonly string[]): number {
+function retryLimitMs(reason: MemberWait | null, missing: readonly string[]): number {
   if (reason === null) return Number.NEGATIVE_INFINITY;
-  return missing.length > 0 ? MISSING_PATIENCE_MS : PATIENCE_MS[reason];
+  return missing.length > 0 ? MEMBER_DOWN_RETRY_FOR_MS : RETRY_FOR_MS[reason];
 }
 
 function explained(error: unknown, reason: MemberWait | null, missing: readonly string[]): unknown {
   const refusal = refusalOf(error);
   if (refusal !== undefined) return failure(refusal.code, refusal.message, refusal.hint);
   if (missing.length > 0) {
-    const message = `etcd refuses the change, since not all members answer: ${missing.join(', ')}`;
-    return failure('FailedPrecondition', message, 'start or remove what is missing first');
+    const message = featuresMessage('membersDown', { names: missing.join(', ') });
+    return failure('FailedPrecondition', message, featuresMessage('startOrRemoveThem'));
   }
   if (reason === 'peers') {
     return failure(
       'FailedPrecondition',
-      'etcd refuses the change: not all voters have been connected for five seconds',
-      'see in the Raft view which members do not answer, and start or remove them first',
+      featuresMessage('votersNotConnected'),
+      featuresMessage('findUnreachable'),
     );
   }
   return error;

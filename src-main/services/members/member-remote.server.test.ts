@@ -64,7 +64,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', () => {
     if (isSpoiled) {
       expect(await refusal(client.call('members.update', update))).toMatchObject({
         code: 'Unsupported',
-        hint: expect.stringContaining('add it anew'),
+        hint: expect.stringContaining('add it again'),
       });
     } else {
       await client.call('members.update', update);
@@ -84,16 +84,16 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', () => {
     const second = { clusterId, peerUrls: [await nowhere()] };
     expect(await refusal(client.call('members.add', second))).toMatchObject({
       code: 'FailedPrecondition',
-      message: expect.stringContaining('no further learner'),
+      message: expect.stringContaining('maximum number of learners'),
     });
     const early = { clusterId, id: learner?.id ?? '', insist: true };
     expect(await refusal(client.call('members.promote', early))).toMatchObject({
       code: 'FailedPrecondition',
-      message: expect.stringContaining(`not all members answer: ${learner?.id}`),
+      message: expect.stringContaining(`members are unreachable: ${learner?.id}`),
     });
     const again = { clusterId, id: voter?.id ?? '', insist: true };
     expect(await refusal(client.call('members.promote', again))).toMatchObject({
-      message: expect.stringContaining('votes already'),
+      message: expect.stringContaining('already a voting member'),
     });
     await client.call('members.remove', { clusterId, id: learner?.id ?? '' });
   });
@@ -110,7 +110,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', () => {
     const add = { clusterId, peerUrls: [await nowhere()], insist: true };
     expect(await refusal(client.call('members.add', add))).toMatchObject({
       code: 'FailedPrecondition',
-      message: expect.stringContaining('not all members answer'),
+      message: expect.stringContaining('members are unreachable'),
     });
   });
 });

@@ -1,3 +1,4 @@
+import { featuresMessage } from '../../messages/features.ts';
 import type { Member } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { NodeDefinition } from '../../supervisor/definition.ts';
@@ -12,8 +13,8 @@ export interface LocalMembership {
 }
 
 /**
- * Tells the cluster new peer URLs of its nodes, and waits until those that run know them. Throws FailedPrecondition, and
- * what etcd says.
+ * Updates the peer URLs of a local cluster's nodes, and waits until the running nodes have applied them. Throws
+ * FailedPrecondition and etcd's errors.
  */
 export async function readdress(
   { etcd, changer, nodes }: LocalMembership,
@@ -24,17 +25,17 @@ export async function readdress(
   const found = nodes.flatMap((node) => {
     const port = `:${node.peerPort}`;
     const isThis = ({ peerURLs }: Member) => peerURLs.some((url) => url.endsWith(port));
-    // The only one may have moved to another port without anybody to tell.
+    // The only member of a cluster may have moved to another port without a membership update.
     const member =
       members.find(isThis) ?? (members.length === nodes.length ? only(members) : undefined);
     return member === undefined ? [] : [{ member, urls: urlsOf(node) }];
   });
-  // Others could not follow, and etcd may take a learner for a voter from then on.
+  // Foreign members could not follow the change, and etcd may treat an updated learner as a voter.
   if (found.length < members.length || members.some(({ isLearner }) => isLearner)) {
     throw failure(
       'FailedPrecondition',
-      'a learner belongs to the cluster, or a member that Raftdeck does not run',
-      'promote or remove it first',
+      featuresMessage('learnerOrForeign'),
+      featuresMessage('promoteOrRemove'),
     );
   }
   for (const { member, urls } of found) {

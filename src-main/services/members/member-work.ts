@@ -1,5 +1,6 @@
 import type { Disposable } from '../../base/disposable.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { failure } from '../shared/errors.ts';
 
 type Work = 'snapshot' | 'defragment';
@@ -8,20 +9,20 @@ const REFUSALS: Readonly<Record<Work, (name: string) => Error>> = {
   snapshot: (name) =>
     failure(
       'FailedPrecondition',
-      `${name} is being defragmented`,
-      'save the snapshot once that is done',
+      featuresMessage('beingDefragmented', { name }),
+      featuresMessage('snapshotAfterwards'),
     ),
   defragment: (name) =>
     failure(
       'FailedPrecondition',
-      `a snapshot of ${name} is being taken: defragmented now, it would answer nothing until that ends`,
-      'wait for the snapshot, or cancel it',
+      featuresMessage('snapshotInProgress', { name }),
+      featuresMessage('waitForSnapshot'),
     ),
 };
 
 /**
- * What is done to the members of a cluster. A defragmentation waits for whoever reads a snapshot of
- * the same member, and the member answers nobody meanwhile: one shuts out the other.
+ * Keeps snapshots and defragmentation of the same member mutually exclusive. Defragmentation waits for snapshot
+ * readers, and the member does not respond to anything in the meantime.
  */
 export class MemberWork {
   readonly #running = new Set<{ memberId: string | null; work: Work }>();
@@ -35,7 +36,9 @@ export class MemberWork {
     return [...this.#running].some((one) => one.work === work && one.memberId === memberId);
   }
 
-  /** Until it is disposed of. Throws FailedPrecondition while the other is done to the member. */
+  /**
+   * Registers the work until the result is disposed. Throws FailedPrecondition while the other kind of work is running.
+   */
   begin(work: Work, { memberId, name }: Pick<NodeView, 'memberId' | 'name'>): Disposable {
     const other = work === 'snapshot' ? 'defragment' : 'snapshot';
     if (this.isRunning(other, memberId)) throw REFUSALS[work](name);

@@ -12,7 +12,7 @@ import {
 import { systemErrorCode } from '../../supervisor/atomic-file.ts';
 import { experimentOf } from './experiments/experiments.ts';
 
-/** Every source once, by a short name; the topics name it and add the section. */
+/** Lists each source once under a short name. Topics cite that name and a section. */
 export const SOURCES_FILE = 'sources.json';
 
 const words = z.string().trim().min(1);
@@ -25,9 +25,9 @@ const claim = z.strictObject({
 const row = z.strictObject({
   id: noteId,
   label: text,
-  /** Found by a search, never shown. */
+  /** Search keywords, which are never shown. */
   words: text.optional(),
-  /** With the name of an experiment, or why there is none. */
+  /** The claim names an experiment, or explains why there is none. */
   etcd: z.union([claim.extend({ tryIt: noteId }), claim.extend({ noTry: text })]),
   zookeeper: claim,
   consul: claim,
@@ -47,24 +47,21 @@ export const noteFileSchema = z.strictObject({
 type NoteSources = z.infer<typeof noteSourcesSchema>;
 type NoteFile = z.infer<typeof noteFileSchema>;
 
-/**
- * All topics, in the order of their file names. A file that is wrong, or names a source that there
- * is not, is left out, with a warning.
- */
+/** Loads all topics in file name order. A file that is invalid or cites an unknown source is skipped with a warning. */
 export async function loadNotes(folder: string, logger: Logger): Promise<NoteTopic[]> {
   let names: string[];
   try {
     names = await readdir(folder);
   } catch (error) {
     if (systemErrorCode(error) !== 'ENOENT') throw error;
-    logger.warn('no notes', { folder });
+    logger.warn('the notes folder is missing', { folder });
     return [];
   }
   const read = async <T>(name: string, parse: (value: unknown) => T): Promise<T | null> => {
     try {
       return parse(JSON.parse(await readFile(join(folder, name), 'utf8')));
     } catch (error) {
-      logger.warn('a note cannot be read', { file: name, error: errorMessage(error) });
+      logger.warn('cannot read a note', { file: name, error: errorMessage(error) });
       return null;
     }
   };
@@ -79,11 +76,11 @@ export async function loadNotes(folder: string, logger: Logger): Promise<NoteTop
   return topics;
 }
 
-/** Puts the sources in the place of their names. Throws for a name that there is not. */
+/** Resolves the citations of a topic. Throws for an unknown source. */
 export function topicOf(file: NoteFile, sources: NoteSources): NoteTopic {
   const cite = ({ source, section }: { source: string; section: string }): NoteSource => {
     const found = Object.hasOwn(sources, source) ? sources[source] : undefined;
-    if (found === undefined) throw new Error(`${file.id} cites ${source}, which is no source`);
+    if (found === undefined) throw new Error(`${file.id} cites the unknown source ${source}`);
     return { ...found, section };
   };
   const rows = file.rows.map(({ etcd, zookeeper, consul, ...row }) => ({

@@ -3,11 +3,12 @@ import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import { MAX_OWN_NOTE_CHARS, noteId, type OwnNote } from '../../contract/notes/notes.ts';
+import { experimentsMessage } from '../../messages/experiments.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 
 const FILE = 'own-notes.json';
-/** More than there are rows, also after some were renamed. */
+/** More than the number of rows, even after some of them have been renamed. */
 export const MAX_OWN_NOTES = 500;
 
 const schema = z.strictObject({
@@ -25,7 +26,7 @@ const schema = z.strictObject({
 });
 type File = z.infer<typeof schema>;
 
-/** What a person wrote beside the notes: <dataDir>/own-notes.json. */
+/** The user's own annotations of the notes, stored in <dataDir>/own-notes.json. */
 export class OwnNotes {
   readonly #file: JsonFile<File>;
   readonly #wallClockMs: () => number;
@@ -50,20 +51,17 @@ export class OwnNotes {
     return this.#notes;
   }
 
-  /** Throws FailedPrecondition when there are too many, DataDir. */
+  /** Saves a note, or deletes it if the text is blank. Throws FailedPrecondition at the limit, or DataDir. */
   async set({ topicId, rowId, text }: CallParsed<'notes.setOwn'>): Promise<OwnNote[]> {
     const others = this.#notes.filter((note) => note.topicId !== topicId || note.rowId !== rowId);
     if (text.trim() === '') return this.#save(others);
     if (others.length >= MAX_OWN_NOTES) {
-      throw failure('FailedPrecondition', `there are ${MAX_OWN_NOTES} notes already`);
+      throw failure('FailedPrecondition', experimentsMessage('tooManyNotes', { n: MAX_OWN_NOTES }));
     }
     return this.#save([...others, { topicId, rowId, text, updatedAtMs: this.#wallClockMs() }]);
   }
 
-  /**
-   * Known at once, so that two notes that are saved at a time are both in the file; what cannot be
-   * written is taken back.
-   */
+  /** Updates the list before writing, so that two concurrent saves both reach the file. A failed write rolls back. */
   async #save(notes: OwnNote[]): Promise<OwnNote[]> {
     const before = this.#notes;
     this.#notes = notes;

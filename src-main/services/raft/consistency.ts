@@ -4,42 +4,42 @@ import type { NodeView } from '../../contract/overview/overview.ts';
 import type { ConsistencyView, ReadView } from '../../contract/raft/reads.ts';
 import { KVService, RangeRequest } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
-import { MemberLine } from '../members/member-line.ts';
+import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
 
 const POLL_MS = 500;
-/** Longer than an election: a read that waits for one says so only after it. */
+/** Longer than an election, because a read that waits for one fails only afterwards. */
 const READ_TIMEOUT_MS = 4_000;
 
 type Read = ReadView | { error: string };
 
-/** What one member says of the key, over and over. */
+/** Repeatedly reads the key from one member. */
 class Reader {
   serializable: Read | null = null;
   linearizable: Read | null = null;
   readonly node: NodeView;
-  readonly #lines: { serializable: MemberLine; linearizable: MemberLine };
-  #isAsking = false;
+  readonly #lines: { serializable: MemberClient; linearizable: MemberClient };
+  #isPolling = false;
 
   constructor(etcd: EtcdConnection, node: NodeView) {
     this.node = node;
-    const line = () => new MemberLine(etcd, node);
+    const line = () => new MemberClient(etcd, node);
     this.#lines = { serializable: line(), linearizable: line() };
   }
 
-  /** A member that hangs is asked again once it has answered. */
-  async ask(key: Buffer, nowMs: () => number, onAnswer: () => void): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  /** Reads the key in both modes, unless the previous reads are still pending. */
+  async poll(key: Buffer, nowMs: () => number, onResponse: () => void): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     const kinds = ['serializable', 'linearizable'] as const;
-    const asked = kinds.map(async (kind) => {
+    const reads = kinds.map(async (kind) => {
       this[kind] = await readAt(this.#lines[kind], key, kind === 'serializable', nowMs);
-      onAnswer();
+      onResponse();
     });
-    await Promise.all(asked);
-    this.#isAsking = false;
+    await Promise.all(reads);
+    this.#isPolling = false;
   }
 
   dispose(): void {
@@ -49,7 +49,7 @@ class Reader {
 }
 
 async function readAt(
-  line: MemberLine,
+  line: MemberClient,
   key: Buffer,
   serializable: boolean,
   nowMs: () => number,
@@ -57,12 +57,12 @@ async function readAt(
   const startedMs = nowMs();
   try {
     const request = { ...RangeRequest.create(), key, serializable };
-    const answer = await line.ask(KVService.range, request, { timeoutMs: READ_TIMEOUT_MS });
-    const kv = answer.kvs[0];
+    const response = await line.read(KVService.range, request, { timeoutMs: READ_TIMEOUT_MS });
+    const kv = response.kvs[0];
     return {
       value: kv?.value ?? null,
       modRevision: kv?.modRevision ?? 0,
-      revision: answer.header?.revision ?? 0,
+      revision: response.header?.revision ?? 0,
       tookMs: nowMs() - startedMs,
     };
   } catch (error) {
@@ -70,7 +70,7 @@ async function readAt(
   }
 }
 
-/** The same key from every member, as it has it and as the cluster agrees on it, over and over. */
+/** Polls one key on every member, with both serializable and linearizable reads. */
 export function followReads(
   cluster: {
     monitor: ClusterMonitor;
@@ -102,7 +102,7 @@ export function followReads(
   const poller = new Poller({
     read: async () => {
       for (const node of cluster.monitor.overview().nodes) {
-        void readerOf(node).ask(Buffer.from(key), () => clock.nowMs(), push);
+        void readerOf(node).poll(Buffer.from(key), () => clock.nowMs(), push);
       }
       push();
     },

@@ -17,7 +17,7 @@ interface Reading {
   roundTrips: ReadonlyMap<string, number>;
 }
 
-/** What /metrics adds to the Status of an etcd that is none of ours. */
+/** Reads the Raft metrics of etcd members, which supplement their Status responses. */
 export class RaftMetrics {
   readonly #access: Access;
   readonly #clock: Clock;
@@ -29,8 +29,8 @@ export class RaftMetrics {
   }
 
   /**
-   * Every few seconds; else what was read last stands, as it does where the address gives the
-   * figures of another member, as a gateway may.
+   * Refreshes a member's metrics at most every READ_EVERY_MS. The last reading is kept if the address serves the
+   * metrics of another member, as a gateway may.
    */
   async read(member: string, memberId: string | null, url: string): Promise<void> {
     const before = this.#readings.get(member);
@@ -70,12 +70,15 @@ export class RaftMetrics {
   }
 }
 
-/** Of those since the reading before; without any the last figure stands, of a first reading the mean since the start. */
+/**
+ * Returns the mean WAL sync time since the previous reading, or since the start for a first reading. Without new syncs,
+ * returns the previous value.
+ */
 function walSyncMs(before: Reading | null, metrics: Metrics): number | null {
   const total = (of: Metrics | null, part: string) => of?.value(`${WAL_SYNC}_${part}`) ?? 0;
   const count = total(metrics, 'count') - total(before?.metrics ?? null, 'count');
   const sum = total(metrics, 'sum') - total(before?.metrics ?? null, 'sum');
-  // A process that was started again counts from the beginning.
+  // A restart resets the counters.
   if (count < 0) return walSyncMs(null, metrics);
   return count === 0 ? (before?.walSyncMs ?? null) : (sum / count) * MS_PER_S;
 }

@@ -1,4 +1,6 @@
-/** Raft of one member as our nodes tell it, and of any etcd as its Status does, in the words of the views. */
+/**
+ * Converts a member's Raft state to the contract's types: from Inspect for Raftdeck nodes, and from Status for etcd.
+ */
 import { idToHex } from '../../base/bytes.ts';
 import type { NodeRole, NodeView } from '../../contract/overview/overview.ts';
 import type {
@@ -18,7 +20,7 @@ import {
 } from '../../proto/raftdeck/inspect.ts';
 import { hexToId } from '../shared/ids.ts';
 
-/** Member ids in hex to names. */
+/** Maps member ids in hex to names. */
 export type Names = ReadonlyMap<string, string>;
 
 const MICROSECONDS = 1_000;
@@ -51,14 +53,14 @@ const DISK_ERRORS: Readonly<Record<DiskError, FaultsView['disk']['error']>> = {
   [DiskError.BROKEN]: 'broken',
 };
 
-/** null for 0, which is nobody. */
+/** Returns null for the id 0, which means no member. */
 function nameOf(id: bigint, names: Names): string | null {
   if (id === 0n) return null;
   const hex = idToHex(id);
   return names.get(hex) ?? hex;
 }
 
-/** What is known of any member without asking it about Raft. */
+/** Builds a member's view from the overview, without Raft inspection. */
 export function memberOf(node: NodeView, leader: string | null): RaftMemberView {
   const answers = node.term !== null;
   return {
@@ -134,7 +136,7 @@ function followersOf({ progress, peers }: RaftResponse, names: Names): FollowerV
   });
 }
 
-/** It names other members by their ids: who they are may be known later only. */
+/** Converts an event. Other members are given by id, because their names may become known only later. */
 export function eventOf(event: Event, startMs: number, node: string): RaftEventView {
   const { number, atMs, kind, term, role, member, index } = event;
   return {
@@ -155,7 +157,7 @@ export function faultsOf({ links, disk, durationMs }: FaultSet, names: Names, no
   return view;
 }
 
-/** `idOf` throws for a name that nobody has. */
+/** `idOf` throws for an unknown name. */
 export function faultSetOf(
   wanted: Pick<FaultsView, 'links' | 'disk'>,
   durationMs: number,

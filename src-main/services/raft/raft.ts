@@ -3,6 +3,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
 import type { RaftEventView, RaftView } from '../../contract/raft/raft.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import type { RaftResponse } from '../../proto/raftdeck/inspect.ts';
 import { EventKind, FaultSet, Role } from '../../proto/raftdeck/inspect.ts';
 import type { Access } from '../../remote/access.ts';
@@ -13,6 +14,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
+import { observedEvents, withDurations } from './observed-events.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 import {
   eventOf,
@@ -22,45 +24,44 @@ import {
   memberOf,
   type Names,
 } from './raft-model.ts';
-import { eventsSeen, withDurations } from './raft-seen.ts';
 
 const POLL_MS = 500;
-/** A member that hangs must not hold up what the others tell. */
+/** A round waits only this long, so that a hung member does not delay the others. */
 const ROUND_MS = 300;
 const CALL_TIMEOUT_MS = 1_500;
-/** What somebody has asked for waits until a member whose disk is busy answers. */
+/** A user's request gets a longer timeout, because a member with a slow disk responds late. */
 const FAULTS_LIMITS = { timeoutMs: 10_000 };
 const IDS_WITHIN_MS = 10_000;
-const UNTOLD: ReadonlySet<string> = new Set(['Unsupported', 'PermissionDenied']);
-/** One that does not know our service may be replaced by one that does. */
-const ASK_AGAIN_MS = 30_000;
+const INSPECT_REJECTIONS: ReadonlySet<string> = new Set(['Unsupported', 'PermissionDenied']);
+/** A server without the Inspect service is tried again after this time, because it may have been replaced. */
+const INSPECT_RETRY_MS = 30_000;
 const MAX_EVENTS = 500;
 
-/** What one member told last. */
-interface Told {
+/** The latest state reported by one member. */
+interface MemberReport {
   raft: RaftResponse | null;
-  /** Read once, and again when an event tells that there are others; null: not known. */
+  /** Read once, and again after a FAULTS event. Null if unknown. */
   faults: { set: FaultSet; atMs: number } | null;
   lastEvent: number;
   startMs: number;
-  isAsking: boolean;
-  /** When the oldest event was that it has told; null: it has told none. */
-  tellsSinceMs: number | null;
-  /** By the clock: it is no node of ours, and is not asked before. */
+  isPolling: boolean;
+  /** The time of the oldest event that the member has reported, or null. */
+  reportsSinceMs: number | null;
+  /** The clock time before which Inspect is not called again, after the member has rejected it. */
   notBeforeMs: number;
 }
 
-/** Raft of one cluster, as its members tell it, and what is wrong with them on purpose. */
+/** Polls the Raft state of a cluster's members, and injects faults into them. */
 export class RaftInspector implements Disposable {
   readonly #monitor: ClusterMonitor;
   readonly #supervisor: ClusterSupervisor | null;
   readonly #clock: Clock;
   readonly #wallClockMs: () => number;
-  /** Its own channels: a member that hangs must not hold up anything else. */
+  /** A separate connection, so that a hung member does not delay other requests. */
   readonly #connection: EtcdConnection;
   readonly #poller: Poller;
   readonly #metrics: RaftMetrics;
-  readonly #told = new Map<string, Told>();
+  readonly #reports = new Map<string, MemberReport>();
   #events: RaftEventView[] = [];
   #monitorInterest: Disposable | null = null;
 
@@ -86,41 +87,41 @@ export class RaftInspector implements Disposable {
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
   }
 
-  /** After the access was replaced. */
+  /** Reconnects after the credentials or the route have changed. */
   reconnect(endpoints: readonly string[]): void {
     this.#connection.reconnect(endpoints);
-    // Another user may be told.
-    for (const told of this.#told.values()) told.notBeforeMs = Number.NEGATIVE_INFINITY;
+    // The new user may have permission to inspect.
+    for (const report of this.#reports.values()) report.notBeforeMs = Number.NEGATIVE_INFINITY;
   }
 
   follow(sink: StreamSink<RaftView>): StreamSource {
-    // Who the members are, and what etcd's Status tells of them, the monitor knows.
+    // The monitor provides the member list and each member's Status.
     this.#monitorInterest ??= this.#monitor.follow(() => {});
     const subscription = this.#poller.follow(() => sink.push(this.#view()));
     return {
       dispose: () => {
         subscription.dispose();
         if (this.#poller.isWanted) return;
-        // A member keeps its last events alone: what changes from now on may never be told.
-        for (const told of this.#told.values()) told.faults = null;
+        // A member keeps only its latest events, so a fault change may be missed while nothing polls.
+        for (const report of this.#reports.values()) report.faults = null;
         this.#monitorInterest?.dispose();
         this.#monitorInterest = null;
       },
     };
   }
 
-  /** Replaces what is wrong with the members named; if one cannot be reached the others are set all the same. */
+  /** Replaces the faults of the given members. If one is unreachable, the others are still updated. */
   async setFaults(input: CallParsed<'faults.set'>): Promise<void> {
     const peers = input.nodes.flatMap(({ links }) => links.map(({ peer }) => peer));
     const isNameless = ({ name, memberId }: NodeView) => memberId === null && peers.includes(name);
-    // One that has just started has not told it yet.
+    // A member that has just started may not have reported its id yet.
     const { nodes } = await this.#monitor.until(
       (seen) => !seen.nodes.some(isNameless),
       IDS_WITHIN_MS,
     );
     const idOf = (name: string) => {
       const id = nodes.find((node) => node.name === name)?.memberId ?? null;
-      if (id === null) throw failure('NotFound', `the id of ${name} is not known yet`);
+      if (id === null) throw failure('NotFound', featuresMessage('memberIdUnknown', { name }));
       return id;
     };
     const sets = input.nodes.map(({ node, links, disk }) => ({
@@ -137,11 +138,11 @@ export class RaftInspector implements Disposable {
     for (const { name, process } of this.#monitor.overview().nodes) {
       if (process?.state === 'paused') this.#supervisor?.resumeNode(name);
     }
-    // All of them, whether or not anybody has looked at their faults.
+    // Heal every member, because its faults may never have been polled.
     const none = FaultSet.create();
     const heal = ({ name }: NodeView) =>
       this.#connection.setFaults(this.#urlOf(name), none, FAULTS_LIMITS).catch((error: unknown) => {
-        // Whoever has no fault lab has nothing to heal, and its faults end with a process.
+        // A member without fault injection has nothing to heal, and faults end with the process.
         const hasNoLab = error instanceof RemoteError && error.code === 'Unsupported';
         if (hasNoLab || this.#isDown(name)) return;
         throw error;
@@ -150,7 +151,7 @@ export class RaftInspector implements Disposable {
     this.#poller.runSoon();
   }
 
-  /** Also starts what does not run. */
+  /** Heals all faults and starts the stopped nodes. */
   async healAll(): Promise<void> {
     await this.heal();
     const { nodes } = this.#supervisor?.snapshot() ?? { nodes: [] };
@@ -166,7 +167,7 @@ export class RaftInspector implements Disposable {
 
   #urlOf(name: string): string {
     const url = this.#monitor.urlOf(name);
-    if (url === null) throw failure('NotFound', `there is no node ${name}`);
+    if (url === null) throw failure('NotFound', featuresMessage('unknownNode', { name }));
     return url;
   }
 
@@ -177,65 +178,65 @@ export class RaftInspector implements Disposable {
 
   async #round(): Promise<void> {
     const { nodes } = this.#monitor.overview();
-    for (const name of this.#told.keys()) {
+    for (const name of this.#reports.keys()) {
       if (nodes.some((node) => node.name === name)) continue;
-      this.#told.delete(name);
+      this.#reports.delete(name);
       this.#metrics.forget(name);
     }
-    const asked = nodes.map((node) => this.#ask(node));
+    const polls = nodes.map((node) => this.#poll(node));
     let cancel = () => {};
     const late = new Promise<void>((resolve) => {
       cancel = this.#clock.setTimer(ROUND_MS, resolve);
     });
-    await Promise.race([Promise.all(asked), late]);
+    await Promise.race([Promise.all(polls), late]);
     cancel();
   }
 
-  async #ask(node: NodeView): Promise<void> {
-    const told = this.#told.get(node.name) ?? newTold();
-    this.#told.set(node.name, told);
+  async #poll(node: NodeView): Promise<void> {
+    const report = this.#reports.get(node.name) ?? emptyReport();
+    this.#reports.set(node.name, report);
     const process = node.process?.state;
     if (node.clientUrl === '' || node.process?.pid === null || process === 'paused') {
-      told.raft = null;
+      report.raft = null;
       return;
     }
-    if (told.isAsking) return;
-    if (told.notBeforeMs > this.#clock.nowMs()) {
+    if (report.isPolling) return;
+    if (report.notBeforeMs > this.#clock.nowMs()) {
       await this.#metrics.read(node.name, node.memberId, node.clientUrl);
       return;
     }
-    told.isAsking = true;
+    report.isPolling = true;
     try {
       const url = this.#urlOf(node.name);
-      const raft = await this.#connection.inspectRaft(url, told.lastEvent);
+      const raft = await this.#connection.inspectRaft(url, report.lastEvent);
       const isChanged = raft.events.some(({ kind }) => kind === EventKind.FAULTS);
-      if (isChanged || raft.startMs !== told.startMs) told.faults = null;
-      if (raft.faultLab && told.faults === null) {
-        told.faults = { set: await this.#connection.faults(url), atMs: this.#wallClockMs() };
+      if (isChanged || raft.startMs !== report.startMs) report.faults = null;
+      if (raft.faultLab && report.faults === null) {
+        report.faults = { set: await this.#connection.faults(url), atMs: this.#wallClockMs() };
       }
-      told.raft = raft;
-      await this.#take(node.name, told, raft);
+      report.raft = raft;
+      await this.#take(node.name, report, raft);
     } catch (error) {
-      told.raft = null;
-      // Only root is told where access control is on; metrics are told to everybody.
-      if (error instanceof RemoteError && UNTOLD.has(error.code)) {
-        told.notBeforeMs = this.#clock.nowMs() + ASK_AGAIN_MS;
+      report.raft = null;
+      // With authentication enabled only root may inspect, but metrics need no login.
+      if (error instanceof RemoteError && INSPECT_REJECTIONS.has(error.code)) {
+        report.notBeforeMs = this.#clock.nowMs() + INSPECT_RETRY_MS;
       }
     } finally {
-      told.isAsking = false;
+      report.isPolling = false;
     }
   }
 
-  /** Events are numbered anew by each process. */
-  async #take(name: string, told: Told, raft: RaftResponse): Promise<void> {
+  /** Stores a member's new events. Each process numbers its events from the start. */
+  async #take(name: string, report: MemberReport, raft: RaftResponse): Promise<void> {
     let { events } = raft;
-    if (raft.startMs !== told.startMs) {
-      const isNew = told.startMs !== 0;
-      told.startMs = raft.startMs;
+    if (raft.startMs !== report.startMs) {
+      const isNew = report.startMs !== 0;
+      report.startMs = raft.startMs;
       if (isNew) events = (await this.#connection.inspectRaft(this.#urlOf(name), 0)).events;
     }
-    told.lastEvent = events.at(-1)?.number ?? told.lastEvent;
-    told.tellsSinceMs ??= events[0]?.atMs ?? null;
+    report.lastEvent = events.at(-1)?.number ?? report.lastEvent;
+    report.reportsSinceMs ??= events[0]?.atMs ?? null;
     const added = events.map((event) => eventOf(event, raft.startMs, name));
     const all = [...added.toReversed(), ...this.#events];
     this.#events = all.sort(newestFirst).slice(0, MAX_EVENTS);
@@ -244,17 +245,17 @@ export class RaftInspector implements Disposable {
   #view(): RaftView {
     const { cluster, nodes, leader, term, quorum, events: changes } = this.#monitor.overview();
     const names = namesOf(nodes);
-    const seen = eventsSeen(changes, (name) => this.#told.get(name)?.tellsSinceMs ?? null);
-    const told = withDurations(this.#events, changes).map((event) => ({
+    const seen = observedEvents(changes, (name) => this.#reports.get(name)?.reportsSinceMs ?? null);
+    const report = withDurations(this.#events, changes).map((event) => ({
       ...event,
       member: event.member && (names.get(event.member) ?? event.member),
     }));
-    const events = [...told, ...seen.toReversed()].sort(newestFirst).slice(0, MAX_EVENTS);
+    const events = [...report, ...seen.toReversed()].sort(newestFirst).slice(0, MAX_EVENTS);
     const sorted = nodes.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
     const members = sorted.map((node) => {
-      const { raft = null, faults = null, isAsking = false } = this.#told.get(node.name) ?? {};
-      // It led when it answered last, and hangs since.
-      const isPast = isAsking && raft?.role === Role.LEADER && raft.term < (term ?? 0);
+      const { raft = null, faults = null, isPolling = false } = this.#reports.get(node.name) ?? {};
+      // This member was the leader at its last response and has hung since.
+      const isPast = isPolling && raft?.role === Role.LEADER && raft.term < (term ?? 0);
       if (raft === null || isPast) {
         const metrics = node.term === null ? null : this.#metrics.of(node.name, names);
         return { ...memberOf(node, leader), metrics };
@@ -262,7 +263,7 @@ export class RaftInspector implements Disposable {
       const inForce = faults && faultsOf(faults.set, names, faults.atMs);
       return inspectedMember(node, raft, inForce, names);
     });
-    const timing = [...this.#told.values()].find(({ raft }) => raft !== null)?.raft?.timing;
+    const timing = [...this.#reports.values()].find(({ raft }) => raft !== null)?.raft?.timing;
     return {
       ...{ members, leader, term, quorum, events },
       ...(cluster.isLeaderUnknown ? { isLeaderUnknown: true } : {}),
@@ -270,21 +271,21 @@ export class RaftInspector implements Disposable {
         timing === undefined
           ? null
           : { heartbeatMs: timing.heartbeatIntervalMs, electionMs: timing.electionTimeoutMs },
-      faultLab: [...this.#told.values()].some(({ raft }) => raft?.faultLab === true),
+      faultLab: [...this.#reports.values()].some(({ raft }) => raft?.faultLab === true),
       atMs: this.#wallClockMs(),
     };
   }
 }
 
-/** Of one moment they keep their order, in which the newest has to be the first already. */
+/** The sort is stable, so events with the same time must already be newest first. */
 function newestFirst(a: RaftEventView, b: RaftEventView): number {
   return b.atMs - a.atMs;
 }
 
-function newTold(): Told {
+function emptyReport(): MemberReport {
   return {
     ...{ raft: null, faults: null, lastEvent: 0, startMs: 0 },
-    ...{ isAsking: false, tellsSinceMs: null, notBeforeMs: Number.NEGATIVE_INFINITY },
+    ...{ isPolling: false, reportsSinceMs: null, notBeforeMs: Number.NEGATIVE_INFINITY },
   };
 }
 
@@ -294,7 +295,7 @@ function namesOf(nodes: readonly NodeView[]): Names {
   );
 }
 
-/** Waits for all of them; then the first failure counts. */
+/** Waits for all promises to settle, then throws the first failure. */
 async function allOf(work: Promise<unknown>[]): Promise<void> {
   const failed = (await Promise.allSettled(work)).find((one) => one.status === 'rejected');
   if (failed !== undefined) throw failed.reason;

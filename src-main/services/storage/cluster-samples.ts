@@ -2,12 +2,12 @@ import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { ClusterSample } from '../../contract/storage/view.ts';
 
 const STEP_MS = 2_000;
-/** Overviews come a little early or late. */
+/** Allows for poll jitter. */
 const SLACK_MS = 200;
 /** Twenty minutes. */
 const MAX_SAMPLES = 600;
 
-/** Sizes, revision and latency of a cluster, for as long as any view of the app looks at it. */
+/** Records the size, revision and latency of a cluster while any view monitors it. */
 export class ClusterSamples {
   #samples: ClusterSample[] = [];
 
@@ -18,7 +18,7 @@ export class ClusterSamples {
     if (up.length === 0) return;
     this.#samples.push({
       atMs,
-      // The quota binds the fullest member.
+      // The quota applies to the largest member.
       dbSizeBytes: Math.max(...up.map((node) => node.dbSizeBytes ?? 0)),
       inUseBytes: Math.max(...up.map((node) => node.dbSizeInUseBytes ?? 0)),
       revision: revision ?? 0,
@@ -27,7 +27,7 @@ export class ClusterSamples {
     if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** Oldest first. */
+  /** Returns the samples after a time, oldest first. */
   after(atMs: number): ClusterSample[] {
     return this.#samples.filter((sample) => sample.atMs > atMs);
   }

@@ -1,19 +1,20 @@
 import type { Clock } from '../../base/clock.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import {
   DefragmentRequest,
   MaintenanceService,
   type StatusResponse,
 } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
-import { MemberLine } from '../members/member-line.ts';
+import { MemberClient } from '../members/member-client.ts';
 import { failure } from '../shared/errors.ts';
 
-/** etcd goes on with it whatever we do; a member that is gone is noticed by pings. */
+/** Effectively no timeout: etcd continues regardless, and keepalive pings detect a dead member. */
 const TIMEOUT_MS = 24 * 3_600_000;
-/** A member that has what the others had a moment ago says so within a few of these. */
-const LOOK_EVERY_MS = 250;
-const PATIENCE_MS = 3_000;
+/** A healthy member catches up within a few polls. */
+const POLL_MS = 250;
+const CATCH_UP_TIMEOUT_MS = 3_000;
 
 export interface Defragmented {
   beforeBytes: number;
@@ -21,8 +22,8 @@ export interface Defragmented {
 }
 
 /**
- * Rewrites the database of this member and no other. `committed` is how far the cluster was: one that
- * is still behind may be taking over a snapshot, and would end up with other data than the rest.
+ * Defragments one specific member. `committed` is the cluster's commit index. A member that is behind it may be
+ * installing a snapshot, and defragmenting it then could make its data diverge.
  */
 export async function defragment(
   etcd: EtcdConnection,
@@ -30,7 +31,7 @@ export async function defragment(
   committed: number,
   clock: Clock,
 ): Promise<Defragmented> {
-  const line = new MemberLine(etcd, member);
+  const line = new MemberClient(etcd, member);
   try {
     const { dbSize: beforeBytes } = await caughtUp(line, member.name, committed, clock);
     const channel = await line.connect();
@@ -43,12 +44,12 @@ export async function defragment(
 }
 
 async function caughtUp(
-  line: MemberLine,
+  line: MemberClient,
   name: string,
   committed: number,
   clock: Clock,
 ): Promise<StatusResponse> {
-  const deadlineMs = clock.nowMs() + PATIENCE_MS;
+  const deadlineMs = clock.nowMs() + CATCH_UP_TIMEOUT_MS;
   for (;;) {
     const status = await line.status();
     const lag = committed - status.raftAppliedIndex;
@@ -56,10 +57,10 @@ async function caughtUp(
     if (clock.nowMs() > deadlineMs) {
       throw failure(
         'FailedPrecondition',
-        `${name} is ${lag} entries behind the others: defragmented now, its data could end up different from theirs`,
-        'wait until it has caught up',
+        featuresMessage('defragmentLagging', { name, n: lag }),
+        featuresMessage('waitForCatchUp'),
       );
     }
-    await new Promise<void>((resolve) => clock.setTimer(LOOK_EVERY_MS, resolve));
+    await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
   }
 }

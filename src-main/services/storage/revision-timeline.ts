@@ -1,15 +1,15 @@
 import type { RevisionAt } from '../../contract/storage/storage.ts';
 
-/** How finely it is remembered lately, and how finely before that. */
+/** Entries from the last RECENT_MS are kept at a finer resolution than older ones. */
 const RECENT_STEP_MS = 2_000;
 const RECENT_MS = 600_000;
 const STEP_MS = 60_000;
-/** A week of minutes. */
+/** One week, at one entry per minute. */
 const MAX_OLD = 10_080;
 
-/** Which revision was current when, as far as the app looked while it ran. */
+/** Maps times to revisions, for the periods in which the running app monitored the cluster. */
 export class RevisionTimeline {
-  /** Oldest first, as are the recent ones, which are all newer. */
+  /** Both lists are oldest first, and all recent entries are newer than the old ones. */
   #old: RevisionAt[] = [];
   #recent: RevisionAt[] = [];
 

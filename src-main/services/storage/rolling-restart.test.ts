@@ -51,7 +51,7 @@ function cluster(options: { down?: string; lost?: string; fails?: string; newest
 it('restarts one after the other, the leader last', async () => {
   const { rolling, done } = cluster();
   const told: string[] = [];
-  rolling.turns.on(() => told.push(rolling.waiting.join(' ')));
+  rolling.restarting.on(() => told.push(rolling.waiting.join(' ')));
   await rolling.run(async () => {
     expect(rolling.waiting).toHaveLength(3);
     await expect(rolling.run(async () => {})).rejects.toThrow('already');
@@ -67,21 +67,21 @@ it('leaves alone those that run with it already', async () => {
   expect(done).toEqual(['n3', 'n1']);
 });
 
-it('does not begin where the quorum hangs on every node', async () => {
+it('does not start if a restart would lose the quorum', async () => {
   const { rolling, done } = cluster({ down: 'n2' });
   const prepare = async () => void done.push('prepared');
-  await expect(rolling.run(prepare)).rejects.toThrow('n2 does not answer');
+  await expect(rolling.run(prepare)).rejects.toThrow('unreachable: n2');
   expect(done).toEqual([]);
 });
 
-it('leaves the others alone when one does not come back', async () => {
+it('skips the remaining nodes if one does not come back', async () => {
   const { rolling, done } = cluster({ lost: 'n2' });
-  await expect(rolling.run(async () => {})).rejects.toThrow('n2 has not come back');
+  await expect(rolling.run(async () => {})).rejects.toThrow('n2 did not come back');
   expect(done).toEqual(['n2']);
 });
 
-it('goes no further when another one fails meanwhile', async () => {
+it('stops if another node fails meanwhile', async () => {
   const { rolling, done } = cluster({ fails: 'n3' });
-  await expect(rolling.run(async () => {})).rejects.toThrow('n3 has not come back');
+  await expect(rolling.run(async () => {})).rejects.toThrow('n3 did not come back');
   expect(done).toEqual(['n2']);
 });

@@ -1,17 +1,19 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
+import type { Text } from '../../base/message.ts';
 import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { failure } from '../shared/errors.ts';
 import { Signal } from '../shared/signal.ts';
 
-/** A node that has not come back by then ends the round: the others stay as they are. */
+/** If a node is not back in this time, the restart stops and the remaining nodes are left running. */
 const BACK_WITHIN_MS = 60_000;
-const LOOK_EVERY_MS = 100;
-/** After an election, or a start of the app, not all members are known at once. */
+const POLL_MS = 100;
+/** After an election or an app start, the members' state takes a moment to become known. */
 const SETTLES_WITHIN_MS = 3_000;
-/** Entries that a node may lack when the next one goes. */
+/** Entries that a restarted node may still lack when the next one is stopped. */
 const MAX_LAG = 1_000;
 
 export interface RollingOptions {
@@ -21,14 +23,14 @@ export interface RollingOptions {
 }
 
 /**
- * Restarts the nodes of a local cluster that run with old flags one after the other, the leader last, so
- * that it serves all along.
+ * Restarts the nodes of a local cluster that run with outdated flags, one at a time and the leader last, so that the
+ * cluster stays available.
  */
 export class RollingRestart implements Disposable {
-  /** Those that are still to come, the one that is being restarted first. */
+  /** The nodes that are not done yet, starting with the one being restarted. */
   waiting: string[] = [];
-  /** It is the turn of this node. */
-  readonly turns = new Signal<string>();
+  /** Emits the name of each node before it is restarted. */
+  readonly restarting = new Signal<string>();
   readonly #options: RollingOptions;
   #disposed = false;
 
@@ -36,14 +38,14 @@ export class RollingRestart implements Disposable {
     this.#options = options;
   }
 
-  /** `prepare` is done once it is sure that the round can begin. Throws FailedPrecondition, Timeout. */
+  /** Calls `prepare` once the restart is known to be safe, then restarts. Throws FailedPrecondition or Timeout. */
   async run(prepare: () => Promise<void>): Promise<void> {
     const { supervisor, monitor } = this.#options;
     if (this.waiting.length > 0) {
-      throw failure('FailedPrecondition', 'the nodes are being restarted already');
+      throw failure('FailedPrecondition', featuresMessage('alreadyRestarting'));
     }
     const running = monitor.overview().nodes.filter((node) => node.process?.pid != null);
-    // What does not run gets its flags when it is started.
+    // Stopped nodes get the new flags when they are started.
     this.waiting = running.map(({ name }) => name);
     const interest = monitor.follow(() => {});
     try {
@@ -51,8 +53,8 @@ export class RollingRestart implements Disposable {
       if (!hasSpare(overview)) {
         throw failure(
           'FailedPrecondition',
-          `${silentOf(overview)} does not answer: without one more node the quorum would be lost`,
-          'start it first',
+          featuresMessage('restartLosesQuorum', { names: unreachableNames(overview) }),
+          featuresMessage('startMemberFirst'),
         );
       }
       await prepare();
@@ -61,7 +63,7 @@ export class RollingRestart implements Disposable {
         const { leader } = monitor.overview();
         const next = this.waiting.find((name) => name !== leader) ?? (leader as string);
         this.waiting = [next, ...this.waiting.filter((name) => name !== next)];
-        this.turns.emit(next);
+        this.restarting.emit(next);
         await supervisor.restartNode(next);
         await this.#untilBack(next);
         this.waiting = this.waiting.filter((name) => name !== next);
@@ -72,7 +74,7 @@ export class RollingRestart implements Disposable {
     }
   }
 
-  /** The node that is away is the last one. */
+  /** Stops waiting for the node that is being restarted. */
   dispose(): void {
     this.#disposed = true;
   }
@@ -86,28 +88,28 @@ export class RollingRestart implements Disposable {
       const first = overview.nodes.find((one) => one.name === overview.leader);
       const lag = (first?.commitIndex ?? 0) - (node?.appliedIndex ?? 0);
       const isBack = node !== undefined && first !== undefined && isServing(node) && lag < MAX_LAG;
-      // Another one may have gone meanwhile: the next restart would be one too many.
+      // Another node may have failed meanwhile, and the next restart would then lose the quorum.
       if (isBack && hasSpare(overview)) return;
       if (this.#disposed || clock.nowMs() > deadlineMs) {
         throw failure(
           'Timeout',
-          `${isBack ? silentOf(overview) : name} has not come back; the nodes after it run on as they were`,
-          'see its log',
+          featuresMessage('nodeNotBack', { name: isBack ? unreachableNames(overview) : name }),
+          featuresMessage('checkNodeLog'),
         );
       }
-      await new Promise<void>((resolve) => clock.setTimer(LOOK_EVERY_MS, resolve));
+      await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
     }
   }
 }
 
-/** One or two voters cannot do without one of them, whatever is done. */
+/** A cluster of one or two voters never has a spare, so it is restarted anyway. */
 function hasSpare({ voting }: ClusterOverview): boolean {
   return voting.voters <= 2 || voting.spare >= 1;
 }
 
-function silentOf({ nodes }: ClusterOverview): string {
+function unreachableNames({ nodes }: ClusterOverview): Text {
   const silent = nodes.filter(({ reach, role }) => reach === 'silent' && role !== 'learner');
-  return silent.map(({ name }) => name).join(', ') || 'a member';
+  return silent.map(({ name }) => name).join(', ') || featuresMessage('someMember');
 }
 
 function isServing({ version, error, process }: NodeView): boolean {

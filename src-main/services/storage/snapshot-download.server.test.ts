@@ -137,7 +137,7 @@ describe.skipIf(!hasEtcd)('a snapshot', inFull, () => {
     const defragment = () => cluster.storage.defragment({ clusterId: 'far', node: 'm0' });
     await expect(defragment()).rejects.toMatchObject({
       code: 'FailedPrecondition',
-      message: expect.stringContaining('a snapshot of m0 is being taken'),
+      message: expect.stringContaining('cannot defragment m0 while its snapshot is being saved'),
     });
     await direct.put({ key: Buffer.from('meanwhile') });
     line.free();

@@ -3,6 +3,7 @@ import { idToHex } from '../../base/bytes.ts';
 import { DisposableStore } from '../../base/disposable.ts';
 import type { NodeRole, NodeView } from '../../contract/overview/overview.ts';
 import type { SnapshotItem } from '../../contract/storage/storage.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import {
   MaintenanceService,
   SnapshotRequest,
@@ -10,7 +11,7 @@ import {
 } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { isServiceError, toRemoteError } from '../../remote/errors.ts';
-import { MemberLine } from '../members/member-line.ts';
+import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
@@ -19,7 +20,7 @@ import { Spool } from '../shared/spool.ts';
 import type { StorageInspector } from './storage.ts';
 
 const DIGEST_BYTES = 32;
-/** A database is whole pages; what stands behind them is the digest. */
+/** The database size is a multiple of this, so any remainder is the digest. */
 const PAGE_BYTES = 512;
 
 interface Source {
@@ -33,9 +34,8 @@ export function weighSnapshotItem(item: SnapshotItem): Weight {
 }
 
 /**
- * Maintenance.Snapshot of the member that is named, else of one that is not the leader where there
- * is one. What arrives is summed up on the way, so that a file that was damaged on the wire is known
- * before anybody trusts it.
+ * Streams Maintenance.Snapshot from the given member, or preferably from a follower. The data is hashed as it arrives,
+ * so that corruption in transit is detected before the file is used.
  */
 export function openSnapshot(
   cluster: Source,
@@ -49,15 +49,15 @@ export function openSnapshot(
     wanted === undefined
       ? (bestOf(free) ?? bestOf(nodes))
       : nodes.find(({ name }) => name === wanted);
-  if (node === undefined) throw failure('Unavailable', 'no member answers');
-  // Anybody will do where nobody was named.
+  if (node === undefined) throw failure('Unavailable', featuresMessage('noMemberResponds'));
+  // If the caller named no member, any member behind the address is acceptable.
   const from = wanted === undefined ? { ...node, memberId: null } : node;
   return pausable(sink, (signal) => download(cluster, from, signal));
 }
 
 /**
- * While a snapshot is read etcd cannot use the freed pages of its database again, and the file grows
- * up to the quota. So the member is rid of it at once, however slowly it is taken from here.
+ * Spools the snapshot to disk at full speed, however slowly the consumer reads. While a snapshot is open, etcd cannot
+ * reuse freed pages, and its database can grow to the quota.
  */
 async function* download(
   cluster: Source,
@@ -65,26 +65,26 @@ async function* download(
   signal: AbortSignal,
 ): AsyncGenerator<SnapshotItem> {
   const spool = await Spool.open();
-  const arrival = new Arrival(spool);
-  const receiving = arrival.receive(cluster, from, signal);
+  const receiver = new SnapshotReceiver(spool);
+  const receiving = receiver.receive(cluster, from, signal);
   try {
     for await (const bytes of spool.read()) {
-      if (arrival.opened !== null) yield arrival.opened;
-      arrival.opened = null;
+      if (receiver.opened !== null) yield receiver.opened;
+      receiver.opened = null;
       yield { kind: 'chunk', bytes };
     }
-    const { sha256, isVerified } = arrival.sum.finish();
-    yield { kind: 'done', totalBytes: arrival.sum.totalBytes, sha256, isVerified };
+    const { sha256, isVerified } = receiver.sum.finish();
+    yield { kind: 'done', totalBytes: receiver.sum.totalBytes, sha256, isVerified };
   } finally {
     await receiving;
     await spool.close();
   }
 }
 
-/** A snapshot on its way from the member to the disk. */
-class Arrival {
+/** Receives a snapshot from a member into the spool. */
+class SnapshotReceiver {
   readonly sum = new TrailingDigest();
-  /** Known once the first bytes are there. */
+  /** Set when the first chunk arrives. */
   opened: SnapshotItem | null = null;
   readonly #spool: Spool;
 
@@ -92,9 +92,9 @@ class Arrival {
     this.#spool = spool;
   }
 
-  /** Never fails: the spool tells its reader. */
+  /** Never throws: errors are passed to the spool's reader. */
   async receive({ etcd, monitor, storage }: Source, from: NodeView, signal: AbortSignal) {
-    const line = new MemberLine(etcd, from);
+    const line = new MemberClient(etcd, from);
     const parts = new DisposableStore();
     parts.add(line);
     const stop = () => parts.dispose();
@@ -107,7 +107,7 @@ class Arrival {
       const name = nodes.find((one) => one.memberId === memberId)?.name ?? from.name;
       parts.add(storage.work.begin('snapshot', { memberId, name }));
       const call = channel.serverStream(MaintenanceService.snapshot, SnapshotRequest.create());
-      // Cancelled, it fails once more, when nobody reads it any longer.
+      // Cancelling the call emits an error after the reader has stopped.
       call.on('error', () => {});
       parts.add({ dispose: () => call.cancel() });
       await this.#take(call, name);
@@ -125,7 +125,7 @@ class Arrival {
       if (this.sum.totalBytes === 0) {
         const totalBytes = blob.length + remainingBytes;
         await this.#spool.expect(totalBytes);
-        // etcd tells its version since 3.5 alone.
+        // etcd includes its version only since 3.5.
         this.opened = { kind: 'opened', node, totalBytes, version: version || null };
       }
       this.sum.push(blob);
@@ -134,18 +134,18 @@ class Arrival {
   }
 }
 
-/** Learners may refuse, and the leader has enough to do. */
+/** Prefers a follower, because learners may reject the request and the leader is busy. */
 function bestOf(nodes: readonly NodeView[]): NodeView | undefined {
   const up = nodes.filter(({ reach }) => reach === 'answers' || reach === 'refuses');
   const first = (role: NodeRole) => up.find((node) => node.role === role);
   return first('follower') ?? first('leader') ?? first('serving') ?? up[0];
 }
 
-/** SHA-256 over a stream whose last 32 bytes are that sum. */
+/** Computes the SHA-256 of a stream whose last 32 bytes are the expected digest. */
 export class TrailingDigest {
   totalBytes = 0;
   readonly #hash = createHash('sha256');
-  /** The last bytes so far: they may be the digest. */
+  /** The last bytes so far, which may be the digest. */
   #tail: Buffer = Buffer.alloc(0);
 
   push(bytes: Buffer): void {

@@ -3,13 +3,13 @@ import type { KeyValue } from '../../proto/etcd/kv.ts';
 import { type RangeReader, scanPages } from '../keys/paged-scan.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 
-/** Rows that are kept and shown. */
+/** The maximum number of groups in a report. */
 export const MAX_GROUPS = 200;
-/** Groups that are kept before the smallest are folded. */
+/** At this many groups, the smallest are merged into `others`. */
 const FOLD_ABOVE = 2 * MAX_GROUPS;
 const SLASH = 0x2f;
 
-/** Where the space below a prefix goes. Values have to be read to know their size. */
+/** Reports the space used below a prefix, by folder. etcd has no size query, so all values are read. */
 export async function* scanSpace(
   etcd: RangeReader,
   prefix: Uint8Array,
@@ -25,7 +25,7 @@ export async function* scanSpace(
   }
 }
 
-/** The scan as a stream: its newest report, and the end. */
+/** Streams the reports of a scan. */
 export function openSpaceScan(
   etcd: RangeReader,
   prefix: Uint8Array,
@@ -43,7 +43,7 @@ export function openSpaceScan(
   return { dispose: () => controller.abort() };
 }
 
-/** Keys come in order, so that a group is complete once another one begins. */
+/** Sums key sizes by folder. Keys arrive in order, so a group is complete when the next one starts. */
 export class SpaceTally {
   isMixed = false;
   readonly #prefix: Uint8Array;
@@ -60,7 +60,7 @@ export class SpaceTally {
     this.#prefix = prefix;
   }
 
-  /** A page begins: `count` keys from its first one on, at this revision. */
+  /** Starts a page. `count` is the number of keys left, including this page. */
   startPage(count: number, revision: number): void {
     this.#totalKeys = this.#keys + count;
     this.#revision = revision;
@@ -102,10 +102,10 @@ export class SpaceTally {
       this.#groups.sort((a, b) => b.bytes - a.bytes);
       for (const group of this.#groups.splice(MAX_GROUPS)) fold(this.#others, group);
     }
-    // A slash right behind the prefix belongs to the name that follows: "/registry/", not "/".
+    // A slash directly after the prefix is part of the next name: "/registry/", not "/".
     const slash = key.indexOf(SLASH, this.#prefix.length + 1);
     const isFolder = slash !== -1;
-    // Apart from the answer that it came with, which would stay in memory for it.
+    // Copy the key, because a slice would keep the whole response in memory.
     const own = new Uint8Array(isFolder ? key.subarray(0, slash + 1) : key);
     const group = { key: own, isFolder, keys: 0, bytes: 0, writes: 0 };
     this.#groups.push(group);

@@ -1,4 +1,4 @@
-/** Looked at before and after upkeep: what a compaction removes, and whether the members agree. */
+/** Checks for maintenance: what a compaction would remove, and whether the members' data is identical. */
 import { idToHex } from '../../base/bytes.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { CallParsed } from '../../contract/calls.ts';
@@ -8,6 +8,7 @@ import type {
   HashComparison,
   MemberHash,
 } from '../../contract/storage/storage.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import {
   type HashKVResponse,
   MaintenanceService,
@@ -15,24 +16,24 @@ import {
 } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import { MemberLine } from '../members/member-line.ts';
+import { MemberClient } from '../members/member-client.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { CallContext } from '../session/dispatcher.ts';
 import { failure } from '../shared/errors.ts';
 
-/** Counting at an old revision is linear in etcd. */
+/** Counting at an old revision takes linear time in etcd. */
 const COUNT_TIMEOUT_MS = 20_000;
-/** It reads the whole history. */
+/** HashKV reads the whole history. */
 const HASH_TIMEOUT_MS = 120_000;
-const NOBODY = 'no member answers';
-/** Of a store that nobody has written to: at that all members are alike, whatever they hold now. */
+const NO_MEMBER_RESPONDS = featuresMessage('noMemberResponds');
+/** The revision of an empty store. All members hash the same at this revision, so it proves nothing. */
 const EMPTY_REVISION = 1;
 const ALL: Buffer = Buffer.from([0]);
 
 /**
- * Every revision since the last compaction added a version (or a deletion) of some key, and of those
- * up to the target one stays for each key that exists there. So the keys that existed at the last
- * compaction, plus the revisions since, less the keys that exist at the target, is what goes.
+ * Estimates how many versions a compaction removes. Each revision since the last compaction added at least one version
+ * or tombstone, and one version stays for each key that exists at the target. The estimate is therefore the keys at the
+ * last compaction, plus the revisions since, minus the keys at the target.
  */
 export async function compactionEffect(
   etcd: Pick<EtcdConnection, 'range'>,
@@ -40,10 +41,10 @@ export async function compactionEffect(
   input: CallParsed<'storage.compactionEffect'>,
   context: CallContext,
 ): Promise<CompactionEffect> {
-  // Revision 1 is the empty store: nothing was written by it.
+  // Revision 1 is the empty store and added no version.
   const from = Math.max(1, storage.compactRevision ?? 1);
   const count = async (revision: number) => {
-    // Not serializable: a member that is behind would refuse the revision.
+    // The read is linearizable, because a lagging member would reject the revision.
     const request = { key: ALL, rangeEnd: ALL, countOnly: true, revision };
     const options = { timeoutMs: COUNT_TIMEOUT_MS, signal: context.signal };
     return (await etcd.range(request, options)).count;
@@ -53,25 +54,25 @@ export async function compactionEffect(
   return { keysKept, versionsRemovedAtLeast };
 }
 
-interface Asked {
+interface HashedCluster {
   monitor: ClusterMonitor;
   etcd: EtcdConnection;
 }
 
-/** A member, and what it said; or why it said nothing. */
+/** A member with its Status response or its error. */
 interface Head {
   node: NodeView;
-  line: MemberLine;
+  line: MemberClient;
   status: StatusResponse | null;
   error: unknown;
 }
 
 /**
- * Maintenance.HashKV of every member at one revision, the newest that all have that hold anything. Sums of
- * members whose compaction differs say nothing about each other.
+ * Compares Maintenance.HashKV of all members, at the newest revision that every non-empty member has. Hashes are
+ * comparable only between members with the same compact revision.
  */
 export async function compareHashes(
-  cluster: Asked,
+  cluster: HashedCluster,
   { signal }: CallContext,
 ): Promise<HashComparison> {
   const { nodes } = cluster.monitor.overview();
@@ -82,17 +83,20 @@ export async function compareHashes(
       ({ error }) => error instanceof RemoteError && error.code === 'PermissionDenied',
     );
     if (revisions.length === 0 && !isRefused) {
-      throw heads.find(({ error }) => error !== null)?.error ?? failure('Unavailable', NOBODY);
+      throw (
+        heads.find(({ error }) => error !== null)?.error ??
+        failure('Unavailable', NO_MEMBER_RESPONDS)
+      );
     }
     const written = revisions.filter((revision) => revision > EMPTY_REVISION);
     const revision = Math.min(...(written.length > 0 ? written : [Math.max(0, ...revisions)]));
     const never = await neverStarted(cluster, heads);
-    const sums = new Map<Head, MemberHash>();
+    const hashes = new Map<Head, MemberHash>();
     for (const head of leaderLast(heads)) {
-      sums.set(head, await hashOf(head, revision, never.has(head.node.memberId), signal));
+      hashes.set(head, await hashOf(head, revision, never.has(head.node.memberId), signal));
     }
-    const members = heads.flatMap((head) => sums.get(head) ?? []);
-    return { revision, members, verdict: lacksAll(heads) ? 'differ' : judge(members) };
+    const members = heads.flatMap((head) => hashes.get(head) ?? []);
+    return { revision, members, verdict: lacksAll(heads) ? 'differ' : hashVerdict(members) };
   } finally {
     for (const { line } of heads) line.dispose();
   }
@@ -102,21 +106,24 @@ function isEmpty({ status }: Head): boolean {
   return (status?.header?.revision ?? Number.POSITIVE_INFINITY) <= EMPTY_REVISION;
 }
 
-/** A member has applied what another one has, and holds nothing of it: it does not merely lag. */
+/**
+ * Returns whether a member is empty although it has applied as many entries as a non-empty one, so it is not just
+ * lagging.
+ */
 function lacksAll(heads: readonly Head[]): boolean {
   const applied = (head: Head) => head.status?.raftAppliedIndex ?? 0;
   const full = heads.filter((head) => head.status !== null && !isEmpty(head));
   return heads.some((head) => isEmpty(head) && full.some((one) => applied(head) >= applied(one)));
 }
 
-/** Writes wait for a member that sums up its history: one at a time, and the leader last. */
+/** Hashing blocks a member's writes, so members are hashed one at a time, the leader last. */
 function leaderLast(heads: readonly Head[]): Head[] {
   const isLeader = ({ node }: Head) => Number(node.role === 'leader');
   return [...heads].sort((a, b) => isLeader(a) - isLeader(b));
 }
 
-async function headOf({ etcd }: Asked, node: NodeView, signal: AbortSignal): Promise<Head> {
-  const line = new MemberLine(etcd, node);
+async function headOf({ etcd }: HashedCluster, node: NodeView, signal: AbortSignal): Promise<Head> {
+  const line = new MemberClient(etcd, node);
   try {
     return { node, line, status: await line.status(signal), error: null };
   } catch (error) {
@@ -124,8 +131,11 @@ async function headOf({ etcd }: Asked, node: NodeView, signal: AbortSignal): Pro
   }
 }
 
-/** Ids of members that never ran: those have no name. */
-async function neverStarted({ etcd }: Asked, heads: readonly Head[]): Promise<Set<string | null>> {
+/** Returns the ids of members that have never started, which have no name. */
+async function neverStarted(
+  { etcd }: HashedCluster,
+  heads: readonly Head[],
+): Promise<Set<string | null>> {
   if (heads.every(({ status }) => status !== null)) return new Set();
   const members = await etcd.memberList().then(
     (answer) => answer.members,
@@ -143,12 +153,14 @@ async function hashOf(
   const { node, line, status, error } = head;
   const { name, role, clientUrl } = node;
   const none = { name, role, clientUrl, hash: null, compactRevision: null };
-  if (isNew) return { ...none, error: 'it has not started yet', missing: 'notStarted' };
-  if (clientUrl === '') return { ...none, error: 'not reached from here', missing: 'notReached' };
+  if (isNew) return { ...none, error: featuresMessage('notStarted').text, missing: 'notStarted' };
+  if (clientUrl === '')
+    return { ...none, error: featuresMessage('notRoutable').text, missing: 'notReached' };
   if (status === null) return { ...none, error: errorMessage(error) };
-  if (status.isLearner) return { ...none, error: 'learners tell no hash', missing: 'learner' };
+  if (status.isLearner)
+    return { ...none, error: featuresMessage('learnerNoHash').text, missing: 'learner' };
   if (isEmpty(head) && revision > EMPTY_REVISION) {
-    return { ...none, error: 'it holds nothing, and others do', missing: 'empty' };
+    return { ...none, error: featuresMessage('memberEmpty').text, missing: 'empty' };
   }
   try {
     const { hash, compactRevision } = await hashAt(line, revision, signal);
@@ -158,33 +170,33 @@ async function hashOf(
   }
 }
 
-/** Up to 3.5.9 the compact revision itself is refused, though the newest may be that one. */
+/** etcd up to 3.5.9 rejects a hash at the compact revision, even if that is the current revision. */
 async function hashAt(
-  line: MemberLine,
+  line: MemberClient,
   revision: number,
   signal: AbortSignal,
 ): Promise<HashKVResponse> {
   const limits = { timeoutMs: HASH_TIMEOUT_MS, signal };
   try {
-    return await line.ask(MaintenanceService.hashKv, { revision }, limits);
+    return await line.read(MaintenanceService.hashKv, { revision }, limits);
   } catch (error) {
     if (!(error instanceof RemoteError) || error.code !== 'Compacted') throw error;
-    const newest = await line.ask(MaintenanceService.hashKv, { revision: 0 }, limits);
+    const newest = await line.read(MaintenanceService.hashKv, { revision: 0 }, limits);
     if (newest.header?.revision === revision) return newest;
-    throw failure('Compacted', 'the history was compacted meanwhile: compare again');
+    throw failure('Compacted', featuresMessage('compactedDuringCompare'));
   }
 }
 
-/** Members are held against those of the same compaction alone. */
-export function judge(
+/** Compares hashes only between members with the same compact revision. */
+export function hashVerdict(
   members: readonly Pick<MemberHash, 'hash' | 'compactRevision'>[],
 ): HashComparison['verdict'] {
-  const sums = new Map<number, Set<number>>();
+  const hashes = new Map<number, Set<number>>();
   const answered = members.filter(({ hash }) => hash !== null);
   for (const { hash, compactRevision } of answered) {
     const at = compactRevision ?? 0;
-    sums.set(at, (sums.get(at) ?? new Set()).add(hash ?? 0));
+    hashes.set(at, (hashes.get(at) ?? new Set()).add(hash ?? 0));
   }
-  if ([...sums.values()].some((set) => set.size > 1)) return 'differ';
-  return sums.size === 1 && answered.length > 1 ? 'equal' : 'unknown';
+  if ([...hashes.values()].some((set) => set.size > 1)) return 'differ';
+  return hashes.size === 1 && answered.length > 1 ? 'equal' : 'unknown';
 }

@@ -11,7 +11,7 @@ import type { RangeReader } from '../keys/paged-scan.ts';
 import { RevisionTimeline } from './revision-timeline.ts';
 import { TrailingDigest } from './snapshot-download.ts';
 import { MAX_GROUPS, scanSpace } from './space-scan.ts';
-import { compactionEffect, compareHashes, judge } from './storage-checks.ts';
+import { compactionEffect, compareHashes, hashVerdict } from './storage-checks.ts';
 
 function row(key: string, valueBytes: number, version = 1): KeyValue {
   const value = Buffer.alloc(valueBytes);
@@ -167,15 +167,15 @@ describe('sums of the members', () => {
   const sum = (hash: number | null, compactRevision: number | null) => ({ hash, compactRevision });
 
   it('agree or differ where they were compacted alike', () => {
-    expect(judge([sum(1, 5), sum(1, 5), sum(null, null)])).toBe('equal');
-    expect(judge([sum(1, 5), sum(2, 5), sum(1, 5)])).toBe('differ');
-    expect(judge([sum(0, 0), sum(1, 0)])).toBe('differ');
+    expect(hashVerdict([sum(1, 5), sum(1, 5), sum(null, null)])).toBe('equal');
+    expect(hashVerdict([sum(1, 5), sum(2, 5), sum(1, 5)])).toBe('differ');
+    expect(hashVerdict([sum(0, 0), sum(1, 0)])).toBe('differ');
   });
 
   it('say nothing about each other where they were not, or where there is one', () => {
-    expect(judge([sum(1, 5), sum(2, 6)])).toBe('unknown');
-    expect(judge([sum(1, 5), sum(null, null)])).toBe('unknown');
-    expect(judge([])).toBe('unknown');
+    expect(hashVerdict([sum(1, 5), sum(2, 6)])).toBe('unknown');
+    expect(hashVerdict([sum(1, 5), sum(null, null)])).toBe('unknown');
+    expect(hashVerdict([])).toBe('unknown');
   });
 });
 

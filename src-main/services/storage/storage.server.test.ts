@@ -15,7 +15,7 @@ import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RemoteMembers } from '../overview/member-list.ts';
 import { alarmsIn } from './alarms.ts';
 import { defragment } from './defragment.ts';
-import { StorageInspector, silenceOf } from './storage.ts';
+import { StorageInspector, unreachableReason } from './storage.ts';
 import { compareHashes } from './storage-checks.ts';
 
 it('reads alarms out of the words of any etcd', () => {
@@ -33,7 +33,7 @@ it('reads alarms out of the words of any etcd', () => {
 it('says why a member tells no size, and blames none that may be well', () => {
   const why = (change: object) => {
     const node = { name: 'n1', memberId: 'ab', error: null, process: null, reach: 'silent' };
-    return silenceOf({ ...node, ...change } as NodeView).why;
+    return unreachableReason({ ...node, ...change } as NodeView).why;
   };
   expect(why({ reach: 'unseen' })).toBe('unseen');
   expect(why({ reach: 'unseen', name: 'ab' })).toBe('notStarted');
@@ -111,7 +111,7 @@ describe.skipIf(!hasEtcd)('the storage of an etcd', () => {
     const node = { name: 'm0', memberId, clientUrl: member.clientUrl } as NodeView;
     await expect(defragment(etcd, node, raftAppliedIndex + 9, systemClock)).rejects.toMatchObject({
       code: 'FailedPrecondition',
-      message: expect.stringContaining('m0 is 9 entries behind the others'),
+      message: expect.stringContaining('m0 while it is 9 entries behind'),
     });
     const done = await defragment(etcd, node, raftAppliedIndex, systemClock);
     expect(done.afterBytes).toBeGreaterThan(0);

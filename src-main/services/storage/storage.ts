@@ -2,9 +2,11 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
 import type { AutoCompaction, RevisionAt } from '../../contract/storage/storage.ts';
 import type { StorageMember, StorageView } from '../../contract/storage/view.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../proto/etcd/rpc.ts';
 import type { Access } from '../../remote/access.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -24,60 +26,68 @@ import { RevisionTimeline } from './revision-timeline.ts';
 import { RollingRestart } from './rolling-restart.ts';
 
 const POLL_MS = 2_000;
-/** Counting all keys is linear in etcd: it may take this share of the time at most. */
+/** Counting all keys takes linear time in etcd, so it gets at most this share of the time. */
 const COUNT_SHARE = 0.02;
-/** Metrics; and all the rest while members apply nothing, for it changes by that alone. */
+/** The polling interval for metrics, and for everything else while the members apply no entries. */
 const METRICS_EVERY_MS = 10_000;
 const COUNT_TIMEOUT_MS = 3_000;
 const STATUS_TIMEOUT_MS = 2_000;
 
 type Unreachable = StorageView['unreachable'][number];
 
-/** Why a member tells no size. Only a process of ours is known not to run. */
-export function silenceOf({ name, memberId, error, process, reach }: NodeView): Unreachable {
+/** Explains why a member reports no size. Only a local process can be known to be stopped. */
+export function unreachableReason({
+  name,
+  memberId,
+  error,
+  process,
+  reach,
+}: NodeView): Unreachable {
   if (process !== null && process.pid === null)
-    return { name, error: 'not running', why: 'stopped' };
+    return { name, error: featuresMessage('notRunning').text, why: 'stopped' };
   if (process?.state === 'paused') return { name, error: 'paused', why: 'paused' };
   if (process !== null && error === null) return { name, error: 'starting', why: 'starting' };
-  if (reach === 'refuses') return { name, error: 'it tells this user nothing', why: 'refuses' };
-  // Only members that never ran have no name of their own.
+  if (reach === 'refuses')
+    return { name, error: featuresMessage('statusDenied').text, why: 'refuses' };
+  // Only a member that has never started has no name.
   if (reach === 'unseen' && name === memberId) {
-    return { name, error: 'it has not started yet', why: 'notStarted' };
+    return { name, error: featuresMessage('notStarted').text, why: 'notStarted' };
   }
-  if (reach === 'unseen') return { name, error: 'not reached from here', why: 'unseen' };
-  return { name, error: error ?? 'no answer' };
+  if (reach === 'unseen')
+    return { name, error: featuresMessage('notRoutable').text, why: 'unseen' };
+  return { name, error: error ?? featuresMessage('noResponse').text };
 }
 
-/** Sizes, quota, alarms and compaction of one cluster. */
+/** Monitors and maintains the sizes, quota, alarms and compaction of one cluster. */
 export class StorageInspector implements Disposable {
   readonly #etcd: EtcdConnection;
   readonly #monitor: ClusterMonitor;
   readonly #clock: Clock;
   readonly #access: Access;
-  /** Local clusters only: they know their flags. */
+  /** Null for a remote cluster, whose flags are unknown. */
   readonly #supervisor: ClusterSupervisor | null;
   readonly #rolling: RollingRestart | null;
   readonly #poller: Poller;
   #probe: CompactionProbe;
   #monitorInterest: Disposable | null = null;
-  /** They grow while any view of the app looks at the cluster. */
+  /** Recorded while any view monitors the cluster. */
   samples = new ClusterSamples();
   #timeline = new RevisionTimeline();
   readonly #observing: Disposable;
-  /** null where no metrics are served to us. */
+  /** Null if the metrics are unavailable. */
   #metrics: { quotaBytes: number | null; compactRevision: number | null } | null = null;
   #metricsAtMs = Number.NEGATIVE_INFINITY;
   #keyCount: number | null = null;
   #nextCountAtMs = Number.NEGATIVE_INFINITY;
   #alarms: StorageView['alarms'] = [];
-  /** As Status tells it since 3.6. */
-  #toldQuotaBytes: number | null = null;
+  /** From Status, which includes the quota since etcd 3.6. */
+  #reportedQuotaBytes: number | null = null;
   #defragNeedsRoom = false;
-  /** When it was read, and what members had applied. */
+  /** The time of the last round, and what the members had applied by then. */
   #lastRead: { atMs: number; applied: string | null } | null = null;
   readonly work = new MemberWork(() => this.#readSoon());
-  /** A member that is defragmented or restarted is away: one at a time. */
-  readonly #turns = new Sequencer();
+  /** Defragmentation and restarts make a member unavailable, so they run one at a time. */
+  readonly #sequencer = new Sequencer();
 
   constructor(options: {
     etcd: EtcdConnection;
@@ -107,7 +117,7 @@ export class StorageInspector implements Disposable {
     return this.#probe.compactRevision;
   }
 
-  /** Oldest first. It grows while any view of the app looks at the cluster. */
+  /** Returns the revisions recorded while any view monitored the cluster, oldest first. */
   timeline(): RevisionAt[] {
     return this.#timeline.entries();
   }
@@ -129,12 +139,12 @@ export class StorageInspector implements Disposable {
       if (error === null) sink.push(this.#view());
       else sink.end(error);
     });
-    // All nodes may be restarted between two rounds.
-    const turns = this.#rolling?.turns.on(() => sink.push(this.#view()));
+    // A whole rolling restart can happen between two rounds, so push a view for each node.
+    const restarts = this.#rolling?.restarting.on(() => sink.push(this.#view()));
     return {
       dispose: () => {
         subscription.dispose();
-        turns?.dispose();
+        restarts?.dispose();
         if (this.#poller.isWanted) return;
         this.#monitorInterest?.dispose();
         this.#monitorInterest = null;
@@ -153,15 +163,17 @@ export class StorageInspector implements Disposable {
   }
 
   defragment(input: CallParsed<'storage.defragment'>): Promise<CallOutput<'storage.defragment'>> {
-    return this.#turns.take(() => this.#defragment(input.node));
+    return this.#sequencer.take(() => this.#defragment(input.node));
   }
 
   async setAutoCompaction(input: CallParsed<'storage.setAutoCompaction'>): Promise<void> {
     const [supervisor, rolling] = [this.#supervisor, this.#rolling];
     if (supervisor === null || rolling === null) {
-      throw failure('Unsupported', 'the flags of a remote cluster are set where its members run');
+      throw failure('Unsupported', featuresMessage('remoteFlags'));
     }
-    await this.#turns.take(() => rolling.run(() => supervisor.setAutoCompaction(input.setting)));
+    await this.#sequencer.take(() =>
+      rolling.run(() => supervisor.setAutoCompaction(input.setting)),
+    );
     this.#readSoon();
   }
 
@@ -189,7 +201,8 @@ export class StorageInspector implements Disposable {
   async #defragment(node: string): Promise<CallOutput<'storage.defragment'>> {
     const { nodes } = this.#monitor.overview();
     const member = nodes.find(({ name }) => name === node);
-    if (member === undefined) throw failure('NotFound', `there is no member ${node}`);
+    if (member === undefined)
+      throw failure('NotFound', featuresMessage('unknownMember', { name: node }));
     const committed = Math.max(...nodes.map(({ commitIndex }) => commitIndex ?? 0));
     const work = this.work.begin('defragment', member);
     const silence = this.#monitor.defragmenting(node);
@@ -216,12 +229,12 @@ export class StorageInspector implements Disposable {
     if (!isUp) return;
     const [atMs, applied] = [this.#clock.nowMs(), this.#monitor.applied()];
     const last = this.#lastRead;
-    const isCalm = applied !== null && applied === last?.applied;
-    if (isCalm && atMs - last.atMs < METRICS_EVERY_MS) return;
+    const isIdle = applied !== null && applied === last?.applied;
+    if (isIdle && atMs - last.atMs < METRICS_EVERY_MS) return;
     this.#lastRead = { atMs, applied };
-    // Nothing is written or compacted then, and members that hang would be waited for.
+    // Without a quorum nothing is written or compacted, and the reads would wait for hung members.
     const isLeaderless = cluster.health === 'noQuorum';
-    // Each part may fail on its own: the sizes are shown all the same.
+    // Each read may fail independently, and the sizes are still shown.
     await Promise.all([
       this.#readStatus(nodes).catch(() => {}),
       isLeaderless ? null : this.#readCount().catch(() => {}),
@@ -230,19 +243,19 @@ export class StorageInspector implements Disposable {
     const fromMetrics = this.#metrics?.compactRevision ?? null;
     if (fromMetrics !== null) this.#probe.learned(fromMetrics);
     if (isLeaderless) return;
-    // Others may have compacted since the metrics were read.
-    await this.#probe.look(revision ?? 0).catch(() => {});
+    // Another client may have compacted since the metrics were read.
+    await this.#probe.refresh(revision ?? 0).catch(() => {});
   }
 
-  /** Every member knows all alarms, and the quota is meant to be the same for all. */
+  /** Reads one member's Status. Every member knows all alarms, and all should have the same quota. */
   async #readStatus(nodes: readonly NodeView[]): Promise<void> {
-    const heard = nodes.filter(({ reach }) => reach === 'answers');
-    const node = heard.find(({ role }) => role === 'leader') ?? heard[0];
+    const online = nodes.filter(({ reach }) => reach === 'answers');
+    const node = online.find(({ role }) => role === 'leader') ?? online[0];
     if (node === undefined) return;
     const limits = { timeoutMs: STATUS_TIMEOUT_MS };
     const { errors, dbSizeQuota } = await this.#etcd.status(node.clientUrl, limits);
     this.#alarms = alarmsIn(errors, nodes);
-    this.#toldQuotaBytes = Number(dbSizeQuota ?? 0) || null;
+    this.#reportedQuotaBytes = Number(dbSizeQuota ?? 0) || null;
     this.#defragNeedsRoom = await this.#etcd.mayBe('defragmentNeedsRoom');
   }
 
@@ -273,7 +286,7 @@ export class StorageInspector implements Disposable {
 
   #autoCompaction(): StorageView['autoCompaction'] {
     if (this.#supervisor === null) return null;
-    // The schema of the definition is wider than what can be set here.
+    // The definition's schema allows more values than this call can set.
     const setting = this.#supervisor.definition.autoCompaction as AutoCompaction | null;
     const restarting = this.#rolling?.waiting ?? [];
     if (restarting.length > 0) return { setting, waiting: restarting, isCut: false };
@@ -282,9 +295,9 @@ export class StorageInspector implements Disposable {
   }
 
   #quotaBytes(): number | null {
-    if (this.#supervisor?.definition.engine.kind === 'database') return null;
-    const told = this.#toldQuotaBytes ?? this.#metrics?.quotaBytes ?? null;
-    return this.#supervisor?.definition.quotaBytes ?? told;
+    if (can(this.#monitor.summary(), 'database')) return null;
+    const reported = this.#reportedQuotaBytes ?? this.#metrics?.quotaBytes ?? null;
+    return this.#supervisor?.definition.quotaBytes ?? reported;
   }
 
   #memberOf(node: NodeView): StorageMember[] {
@@ -307,7 +320,7 @@ export class StorageInspector implements Disposable {
       autoCompaction: this.#autoCompaction(),
       alarms: this.#alarms,
       samples: this.samples.after(0),
-      unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(silenceOf),
+      unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(unreachableReason),
       defragNeedsRoom: this.#defragNeedsRoom,
       atMs,
     };

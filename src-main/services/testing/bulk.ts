@@ -19,7 +19,7 @@ export function newFolder(): string {
 
 export function newBulk(
   etcd: EtcdConnection,
-  limits: { patienceMs?: number } = {},
+  limits: { retryForMs?: number } = {},
 ): BulkOperations {
   return new BulkOperations(etcd, newFolder(), limits);
 }

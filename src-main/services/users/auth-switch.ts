@@ -1,11 +1,13 @@
-/** Switches access control on and off. */
+/** Enables and disables authentication. */
 import { ROOT } from '../../contract/users/rights.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { AuthDisableRequest, AuthEnableRequest, AuthService } from '../../proto/etcd/auth.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { isEnabled, type LoginResult, tryLogin } from './users.ts';
 import { applyChange } from './verified-change.ts';
 
-const OFF = 'access control is off';
+const OFF = featuresMessage('authOff');
+const ON = featuresMessage('authOn');
 
 /** Call `prepareRoot` with the same password first. Succeeds only after root has logged in. */
 export function enableAccess(etcd: EtcdConnection, password: string): Promise<void> {
@@ -15,9 +17,8 @@ export function enableAccess(etcd: EtcdConnection, password: string): Promise<vo
     read: () => tryLogin(etcd, { name: ROOT, password }),
     isComplete: (result) => result === 'accepted',
     describe: (result) => {
-      if (result === 'refused')
-        return 'access control is on, but root cannot log in with this password';
-      return result === 'off' ? OFF : 'access control is on';
+      if (result === 'refused') return featuresMessage('rootCannotLogIn');
+      return result === 'off' ? OFF : ON;
     },
   }));
 }
@@ -29,6 +30,6 @@ export function disableAccess(etcd: EtcdConnection): Promise<void> {
     steps: [{ send, isApplied: isOff }],
     read: () => isEnabled(etcd),
     isComplete: isOff,
-    describe: (isOn) => (isOn ? 'access control is on' : OFF),
+    describe: (isOn) => (isOn ? ON : OFF),
   }));
 }

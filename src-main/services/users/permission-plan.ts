@@ -1,6 +1,7 @@
 /** Computes the grants and revocations that turn a role's permissions into the wanted ones. It does no I/O. */
 import { compareBytes, equalBytes, successor } from '../../base/bytes.ts';
 import type { Permission } from '../../contract/users/users.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { failure } from '../shared/errors.ts';
 
 export interface Operation {
@@ -25,8 +26,8 @@ export function planPermissions(
     if (actual?.right !== old?.right && actual?.right !== next?.right) {
       throw failure(
         'Conflict',
-        `the permission on ${rangeText(range)} has changed since the role was loaded, so nothing was saved`,
-        'Reload the role and repeat your change.',
+        featuresMessage('permissionChanged', { range: rangeText(range) }),
+        featuresMessage('reloadRole'),
       );
     }
     if (next === undefined) target.delete(id);
@@ -56,8 +57,12 @@ function operations(current: readonly Permission[], target: Map<string, Permissi
   for (const [id, permission] of target) {
     if (hasExactly(current, permission)) continue;
     if (!isValidRange(permission)) {
-      const hint = 'Give an end that sorts after the first key.';
-      throw failure('InvalidArgument', `the range ${rangeText(permission)} is empty`, hint);
+      const hint = featuresMessage('rangeEndHint');
+      throw failure(
+        'InvalidArgument',
+        featuresMessage('emptyRange', { range: rangeText(permission) }),
+        hint,
+      );
     }
     const old = now.get(id);
     // etcd updates only the first entry that starts at a key; for the others it appends a duplicate.

@@ -1,6 +1,8 @@
 /** Creates, changes and deletes roles. */
+import type { Text } from '../../base/message.ts';
 import { ROOT } from '../../contract/users/rights.ts';
 import type { Permission } from '../../contract/users/users.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { AuthService } from '../../proto/etcd/auth.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { failure } from '../shared/errors.ts';
@@ -32,12 +34,12 @@ export function setRole(etcd: EtcdConnection, input: RoleInput): Promise<void> {
   return applyChange(etcd, async () => {
     const role = await findRole(etcd, name);
     if (role !== null && seen === null) {
-      const hint = 'Choose another name, or edit the existing one.';
-      throw failure('AlreadyExists', `the role ${name} already exists`, hint);
+      const hint = featuresMessage('chooseOtherName');
+      throw failure('AlreadyExists', featuresMessage('roleExists', { name }), hint);
     }
     if (role === null && seen) {
-      const hint = 'Create the role again if you still need it.';
-      throw failure('Conflict', `another client deleted role ${name}, so nothing was saved`, hint);
+      const hint = featuresMessage('createRoleAgain');
+      throw failure('Conflict', featuresMessage('roleDeleted', { name }), hint);
     }
     const operations = operationsFor(input, role?.permissions ?? []);
     const steps = operations.map((operation) => permissionStep(etcd, name, operation));
@@ -69,8 +71,8 @@ function operationsFor(input: RoleInput, current: readonly Permission[]): Operat
   // etcd stores permissions for the root role but ignores them.
   const all: Permission = { right: 'both', key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
   if (permissions.length === 0 || hasExactly(permissions, all)) return [];
-  const hint = 'Use a role with another name to limit access.';
-  throw failure('InvalidArgument', 'the root role always allows everything', hint);
+  const hint = featuresMessage('useOtherRole');
+  throw failure('InvalidArgument', featuresMessage('rootRoleFixed'), hint);
 }
 
 function permissionStep(etcd: EtcdConnection, name: string, operation: Operation): RoleStep {
@@ -97,12 +99,12 @@ function roleChange(
   return { steps, read: () => findRole(etcd, name), describe: (role) => describeRole(name, role) };
 }
 
-function describeRole(name: string, role: Role | null): string {
-  if (role === null) return `role ${name} does not exist`;
-  if (role.permissions.length === 0) return `role ${name} exists and has no permissions`;
+function describeRole(name: string, role: Role | null): Text {
+  if (role === null) return featuresMessage('roleMissing', { name });
+  if (role.permissions.length === 0) return featuresMessage('roleEmpty', { name });
   const listed = role.permissions
     .slice(0, MAX_LISTED_PERMISSIONS)
     .map((one) => `${one.right === 'both' ? 'readwrite' : one.right} ${rangeText(one)}`);
   if (role.permissions.length > listed.length) listed.push('…');
-  return `role ${name} has the permissions ${listed.join(', ')}`;
+  return featuresMessage('rolePermissions', { name, list: listed.join(', ') });
 }

@@ -1,5 +1,6 @@
 /** Creates, changes and deletes users. */
 import { ROOT } from '../../contract/users/rights.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import {
   AuthService,
   AuthUserAddRequest,
@@ -30,8 +31,8 @@ interface NewUser {
 export function addUser(etcd: EtcdConnection, user: NewUser): Promise<void> {
   return applyChange(etcd, async () => {
     if ((await findUser(etcd, user.name)) !== null) {
-      const hint = 'Choose another name, or edit the existing one.';
-      throw failure('FailedPrecondition', `user ${user.name} already exists`, hint);
+      const hint = featuresMessage('chooseOtherName');
+      throw failure('FailedPrecondition', featuresMessage('userExists', { name: user.name }), hint);
     }
     await requireRoles(etcd, user.roles);
     return userChange(etcd, user.name, creation(etcd, user));
@@ -48,7 +49,11 @@ export function setRoles(
     const current = (await findUser(etcd, name))?.roles;
     if (current === undefined) {
       const code = input.seen === undefined ? 'FailedPrecondition' : 'Conflict';
-      throw failure(code, `user ${name} does not exist`, 'Create the user first.');
+      throw failure(
+        code,
+        featuresMessage('userMissing', { name }),
+        featuresMessage('createUserFirst'),
+      );
     }
     const { seen = current } = input;
     const added = roles.filter((role) => !seen.includes(role) && !current.includes(role));
@@ -86,15 +91,15 @@ export async function setPassword(etcd: EtcdConnection, login: Login): Promise<v
     steps: [{ send: () => changePassword(etcd, login), isApplied: isAccepted }],
     read: () => tryLogin(etcd, login),
     isComplete: isAccepted,
-    describe: () => `user ${login.name} cannot log in with the new password`,
+    describe: () => featuresMessage('newPasswordRejected', { name: login.name }),
     hint:
       login.name === ROOT
-        ? 'If root was created without a password, switch access control off and on again to set one.'
-        : 'If the user was created without a password, delete the user and create it again with one.',
+        ? featuresMessage('rootWithoutPassword')
+        : featuresMessage('userWithoutPassword'),
   }));
 }
 
-/** Makes sure that root has this password and the root role. Access control must be off. */
+/** Makes sure that root has this password and the root role. Authentication must be disabled. */
 export function prepareRoot(etcd: EtcdConnection, password: string): Promise<void> {
   const root = { name: ROOT, password, roles: [ROOT] };
   return applyChange(etcd, async () =>
@@ -105,7 +110,7 @@ export function prepareRoot(etcd: EtcdConnection, password: string): Promise<voi
 }
 
 /**
- * Creates an existing user again, with the password and the same roles. While access control is off, etcd neither
+ * Re-creates an existing user with the password and the same roles. While authentication is disabled, etcd neither
  * checks a login nor shows whether a user has a password, so only a new user is certain to accept one.
  */
 async function recreation(
@@ -125,8 +130,8 @@ async function recreation(
     steps: [trial, deletion(etcd, name), ...rebuild],
     hint:
       roles.length === 0
-        ? 'Create the user again if it is missing, then repeat the change.'
-        : `Make sure that the user exists and has these roles, then repeat the change: ${roles.join(', ')}.`,
+        ? featuresMessage('createUserAgain')
+        : featuresMessage('checkUserRoles', { roles: roles.join(', ') }),
   };
 }
 
@@ -136,9 +141,9 @@ function userChange(etcd: EtcdConnection, name: string, steps: UserStep[]): Chan
     read: () => findUser(etcd, name),
     isComplete: (user) => user !== null && steps.every((step) => step.isApplied(user)),
     describe: (user) => {
-      if (user === null) return `user ${name} does not exist`;
-      if (user.roles.length === 0) return `user ${name} exists and has no roles`;
-      return `user ${name} has the roles ${user.roles.join(', ')}`;
+      if (user === null) return featuresMessage('userMissing', { name });
+      if (user.roles.length === 0) return featuresMessage('userNoRoles', { name });
+      return featuresMessage('userRoles', { name, roles: user.roles.join(', ') });
     },
   };
 }
@@ -151,8 +156,8 @@ async function requireRoles(etcd: EtcdConnection, roles: readonly string[]): Pro
   if (missing === undefined) return;
   throw failure(
     'FailedPrecondition',
-    `the role ${missing} does not exist`,
-    'Create the role first.',
+    featuresMessage('roleMissing', { name: missing }),
+    featuresMessage('createRoleFirst'),
   );
 }
 

@@ -1,4 +1,4 @@
-/** Reads users, roles and the state of access control. */
+/** Reads users, roles and whether authentication is enabled. */
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { Right } from '../../contract/users/rights.ts';
 import type { Permission, UserTable } from '../../contract/users/users.ts';
@@ -16,8 +16,8 @@ export const PERMISSION_TYPES: Readonly<Record<Right, Permission_Type>> = {
   write: Permission_Type.WRITE,
   both: Permission_Type.READWRITE,
 };
-/** Each is asked for by itself. */
-const AT_ONCE = 16;
+/** Concurrent requests. Each user and role needs its own. */
+const CONCURRENCY = 16;
 
 export type Role = UserTable['roles'][number];
 export type User = UserTable['users'][number];
@@ -27,7 +27,7 @@ export interface Login {
   password: string;
 }
 
-/** Users and roles of a cluster, as far as the user `me` may see them. */
+/** Returns the users and roles that the user `me` has permission to see. */
 export async function userTable(etcd: EtcdConnection, me: string | null): Promise<UserTable> {
   const enabled = await isEnabled(etcd);
   const table = { enabled, me: enabled ? me : null };
@@ -35,32 +35,32 @@ export async function userTable(etcd: EtcdConnection, me: string | null): Promis
     const { users } = await etcd.read(AuthService.userList, AuthUserListRequest.create());
     const roles = await roleNames(etcd);
     const found = await Promise.all([
-      inTurns(users, (name) => findUser(etcd, name)),
-      inTurns(roles, (name) => findRole(etcd, name)),
+      inBatches(users, (name) => findUser(etcd, name)),
+      inBatches(roles, (name) => findRole(etcd, name)),
     ]);
     return { ...table, isPartial: false, users: found[0], roles: found[1] };
   } catch (error) {
     if (!isCode(error, 'PermissionDenied') || me === null) throw error;
     const own = await findUser(etcd, me);
     if (own === null) throw error;
-    const roles = await inTurns(own.roles, (name) => findRole(etcd, name));
+    const roles = await inBatches(own.roles, (name) => findRole(etcd, name));
     return { ...table, isPartial: true, users: [own], roles };
   }
 }
 
-/** etcd 3.4 does not say so by itself, but refuses logins in other words where there are none. */
+/** Returns whether authentication is enabled. etcd 3.4 has no AuthStatus, but its login error reveals the state. */
 export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
   try {
     return (await etcd.read(AuthService.authStatus, AuthStatusRequest.create())).enabled;
   } catch (error) {
-    // Before 3.7 root alone is told. Where it is off nobody is refused.
+    // Before 3.7 only root may call AuthStatus, and a rejection implies that authentication is enabled.
     if (isRefusal(error)) return true;
     if (!isCode(error, 'Unsupported')) throw error;
   }
   return (await tryLogin(etcd, { name: '', password: '' })) !== 'off';
 }
 
-/** Whether the app may do everything there; so may anybody where access control is off. */
+/** Returns whether the connection has root permissions, which every client has while authentication is disabled. */
 export async function isRoot(etcd: EtcdConnection): Promise<boolean> {
   try {
     await etcd.read(AuthService.userList, AuthUserListRequest.create());
@@ -99,18 +99,18 @@ function nullIfMissing(error: unknown): null {
 }
 
 /** Reads the names in batches, and skips those that were deleted after they were listed. */
-async function inTurns<T>(
+async function inBatches<T>(
   names: readonly string[],
   get: (name: string) => Promise<T | null>,
 ): Promise<T[]> {
   const found: (T | null)[] = [];
-  for (let at = 0; at < names.length; at += AT_ONCE) {
-    found.push(...(await Promise.all(names.slice(at, at + AT_ONCE).map(get))));
+  for (let at = 0; at < names.length; at += CONCURRENCY) {
+    found.push(...(await Promise.all(names.slice(at, at + CONCURRENCY).map(get))));
   }
   return found.filter((one) => one !== null);
 }
 
-/** Throws Unauthenticated. Returns false if access control is off, because etcd then checks no password. */
+/** Throws Unauthenticated. Returns false if authentication is disabled, because etcd then checks no password. */
 export async function checkLogin(
   etcd: EtcdConnection,
   { name, password }: Login,
@@ -124,7 +124,7 @@ export async function checkLogin(
   }
 }
 
-/** `off` means that access control is off. */
+/** `off` means that authentication is disabled. */
 export type LoginResult = 'accepted' | 'refused' | 'off';
 
 /** Tests a login without changing the connection's user. It works even if that user is locked out. */

@@ -1,9 +1,12 @@
 /**
- * Applies a change of users, roles or access control, and reads it back before it reports success. etcd has no
+ * Applies a change of users, roles or authentication, and reads it back before it reports success. etcd has no
  * transactions for these calls, and it acknowledges some requests that have no effect.
  */
-import { errorMessage } from '../../base/errors.ts';
+
+import { errorText } from '../../base/errors.ts';
+import type { Text } from '../../base/message.ts';
 import { Sequencer } from '../../base/sequencer.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import { failure } from '../shared/errors.ts';
@@ -21,9 +24,9 @@ export interface Change<State> {
   read(): Promise<State>;
   isComplete(state: State): boolean;
   /** Returns a clause for error messages, such as "user mia now has no roles". */
-  describe(state: State): string;
+  describe(state: State): Text;
   /** The next step for the user if the change fails. */
-  hint?: string;
+  hint?: Text;
 }
 
 const queues = new WeakMap<EtcdConnection, Sequencer>();
@@ -54,18 +57,23 @@ async function recover<State>(
   if (!(error instanceof RemoteError)) throw error;
   const mayBeApplied = error.outcome === 'unknown';
   if (index === 0 && !mayBeApplied) throw error;
-  let message = 'the current state could not be read';
+  let current: Text = featuresMessage('stateUnreadable');
   try {
     const state = await change.read();
     if (mayBeApplied && step.isApplied(state)) return;
-    message = change.describe(state);
+    current = change.describe(state);
   } catch {
     // The error of the step is the more useful one.
   }
-  const hint = change.hint ?? 'Check the current state, then repeat the change.';
+  const hint = change.hint ?? featuresMessage('checkStateAndRepeat');
   throw failure(
     error.code,
-    `the change stopped at step ${index + 1} of ${change.steps.length} (${error.message}): ${message}`,
+    featuresMessage('changeStopped', {
+      n: index + 1,
+      total: change.steps.length,
+      cause: errorText(error),
+      state: current,
+    }),
     hint,
   );
 }
@@ -74,14 +82,14 @@ async function verify<State>(change: Change<State>): Promise<void> {
   const state = await change.read().catch((error: unknown) => {
     throw failure(
       error instanceof RemoteError ? error.code : 'Unavailable',
-      `the cluster acknowledged the change, but reading it back failed: ${errorMessage(error)}`,
-      'Check the current state before you rely on the change.',
+      featuresMessage('readBackFailed', { cause: errorText(error) }),
+      featuresMessage('checkStateFirst'),
     );
   });
   if (change.isComplete(state)) return;
   throw failure(
     'FailedPrecondition',
-    `the change did not take effect: ${change.describe(state)}`,
-    change.hint ?? 'Check whether another client changed it, then repeat the change.',
+    featuresMessage('changeIneffective', { cause: change.describe(state) }),
+    change.hint ?? featuresMessage('checkOtherClient'),
   );
 }

@@ -1,9 +1,14 @@
+import type { Clock } from '../../base/clock.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { openWatch, weighWatchItem } from './watch.ts';
 
 export function watchHandlers(
-  clusterOf: ClusterLookup<{ etcd: EtcdConnection; nodeName(endpoint: string): string }>,
+  clusterOf: ClusterLookup<{
+    etcd: EtcdConnection;
+    times: { clock: Clock };
+    nodeName(endpoint: string): string;
+  }>,
 ): FeatureHandlers<`watch.${string}`> {
   return {
     calls: {},
@@ -13,7 +18,8 @@ export function watchHandlers(
         weigh: weighWatchItem,
         open: (input, sink) => {
           const cluster = clusterOf(input);
-          return openWatch(cluster.etcd, input, sink, (endpoint) => cluster.nodeName(endpoint));
+          const nodeName = (endpoint: string) => cluster.nodeName(endpoint);
+          return openWatch(cluster.etcd, input, sink, nodeName, cluster.times.clock);
         },
       },
     },

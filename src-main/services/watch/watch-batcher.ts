@@ -2,15 +2,15 @@ import type { Clock } from '../../base/clock.ts';
 import { packEvents, packedBytes } from '../../contract/watch/batch.ts';
 import type { WatchEventView } from '../../contract/watch/watch.ts';
 
-/** Events that follow one another more quickly than this travel together. */
+/** Events that arrive within this time of the last batch are sent together. */
 export const GATHER_MS = 40;
-/** A batch that is as large goes at once. */
+/** A batch of this size is sent immediately. */
 export const MAX_BATCH_EVENTS = 1_000;
 export const MAX_BATCH_BYTES = 1024 * 1024;
 
 /**
- * Packs events into batches. After a pause the first goes at once; in a flood they gather, since
- * every frame costs the renderer a turn whatever is in it.
+ * Packs watch events into batches. The first event after a pause is sent immediately. Under load, events are collected,
+ * because each frame costs the renderer an event-loop tick regardless of its size.
  */
 export class WatchBatcher {
   readonly #clock: Clock;
@@ -37,7 +37,7 @@ export class WatchBatcher {
     else this.#cancelTimer = this.#clock.setTimer(waitMs, () => this.flush());
   }
 
-  /** What gathered goes now: also before anything else that is told of the watch. */
+  /** Sends the pending events. Call it before any other item of the watch, to keep the order. */
   flush(): void {
     this.dispose();
     if (this.#events.length === 0) return;
@@ -48,7 +48,7 @@ export class WatchBatcher {
     this.#send(events.length, packEvents(events));
   }
 
-  /** Nothing is sent any more by itself. */
+  /** Cancels the pending timer. */
   dispose(): void {
     this.#cancelTimer?.();
     this.#cancelTimer = null;

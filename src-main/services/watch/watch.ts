@@ -1,4 +1,4 @@
-import { systemClock } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { StreamParsed } from '../../contract/streams.ts';
 import type { WatchEventView, WatchItem } from '../../contract/watch/watch.ts';
 import { type Event, Event_EventType } from '../../proto/etcd/kv.ts';
@@ -14,9 +14,10 @@ export function openWatch(
   input: StreamParsed<'watch.open'>,
   sink: StreamSink<WatchItem>,
   nodeName: (endpoint: string) => string,
+  clock: Clock,
 ): StreamSource {
   const batcher = input.packed
-    ? new WatchBatcher(systemClock, (count, bytes) => sink.push({ kind: 'batch', count, bytes }))
+    ? new WatchBatcher(clock, (count, bytes) => sink.push({ kind: 'batch', count, bytes }))
     : null;
   const subscription = new WatchSubscription(
     etcd,
@@ -32,11 +33,12 @@ export function openWatch(
         batcher.push(item.events);
         return;
       }
-      // What came before goes before.
+      // Pending events must precede this item.
       batcher?.flush();
       sink.push(item);
       if (report.kind === 'failed') sink.end();
     },
+    clock,
   );
   return {
     pause: () => subscription.pause(),

@@ -110,7 +110,7 @@ export class BulkTrial {
     for (let tries = 0; last.ended !== 'done'; tries++) {
       if (tries === 5) throw new Error(`seed ${this.seed}: it does not end, after ${trouble}`);
       const { id } = last;
-      last = await this.#follow((sink) => this.#bulk.goOn({ id }, sink));
+      last = await this.#follow((sink) => this.#bulk.resume({ id }, sink));
     }
     return last;
   }
@@ -296,7 +296,7 @@ export class BulkTrial {
   async #checkWords({ before, steps }: Plan, id: string): Promise<void> {
     const left: string[] = [];
     await new Promise<void>((resolve, reject) => {
-      this.#bulk.leftAlone(id, {
+      this.#bulk.skippedKeys(id, {
         push: (keys) => left.push(...keys.map(({ key }) => Buffer.from(key).toString())),
         end: (error) => (error === undefined ? resolve() : reject(error)),
       });

@@ -1,4 +1,4 @@
-/** What a bulk operation wants changed, and the bounded transactions it is put into. */
+/** The changes that a bulk operation makes, and how they are batched into transactions of bounded size. */
 import {
   Compare,
   Compare_CompareResult,
@@ -11,50 +11,50 @@ import {
 } from '../../../proto/etcd/rpc.ts';
 
 /**
- * etcd's --max-txn-ops is 128 by default; it counts compares and operations apart. Where it is less,
- * the refusal says so (isOverLimit).
+ * The default of etcd's --max-txn-ops, which counts compares and operations separately. A server with a lower limit
+ * rejects the transaction (see isOverLimit).
  */
 export const MAX_BULK_OPS = 128;
-/** Keys and values of one transaction, well below etcd's limit of 1.5 MiB for a request. */
+/** Limit on the keys and values of one transaction, well below etcd's request limit of 1.5 MiB. */
 export const MAX_BULK_BYTES = 1024 * 1024;
-/** Bytes of a change besides key and value, about; its key is also in the compare and read back. */
+/** Approximate encoding overhead of a change. Its key is also sent in the compare and in the read-back. */
 const CHANGE_OVERHEAD_BYTES = 64;
 
 export interface BulkPut {
-  /** null: keeps the value it has; the key must exist. */
+  /** Null keeps the current value, and requires the key to exist. */
   value: Buffer | null;
-  /** 0: none; null: keeps the one it has; the key must exist. */
+  /** 0 means no lease. Null keeps the current lease, and requires the key to exist. */
   lease: bigint | null;
 }
 
-/** One key, as it must be found and as it shall be. */
+/** A conditional change to one key. */
 export interface BulkChange {
   key: Buffer;
-  /** Mod revision that it must have; 0: it must not exist. */
+  /** The mod revision that the key must have, or 0 if it must not exist. */
   expectModRevision: number;
-  /** null: it is deleted; 'stays': it must only be as expected. */
+  /** Null deletes the key. 'stays' only checks the condition. */
   put: BulkPut | null | 'stays';
-  /** What it is until then, for the way back; null: there is no such key. */
+  /** The previous state, for undo. Null if the key did not exist. */
   old: BulkPut | null;
 }
 
-/** How far the source of the steps has come once a step is done. */
+/** The position in the source of steps after a step is done. */
 export type Cursor = Buffer | number | { entry: number; step: number };
 
-/** Changes that happen together or not at all: those of one transaction, at most MAX_BULK_OPS. */
+/** Changes that are applied atomically, in one transaction. There are at most MAX_BULK_OPS. */
 export interface BulkStep {
   changes: readonly BulkChange[];
   at: Cursor;
-  /** Keys that its source has still to look at. */
+  /** Number of keys that the source has not read yet. */
   behind?: number;
 }
 
-/** Keys that it changes. */
+/** Returns the number of keys that a step changes. */
 export function sizeOf({ changes }: BulkStep): number {
   return changes.reduce((sum, { put }) => sum + (put === 'stays' ? 0 : 1), 0);
 }
 
-/** Fills transactions with whole steps; a step larger than the bounds is one of its own. */
+/** Groups steps into transactions without splitting a step. An oversized step gets its own transaction. */
 export class StepBatcher {
   #maxOps = MAX_BULK_OPS;
   #maxBytes = MAX_BULK_BYTES;
@@ -63,15 +63,15 @@ export class StepBatcher {
   #ops = 0;
   #bytes = 0;
 
-  /** Takes a step; returns the batch that had to be closed before it. */
+  /** Adds a step. If it does not fit into the current batch, returns that batch and starts a new one. */
   add(step: BulkStep): BulkStep[] | null {
     const { changes } = step;
-    const bytes = changes.reduce((sum, change) => sum + weigh(change), 0);
+    const bytes = changes.reduce((sum, change) => sum + changeBytes(change), 0);
     const names = changes.map((change) => change.key.toString('latin1'));
     const isFull =
       this.#ops + changes.length > this.#maxOps ||
       this.#bytes + bytes > this.#maxBytes ||
-      // etcd refuses a transaction that writes a key twice.
+      // etcd rejects a transaction that writes a key twice.
       names.some((name) => this.#names.has(name));
     const closed = isFull ? this.take() : null;
     this.#steps.push(step);
@@ -81,13 +81,13 @@ export class StepBatcher {
     return closed;
   }
 
-  /** Half as much at a time from now on: the server refused so many changes. */
+  /** Halves the batch limits after the server has rejected a transaction with this many changes. */
   shrink(changes: number): void {
     this.#maxOps = Math.min(this.#maxOps, Math.max(1, Math.floor(changes / 2)));
     this.#maxBytes = Math.max(1, this.#maxBytes / 2);
   }
 
-  /** What has been gathered, or null. */
+  /** Removes and returns the current batch, or null if it is empty. */
   take(): BulkStep[] | null {
     if (this.#steps.length === 0) return null;
     const steps = this.#steps;
@@ -99,12 +99,12 @@ export class StepBatcher {
   }
 }
 
-function weigh({ key, put }: BulkChange): number {
+function changeBytes({ key, put }: BulkChange): number {
   const valueBytes = (put !== 'stays' && put?.value?.length) || 0;
   return 3 * key.length + valueBytes + CHANGE_OVERHEAD_BYTES;
 }
 
-/** Does all of it if every key is as expected, and otherwise nothing. */
+/** Builds a transaction that applies all changes if every condition holds, and none otherwise. */
 export function toTxn(changes: readonly BulkChange[]): Partial<TxnRequest> {
   return {
     compare: changes.map(({ key, expectModRevision }) => ({
@@ -118,7 +118,7 @@ export function toTxn(changes: readonly BulkChange[]): Partial<TxnRequest> {
   };
 }
 
-/** Tells how each key is; that of `sample` with its value. */
+/** Builds a read for each key. Only the read of `sample` includes the value. */
 export function toReads(changes: readonly BulkChange[], sample?: BulkChange): RequestOp[] {
   return changes.map((change) => ({
     request: {

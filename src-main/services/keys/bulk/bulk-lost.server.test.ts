@@ -108,7 +108,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
   beforeEach(async () => {
     etcd.mend();
     etcd.meanwhile = async () => {};
-    bulk = newBulk(etcd, { patienceMs: 1 });
+    bulk = newBulk(etcd, { retryForMs: 1 });
     await etcd.deleteRange(ALL);
     const names = Array.from({ length: KEYS }, (_, i) => `d/${i}`);
     await runBulk(
@@ -219,7 +219,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
     const cable = new Cable(server.clientUrl);
     const remote = new EtcdConnection([await cable.open()]);
     try {
-      bulk = newBulk(remote, { patienceMs: 2_000 });
+      bulk = newBulk(remote, { retryForMs: 2_000 });
       const count = async () => (await etcd.range({ ...ALL, countOnly: true })).count;
       /** Loses the answer to the last write, after that was done. */
       const cutWhen = (left: number) => (item: BulkProgress) => {

@@ -241,8 +241,10 @@ describe.skipIf(!hasEtcd)('operations on many keys', () => {
       refused = run(below('a/'), { kind: 'delete' }, revision).catch((error: Error) => error);
     });
     await second;
-    expect(await refused).toMatchObject({ message: expect.stringMatching(/another operation/) });
-    await expect(undo('b9')).rejects.toThrow(/not known/);
+    expect(await refused).toMatchObject({
+      message: expect.stringMatching(/another bulk operation/),
+    });
+    await expect(undo('b9')).rejects.toThrow(/no record of this operation/);
     await put('a/1', 'again');
     for (const [from, to] of [
       ['a/', 'a/'],

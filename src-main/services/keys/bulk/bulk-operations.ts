@@ -1,4 +1,5 @@
-/** Operations on many keys of one cluster: one at a time; each can be gone on with, and undone. */
+/** Runs the bulk operations of one cluster, one at a time. Each operation can be resumed and undone. */
+import { type Clock, systemClock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/disposable.ts';
 import type {
   BulkAction,
@@ -8,20 +9,21 @@ import type {
 } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { Signal } from '../../shared/signal.ts';
 import { checkBulk, type PlanEtcd } from './bulk-plan.ts';
-import { runBulk, type Standing } from './bulk-runner.ts';
+import { type RunProgress, runBulk } from './bulk-runner.ts';
 import { checkReading, firstKey, readAndCheck } from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import type { ImportChoice } from './key-import.ts';
 import type { OperationFile, Work } from './operation-file.ts';
-import { type KeptOperation, OperationFolder } from './operation-folder.ts';
+import { OperationFolder, type StoredOperation } from './operation-folder.ts';
 import {
-  canGoOn,
+  canResume,
   placesOf,
   toProgress,
   toView,
@@ -29,21 +31,21 @@ import {
   unreadableView,
   writesPerKey,
 } from './operation-view.ts';
-import { settle, stepsOf } from './operation-work.ts';
-import { type Patience, patientReader } from './patience.ts';
+import { resolveAttempt, stepsOf } from './operation-work.ts';
+import { type RetryOptions, retryingReader } from './retry.ts';
 import { checkSameCluster } from './same-cluster.ts';
 
-/** Whether it can begin is to be known soon. */
-const BEGIN_PATIENCE_MS = 5_000;
+/** A short retry deadline, so that the user soon learns whether an operation can start. */
+const START_RETRY_FOR_MS = 5_000;
 
 interface ImportRunInput extends ImportChoice {
   id: string;
-  /** Writes the rest of a file with faults. */
+  /** Imports the valid entries of a file that has errors. */
   skipFaults?: boolean;
 }
 
-/** Whoever asked for it goes, and it goes on. */
-interface Stays {
+/** With `stays`, the operation continues after its caller disconnects. */
+interface Detachable {
   stays?: boolean;
 }
 
@@ -51,19 +53,19 @@ export class BulkOperations implements Disposable {
   readonly imports: ImportStaging;
   readonly #etcd: EtcdConnection;
   readonly #folder: OperationFolder;
-  readonly #limits: Pick<Patience, 'patienceMs'>;
+  readonly #retry: { retryForMs?: number; clock: Clock };
   readonly #changes = new Signal<void>();
   #running: { id: string; controller: AbortController } | null = null;
   #isDisposed = false;
 
-  constructor(etcd: EtcdConnection, folder: string, limits: Pick<Patience, 'patienceMs'> = {}) {
+  constructor(etcd: EtcdConnection, folder: string, retry: Omit<RetryOptions, 'signal'> = {}) {
     this.#etcd = etcd;
     this.imports = new ImportStaging(folder);
     this.#folder = new OperationFolder(folder);
-    this.#limits = limits;
+    this.#retry = { clock: systemClock, ...retry };
   }
 
-  /** Opens a check: each item is the whole of it so far. */
+  /** Streams a preview of an operation. Each item holds the totals so far. */
   check(
     input: { scope: BulkScope; action: BulkAction },
     sink: StreamSink<BulkCheck>,
@@ -72,29 +74,31 @@ export class BulkOperations implements Disposable {
     return pausable(sink, (signal) => checkBulk(this.#etcd, scope, action, signal));
   }
 
-  /** What a staged file would change: each item is the whole of it so far. Throws NotFound. */
+  /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */
   checkImport(
     { id, overwrite, ...choice }: { id: string; overwrite: boolean } & ReadingChoice,
     sink: StreamSink<ImportCheck>,
   ): StreamSource {
     const read = this.imports.read.bind(this.imports, id, choice);
-    return pausable(sink, (signal) => readAndCheck(this.#etcd, read, overwrite, signal));
+    return pausable(sink, (signal) =>
+      readAndCheck(this.#etcd, read, overwrite, signal, this.#retry.clock),
+    );
   }
 
-  /** Begins an operation. Throws FailedPrecondition while another runs. */
+  /** Starts an operation. Throws FailedPrecondition while another one is running. */
   run(
-    { stays, ...asked }: { scope: BulkScope; action: BulkAction; revision: number } & Stays,
+    { stays, ...request }: { scope: BulkScope; action: BulkAction; revision: number } & Detachable,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
     return this.#start(sink, stays, () => {
-      const [place = { key: new Uint8Array() }] = placesOf(asked.scope);
-      return this.#create({ kind: 'bulk', ...asked }, place.key);
+      const [place = { key: new Uint8Array() }] = placesOf(request.scope);
+      return this.#create({ kind: 'bulk', ...request }, place.key);
     });
   }
 
-  /** Begins to write a staged file. Throws FailedPrecondition while another operation runs. */
+  /** Starts importing a staged file. Throws FailedPrecondition while another operation is running. */
   runImport(
-    { id, stays, skipFaults = false, ...choice }: ImportRunInput & Stays,
+    { id, stays, skipFaults = false, ...choice }: ImportRunInput & Detachable,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
     return this.#start(sink, stays, () =>
@@ -107,67 +111,63 @@ export class BulkOperations implements Disposable {
     );
   }
 
-  /**
-   * Begins to put back what an operation changed, or goes on with what is left of it. Throws NotFound,
-   * FailedPrecondition.
-   */
-  undo({ id, stays }: { id: string } & Stays, sink: StreamSink<BulkProgress>) {
+  /** Starts undoing an operation, or resumes an unfinished undo. Throws NotFound or FailedPrecondition. */
+  undo({ id, stays }: { id: string } & Detachable, sink: StreamSink<BulkProgress>) {
     return this.#start(sink, stays, async () => {
       const undone = await this.#folder.get(id);
       const before = (await this.#folder.all()).find((one) => undoneOf(one) === id);
       if (before?.now.ended === 'done') {
-        throw failure('NotFound', 'this operation has been undone already');
+        throw failure('NotFound', keysMessage('alreadyUndone'));
       }
-      if (before !== undefined) return this.#resume(before);
+      if (before !== undefined) return this.#reopen(before);
       await this.#settle(id);
       const { place, work } = undone.begun;
       return this.#create({ kind: 'undo', of: id, writesPerKey: writesPerKey(work) }, place);
     });
   }
 
-  /** Does the rest of one that ended early. Throws NotFound, FailedPrecondition. */
-  goOn({ id, stays }: { id: string } & Stays, sink: StreamSink<BulkProgress>) {
+  /** Resumes an interrupted operation. Throws NotFound or FailedPrecondition. */
+  resume({ id, stays }: { id: string } & Detachable, sink: StreamSink<BulkProgress>) {
     return this.#start(sink, stays, async () => {
       const all = await this.#folder.all();
-      const kept = await this.#folder.get(id);
-      if (!canGoOn(kept, all)) {
-        throw failure('FailedPrecondition', 'there is nothing left to do of this operation');
+      const stored = await this.#folder.get(id);
+      if (!canResume(stored, all)) {
+        throw failure('FailedPrecondition', keysMessage('nothingToResume'));
       }
-      return this.#resume(kept);
+      return this.#reopen(stored);
     });
   }
 
-  /** Ends an operation between two transactions; its stream tells how far it came. */
+  /** Stops an operation between two transactions. Its stream reports the final progress. */
   cancel(id: string): void {
     if (this.#running?.id === id) this.#running.controller.abort();
   }
 
-  /** With what it has undone: that cannot be undone again. Throws FailedPrecondition while it runs. */
-  async putAway(id: string): Promise<void> {
+  /**
+   * Deletes the record of an operation. Deleting a completed undo also deletes the operation that it undid, which
+   * cannot be undone again. Throws FailedPrecondition while the operation is running.
+   */
+  async dismiss(id: string): Promise<void> {
     if (this.#running?.id === id) {
-      throw failure(
-        'FailedPrecondition',
-        'this operation runs',
-        'Cancel it first; in a terminal: raftdeck keys cancel',
-      );
+      throw failure('FailedPrecondition', keysMessage('stillRunning'), keysMessage('cancelFirst'));
     }
     const all = await this.#folder.all();
-    const kept = all.find((one) => one.id === id);
+    const stored = all.find((one) => one.id === id);
     const undoing = all.find((one) => undoneOf(one) === id);
-    if (kept !== undefined && undoing !== undefined && undoing.now.ended !== 'done') {
-      const hint = 'Let the undoing go on to its end first, or put that away.';
-      throw failure('FailedPrecondition', 'this operation is undone in part', hint);
+    if (stored !== undefined && undoing !== undefined && undoing.now.ended !== 'done') {
+      const hint = keysMessage('finishUndoFirst');
+      throw failure('FailedPrecondition', keysMessage('partlyUndone'), hint);
     }
-    const undone = kept?.now.ended === 'done' ? undoneOf(kept) : null;
+    const undone = stored?.now.ended === 'done' ? undoneOf(stored) : null;
     await this.imports.closeFor(id);
     await this.#folder.remove(id);
-    if (undone !== null) return this.putAway(undone);
+    if (undone !== null) return this.dismiss(undone);
     this.#changes.emit();
   }
 
-  /** All operations, and again whenever one comes further. */
+  /** Streams the list of operations, and sends it again whenever one makes progress. */
   follow(sink: StreamSink<KeyOperation[]>): StreamSource {
-    const tell = async () => {
+    const publish = async () => {
       const listed = await this.#folder.list();
       const all = listed.filter((one) => 'begun' in one);
       sink.push(
@@ -176,12 +176,12 @@ export class BulkOperations implements Disposable {
         ),
       );
     };
-    const push = () => void tell().catch((error: unknown) => sink.end(error));
+    const push = () => void publish().catch((error: unknown) => sink.end(error));
     push();
     return this.#changes.on(push);
   }
 
-  leftAlone(id: string, sink: StreamSink<LeftKey[]>): StreamSource {
+  skippedKeys(id: string, sink: StreamSink<LeftKey[]>): StreamSource {
     const folder = this.#folder;
     return pausable(sink, async function* () {
       const journal = await folder.open(id);
@@ -207,8 +207,8 @@ export class BulkOperations implements Disposable {
     if (this.#running !== null) {
       throw failure(
         'FailedPrecondition',
-        'another operation on many keys is running on this cluster',
-        'Wait for its end, or cancel it; in a terminal: raftdeck keys cancel',
+        keysMessage('operationRunning'),
+        keysMessage('waitOrCancel'),
       );
     }
     const controller = new AbortController();
@@ -234,58 +234,57 @@ export class BulkOperations implements Disposable {
   ): Promise<void> {
     const folder = this.#folder;
     const all = await folder.all();
-    const tell = (now: Standing) => {
-      void folder.note(id, now);
+    const publish = (now: RunProgress) => {
+      void folder.setProgress(id, now);
       sink.push(toProgress({ id, begun: journal.begun, now }, all));
       this.#changes.emit();
     };
-    // So that it can be cancelled before its first transaction.
-    tell({ ...journal.now, ended: null, error: null });
-    const patience = { ...this.#limits, signal };
+    // Reporting the id now lets the caller cancel before the first transaction.
+    publish({ ...journal.now, ended: null, error: null });
+    const retry = { ...this.#retry, signal };
     const pinned = this.#etcd.pinnedTo(journal.begun.etcdId);
-    const etcd = patientReader(pinned, patience);
-    const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, patience });
-    const { now: standing, doubtful } = journal;
-    const options = { ...patience, journal, standing, doubtful, onProgress: tell };
+    const etcd = retryingReader(pinned, retry);
+    const steps = stepsOf({ etcd, connection: this.#etcd, folder, id, journal, retry });
+    const { now: resumeFrom, inFlight } = journal;
+    const options = { ...retry, journal, resumeFrom, inFlight, onProgress: publish };
     const { thrown, ...end } = await runBulk(pinned, steps, options);
-    // It is cut off with the app: nobody cancelled it.
+    // An operation that stops because the app exits counts as interrupted, not as cancelled.
     if (this.#isDisposed && end.ended === 'cancelled') end.ended = null;
     try {
-      // The disk may be full.
+      // This write fails if the disk is full.
       await journal.stands(end).finally(() => journal.close());
       if (end.ended === 'done') await folder.removeImport(id);
-      await folder.tidy();
+      await folder.prune();
     } finally {
       this.#running = null;
-      tell(end);
+      publish(end);
       sink.end(thrown);
     }
   }
 
-  get #soon(): PlanEtcd {
-    const { patienceMs = BEGIN_PATIENCE_MS } = this.#limits;
-    return patientReader(this.#etcd, { patienceMs });
+  get #startupReader(): PlanEtcd {
+    return retryingReader(this.#etcd, { retryForMs: START_RETRY_FOR_MS, ...this.#retry });
   }
 
   async #create(work: Work, place: Uint8Array, file?: string): Promise<Opened> {
     const key = Buffer.from(place.length === 0 ? [0] : place);
-    const { header } = await this.#soon.range({ key, countOnly: true }, {});
+    const { header } = await this.#startupReader.range({ key, countOnly: true }, {});
     const begun = { startedAtMs: Date.now(), etcdId: header?.clusterId ?? 0n, place: key, work };
     return this.#folder.create(begun, file);
   }
 
   /** An undo that has changed nothing yet cannot identify its cluster, but the operation that it undoes can. */
-  async #resume(kept: KeptOperation): Promise<Opened> {
-    const undone = undoneOf(kept);
+  async #reopen(stored: StoredOperation): Promise<Opened> {
+    const undone = undoneOf(stored);
     if (undone !== null) await this.#settle(undone);
-    return this.#open(kept.id);
+    return this.#open(stored.id);
   }
 
-  /** Throws FailedPrecondition where the cluster is another one by now. */
+  /** Opens a journal. Throws FailedPrecondition if the cluster has been replaced since. */
   async #open(id: string): Promise<Opened> {
     const journal = await this.#folder.open(id);
     try {
-      await checkSameCluster(this.#soon, journal);
+      await checkSameCluster(this.#startupReader, journal);
       return { id, journal };
     } catch (error) {
       await journal.close();
@@ -293,12 +292,15 @@ export class BulkOperations implements Disposable {
     }
   }
 
-  /** What was under way when it was cut off was done or not: afterwards that is known. */
+  /** Determines and records the outcome of a transaction that was in flight when the operation was interrupted. */
   async #settle(id: string): Promise<void> {
     const { journal } = await this.#open(id);
     try {
-      if (journal.doubtful !== null) {
-        await this.#folder.note(id, await settle(this.#soon, journal, journal.doubtful));
+      if (journal.inFlight !== null) {
+        await this.#folder.setProgress(
+          id,
+          await resolveAttempt(this.#startupReader, journal, journal.inFlight),
+        );
       }
     } finally {
       await journal.close();

@@ -1,4 +1,4 @@
-/** What an operation on many keys comes to, key by key. */
+/** Plans a bulk operation key by key, both for the preview and for the run. */
 import { compareBytes, startsWith, successor } from '../../../base/bytes.ts';
 import {
   type BulkAction,
@@ -6,6 +6,7 @@ import {
   type BulkScope,
   MAX_BULK_SAMPLE,
 } from '../../../contract/keys/bulk.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
@@ -18,18 +19,18 @@ import { revisionNow } from '../keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
 import type { BulkChange, BulkStep } from './bulk-change.ts';
 
-/** Values read at a time where keys are named one by one; each may be as large as a request. */
-const READS_AT_ONCE = 8;
+/** Concurrent reads of individually listed keys. Each value can be as large as a whole request. */
+const CONCURRENT_READS = 8;
 
 export type PlanEtcd = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive'> &
   Partial<Pick<EtcdConnection, 'mayBe'>>;
 
-/** One key of the scope and what is to become of it. */
+/** A key in the scope and the action planned for it. */
 export interface PlannedKey {
   row: KeyValue;
-  /** null: it stays where it is. */
+  /** The destination of a copy or move, otherwise null. */
   target: Buffer | null;
-  /** What is at the target; null: nothing. */
+  /** The key that already exists at the destination, if any. */
   present: KeyValue | null;
   verdict: 'change' | 'occupied' | 'same';
 }
@@ -37,30 +38,29 @@ export interface PlannedKey {
 export interface PlannedPage {
   keys: PlannedKey[];
   revision: number;
-  /** Keys of the scope from the first one of this page on. */
+  /** Number of keys left in the scope, including this page. */
   remaining: number;
   isLast: boolean;
 }
 
 export interface PlanOptions {
-  /** 0: the newest. */
+  /** 0 means the current revision. */
   revision: number;
-  /** Without their values. */
   keysOnly: boolean;
-  /** Goes on at the newest revision where a compaction has taken away that of the first page. */
+  /** Continues at the current revision if the revision of the first page gets compacted. */
   mayMix?: boolean;
 }
 
-/** What was asked for and checked, and how far it was done. */
+/** An operation as it was previewed, and its progress. */
 export interface CheckedBulk {
   scope: BulkScope;
   action: BulkAction;
   revision: number;
-  /** The last key that was dealt with; absent: none was. */
+  /** The last key that was processed. Absent before the first one. */
   after?: Buffer;
 }
 
-/** Keys from one on until another, which is not among them; NO_END: to the end of the key space. */
+/** A half-open key range. `until` is NO_END for a range that extends to the end of the key space. */
 interface Piece {
   from: Buffer;
   until: Buffer;
@@ -73,7 +73,10 @@ interface RowPage {
   isLast: boolean;
 }
 
-/** Every key of the scope, or of `rest` where some are done. Throws InvalidArgument, Compacted and what a connection throws. */
+/**
+ * Plans every key in the scope, or only those in `rest` when resuming. Throws InvalidArgument, Compacted and connection
+ * errors.
+ */
 export async function* planKeys(
   etcd: PlanEtcd,
   scope: BulkScope,
@@ -90,7 +93,7 @@ export async function* planKeys(
   }
 }
 
-/** The operation in figures, newest last. */
+/** Previews an operation, yielding the running totals after each page. */
 export async function* checkBulk(
   etcd: PlanEtcd,
   scope: BulkScope,
@@ -120,9 +123,9 @@ export async function* checkBulk(
 }
 
 /**
- * The operation as steps for the runner. It reads what there is now: a compaction does not matter.
- * What is newer than the check gets a condition that does not hold, so that it is told and left
- * alone; keys made since are none of its keys.
+ * Yields the steps of an operation for the runner. It reads the current revision, so compaction does not affect it. A
+ * key modified since the preview gets a failing condition, so it is skipped and reported. Keys created since the
+ * preview are not part of the operation.
  */
 export async function* bulkSteps(
   etcd: PlanEtcd,
@@ -162,20 +165,20 @@ function changesOf(
     key: target as Buffer,
     expectModRevision: isNew ? 0 : Math.min(present?.modRevision ?? 0, checkedAt),
     put: { value, lease: action.kind === 'move' ? lease : 0n },
-    // Where somebody has made it since, the condition lets it through only if it is gone again.
+    // If another client has created the destination since the preview, the condition holds only if it is deleted again.
     old: isNew || present === null ? null : { value: present.value, lease: present.lease },
   };
-  // What is copied must still be what is there.
+  // The source key must not change while it is copied.
   return [copy, { key, expectModRevision, put: action.kind === 'move' ? null : 'stays', old }];
 }
 
-/** Each key would be left alone, one after the other. */
+/** Fails early on a missing lease, because the runner would otherwise skip every key one by one. */
 async function checkLease(etcd: PlanEtcd, hex: string): Promise<void> {
   const { TTL } = await etcd.leaseTimeToLive(hexToLease(hex), false);
-  if (TTL <= 0) throw failure('NotFound', `there is no lease ${hex}, or it has ended`);
+  if (TTL <= 0) throw failure('NotFound', keysMessage('leaseMissing', { id: hex }));
 }
 
-/** What of a scope comes after a key, in the order in which scopeRows goes. */
+/** Returns the part of a scope that follows a key, in the order of scopeRows. */
 export function restOf(scope: BulkScope, after: Buffer): BulkScope {
   const pieces = piecesOf(scope);
   const keys = scope.kind === 'prefix' ? [] : scope.keys;
@@ -194,7 +197,7 @@ class Planner {
   readonly #targets: KeyLookup;
   readonly #pieces: readonly Piece[];
   readonly #action: BulkAction;
-  /** Keys that the operation is about, where they are named one by one. */
+  /** The individually listed keys of the scope. */
   readonly #named: ReadonlySet<string>;
 
   constructor(etcd: PlanEtcd, scope: BulkScope, action: BulkAction, keysOnly: boolean) {
@@ -221,7 +224,7 @@ class Planner {
     return rows.map((row, i) => {
       const target = targets[i] as Buffer;
       const present = found[i] ?? null;
-      // A key that goes away itself must not be written over before it went.
+      // A destination that is itself in the scope must not be overwritten before it is processed.
       const isFree = present === null || (action.replace && !this.#covers(target));
       return { row, target, present, verdict: isFree ? 'change' : 'occupied' };
     });
@@ -232,7 +235,7 @@ class Planner {
   }
 }
 
-/** The keys of a scope that exist, page by page at one revision. */
+/** Yields the existing keys of a scope page by page, at one revision. */
 export async function* scopeRows(
   etcd: PlanEtcd,
   scope: BulkScope,
@@ -257,24 +260,24 @@ export async function* scopeRows(
   let { revision } = options;
   const named = new Map(scope.keys.map((key) => [nameOf(key), Buffer.from(key)]));
   const keys = [...named.values()].sort(compareBytes);
-  for (let at = 0; at < keys.length; at += READS_AT_ONCE) {
-    const some = keys.slice(at, at + READS_AT_ONCE);
+  for (let at = 0; at < keys.length; at += CONCURRENT_READS) {
+    const some = keys.slice(at, at + CONCURRENT_READS);
     const read = async (key: Buffer) => {
       const what = options.keysOnly ? KEYS_WITH_LEASES : {};
       const { header, kvs } = await etcd.range({ key, revision, ...what }, { signal });
       return { kvs, revision: header?.revision ?? 0 };
     };
-    // The first one tells the revision that all others are read at.
+    // The first response fixes the revision for all other reads.
     const head = revision === 0 && !options.mayMix ? [await read(some.shift() as Buffer)] : [];
     revision = head[0]?.revision ?? revision;
     const rest = await Promise.all(some.map(read));
     const rows = [...head, ...rest].flatMap(({ kvs }) => kvs);
-    const isLast = at + READS_AT_ONCE >= keys.length;
+    const isLast = at + CONCURRENT_READS >= keys.length;
     yield { rows, revision, remaining: keys.length - at, isLast };
   }
 }
 
-/** Range after range, then the keys beside them; each key once. */
+/** Yields each range in turn, then the listed keys outside those ranges. No key appears twice. */
 async function* severalRows(
   etcd: PlanEtcd,
   scope: Extract<BulkScope, { kind: 'several' }>,
@@ -300,7 +303,7 @@ async function* severalRows(
   }
 }
 
-/** The ranges of a scope in order; those that overlap as one. */
+/** Returns the ranges of a scope in order, with overlapping ranges merged. */
 function piecesOf(scope: BulkScope): Piece[] {
   if (scope.kind === 'keys') return [];
   const pieces = (scope.kind === 'several' ? scope.ranges : [scope]).map((range): Piece => {
@@ -323,18 +326,18 @@ function isIn(key: Buffer, { from, until }: Piece): boolean {
 function checkRenaming(action: BulkAction): void {
   if (action.kind !== 'copy' && action.kind !== 'move') return;
   if (Buffer.compare(action.from, action.to) !== 0) return;
-  throw failure('InvalidArgument', 'the keys are there already: the new prefix is the old one');
+  throw failure('InvalidArgument', keysMessage('samePrefix'));
 }
 
 function renamed(key: Buffer, { from, to }: { from: Uint8Array; to: Uint8Array }): Buffer {
   if (!startsWith(key, from)) {
     throw failure(
       'InvalidArgument',
-      `a key does not begin with the prefix that is to be replaced: ${key.toString('utf8')}`,
+      keysMessage('keyOutsidePrefix', { key: key.toString('utf8') }),
     );
   }
   const target = Buffer.concat([to, key.subarray(from.length)]);
-  if (target.length === 0) throw failure('InvalidArgument', 'a key would be left without a name');
+  if (target.length === 0) throw failure('InvalidArgument', keysMessage('emptyTarget'));
   return target;
 }
 

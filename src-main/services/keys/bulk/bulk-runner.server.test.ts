@@ -10,8 +10,8 @@ import {
   type BulkOptions,
   MAX_CONFLICTS_NAMED,
   NOTHING_DONE,
+  type RunProgress,
   runBulk,
-  type Standing,
 } from './bulk-runner.ts';
 import { undoSteps } from './bulk-undo.ts';
 import { OperationFile } from './operation-file.ts';
@@ -45,7 +45,7 @@ async function contents(): Promise<Record<string, string>> {
 }
 const run = (steps: Iterable<BulkStep>, options: BulkOptions = {}) =>
   runBulk(etcd, steps, { journal, ...options });
-const undo = (): Promise<Standing> => runBulk(etcd, undoSteps(journal));
+const undo = (): Promise<RunProgress> => runBulk(etcd, undoSteps(journal));
 
 describe.skipIf(!hasEtcd)('bulk changes', () => {
   beforeAll(async () => {
@@ -211,7 +211,7 @@ describe.skipIf(!hasEtcd)('bulk changes', () => {
     const done = await runBulk(full, [step(deletion('a', revision, 'old'))], { journal });
     expect(done).toMatchObject({ ended: 'failed', changed: 0, uncertain: 0 });
     const again = await OperationFile.open(path);
-    expect(again.doubtful).toBeNull();
+    expect(again.inFlight).toBeNull();
     await again.close();
   });
 

@@ -1,11 +1,12 @@
 /**
- * Runs many conditional changes in bounded transactions. A key that is not as it was expected is
- * left alone, with all of its step, and told; the rest goes on. Each transaction is written down
- * before it is sent and after it was answered, so that it can be gone on with, and undone.
+ * Applies conditional changes in transactions of bounded size. If a key fails its condition, its whole step is skipped
+ * and reported, and the rest continues. Each transaction is journaled before it is sent and after its response, so the
+ * operation can be resumed and undone.
  */
 import { errorMessage } from '../../../base/errors.ts';
 import type { BulkProgress } from '../../../contract/keys/bulk.ts';
 import type { LeftKey } from '../../../contract/keys/operations.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import type { TxnResponse } from '../../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { clusterReplaced, isOverLimit, RemoteError } from '../../../remote/errors.ts';
@@ -19,79 +20,79 @@ import {
   toReads,
   toTxn,
 } from './bulk-change.ts';
-import { sendAgain } from './bulk-doubt.ts';
-import { type Patience, patiently } from './patience.ts';
+import { type RetryOptions, withRetries } from './retry.ts';
+import { resend } from './txn-outcome.ts';
 
-/** Conflicts that are told by name; all are counted, and written down. */
+/** Conflicts that are reported by name. All conflicts are counted and journaled. */
 export const MAX_CONFLICTS_NAMED = 20;
-/** Of those that are too large, in the error that tells of them. */
+/** Oversized keys that the error lists by name. */
 const MAX_TOO_LARGE_NAMED = 5;
 
 export type BulkEtcd = Pick<EtcdConnection, 'txn' | 'range' | 'leaseTimeToLive'>;
 
-/** How far an operation has come. */
-export interface Standing extends Omit<BulkProgress, 'id' | 'canUndo' | 'left'> {
-  /** null: nothing is done yet. */
+/** The progress of an operation, as stored in its journal. */
+export interface RunProgress extends Omit<BulkProgress, 'id' | 'canUndo' | 'left'> {
+  /** Null before the first step. */
   at: Cursor | null;
-  /** Keys that its steps were for, those that were left alone among them. */
+  /** Number of keys processed, including skipped keys. */
   passed: number;
-  /** Keys that its source has still to look at, of so many. */
+  /** Number of keys, out of `total`, that the source has not read yet. */
   behind: number;
   total: number;
-  /** What ended it, in words. */
+  /** The message of the error that stopped the operation. */
   error: string | null;
 }
 
-export const NOTHING_DONE: Standing = {
+export const NOTHING_DONE: RunProgress = {
   ...{ at: null, passed: 0, behind: 0, total: 0, error: null },
   ...{ changed: 0, conflicts: 0, conflictSample: [], transactions: 0, revision: 0 },
   ...{ ended: null, uncertain: 0, leaseEnded: 0 },
 };
 
-/** Steps that are left alone, since something of them is not as it must be. */
-export interface LeftSteps {
+/** Steps that were skipped because a condition failed. */
+export interface SkippedSteps {
   keys: readonly LeftKey[];
-  /** Keys that the steps were for. */
+  /** Number of keys that the steps would have changed. */
   size: number;
 }
 
-/** Where the source is once its steps are dealt with, whether they were done or left alone. */
-interface Reach {
+/** The position of the source after a batch, whether its steps were applied or skipped. */
+interface SourcePosition {
   at: Cursor;
-  /** Keys that it has still to look at, and had before. */
+  /** Number of unread keys after the batch; `total` is the number before it. */
   behind: number;
   total: number;
 }
 
-/** What is sent at once, and what had to be taken out of it before. */
+/** The steps of one transaction, and the steps that were removed from it as skipped. */
 export interface Attempt {
   steps: readonly BulkStep[];
-  left: LeftSteps;
-  reach: Reach;
+  left: SkippedSteps;
+  reach: SourcePosition;
 }
 
-/** What outlives the process. Nothing is sent before `tried` has resolved. */
+/** The durable record of an operation. A transaction is sent only after `tried` has resolved. */
 export interface BulkJournal {
   tried(attempt: Attempt): Promise<void>;
-  /** What became of the last attempt; null: none of its steps was done. */
-  answered(revision: number | null, left: readonly LeftKey[], now: Standing): Promise<void>;
+  /** Records the outcome of the last attempt. `revision` is null if none of its steps was applied. */
+  answered(revision: number | null, left: readonly LeftKey[], now: RunProgress): Promise<void>;
 }
 
-export interface BulkOptions extends Patience {
+export interface BulkOptions extends RetryOptions {
   journal?: BulkJournal;
-  /** Goes on from here. */
-  standing?: Standing;
-  /** Under way when it was cut off: nobody knows yet whether it was done. */
-  doubtful?: Attempt | null;
-  onProgress?: (now: Readonly<Standing>) => void;
+  /** The progress to resume from. */
+  resumeFrom?: RunProgress;
+  /** The attempt that was in flight when the operation was interrupted. Its outcome is unknown. */
+  inFlight?: Attempt | null;
+  onProgress?: (now: Readonly<RunProgress>) => void;
 }
 
-/** Throws nothing: how it ended is told, and `thrown` is what ended it. */
+/** Runs the steps and returns the final progress. Never throws: a failure is returned in `thrown`. */
 export function runBulk(
   etcd: BulkEtcd,
   steps: AsyncIterable<BulkStep> | Iterable<BulkStep>,
   options: BulkOptions = {},
-): Promise<Standing & { thrown?: unknown }> {
+): Promise<RunProgress & { thrown?: unknown }> {
   return new BulkRun(etcd, options).run(steps);
 }
 
@@ -99,41 +100,41 @@ class BulkRun {
   readonly #etcd: BulkEtcd;
   readonly #options: BulkOptions;
   readonly #batcher = new StepBatcher();
-  /** Keys whose steps are larger than what the server takes at once; nothing of these was done. */
+  /** Keys that were skipped because their step exceeds the server's request limit. */
   readonly #tooLarge: Buffer[] = [];
-  #now: Standing;
+  #now: RunProgress;
 
   constructor(etcd: BulkEtcd, options: BulkOptions) {
     this.#etcd = etcd;
     this.#options = options;
-    this.#now = { ...(options.standing ?? NOTHING_DONE), ended: null, error: null, uncertain: 0 };
+    this.#now = { ...(options.resumeFrom ?? NOTHING_DONE), ended: null, error: null, uncertain: 0 };
   }
 
   async run(
     steps: AsyncIterable<BulkStep> | Iterable<BulkStep>,
-  ): Promise<Standing & { thrown?: unknown }> {
+  ): Promise<RunProgress & { thrown?: unknown }> {
     try {
-      const { doubtful } = this.#options;
-      if (doubtful) await this.#attempt(doubtful, true);
+      const { inFlight } = this.#options;
+      if (inFlight) await this.#attempt(inFlight, true);
       await this.#writeAll(steps);
       if (!this.#isCancelled() && this.#tooLarge.length > 0) throw tooLargeError(this.#tooLarge);
       if (this.#isCancelled()) return { ...this.#now, ended: 'cancelled' };
       return { ...this.#now, behind: 0, ended: 'done' };
     } catch (thrown) {
       const now = this.#now;
-      // Reading what is to be done ends with the signal as well.
+      // Cancellation also aborts the source of the steps, which then throws.
       if (this.#isCancelled() && now.uncertain === 0) return { ...now, ended: 'cancelled' };
       return { ...now, ended: 'failed', error: errorMessage(thrown), thrown };
     }
   }
 
-  /** One transaction after the other; while one is under way the steps of the next are gathered. */
+  /** Sends transactions in sequence, and collects the next batch while one is in flight. */
   async #writeAll(steps: AsyncIterable<BulkStep> | Iterable<BulkStep>): Promise<void> {
     let writing = Promise.resolve();
     const next = async (batch: readonly BulkStep[]) => {
       await writing;
       writing = this.#write(batch);
-      // Whoever waits for it is told.
+      // The error surfaces at the next `await writing`.
       writing.catch(() => {});
     };
     try {
@@ -152,21 +153,25 @@ class BulkRun {
     return this.#options.signal?.aborted ?? false;
   }
 
-  /** One transaction, or several where the server takes less at once. */
+  /** Writes a batch in one transaction, or splits it if it exceeds a server limit. */
   async #write(batch: readonly BulkStep[]): Promise<void> {
     const [first] = batch;
     if (first === undefined || this.#isCancelled()) return;
     try {
-      await this.#attempt({ steps: batch, left: { keys: [], size: 0 }, reach: reachOf(batch) });
+      await this.#attempt({
+        steps: batch,
+        left: { keys: [], size: 0 },
+        reach: positionAfter(batch),
+      });
     } catch (error) {
       if (!isOverLimit(error)) throw error;
       if (batch.length === 1 && error.code !== 'TooLarge') throw error;
       if (batch.length === 1) {
-        // Of a move the key that has the value.
+        // For a move, report the source key, which holds the value.
         const big = first.changes.find(({ put }) => put === null) ?? first.changes[0];
         if (big !== undefined) this.#tooLarge.push(big.key);
         const left = { keys: keysOf(first, 'tooLarge'), size: sizeOf(first) };
-        await this.#settle({ steps: [], left, reach: reachOf(batch) }, null);
+        await this.#settle({ steps: [], left, reach: positionAfter(batch) }, null);
       } else {
         this.#batcher.shrink(batch.flatMap(({ changes }) => changes).length);
         const middle = Math.ceil(batch.length / 2);
@@ -176,11 +181,11 @@ class BulkRun {
     }
   }
 
-  /** One transaction, and again without the steps whose keys were not as expected. */
-  async #attempt(first: Attempt, isDoubtful = false): Promise<void> {
+  /** Sends one transaction, and retries it without the steps whose conditions failed. */
+  async #attempt(first: Attempt, wasInFlight = false): Promise<void> {
     const { reach } = first;
     let { steps, left } = first;
-    let isUnsure = isDoubtful;
+    let isUnsure = wasInFlight;
     while (steps.length > 0) {
       await this.#options.journal?.tried({ steps, left, reach });
       const response = await this.#send(steps, isUnsure);
@@ -200,17 +205,17 @@ class BulkRun {
     await this.#settle({ steps, left, reach }, null);
   }
 
-  /** An answer that was lost is asked for again. */
+  /** Sends a transaction, and retries safely if its response is lost. */
   async #send(steps: readonly BulkStep[], wasUnsure: boolean): Promise<TxnResponse | 'leaseEnded'> {
     const changes = steps.flatMap((step) => step.changes);
     let isUnsure = wasUnsure;
     const send = async () => {
       try {
-        if (isUnsure) return await sendAgain({ txn: this.#txn }, changes);
+        if (isUnsure) return await resend({ txn: this.#txn }, changes);
         const txn = toTxn(changes);
         const response = await this.#txn(txn);
         if (response.succeeded) return response;
-        // Mostly all keys are as expected: to ask for them each time would cost a sixth more.
+        // Conflicts are rare, and including the reads in every transaction would cost a sixth more.
         return await this.#txn({ ...txn, failure: toReads(changes) });
       } catch (error) {
         if (error instanceof RemoteError && error.outcome !== 'unknown') {
@@ -220,10 +225,10 @@ class BulkRun {
       }
     };
     try {
-      return await patiently(send, this.#options);
+      return await withRetries(send, this.#options);
     } catch (error) {
       if (isUnsure) this.#now = { ...this.#now, uncertain: sizeOfAll(steps) };
-      // A refusal leaves no doubt, whatever becomes of these keys later.
+      // A rejected transaction was certainly not applied, so journal that before the keys change again.
       else await this.#options.journal?.answered(null, [], this.#now);
       throw error;
     }
@@ -234,12 +239,12 @@ class BulkRun {
     const response = await this.#etcd.txn(request, options);
     if (!response.header || response.header.revision >= this.#now.revision) return response;
     // This is not a RemoteError, so that the transaction counts as uncertain and is not sent again.
-    const { code, message, hint } = clusterReplaced();
-    throw failure(code, message, hint);
+    const { code, text, hintText } = clusterReplaced();
+    throw failure(code, text, hintText);
   };
 
   async #settle(attempt: Attempt, revision: number | null): Promise<void> {
-    this.#now = standingAfter(this.#now, attempt, revision);
+    this.#now = progressAfter(this.#now, attempt, revision);
     await this.#options.journal?.answered(revision, attempt.left.keys, this.#now);
     this.#options.onProgress?.(this.#now);
   }
@@ -248,23 +253,24 @@ class BulkRun {
     const leases = new Set(steps.flatMap(({ changes }) => changes.flatMap(leaseOf)));
     const ended = new Set<bigint>();
     for (const lease of leases) {
-      const ask = () => this.#etcd.leaseTimeToLive(lease, false);
-      if ((await patiently(ask, this.#options)).TTL <= 0) ended.add(lease);
+      const readTtl = () => this.#etcd.leaseTimeToLive(lease, false);
+      if ((await withRetries(readTtl, this.#options)).TTL <= 0) ended.add(lease);
     }
     const hit = steps.filter(({ changes }) => changes.flatMap(leaseOf).some((l) => ended.has(l)));
-    if (hit.length === 0) throw failure('NotFound', 'a lease is not found, though all of them run');
+    if (hit.length === 0) throw failure('NotFound', keysMessage('leaseNotFound'));
     return new Map(hit.map((step) => [step, keysOf(step, 'leaseEnded')]));
   }
 }
 
 /**
- * Counts what was done of a batch and what was left alone at once: it may be cut off at any moment.
+ * Returns the progress after an attempt. Applied and skipped steps are counted in one update, because the operation can
+ * be interrupted at any moment.
  */
-export function standingAfter(
-  now: Standing,
+export function progressAfter(
+  now: RunProgress,
   { steps, left, reach: { at, behind, total } }: Attempt,
   revision: number | null,
-): Standing {
+): RunProgress {
   const changed = sizeOfAll(steps);
   const conflicts = left.keys.filter(({ why }) => why === 'changed');
   const isDone = revision !== null;
@@ -283,7 +289,7 @@ export function standingAfter(
   };
 }
 
-function reachOf(batch: readonly BulkStep[]): Reach {
+function positionAfter(batch: readonly BulkStep[]): SourcePosition {
   const { at, behind = 0 } = batch.at(-1) as BulkStep;
   return { at, behind, total: (batch[0]?.behind ?? behind) + 1 };
 }
@@ -292,7 +298,7 @@ function sizeOfAll(steps: readonly BulkStep[]): number {
   return steps.reduce((sum, step) => sum + sizeOf(step), 0);
 }
 
-/** Steps with keys that are not as expected, and these keys. */
+/** Maps each step with a failed condition to its conflicting keys. */
 function conflicting(
   steps: readonly BulkStep[],
   { responses }: TxnResponse,
@@ -313,7 +319,7 @@ function conflicting(
   return out;
 }
 
-/** Those that it would have changed. */
+/** Returns the keys that a skipped step would have changed. */
 function keysOf({ changes }: BulkStep, why: LeftKey['why']): LeftKey[] {
   return changes.flatMap(({ key, expectModRevision, put }) =>
     put === 'stays' ? [] : [{ key, why, expectModRevision, modRevision: expectModRevision }],
@@ -329,8 +335,7 @@ function tooLargeError(keys: readonly Buffer[]): Error {
   const more = keys.length > named.length ? ', …' : '';
   return failure(
     'TooLarge',
-    `left alone, since the cluster takes no request of their size: ${named.join(', ')}${more}` +
-      ` (${keys.length} in all); the others are done`,
-    'etcd takes requests of up to 1.5 MiB unless --max-request-bytes says otherwise.',
+    keysMessage('oversizedSkipped', { keys: named.join(', ') + more, n: keys.length }),
+    keysMessage('requestLimit'),
   );
 }

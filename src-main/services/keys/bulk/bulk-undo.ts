@@ -1,19 +1,22 @@
-/** The inverse of what an operation did: every key becomes what it was, if nothing changed it since. */
+/** Inverts an operation: each key is restored to its previous state, unless it has changed since. */
 
 import { nameOf } from '../key-lookup.ts';
 import type { BulkChange, BulkStep } from './bulk-change.ts';
 import type { OperationFile } from './operation-file.ts';
 
-/** Where an undoing is in the operation that it undoes: the step of an entry that comes next. */
-interface Place {
+/** The next step to undo, as a position in the journal of the original operation. */
+interface UndoPosition {
   entry: number;
   step: number;
 }
 
-/** `since`: keys that others deleted after the operation had, and when. */
+/**
+ * Yields the inverse steps. `since` maps keys that other clients deleted after the operation to the deletion's
+ * revision.
+ */
 export async function* undoSteps(
   undone: OperationFile,
-  { entry: first, step: firstStep }: Place = { entry: 1, step: 0 },
+  { entry: first, step: firstStep }: UndoPosition = { entry: 1, step: 0 },
   since: ReadonlyMap<string, number> = new Map(),
 ): AsyncGenerator<BulkStep> {
   for await (const { entry, steps, revision } of undone.done(first)) {
@@ -33,7 +36,7 @@ function inverse(
   if (put === 'stays') return [];
   if (put !== null) return [{ key, expectModRevision: revision, put: old, old: put }];
   const deletedAt = since.get(nameOf(key)) ?? 0;
-  // What others deleted on purpose stays away: no key there is meets the condition.
+  // A key that another client deleted later stays deleted: no key can meet this condition.
   const expectModRevision = deletedAt > revision ? deletedAt : 0;
   return [{ key, expectModRevision, put: old, old: null }];
 }

@@ -1,4 +1,5 @@
 import { compareBytes, successor } from '../../../base/bytes.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
 import { replayDeletions } from '../deletion-replay.ts';
@@ -6,36 +7,37 @@ import { nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import type { OperationFile } from './operation-file.ts';
 
-/** What an operation deleted, and when. */
+/** The revisions of an operation, and the range of keys that it deleted. */
 interface Deleted {
   revisions: ReadonlySet<number>;
-  /** The revision before the first of them. */
+  /** The revision before the operation's first transaction. */
   before: number;
   first: Buffer;
   last: Buffer;
 }
 
 /**
- * Keys that the operation deleted and that others made again and deleted: when they did. Nothing is
- * left of these that could tell, but the history does, as far as it reaches.
+ * Finds keys that the operation deleted and that other clients then re-created and deleted again, and maps them to the
+ * revision of that deletion. Only the history reveals these keys, so compacted deletions are not found.
  */
 export async function deletedSince(
   etcd: EtcdConnection,
   journal: OperationFile,
   signal: AbortSignal,
+  clock: Clock,
 ): Promise<ReadonlyMap<string, number>> {
   const since = new Map<string, number>();
   const own = await deletedBy(journal);
   if (own === null) return since;
   const newest = await revisionNow(etcd, own.first, { signal });
-  // Nobody else has written anything.
+  // No other client has written since the operation started.
   if (newest - own.before === own.revisions.size) return since;
   const range = { key: own.first, rangeEnd: successor(own.last), after: own.before };
   const onDeletion = ({ key, modRevision }: { key: Buffer; modRevision: number }) => {
     if (!own.revisions.has(modRevision)) since.set(nameOf(key), modRevision);
   };
-  await replayDeletions(etcd, range, onDeletion, { signal }).catch((error: unknown) => {
-    // Who may not read all between its keys does without.
+  await replayDeletions(etcd, range, onDeletion, { signal }, clock).catch((error: unknown) => {
+    // A user who cannot read the whole range between the keys undoes without this check.
     if (!(error instanceof RemoteError) || error.code !== 'PermissionDenied') throw error;
   });
   return since;

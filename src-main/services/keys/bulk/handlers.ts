@@ -32,7 +32,7 @@ export function bulkHandlers(
         cluster(input).bulk.cancel(input.id);
         return {};
       },
-      'keys.putAway': (input) => done(cluster(input).bulk.putAway(input.id)),
+      'keys.putAway': (input) => done(cluster(input).bulk.dismiss(input.id)),
     },
     streams: {
       'keys.export': {
@@ -64,7 +64,7 @@ export function bulkHandlers(
       },
       'keys.goOn': {
         mode: 'latest',
-        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.goOn(input, sink),
+        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.resume(input, sink),
       },
       'keys.operations': {
         mode: 'latest',
@@ -73,7 +73,7 @@ export function bulkHandlers(
       'keys.leftAlone': {
         mode: 'queue',
         weigh: (page) => ({ count: page.length, bytes: 0 }),
-        open: ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.leftAlone(id, sink),
+        open: ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.skippedKeys(id, sink),
       },
     },
   };

@@ -1,10 +1,11 @@
-/** The file of one cluster that is being imported: as it came, and as it was read. */
+/** Holds the file that is being imported into a cluster, both as uploaded and as parsed. */
 import { rmSync } from 'node:fs';
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Sequencer } from '../../../base/sequencer.ts';
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { scratchName } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
@@ -12,17 +13,17 @@ import type { ReadFile } from '../files/read-file.ts';
 
 export const STAGING_FOLDER = 'staged';
 
-/** How it is to be read; what is not said, the content tells. */
+/** How to parse the file. Without `format`, the format is detected from the content. */
 export interface ReadingChoice {
   format?: ImportFormat | undefined;
-  /** Is put before each key. */
+  /** Prepended to each key. */
   prefix?: Uint8Array | undefined;
 }
 
 export interface StagedKeys extends ReadFile {
-  /** JSON lines, see readStaged. */
+  /** A JSON Lines file, see readStaged. */
   path: string;
-  /** Keys that were not there when the file was checked, a bit for each. */
+  /** A bitmap of the keys that did not exist at the time of the preview. */
   isNew?: Uint8Array;
 }
 
@@ -31,8 +32,8 @@ interface Staged {
   format: ImportFormat | undefined;
   folder: string;
   size: number;
-  /** Writing, reading and deleting the files take turns, so that nothing is written after the deletion. */
-  turns: Sequencer;
+  /** Serializes writing, reading and deleting the files, so that nothing is written after the deletion. */
+  sequencer: Sequencer;
   /** Aborted when the file is closed. */
   lifetime: AbortController;
   /** Set if a chunk is missing. */
@@ -52,7 +53,7 @@ export class ImportStaging implements Disposable {
   #staged: Staged | null = null;
   #nextId = 1;
 
-  /** `folder` need not be there yet. */
+  /** `folder` does not have to exist yet. */
   constructor(folder: string) {
     this.#folder = join(folder, STAGING_FOLDER);
   }
@@ -64,7 +65,7 @@ export class ImportStaging implements Disposable {
     const lifetime = new AbortController();
     const folder = join(this.#folder, scratchName());
     this.#staged = {
-      ...{ id, format, folder, lifetime, turns: new Sequencer(), writeError: null },
+      ...{ id, format, folder, lifetime, sequencer: new Sequencer(), writeError: null },
       ...{ size: 0, readings: 0, read: null, operations: [] },
     };
     ownerGone?.addEventListener('abort', () => this.#closeLater(id), { signal: lifetime.signal });
@@ -73,7 +74,7 @@ export class ImportStaging implements Disposable {
     return id;
   }
 
-  /** Throws NotFound. */
+  /** Appends a chunk to the file. Throws NotFound. */
   add(id: string, bytes: Uint8Array): Promise<void> {
     return this.#use(id, async (staged) => {
       staged.lifetime.signal.throwIfAborted();
@@ -90,10 +91,10 @@ export class ImportStaging implements Disposable {
 
   async close(id: string): Promise<void> {
     if (this.#staged?.id !== id) return;
-    const { lifetime, turns, folder } = this.#staged;
+    const { lifetime, sequencer, folder } = this.#staged;
     this.#staged = null;
     lifetime.abort();
-    await turns.take(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
+    await sequencer.take(() => rm(folder, { recursive: true, force: true, maxRetries: 3 }));
   }
 
   /** Closes the file if this operation has imported it. */
@@ -101,7 +102,7 @@ export class ImportStaging implements Disposable {
     if (this.#staged?.operations.includes(operationId)) await this.close(this.#staged.id);
   }
 
-  /** Its keys, read anew only where it is to be read in another way. Throws NotFound, Cancelled. */
+  /** Returns the parsed keys. The file is parsed again only if `choice` has changed. Throws NotFound or Cancelled. */
   read(
     id: string,
     choice: ReadingChoice = {},
@@ -144,9 +145,9 @@ export class ImportStaging implements Disposable {
   async #use<T>(id: string, work: (staged: Staged) => Promise<T>): Promise<T> {
     const staged = this.#staged;
     if (staged?.id !== id) {
-      throw failure('NotFound', 'the file is not there any more', 'Choose it again.');
+      throw failure('NotFound', keysMessage('stagedFileGone'), keysMessage('chooseFileAgain'));
     }
-    return staged.turns.take(() =>
+    return staged.sequencer.take(() =>
       staged.writeError === null ? work(staged) : Promise.reject(staged.writeError),
     );
   }

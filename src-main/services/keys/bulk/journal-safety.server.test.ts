@@ -31,7 +31,7 @@ const put = (key: string, value = 'v') =>
   etcd.put({ key: Buffer.from(key), value: Buffer.from(value) });
 const revisionNow = async () => (await etcd.range({ ...ALL, limit: 1 })).header?.revision ?? 0;
 const undo = (id: string) => lastItem<BulkProgress>((sink) => bulk.undo({ id }, sink));
-const resume = (id: string) => lastItem<BulkProgress>((sink) => bulk.goOn({ id }, sink));
+const resume = (id: string) => lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));
 const list = () => new Promise<KeyOperation[]>((push, end) => bulk.follow({ push, end }).dispose());
 
 function restartApp(): void {
@@ -119,7 +119,7 @@ describe.skipIf(!hasEtcd)('the journal of an operation', () => {
     expect(await undo('b1')).toMatchObject({ id: 'b3', ended: 'done', changed: 1 });
     expect(readFileSync(join(folder, 'b2.import'), 'utf8')).toBe('kept');
 
-    for (const id of ['b2', 'b3']) await bulk.putAway(id);
+    for (const id of ['b2', 'b3']) await bulk.dismiss(id);
     expect(readdirSync(folder)).toEqual(['b3.removed']);
     restartApp();
     expect(await run('a/')).toMatchObject({ id: 'b4', ended: 'done' });

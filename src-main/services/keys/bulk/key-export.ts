@@ -8,7 +8,7 @@ import { type PlanEtcd, scopeRows } from './bulk-plan.ts';
 
 export type KeyExport = Omit<StreamParsed<'keys.export'>, 'clusterId'>;
 
-/** Keys as text, page by page, all as of one revision. Throws Compacted. */
+/** Yields the keys as text, page by page, at one revision. Throws Compacted. */
 export async function* exportKeys(
   etcd: PlanEtcd,
   { scope, format, revision }: KeyExport,
@@ -26,13 +26,13 @@ export async function* exportKeys(
   yield { kind: 'done', keys };
 }
 
-/** The one that all its keys are in; empty: they have none in common. */
+/** Returns the folder that contains all keys of a scope, or an empty buffer if there is none. */
 function folderOf(scope: BulkScope): Buffer {
   const prefix = Buffer.from(scope.kind === 'prefix' && !scope.rangeEnd ? scope.prefix : []);
   return prefix.subarray(0, prefix.lastIndexOf('/') + 1);
 }
 
-/** The export as a stream. It waits while the page does not take what was read. */
+/** Streams an export. Reading pauses while the consumer applies backpressure. */
 export function openExport(
   etcd: PlanEtcd,
   input: KeyExport,

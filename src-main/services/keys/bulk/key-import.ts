@@ -1,4 +1,4 @@
-/** A file of keys: checked against the cluster, then written in bounded steps. */
+/** Compares an imported file with the cluster, and turns it into steps for the runner. */
 import {
   IMPORT_SAMPLE_BYTES,
   type ImportCheck,
@@ -15,16 +15,16 @@ import type { PlanEtcd } from './bulk-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
 
 export interface ImportChoice {
-  /** Keys that exist get the value of the file. */
+  /** Whether existing keys get the value from the file. */
   overwrite: boolean;
-  /** Of these the other holds. */
+  /** Keys for which `overwrite` is inverted. */
   except: readonly Uint8Array[];
-  /** As it was checked. */
+  /** The revision of the preview. */
   revision: number;
 }
 
 interface ImportWork extends ImportChoice {
-  /** Entries of the file, and how many of them are done. */
+  /** Number of entries in the file; `done` of them are already processed. */
   count: number;
   done: number;
   /** See StagedKeys. */
@@ -33,11 +33,11 @@ interface ImportWork extends ImportChoice {
 
 interface Found {
   entry: FileEntry;
-  /** As of the revision; null: there is no such key. */
+  /** The key at the revision that was read, or null if it does not exist. */
   present: KeyValue | null;
 }
 
-/** What the file comes to at the newest revision, newest last. It notes in `file` which keys are new. */
+/** Previews an import at the current revision, yielding running totals. Records the new keys in `file.isNew`. */
 export async function* checkImport(
   etcd: PlanEtcd,
   file: StagedKeys,
@@ -45,13 +45,13 @@ export async function* checkImport(
   signal: AbortSignal,
 ): AsyncGenerator<ImportCheck, undefined> {
   let revision = 0;
-  const figures = { looked: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
+  const counts = { looked: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   const { format, choices, encoding, isPacked, leftOut, faults, faultCount, count: total } = file;
   const report = (isDone: boolean): ImportCheck => ({
     ...{ file: { format, choices, encoding, isPacked, leftOut }, read: 1 },
-    ...{ ...figures, total, revision, sample: samples.all, faults, faultCount, isDone },
+    ...{ ...counts, total, revision, sample: samples.all, faults, faultCount, isDone },
   });
   for await (const { at, entries } of readStaged(file.path)) {
     const [first] = entries;
@@ -61,11 +61,11 @@ export async function* checkImport(
     const all = await lookUp(etcd, entries, revision, signal);
     for (const [i, found] of all.entries()) {
       const what = verdict(found, overwrite);
-      figures.looked += 1;
-      figures[FIGURES[what]] += 1;
+      counts.looked += 1;
+      counts[COUNTERS[what]] += 1;
       if (what === 'add') setBit(isNew, at + i);
       const isConflict = (what === 'change' || what === 'kept') && isUnknown(found);
-      if (isConflict) figures.conflicts += 1;
+      if (isConflict) counts.conflicts += 1;
       if (what === 'same') continue;
       samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
     }
@@ -83,9 +83,9 @@ function hasBit(bits: Uint8Array, at: number): boolean {
   return ((bits[at >> 3] ?? 0) & (1 << (at & 7))) !== 0;
 }
 
-const FIGURES = { add: 'adds', change: 'changes', same: 'same', kept: 'kept' } as const;
+const COUNTERS = { add: 'adds', change: 'changes', same: 'same', kept: 'kept' } as const;
 
-/** Some of each kind: conflicts first, then others that exist with another value, then new ones. */
+/** Collects examples for the preview: conflicts first, then changed keys, then new keys. */
 class Samples {
   readonly #kinds: Record<ImportSample['what'], ImportSample[]> = {
     ...{ conflict: [], change: [], add: [] },
@@ -94,7 +94,7 @@ class Samples {
   add({ entry, present }: Found, what: ImportSample['what']): void {
     const list = this.#kinds[what];
     if (list.length >= MAX_IMPORT_CHOICES) return;
-    // A copy: a piece would keep the whole answer that it came in.
+    // Copy the bytes, because a slice would keep the whole response in memory.
     const short = (value: Buffer) => Buffer.from(value.subarray(0, IMPORT_SAMPLE_BYTES));
     const { key, value } = entry;
     list.push({ key, what, present: present && short(present.value), value: short(value) });
@@ -107,9 +107,8 @@ class Samples {
 }
 
 /**
- * The file as steps for the runner, without so many entries that are done. New keys have no lease;
- * those that exist keep theirs. What is newer than the check gets a condition that does not hold, so
- * that it is told and left alone.
+ * Yields the steps of an import, starting after the first `done` entries. New keys get no lease, and existing keys keep
+ * theirs. A key modified since the preview gets a failing condition, so it is skipped and reported.
  */
 export async function* importSteps(
   etcd: PlanEtcd,
@@ -119,7 +118,7 @@ export async function* importSteps(
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
   for await (const { at, entries } of readStaged(path, done)) {
-    // What was not there needs no second look: if it is now, the condition does not hold.
+    // New keys need no second lookup: if one exists now, its condition fails.
     const known = entries.filter((_, i) => !hasBit(isNew, at + i));
     const present = known.length === 0 ? [] : await lookUp(etcd, known, 0, signal);
     for (const [i, entry] of entries.entries()) {
@@ -154,12 +153,12 @@ function verdict(
   return overwrite ? 'change' : 'kept';
 }
 
-/** The file was not written from the value that there is now. */
+/** Returns whether the key exists at another mod revision than the one that the file was exported from. */
 function isUnknown({ entry, present }: Found): boolean {
   return present !== null && present.modRevision !== entry.modRevision;
 }
 
-/** Each key with its present value. */
+/** Pairs each entry with the key's value in the cluster. */
 async function lookUp(
   etcd: PlanEtcd,
   entries: readonly FileEntry[],

@@ -48,8 +48,8 @@ it('a file is forgotten for the next one', async () => {
   const staging = new ImportStaging(newFolder());
   const first = staging.open();
   staging.open();
-  await expect(staging.add(first, Buffer.from('x'))).rejects.toThrow(/not there any more/);
-  await expect(staging.read(first)).rejects.toThrow(/not there any more/);
+  await expect(staging.add(first, Buffer.from('x'))).rejects.toThrow(/no longer available/);
+  await expect(staging.read(first)).rejects.toThrow(/no longer available/);
 });
 
 it('a file that could not be taken is told, and the next one is taken', async () => {
@@ -226,7 +226,7 @@ describe.skipIf(!hasEtcd)('keys to a file and back', () => {
     const { id, journal } = await new OperationFolder(path).create(begun, file);
     await journal.close();
     bulk = new BulkOperations(etcd, path);
-    const done = await lastItem<BulkProgress>((sink) => bulk.goOn({ id }, sink));
+    const done = await lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));
     expect(done).toMatchObject({ changed: 2, ended: 'done' });
     expect(await contents()).toEqual({ a: '1', b: '2' });
   });

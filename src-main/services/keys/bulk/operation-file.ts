@@ -1,13 +1,13 @@
 /**
- * The journal of an operation on many keys: a RecordFile of Entry values. The first entry is `begun`. Each transaction
- * adds `tried` before it is sent and `answered` after its response. Changing these types changes the stored format.
+ * The journal of a bulk operation: a RecordFile of Entry values. The first entry is `begun`. Each transaction adds
+ * `tried` before it is sent and `answered` after its response. Changing these types changes the stored format.
  */
 import { z } from 'zod';
 import type { BulkAction, BulkScope } from '../../../contract/keys/bulk.ts';
 import type { LeftKey } from '../../../contract/keys/operations.ts';
 import { RecordFile } from '../../shared/record-file.ts';
 import type { BulkStep } from './bulk-change.ts';
-import { type Attempt, type BulkJournal, NOTHING_DONE, type Standing } from './bulk-runner.ts';
+import { type Attempt, type BulkJournal, NOTHING_DONE, type RunProgress } from './bulk-runner.ts';
 
 /** The version of the entries. A journal of another version is reported as unreadable. */
 const VERSION = 1;
@@ -16,33 +16,33 @@ export type Work =
   | { kind: 'bulk'; scope: BulkScope; action: BulkAction; revision: number }
   | {
       kind: 'import';
-      /** Of the file that is kept. */
+      /** The format of the stored copy of the file. */
       format: 'jsonl' | 'yaml';
       overwrite: boolean;
       except: readonly Uint8Array[];
       revision: number;
-      /** Entries of the file. */
+      /** Number of entries in the file. */
       count: number;
-      /** Those of them that were not there when it was checked, a bit for each. */
+      /** A bitmap of the entries whose keys did not exist at the time of the preview. */
       isNew?: Uint8Array | undefined;
     }
   | { kind: 'undo'; of: string; writesPerKey: 1 | 2 };
 
-export interface Begun {
+export interface OperationHeader {
   startedAtMs: number;
-  /** What etcd calls the cluster: an address may lead to another one later. */
+  /** etcd's cluster ID, because the same address may later belong to another cluster. */
   etcdId: bigint;
-  /** One of its keys, to ask the cluster for: not every user may read others. */
+  /** A key of the operation, used to probe the cluster. The user may not have permission to read other keys. */
   place: Buffer;
   work: Work;
 }
 
 type Entry =
-  | ({ kind: 'begun'; version: typeof VERSION } & Begun)
+  | ({ kind: 'begun'; version: typeof VERSION } & OperationHeader)
   | { kind: 'tried'; attempt: Attempt }
-  | { kind: 'answered'; revision: number | null; left: readonly LeftKey[]; now: Standing }
-  /** It ended, or goes on. */
-  | { kind: 'stands'; now: Standing };
+  | { kind: 'answered'; revision: number | null; left: readonly LeftKey[]; now: RunProgress }
+  /** Written when the operation stops. */
+  | { kind: 'stands'; now: RunProgress };
 
 const keys = z.array(z.instanceof(Uint8Array));
 const range = z.object({ prefix: z.instanceof(Uint8Array) });
@@ -64,34 +64,34 @@ const listedFields = z.object({
   now: z.object({ changed: z.number(), total: z.number(), conflictSample: z.array(z.object({})) }),
 });
 
-export interface Done {
+export interface AppliedTxn {
   entry: number;
   steps: readonly BulkStep[];
   revision: number;
 }
 
 export class OperationFile implements BulkJournal {
-  readonly begun: Begun;
-  /** As it was when the file was opened. */
-  readonly now: Standing;
-  /** Tried, and cut off before the answer came. */
-  readonly doubtful: Attempt | null;
+  readonly begun: OperationHeader;
+  /** The progress at the time the file was opened. */
+  readonly now: RunProgress;
+  /** An attempt that was sent but has no recorded response. */
+  readonly inFlight: Attempt | null;
   readonly #records: RecordFile<Entry>;
 
   private constructor(
     records: RecordFile<Entry>,
-    found: { begun: Begun; now: Standing; doubtful: Attempt | null },
+    found: { begun: OperationHeader; now: RunProgress; inFlight: Attempt | null },
   ) {
     this.#records = records;
     this.begun = found.begun;
     this.now = found.now;
-    this.doubtful = found.doubtful;
+    this.inFlight = found.inFlight;
   }
 
-  static async create(path: string, begun: Begun): Promise<OperationFile> {
+  static async create(path: string, begun: OperationHeader): Promise<OperationFile> {
     const records = await RecordFile.create<Entry>(path);
     await records.add({ kind: 'begun', version: VERSION, ...begun });
-    return new OperationFile(records, { begun, now: NOTHING_DONE, doubtful: null });
+    return new OperationFile(records, { begun, now: NOTHING_DONE, inFlight: null });
   }
 
   /**
@@ -119,16 +119,16 @@ export class OperationFile implements BulkJournal {
     return this.#records.add({ kind: 'tried', attempt });
   }
 
-  answered(revision: number | null, left: readonly LeftKey[], now: Standing): Promise<void> {
+  answered(revision: number | null, left: readonly LeftKey[], now: RunProgress): Promise<void> {
     return this.#records.add({ kind: 'answered', revision, left, now });
   }
 
-  stands(now: Standing): Promise<void> {
+  stands(now: RunProgress): Promise<void> {
     return this.#records.add({ kind: 'stands', now });
   }
 
-  /** What took place, from an entry on. */
-  async *done(first = 0): AsyncGenerator<Done> {
+  /** Yields the transactions that were applied, starting at entry `first`. */
+  async *done(first = 0): AsyncGenerator<AppliedTxn> {
     let tried: { entry: number; steps: readonly BulkStep[] } | null = null;
     for (let entry = first; entry < this.#records.length; entry++) {
       const record = await this.#records.at(entry);
@@ -140,7 +140,7 @@ export class OperationFile implements BulkJournal {
   }
 
   /** Returns the last transaction that was applied, or null. */
-  async lastDone(): Promise<Done | null> {
+  async lastDone(): Promise<AppliedTxn | null> {
     for (let entry = this.#records.length - 2; entry > 0; entry--) {
       if ((await this.#records.at(entry)).kind !== 'tried') continue;
       for await (const done of this.done(entry)) return done;
@@ -148,7 +148,7 @@ export class OperationFile implements BulkJournal {
     return null;
   }
 
-  /** Keys that were left alone, as they were met. */
+  /** Yields the skipped keys in journal order. */
   async *left(): AsyncGenerator<readonly LeftKey[]> {
     for (let entry = 1; entry < this.#records.length; entry++) {
       const record = await this.#records.at(entry);
@@ -161,18 +161,18 @@ export class OperationFile implements BulkJournal {
   }
 }
 
-/** The newest that is known of it; an attempt that no answer follows is in doubt. */
+/** Returns the latest progress, and the last attempt if no response follows it. */
 async function lastOf(
   records: RecordFile<Entry>,
-): Promise<{ now: Standing; doubtful: Attempt | null }> {
-  let doubtful: Attempt | null = null;
-  let now: Standing | null = null;
+): Promise<{ now: RunProgress; inFlight: Attempt | null }> {
+  let inFlight: Attempt | null = null;
+  let now: RunProgress | null = null;
   let isSettled = false;
   for (let i = records.length - 1; i > 0 && !(now !== null && isSettled); i--) {
     const record = await records.at(i);
-    if (record.kind === 'tried' && !isSettled) doubtful = record.attempt;
+    if (record.kind === 'tried' && !isSettled) inFlight = record.attempt;
     if (record.kind === 'answered' || record.kind === 'stands') now ??= record.now;
     if (record.kind !== 'stands') isSettled = true;
   }
-  return { now: now ?? NOTHING_DONE, doubtful };
+  return { now: now ?? NOTHING_DONE, inFlight };
 }

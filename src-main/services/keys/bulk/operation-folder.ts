@@ -1,5 +1,5 @@
 /**
- * The operations on many keys of one cluster, on disk:
+ * Stores the bulk operations of one cluster on disk:
  *
  *     b3.journal   the operation, see operation-file.ts
  *     b3.import    the keys of an unfinished import
@@ -9,14 +9,15 @@ import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/pr
 import { join } from 'node:path';
 import { type CodedError, errorMessage } from '../../../base/errors.ts';
 import { MAX_OPERATIONS_KEPT } from '../../../contract/keys/operations.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import type { Standing } from './bulk-runner.ts';
-import { type Begun, OperationFile } from './operation-file.ts';
+import type { RunProgress } from './bulk-runner.ts';
+import { OperationFile, type OperationHeader } from './operation-file.ts';
 
-export interface KeptOperation {
+export interface StoredOperation {
   id: string;
-  begun: Begun;
-  now: Standing;
+  begun: OperationHeader;
+  now: RunProgress;
 }
 
 /** An operation whose journal is damaged or was written by a later version. It can only be removed. */
@@ -26,50 +27,53 @@ export interface UnreadableOperation {
   error: CodedError;
 }
 
-type Operations = Map<string, KeptOperation | UnreadableOperation>;
+type Operations = Map<string, StoredOperation | UnreadableOperation>;
 
 export class OperationFolder {
   readonly #path: string;
-  /** Oldest first; null: nobody has asked yet. */
-  #kept: Promise<Operations> | null = null;
+  /** Oldest first. Loaded on first use. */
+  #stored: Promise<Operations> | null = null;
 
   constructor(path: string) {
     this.#path = path;
   }
 
   /** Returns every operation, newest first. */
-  async list(): Promise<(KeptOperation | UnreadableOperation)[]> {
+  async list(): Promise<(StoredOperation | UnreadableOperation)[]> {
     return [...(await this.#all()).values()].reverse();
   }
 
   /** Returns the readable operations, newest first. */
-  async all(): Promise<KeptOperation[]> {
+  async all(): Promise<StoredOperation[]> {
     return (await this.list()).filter((one) => 'begun' in one);
   }
 
   /** Throws NotFound, or DataDir if its journal is unreadable. */
-  async get(id: string): Promise<KeptOperation> {
-    const kept = (await this.#all()).get(id);
-    if (kept === undefined) {
-      throw failure('NotFound', 'what this operation changed is not known any more');
+  async get(id: string): Promise<StoredOperation> {
+    const stored = (await this.#all()).get(id);
+    if (stored === undefined) {
+      throw failure('NotFound', keysMessage('operationUnknown'));
     }
-    if ('error' in kept) throw kept.error;
-    return kept;
+    if ('error' in stored) throw stored.error;
+    return stored;
   }
 
-  /** `file`: what an import brings; nobody may change it afterwards. */
-  async create(begun: Begun, file?: string): Promise<{ id: string; journal: OperationFile }> {
-    const kept = await this.#all();
+  /** Creates a journal. `file` holds the keys of an import; it is hard-linked, so it must not change afterwards. */
+  async create(
+    begun: OperationHeader,
+    file?: string,
+  ): Promise<{ id: string; journal: OperationFile }> {
+    const stored = await this.#all();
     await mkdir(this.#path, { recursive: true, mode: 0o700 });
     const id = `b${Math.max(0, ...(await readdir(this.#path)).map(numberOf)) + 1}`;
     try {
       if (file !== undefined) {
         const path = this.importPath(id);
-        // Some file systems have no links.
+        // Some file systems do not support hard links.
         await link(file, path).catch(() => copyFile(file, path));
       }
       const journal = await OperationFile.create(this.#journalPath(id), begun);
-      kept.set(id, { id, begun, now: journal.now });
+      stored.set(id, { id, begun, now: journal.now });
       return { id, journal };
     } catch (error) {
       await this.removeImport(id);
@@ -84,13 +88,13 @@ export class OperationFolder {
       return await OperationFile.open(this.#journalPath(id), { verifies: true });
     } catch (cause) {
       const unreadable = await this.#unreadable(id, cause);
-      const kept = await this.#all();
-      if (kept.has(id)) kept.set(id, unreadable);
+      const stored = await this.#all();
+      if (stored.has(id)) stored.set(id, unreadable);
       throw unreadable.error;
     }
   }
 
-  /** Of an import: the file that it brings. */
+  /** Returns the path of the file that holds the keys of an import. */
   importPath(id: string): string {
     return join(this.#path, `${id}.import`);
   }
@@ -101,26 +105,26 @@ export class OperationFolder {
     for (const file of [path, `${path}.lines`]) await rm(file, { force: true });
   }
 
-  async note(id: string, now: Standing): Promise<void> {
-    const kept = (await this.#all()).get(id);
-    if (kept !== undefined && 'now' in kept) kept.now = now;
+  async setProgress(id: string, now: RunProgress): Promise<void> {
+    const stored = (await this.#all()).get(id);
+    if (stored !== undefined && 'now' in stored) stored.now = now;
   }
 
   async remove(id: string): Promise<void> {
-    const kept = await this.#all();
-    if (!kept.has(id)) return;
+    const stored = await this.#all();
+    if (!stored.has(id)) return;
     // The journal is deleted last, so that a crash leaves no data of an unlisted operation.
     await this.removeImport(id);
     // Removing an operation must work on a full disk, too.
     await this.#reserve(id).catch(() => {});
     await rm(this.#journalPath(id), { recursive: true, force: true });
-    kept.delete(id);
+    stored.delete(id);
   }
 
-  /** Drops the oldest that are done, beyond so many; what an unfinished undoing needs stays. */
-  async tidy(): Promise<void> {
+  /** Deletes completed operations beyond the newest MAX_OPERATIONS_KEPT, except those that an unfinished undo needs. */
+  async prune(): Promise<void> {
     const all = await this.all();
-    const isOpen = ({ now }: KeptOperation) => now.ended !== 'done';
+    const isOpen = ({ now }: StoredOperation) => now.ended !== 'done';
     const needed = new Set(
       all.filter(isOpen).flatMap(({ begun }) => (begun.work.kind === 'undo' ? begun.work.of : [])),
     );
@@ -144,32 +148,32 @@ export class OperationFolder {
   }
 
   #all(): Promise<Operations> {
-    this.#kept ??= this.#read();
-    return this.#kept;
+    this.#stored ??= this.#read();
+    return this.#stored;
   }
 
   async #read(): Promise<Operations> {
     const names = await readdir(this.#path).catch(() => []);
     const ids = names.flatMap((name) => /^(b\d{1,9})\.journal$/.exec(name)?.[1] ?? []);
-    const kept: Operations = new Map();
+    const stored: Operations = new Map();
     for (const id of ids.sort((a, b) => numberOf(a) - numberOf(b))) {
       try {
         const journal = await OperationFile.open(this.#journalPath(id));
-        kept.set(id, { id, begun: journal.begun, now: journal.now });
+        stored.set(id, { id, begun: journal.begun, now: journal.now });
         await journal.close();
       } catch (cause) {
-        kept.set(id, await this.#unreadable(id, cause));
+        stored.set(id, await this.#unreadable(id, cause));
       }
     }
-    return kept;
+    return stored;
   }
 
   async #unreadable(id: string, cause: unknown): Promise<UnreadableOperation> {
     const path = this.#journalPath(id);
     const error = failure(
       'DataDir',
-      `cannot read the journal ${path}: ${errorMessage(cause)}`,
-      'If a newer version of Raftdeck wrote it, use that version. Otherwise remove the operation from the list.',
+      keysMessage('journalUnreadable', { path, cause: errorMessage(cause) }),
+      keysMessage('journalUnreadableHint'),
     );
     const modifiedAtMs = Math.round((await lstat(path).catch(() => null))?.mtimeMs ?? Date.now());
     return { id, modifiedAtMs, error };

@@ -1,14 +1,14 @@
-/** An operation on many keys as its list and its stream tell of it. */
+/** Converts a stored bulk operation to the contract's list and progress types. */
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation } from '../../../contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-runner.ts';
 import type { Work } from './operation-file.ts';
-import type { KeptOperation, UnreadableOperation } from './operation-folder.ts';
+import type { StoredOperation, UnreadableOperation } from './operation-folder.ts';
 
-type All = readonly KeptOperation[];
+type All = readonly StoredOperation[];
 
-/** The operation that this one undoes; null: it is no undoing. */
-export function undoneOf({ begun: { work } }: KeptOperation): string | null {
+/** Returns the id of the operation that this one undoes, or null if it is not an undo. */
+export function undoneOf({ begun: { work } }: StoredOperation): string | null {
   return work.kind === 'undo' ? work.of : null;
 }
 
@@ -17,44 +17,44 @@ export function writesPerKey(work: Work): 1 | 2 {
   return work.kind === 'bulk' && work.action.kind === 'move' ? 2 : 1;
 }
 
-function isUndone({ id }: KeptOperation, all: All): boolean {
+function isUndone({ id }: StoredOperation, all: All): boolean {
   return all.some((one) => undoneOf(one) === id);
 }
 
-/** What has been put back, or begun to be, does not go on. */
-export function canGoOn(kept: KeptOperation, all: All): boolean {
-  return kept.now.ended !== 'done' && !isUndone(kept, all);
+/** An unfinished operation can be resumed unless an undo of it has started. */
+export function canResume(stored: StoredOperation, all: All): boolean {
+  return stored.now.ended !== 'done' && !isUndone(stored, all);
 }
 
-export function toProgress(kept: KeptOperation, all: All): BulkProgress {
-  const { at, behind, total, passed, error, ...progress } = kept.now;
+export function toProgress(stored: StoredOperation, all: All): BulkProgress {
+  const { at, behind, total, passed, error, ...progress } = stored.now;
   const { changed, uncertain } = progress;
-  const undone = all.find(({ id }) => id === undoneOf(kept));
+  const undone = all.find(({ id }) => id === undoneOf(stored));
   const left = undone === undefined ? {} : { left: undone.now.changed - passed };
-  return { ...progress, ...left, id: kept.id, canUndo: changed + uncertain > 0 };
+  return { ...progress, ...left, id: stored.id, canUndo: changed + uncertain > 0 };
 }
 
-export function toView(kept: KeptOperation, all: All, isRunning: boolean): KeyOperation {
-  const { id, begun, now } = kept;
+export function toView(stored: StoredOperation, all: All, isRunning: boolean): KeyOperation {
+  const { id, begun, now } = stored;
   const { work, startedAtMs } = begun;
   const places = work.kind === 'bulk' ? placesOf(work.scope) : [];
-  const undone = all.find((one) => one.id === undoneOf(kept));
+  const undone = all.find((one) => one.id === undoneOf(stored));
   const total = undone?.now.changed ?? now.total;
-  const progress = toProgress(kept, all);
+  const progress = toProgress(stored, all);
   return {
     id,
     kind: work.kind === 'bulk' ? work.action.kind : work.kind,
     action: work.kind === 'bulk' ? work.action : null,
     places: places.slice(0, MAX_BULK_SAMPLE),
     placeCount: places.length,
-    undoes: undoneOf(kept),
+    undoes: undoneOf(stored),
     startedAtMs,
     looked: undone === undefined ? total - now.behind : now.passed,
     total,
-    progress: { ...progress, canUndo: progress.canUndo && !isUndone(kept, all) },
+    progress: { ...progress, canUndo: progress.canUndo && !isUndone(stored, all) },
     writesPerKey: writesPerKey(work),
     isRunning,
-    canGoOn: !isRunning && canGoOn(kept, all),
+    canGoOn: !isRunning && canResume(stored, all),
     error: now.error,
   };
 }
@@ -69,7 +69,7 @@ export function unreadableView({ id, modifiedAtMs, error }: UnreadableOperation)
   };
 }
 
-/** Folders first. */
+/** Returns the prefixes of a scope, followed by its individual keys. */
 export function placesOf(scope: BulkScope): KeyOperation['places'] {
   const ranges = scope.kind === 'several' ? scope.ranges : scope.kind === 'prefix' ? [scope] : [];
   const keys = scope.kind === 'prefix' ? [] : scope.keys;

@@ -33,13 +33,13 @@ const list = (): Promise<KeyOperation[]> =>
     const source = bulk.follow({ push: resolve, end: reject });
     setImmediate(() => source.dispose());
   });
-const goOn = (id: string) => lastItem<BulkProgress>((sink) => bulk.goOn({ id }, sink));
+const goOn = (id: string) => lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));
 const undo = (id: string) => lastItem<BulkProgress>((sink) => bulk.undo({ id }, sink));
 
 /** Begins an operation whose app is gone after so many transactions: another one takes its place. */
 async function killedAfter(transactions: number, action: BulkAction): Promise<KeyOperation> {
   const lost = new EtcdConnection([server.clientUrl]);
-  const killed = new BulkOperations(lost, folder, { patienceMs: 1 });
+  const killed = new BulkOperations(lost, folder, { retryForMs: 1 });
   const revision = (await etcd.range({ ...ALL, limit: 1 })).header?.revision ?? 0;
   await new Promise<void>((resolve) => {
     const sink: StreamSink<BulkProgress> = {
@@ -112,7 +112,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
     expect(await goOn(id)).toMatchObject({ changed: KEYS - 50, conflicts: 50, ended: 'done' });
     const left: LeftKey[] = [];
     await lastItem<LeftKey[]>((sink) =>
-      bulk.leftAlone(id, { ...sink, push: (page) => left.push(...page) }),
+      bulk.skippedKeys(id, { ...sink, push: (page) => left.push(...page) }),
     );
     expect(left.map(({ key, why }) => [`${key}`, why])).toEqual(
       Array.from({ length: 50 }, (_, i) => [`k/${600 + i}`, 'changed']),
@@ -161,9 +161,9 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
     await new Promise<void>((resolve) => {
       void bulk.undo({ id }, { push: cancel, end: () => resolve() });
     });
-    await expect(bulk.putAway(id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    await expect(bulk.dismiss(id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
     expect(await undo(id)).toMatchObject({ ended: 'done', left: 0 });
-    await bulk.putAway(id);
+    await bulk.dismiss(id);
     expect(await contents()).toEqual(before);
   });
 
@@ -171,7 +171,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
     const { id } = await killedAfter(3, { kind: 'delete' });
     const undoing = await undo(id);
     const again = await undo(undoing.id);
-    await bulk.putAway(undoing.id);
+    await bulk.dismiss(undoing.id);
     expect((await list()).map((one) => one.id)).toEqual([again.id]);
   });
 
@@ -195,12 +195,12 @@ describe.skipIf(!hasEtcd)('an operation on many keys that was cut off', () => {
     const other = await startMember('etcd');
     const moved = new EtcdConnection([other.clientUrl]);
     const elsewhere = new BulkOperations(moved, folder);
-    const goOn = lastItem<BulkProgress>((sink) => elsewhere.goOn({ id }, sink));
+    const goOn = lastItem<BulkProgress>((sink) => elsewhere.resume({ id }, sink));
     await expect(goOn).rejects.toMatchObject({ code: 'FailedPrecondition' });
     moved.dispose();
     await other.dispose();
-    await bulk.putAway(id);
+    await bulk.dismiss(id);
     expect(await list()).toEqual([]);
-    expect(await new BulkOperations(etcd, folder).putAway(id)).toBeUndefined();
+    expect(await new BulkOperations(etcd, folder).dismiss(id)).toBeUndefined();
   });
 });

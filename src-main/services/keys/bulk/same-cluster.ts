@@ -1,9 +1,11 @@
 /** Keeps an operation from being undone or resumed on any cluster but the one that it ran on. */
+
+import { keysMessage } from '../../../messages/keys.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import { RemoteError } from '../../../remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import type { Done, OperationFile } from './operation-file.ts';
+import type { AppliedTxn, OperationFile } from './operation-file.ts';
 
 /**
  * Throws FailedPrecondition unless the cluster has the id, the revision and the history that the journal records.
@@ -12,24 +14,23 @@ import type { Done, OperationFile } from './operation-file.ts';
 export async function checkSameCluster(etcd: PlanEtcd, journal: OperationFile): Promise<void> {
   const { etcdId, place, work } = journal.begun;
   const { header } = await etcd.range({ key: place, countOnly: true }, {});
-  const hint = 'Put this operation away: what it changed is not there.';
+  const hint = keysMessage('dismissForeign');
   if (header?.clusterId !== etcdId) {
-    throw failure('FailedPrecondition', 'this was done on another cluster than this one', hint);
+    throw failure('FailedPrecondition', keysMessage('otherCluster'), hint);
   }
   const checkedAt = work.kind === 'undo' ? 0 : work.revision;
   if (header.revision < Math.max(journal.now.revision, checkedAt)) {
-    throw failure('FailedPrecondition', 'the cluster is older than what was done here', hint);
+    throw failure('FailedPrecondition', keysMessage('clusterOlder'), hint);
   }
   const last = await journal.lastDone();
   if (last !== null && (await isContradicted(etcd, last))) {
-    const message =
-      'the history of this cluster does not contain this operation, so the cluster was restored or re-created';
+    const message = keysMessage('notInHistory');
     throw failure('FailedPrecondition', message, hint);
   }
 }
 
 /** Compares one change of a transaction with the history of its key, before and after. */
-async function isContradicted(etcd: PlanEtcd, { steps, revision }: Done): Promise<boolean> {
+async function isContradicted(etcd: PlanEtcd, { steps, revision }: AppliedTxn): Promise<boolean> {
   const change = steps.flatMap(({ changes }) => changes).find(({ put }) => put !== 'stays');
   if (change === undefined || change.put === 'stays') return false;
   const { key, expectModRevision, put, old } = change;

@@ -1,20 +1,22 @@
-/** JSON of any size, value by value: only the one that is looked at is in memory. */
-import { countBreaks, FileFault } from './text.ts';
+/** A streaming JSON reader that keeps only the current value in memory. */
 
-/** A single value, such as one key with all that belongs to it. */
+import { keysMessage } from '../../../messages/keys.ts';
+import { countBreaks, ParseError } from './text.ts';
+
+/** Limit on a single value, such as one key with all its fields. */
 const MAX_VALUE_CHARS = 64 * 1024 * 1024;
 
 export interface JsonPiece {
-  /** Names and places of the objects and lists that it stands in. */
+  /** The property names and array indexes that lead to the value. */
   path: readonly string[];
   line: number;
   text: string;
 }
 
-/** Whether an object or a list is gone through, and not taken as one value. */
+/** Decides whether to descend into an object or array, instead of yielding it as one value. */
 export type Enters = (path: readonly string[], isList: boolean) => boolean;
 
-/** The values of one document, or of several in a row. Throws FileFault. */
+/** Yields the values of one document, or of several concatenated documents. Throws ParseError. */
 export function* jsonPieces(text: Iterable<string>, enters: Enters): Generator<JsonPiece> {
   const source = new JsonSource(text);
   while (source.peek() !== '') yield* piecesOf(source, [], enters);
@@ -46,14 +48,14 @@ function* piecesOf(
   source.take(closing);
 }
 
-/** Throws FileFault. */
+/** Throws ParseError. */
 export function parseJson(text: string, line: number): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    // Without the text itself, which may be long, or secret.
+    // Remove the quoted input from the message, because it may be long or secret.
     const [what = ''] = (error as Error).message.split(/, "|, \.\.\./);
-    throw new FileFault(line, `not JSON: ${what}`);
+    throw new ParseError(line, keysMessage('invalidJson', { cause: what }).text);
   }
 }
 
@@ -62,14 +64,14 @@ class JsonSource {
   #text = '';
   #at = 0;
   #isWhole = false;
-  /** Of what comes next. */
+  /** The line of the next character. */
   line = 1;
 
   constructor(text: Iterable<string>) {
     this.#parts = text[Symbol.iterator]();
   }
 
-  /** The next character that is no blank; '': there is none. */
+  /** Skips whitespace and returns the next character, or '' at the end of the file. */
   peek(): string {
     for (;;) {
       const from = this.#at;
@@ -83,25 +85,29 @@ class JsonSource {
 
   take(wanted: string): void {
     const found = this.peek();
-    if (found === '') throw new FileFault(this.line, `the file ends where "${wanted}" is expected`);
+    if (found === '')
+      throw new ParseError(this.line, keysMessage('endInsteadOfToken', { expected: wanted }).text);
     if (found !== wanted) {
-      throw new FileFault(this.line, `"${wanted}" is expected instead of "${found}"`);
+      throw new ParseError(
+        this.line,
+        keysMessage('unexpectedToken', { expected: wanted, found }).text,
+      );
     }
     this.#at++;
   }
 
-  /** The text of a whole value. */
+  /** Consumes the next value and returns its text. */
   value(): string {
     this.peek();
     for (;;) {
       const end = endOfValue(this.#text, this.#at);
       if (end !== -1 && (end < this.#text.length || this.#isWhole)) return this.#cut(end);
       if (this.#text.length - this.#at > MAX_VALUE_CHARS) {
-        throw new FileFault(this.line, 'a single value is too large');
+        throw new ParseError(this.line, keysMessage('valueTooLarge').text);
       }
       if (!this.#more()) {
         if (end !== -1) return this.#cut(end);
-        throw new FileFault(this.line, 'the file ends in the middle of what begins here');
+        throw new ParseError(this.line, keysMessage('unterminatedValue').text);
       }
     }
   }
@@ -112,9 +118,12 @@ class JsonSource {
     this.line += countBreaks(text);
     if (text !== '') return text;
     const found = this.peek();
-    const what =
-      found === '' ? 'the file ends where a value is' : `"${found}" stands where a value is`;
-    throw new FileFault(this.line, `${what} expected`);
+    throw new ParseError(
+      this.line,
+      found === ''
+        ? keysMessage('endInsteadOfValue').text
+        : keysMessage('tokenInsteadOfValue', { found }).text,
+    );
   }
 
   #more(): boolean {
@@ -129,7 +138,7 @@ class JsonSource {
   }
 }
 
-/** -1: it goes on behind the text. */
+/** Returns the index after a value, or -1 if the value continues past the end of the text. */
 function endOfValue(text: string, from: number): number {
   const first = text[from];
   if (first === '"') return endOfString(text, from);
@@ -151,7 +160,7 @@ function endOfValue(text: string, from: number): number {
   return -1;
 }
 
-/** Behind its closing quotation mark; -1: there is none. */
+/** Returns the index after the closing quote, or -1 if there is none. */
 export function endOfString(text: string, from: number): number {
   for (let end = text.indexOf('"', from + 1); end !== -1; end = text.indexOf('"', end + 1)) {
     let slashes = 0;

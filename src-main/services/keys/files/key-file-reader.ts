@@ -1,4 +1,4 @@
-/** Reads one file of keys in a thread of its own; the program of that thread. */
+/** The entry point of the worker thread that parses one key file. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type ReadFile, type ReadingJob, readKeyFile } from './read-file.ts';
 

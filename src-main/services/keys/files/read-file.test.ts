@@ -196,13 +196,15 @@ describe('a file with faults', () => {
     expect([...openText(() => pieces).text()].join('')).toBe('a=1\nb=2\n');
   });
 
-  it('that is no text, or cut off, says so', () => {
+  it('that is not text or is truncated reports the cause', () => {
     const message = (content: Buffer) =>
       read(content).faults.map((one) => `${one.line} ${one.message}`);
-    expect(message(Buffer.from('a=1\nb=\xe4\n', 'latin1'))[0]).toMatch(/^2 not UTF-8/);
+    expect(message(Buffer.from('a=1\nb=\xe4\n', 'latin1'))[0]).toMatch(
+      /^2 the file is not valid UTF-8/,
+    );
     expect(read(Buffer.from('key;value\na;\xe4\n', 'latin1')).format).toBeNull();
     expect(message(Buffer.from('PK\x03\x04...', 'latin1'))[0]).toMatch(/zip archive/);
-    expect(message(gzipSync('a=1\n'.repeat(9_999)).subarray(0, 60))[0]).toMatch(/cut off/);
+    expect(message(gzipSync('a=1\n'.repeat(9_999)).subarray(0, 60))[0]).toMatch(/truncated/);
     const flipped = (part: Buffer) => {
       const at = part.indexOf('100');
       part[at] = '9'.charCodeAt(0);
@@ -276,7 +278,7 @@ it('Kubernetes objects give what they hold', () => {
   ]);
 });
 
-it('Kubernetes objects of several namespaces stay apart, and their faults have lines', () => {
+it('Kubernetes objects of several namespaces get distinct keys, and their errors have line numbers', () => {
   const objectIn = (namespace: string, value: string) =>
     `kind: Secret\n  metadata: { name: door, namespace: ${namespace} }\n  data:\n    a: ${base64('1')}\n    b: ${value}\n`;
   const items = [objectIn('north', base64('2')), objectIn('south', '"%"')];
@@ -288,14 +290,14 @@ it('Kubernetes objects of several namespaces stay apart, and their faults have l
     ['south/door/a', '1'],
   ];
   expect(pairs(found)).toEqual(wanted);
-  expect(found.faults).toEqual([{ line: 13, message: '"b" is not base64' }]);
+  expect(found.faults).toEqual([{ line: 13, message: '"b" is not valid base64' }]);
   const namespace = 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: north\n---\n';
   const north = `${namespace}apiVersion: v1\n${items[0]?.replaceAll('\n  ', '\n')}`;
   expect(pairs(read(north))[0]).toEqual(['door/a', '1']);
   const documents = items.map((one) => `apiVersion: v1\n${one.replaceAll('\n  ', '\n')}`);
   const apart = read(documents.join('---\n'));
   expect(pairs(apart)).toEqual(wanted);
-  expect(apart.faults).toEqual([{ line: 13, message: '"b" is not base64' }]);
+  expect(apart.faults).toEqual([{ line: 13, message: '"b" is not valid base64' }]);
 });
 
 it('.env files are read as a shell reads them', () => {

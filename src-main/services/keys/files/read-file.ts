@@ -1,4 +1,4 @@
-/** A file that somebody has, turned into one of ours: JSON lines, the keys of which are checked. */
+/** Converts a key file of any supported format to validated JSON Lines. */
 import { isUtf8 } from 'node:buffer';
 import { createHash, type Hash, hash } from 'node:crypto';
 import { closeSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
@@ -8,27 +8,27 @@ import {
   type ImportFault,
   MAX_IMPORT_SAMPLE,
 } from '../../../contract/keys/transfer.ts';
-import { asText, type FileEntry, type Read } from './entry.ts';
+import { keysMessage } from '../../../messages/keys.ts';
+import { asText, type FileEntry, type ParsedEntry } from './entry.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
 import { otherColumns } from './read-table.ts';
 import { formatsOf, readAs } from './recognize.ts';
-import { FileFault, openText, type TextFile } from './text.ts';
+import { openText, ParseError, type TextFile } from './text.ts';
 
 const PIECE_BYTES = 256 * 1024;
-/** A large file is not read to its end in a way that is hardly meant. */
+/** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
 const MAX_MISFITS = 1000;
-/** What is sorted at a time. */
+/** The amount of text that is sorted in memory at a time. */
 const RUN_CHARS = 16 * 1024 * 1024;
-const KEYS_ONLY =
-  'the file lists keys without values; export it again with etcdctl get -w json and without --keys-only, or with raftdeck keys export';
+const KEYS_ONLY = keysMessage('keysOnlyFile').text;
 
 export interface ReadingJob {
   from: string;
-  /** A new file. */
+  /** The output file, which must not exist yet. */
   to: string;
-  /** null: the content tells. */
+  /** Null detects the format from the content. */
   format: ImportFormat | null;
-  /** Before each key. */
+  /** Prepended to each key. */
   prefix: Uint8Array;
 }
 
@@ -38,7 +38,7 @@ export interface ReadFile extends ImportedFile {
   faultCount: number;
 }
 
-/** `onRead` is told how many bytes are read. */
+/** Parses `job.from` into `job.to`. `onRead` receives the number of bytes read so far. */
 export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): ReadFile {
   const writer = new EntryWriter(job.to, Buffer.from(job.prefix));
   const found: ImportedFile = {
@@ -59,7 +59,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
       if (!('message' in one)) detector.add(one);
     }
   } catch (error) {
-    if (!(error instanceof FileFault)) throw error;
+    if (!(error instanceof ParseError)) throw error;
     writer.add({ line: error.line, message: error.message });
   } finally {
     writer.close();
@@ -90,12 +90,12 @@ function* piecesOf(path: string, onRead: (bytes: number) => void): Generator<Uin
 }
 
 /**
- * The likeliest way, and those that come to other keys. A fault is no reason against the likeliest:
- * one that takes everything would win, and change what the whole file says.
+ * Returns the most likely format, followed by other formats that fit but produce different keys. Errors do not rule out
+ * the most likely format: a format that accepts anything would then win, and misread the whole file.
  */
 function fitting(file: TextFile, formats: readonly ImportFormat[]): readonly ImportFormat[] {
   const [first, ...others] = formats;
-  // What the likeliest one comes to matters only if another one fits.
+  // The result of the most likely format is needed only if another format fits.
   const rest = others.flatMap((format) => {
     const { content, fits } = contentOf(file, format, MAX_MISFITS);
     return fits ? [{ format, content }] : [];
@@ -107,8 +107,8 @@ function fitting(file: TextFile, formats: readonly ImportFormat[]): readonly Imp
 }
 
 /**
- * It fits where most is read without a fault, and comes to something that people can read. Reading
- * ends once there are so many more misfits than others.
+ * Parses the file in one format and hashes the result. The format fits if most entries are valid, readable text.
+ * Parsing stops once misfits outnumber the other entries by `maxMisfits`.
  */
 function contentOf(
   file: TextFile,
@@ -125,7 +125,7 @@ function contentOf(
       if (!isFault) add(hash, one);
     }
   } catch (error) {
-    if (!(error instanceof FileFault)) throw error;
+    if (!(error instanceof ParseError)) throw error;
   }
   return { content: hash.digest('hex'), fits: misfits <= 0 };
 }
@@ -139,8 +139,8 @@ function isReadable(bytes: Buffer): boolean {
 }
 
 /**
- * Writes keys and counts faults. The keys are sorted, those of a very large file piece by piece: a cluster finds
- * neighbours together, and others one by one.
+ * Writes entries and counts errors. Keys are sorted, in runs for a very large file, because adjacent keys can be looked
+ * up with one range request.
  */
 class EntryWriter {
   count = 0;
@@ -148,7 +148,7 @@ class EntryWriter {
   readonly faults: ImportFault[] = [];
   readonly #file: number;
   readonly #prefix: Buffer;
-  /** Names that came before, as 64 bits of each: a million of them take some 60 MB, and not their length. */
+  /** 64-bit hashes of the keys seen so far. A million take about 60 MB, regardless of key length. */
   readonly #seen = new Set<string>();
   #run: { name: string; line: string }[] = [];
   #chars = 0;
@@ -158,7 +158,7 @@ class EntryWriter {
     this.#prefix = prefix;
   }
 
-  add(one: Read): void {
+  add(one: ParsedEntry): void {
     if ('message' in one) {
       this.#fault(one);
       return;
@@ -166,7 +166,10 @@ class EntryWriter {
     const key = this.#prefix.length === 0 ? one.key : Buffer.concat([this.#prefix, one.key]);
     const name = key.toString('latin1');
     if (this.#isKnown(key)) {
-      this.#fault({ line: one.line, message: `the key ${key} stands in the file twice` });
+      this.#fault({
+        line: one.line,
+        message: keysMessage('duplicateKey', { key: key.toString() }).text,
+      });
       return;
     }
     const { modRevision } = one;
@@ -188,7 +191,7 @@ class EntryWriter {
     if (this.faults.length < MAX_IMPORT_SAMPLE) this.faults.push(fault);
   }
 
-  /** And remembers it. */
+  /** Returns whether the key was seen before, and records it. */
   #isKnown(key: Buffer): boolean {
     const { size } = this.#seen;
     return this.#seen.add(hash('sha1', key, 'binary').slice(0, 8)).size === size;

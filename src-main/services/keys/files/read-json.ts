@@ -1,11 +1,11 @@
-/** Keys in JSON: one on each line, in a list, in the answer of etcdctl, or as the names of nested objects. */
-import { isRecord, type Read, type RecordFormat, recordEntry, textEntry } from './entry.ts';
+/** Reads keys from JSON: JSON Lines, an array of records, etcdctl's output, or nested objects. */
+import { isRecord, type ParsedEntry, type RecordFormat, recordEntry, textEntry } from './entry.ts';
 import { type Enters, type JsonPiece, jsonPieces, parseJson } from './json-text.ts';
-import { FileFault, linesOf } from './text.ts';
+import { linesOf, ParseError } from './text.ts';
 
 /**
- * lines: an object on each. records: several objects in a row, or in a list. answer: what etcd
- * answers, with the objects under "kvs". nested: names are keys.
+ * lines: one object per line. records: concatenated objects, or an array. answer: etcd's range response, with the
+ * records under "kvs". nested: the property names form the keys.
  */
 export type JsonLayout = 'lines' | 'records' | 'answer' | 'nested';
 
@@ -19,7 +19,7 @@ export function layoutOf(head: string): JsonLayout {
   return ['key', 'Key', 'keyBase64'].some(isText) ? 'records' : 'nested';
 }
 
-/** Of the first object, as far as the text goes. */
+/** Returns the fields of the first object, as far as `head` contains them. */
 export function topFields(head: string): Map<string, string> {
   const fields = new Map<string, string>();
   try {
@@ -29,12 +29,12 @@ export function topFields(head: string): Map<string, string> {
       fields.set(name, text);
     }
   } catch {
-    // The head ends somewhere.
+    // `head` may end in the middle of a value.
   }
   return fields;
 }
 
-/** The first object with a key; null: there is none so near. */
+/** Returns the first record in `head`, or null if there is none. */
 export function firstRecord(head: string, layout: JsonLayout): Record<string, unknown> | null {
   const lines = layout === 'lines' ? head.split('\n') : [];
   for (const line of lines) {
@@ -44,7 +44,7 @@ export function firstRecord(head: string, layout: JsonLayout): Record<string, un
   try {
     for (const { text } of recordPieces([head], layout)) return JSON.parse(text);
   } catch {
-    // As above.
+    // `head` may end in the middle of a value.
   }
   return null;
 }
@@ -61,17 +61,17 @@ export function* readJson(
   text: Iterable<string>,
   layout: JsonLayout,
   format: RecordFormat,
-): Generator<Read> {
-  const read = (json: string, line: number): Read => {
+): Generator<ParsedEntry> {
+  const read = (json: string, line: number): ParsedEntry => {
     try {
       return recordEntry(parseJson(json, line), line, format);
     } catch (error) {
-      if (error instanceof FileFault) return { line, message: error.message };
+      if (error instanceof ParseError) return { line, message: error.message };
       throw error;
     }
   };
   if (layout === 'lines') {
-    // Each by itself, so that one that is broken costs no other.
+    // Each line is parsed separately, so that an invalid line does not affect the others.
     for (const one of linesOf(text)) if (one.text.trim() !== '') yield read(one.text, one.line);
   } else {
     for (const piece of recordPieces(text, layout)) yield read(piece.text, piece.line);
@@ -89,15 +89,15 @@ function* recordPieces(text: Iterable<string>, layout: JsonLayout): Generator<Js
   }
 }
 
-/** Numbers, true, false and null as they are written; elements of lists by their place. */
-export function* readNestedJson(text: Iterable<string>): Generator<Read> {
+/** Reads nested objects as keys. Numbers, booleans and null keep their text, and array elements are named by index. */
+export function* readNestedJson(text: Iterable<string>): Generator<ParsedEntry> {
   for (const { path, line, text: json } of jsonPieces(text, () => true)) {
     const parsed = parseJson(json, line);
     yield textEntry(line, joinNames(path), typeof parsed === 'string' ? parsed : json);
   }
 }
 
-/** A name that ends with the separator has it already. */
+/** Joins names with slashes, without doubling a trailing slash. */
 export function joinNames(path: readonly string[]): string {
   return path.reduce((all, name) => (all === '' || all.endsWith('/') ? all : `${all}/`) + name, '');
 }

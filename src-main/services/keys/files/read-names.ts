@@ -1,12 +1,17 @@
-/** Files that are written by hand: `NAME=value` as in .env and .properties, and what etcdctl prints. */
-import { type Read, textEntry } from './entry.ts';
+/** Reads line-based formats: `NAME=value` in .env and .properties files, and etcdctl's plain output. */
+
+import { keysMessage } from '../../../messages/keys.ts';
+import { type ParsedEntry, textEntry } from './entry.ts';
 import { endOfString } from './json-text.ts';
 import { countBreaks, type Line, linesOf } from './text.ts';
 
 const ENV_ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
-/** As shells, Docker and dotenv agree on it: quotation marks go, and so do comments behind a blank. */
-export function* readEnv(text: Iterable<string>): Generator<Read> {
+/**
+ * Reads a .env file by the rules that shells, Docker and dotenv share: quotes are removed, and so are comments that
+ * follow whitespace.
+ */
+export function* readEnv(text: Iterable<string>): Generator<ParsedEntry> {
   const all = [...text].join('').replaceAll('\r\n', '\n');
   for (let at = 0, line = 1; at < all.length; ) {
     const end = endOfLine(all, at);
@@ -20,7 +25,8 @@ export function* readEnv(text: Iterable<string>): Generator<Read> {
         closing === null ? unquoted(all.slice(valueAt, end)) : quoted(all, valueAt, closing);
       yield textEntry(line, found[1] ?? '', value);
     } else if (!/^\s*(?:#|$)/.test(one)) {
-      const what = found === null ? 'NAME=value is expected' : 'a quotation mark is not closed';
+      const what =
+        found === null ? keysMessage('assignmentExpected').text : keysMessage('unclosedQuote').text;
       yield { line, message: what };
     }
     line += countBreaks(all.slice(at, next + 1));
@@ -50,21 +56,21 @@ function quoted(text: string, from: number, closing: number): string {
   });
 }
 
-/** As Java reads them: `=`, `:` or a blank ends the name, and a backslash at the end of a line goes on. */
-export function* readProperties(text: Iterable<string>): Generator<Read> {
-  let begun: Line | null = null;
+/** Reads Java properties: `=`, `:` or whitespace ends the name, and a trailing backslash continues the line. */
+export function* readProperties(text: Iterable<string>): Generator<ParsedEntry> {
+  let partial: Line | null = null;
   for (const { line, text: one } of linesOf(text)) {
-    if (begun === null && /^\s*(?:[#!]|$)/.test(one)) continue;
-    const all: string = (begun?.text ?? '') + one.trimStart();
+    if (partial === null && /^\s*(?:[#!]|$)/.test(one)) continue;
+    const all: string = (partial?.text ?? '') + one.trimStart();
     const isOpen = (/\\*$/.exec(all)?.[0].length ?? 0) % 2 === 1;
-    const entry: Line = { line: begun?.line ?? line, text: isOpen ? all.slice(0, -1) : all };
-    begun = isOpen ? entry : null;
+    const entry: Line = { line: partial?.line ?? line, text: isOpen ? all.slice(0, -1) : all };
+    partial = isOpen ? entry : null;
     if (!isOpen) yield propertyOf(entry);
   }
-  if (begun !== null) yield propertyOf(begun);
+  if (partial !== null) yield propertyOf(partial);
 }
 
-function propertyOf({ line, text }: Line): Read {
+function propertyOf({ line, text }: Line): ParsedEntry {
   const [, name = '', value = ''] = /^((?:[^\\\s=:]|\\.)*)\s*[=:]?\s*(.*)$/s.exec(text) ?? [];
   const plain = (part: string) =>
     part.replace(/\\(?:u([0-9a-fA-F]{4})|(.))/g, (_, hex, char) => {
@@ -75,11 +81,10 @@ function propertyOf({ line, text }: Line): Read {
 }
 
 /**
- * A key, its value on the next line, and so on. A value of several lines would shift all that
- * follows, so that reading ends where a key is not as keys are there: in their order, and with a slash
- * if the first has one.
+ * Reads keys and values on alternating lines. A multi-line value would shift everything after it, so reading stops at
+ * the first implausible key: one that is out of order, or lacks the leading slash of the previous key.
  */
-export function* readAlternating(text: Iterable<string>): Generator<Read> {
+export function* readAlternating(text: Iterable<string>): Generator<ParsedEntry> {
   let key: Line | null = null;
   let last: Buffer | null = null;
   for (const one of linesOf(text)) {
@@ -91,13 +96,12 @@ export function* readAlternating(text: Iterable<string>): Generator<Read> {
     }
     const isKey = last === null || followsKey(one.text, last);
     if (!isKey || one.text === '') {
-      const why = 'a key is expected here; if the value above has several lines, save it with';
-      yield { line: one.line, message: `${why} etcdctl get -w json` };
+      yield { line: one.line, message: keysMessage('keyExpected').text };
       return;
     }
     key = one;
   }
-  if (key !== null) yield { line: key.line, message: 'the value of this key is missing' };
+  if (key !== null) yield { line: key.line, message: keysMessage('valueMissing').text };
 }
 
 function followsKey(key: string, last: Buffer): boolean {

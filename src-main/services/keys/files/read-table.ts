@@ -1,53 +1,55 @@
-/** Keys in a table: one column has their names, another one the values. */
-import { base64Bytes, type Read, textEntry } from './entry.ts';
+/** Reads keys from a table with a key column and a value column. */
+
+import { keysMessage } from '../../../messages/keys.ts';
+import { base64Bytes, type ParsedEntry, textEntry } from './entry.ts';
 import { type Row, rowsOf } from './table-rows.ts';
 
 const KEY_HEADS = new Set(['key', 'keys', 'name', 'path', 'parameter', '键', '键名']);
 const VALUE_HEADS = new Set(['value', 'values', 'val', 'content', 'data', '值']);
-/** Says which cells of a row are base64, in tables of our own. */
+/** In Raftdeck's own exports, this column lists the cells of the row that are base64. */
 const BASE64_HEAD = 'base64';
 const DELIMITERS = [',', ';', '\t', '|'] as const;
-/** Above the names of the columns there may be a title. */
+/** Rows that are searched for the header, which may follow a title. */
 const MAX_ROWS_ABOVE = 10;
 
 interface Columns {
   key: number;
   value: number;
-  /** -1: there is none. */
+  /** -1 if the table has no such column. */
   base64: number;
 }
 const FIRST_TWO: Columns = { key: 0, value: 1, base64: -1 };
 
 /**
- * A spreadsheet would run it, unless an apostrophe stands before it. That is doubled where it
- * belongs to the text.
+ * Returns whether a spreadsheet would evaluate the cell as a formula, so that it needs a leading apostrophe. A formula
+ * that already starts with apostrophes gets another one, to keep the escaping reversible.
  */
 export function isFormula(cell: string): boolean {
   return /^'*[=+\-@\t\r＝＋－＠]/.test(cell) && !/^-\d+(?:\.\d+)?$/.test(cell);
 }
 
-/** As a first line tells it to Excel. */
+/** Returns the delimiter from Excel's `sep=` line, if the file starts with one. */
 export function namedDelimiter(head: string): string | null {
   return /^"?sep=(.)"?\r?\n/i.exec(head)?.[1] ?? null;
 }
 
-/** What stands between the cells, with a blank if one always follows; null: it is no table. */
+/** Returns the delimiter, with a trailing space if one always follows, or null if the text is not a table. */
 export function delimiterOf(head: string): string | null {
   const delimiter =
     namedDelimiter(head) ??
-    DELIMITERS.find((one) => isWholeTable(head, one)) ??
-    // Commas last: numbers have them, too.
+    DELIMITERS.find((one) => isRegularTable(head, one)) ??
+    // Commas are tried last, because numbers contain them too.
     DELIMITERS.findLast((one) => isMostlyTable(head, one));
   if (delimiter === undefined) return null;
-  // In the first row cells stand without quotation marks, if anywhere.
+  // The first row is the most likely to have unquoted cells.
   const others = firstRows(head, delimiter)[0]?.cells.slice(1) ?? [];
   return others.length > 0 && others.every((cell) => /^ ./.test(cell))
     ? `${delimiter} `
     : delimiter;
 }
 
-/** All rows have as many cells, or one names the columns or the delimiter. */
-export function isWholeTable(head: string, delimiter: string): boolean {
+/** Returns whether all rows have the same width, or the file has a header row or a `sep=` line. */
+export function isRegularTable(head: string, delimiter: string): boolean {
   if (namedDelimiter(head) !== null) return true;
   const rows = firstRows(head, delimiter);
   const width = rows[0]?.cells.length ?? 0;
@@ -55,17 +57,17 @@ export function isWholeTable(head: string, delimiter: string): boolean {
   return isEven || rows.some((row) => columnsOf(row) !== null);
 }
 
-/** Most have a key and a value. */
+/** Returns whether most rows have exactly two cells. */
 function isMostlyTable(head: string, delimiter: string): boolean {
   const rows = firstRows(head, delimiter);
   return rows.filter(({ cells }) => cells.length === 2).length * 2 > rows.length;
 }
 
 /**
- * Whether a row names the columns; null: the first one may. That is so where all keys have a folder
- * but the first.
+ * Returns whether the table has a header row. Returns null if the first row might be one, which is the case when it is
+ * the only row whose key has no slash.
  */
-export function hasHeads(head: string, delimiter: string): boolean | null {
+export function hasHeader(head: string, delimiter: string): boolean | null {
   const rows = firstRows(head, delimiter);
   if (rows.some((row) => columnsOf(row) !== null)) return true;
   const [first, ...rest] = rows.map(({ cells }) => (cells[0] ?? '').includes('/'));
@@ -80,12 +82,12 @@ function firstRows(head: string, delimiter: string): Row[] {
       if (rows.length === MAX_ROWS_ABOVE) break;
     }
   } catch {
-    // The head ends within a cell.
+    // `head` may end inside a cell.
   }
   return rows;
 }
 
-/** Without the one that tells spreadsheets the delimiter. */
+/** Yields the rows, skipping Excel's `sep=` line. */
 function* tableRows(text: Iterable<string>, delimiter: string): Generator<Row> {
   for (const row of rowsOf(text, delimiter)) {
     if (row.line > 1 || !/^sep=/i.test(row.cells[0] ?? '')) yield row;
@@ -104,7 +106,7 @@ function columnsOf({ cells }: Row): Columns | null {
   return key === -1 || value === -1 ? null : { key, value, base64: heads.indexOf(BASE64_HEAD) };
 }
 
-/** Names of the columns that are not read. */
+/** Returns the names of the columns that the import ignores. */
 export function otherColumns(head: string): string[] {
   for (const row of firstRows(head, delimiterOf(head) ?? ',')) {
     const columns = columnsOf(row);
@@ -115,12 +117,12 @@ export function otherColumns(head: string): string[] {
   return [];
 }
 
-/** `head`: where the names of the columns are looked for; null: every row is a key. */
+/** Reads the entries of a table. The header row is searched in `head`; if that is null, every row is an entry. */
 export function* readTable(
   text: Iterable<string>,
   delimiter: string,
   head: string | null,
-): Generator<Read> {
+): Generator<ParsedEntry> {
   const above = head === null ? [] : firstRows(head, delimiter);
   const named = above.find((row) => columnsOf(row) !== null);
   const columns = (named && columnsOf(named)) ?? FIRST_TWO;
@@ -130,14 +132,14 @@ export function* readTable(
   }
 }
 
-function entryOf({ line, cells }: Row, columns: Columns): Read {
+function entryOf({ line, cells }: Row, columns: Columns): ParsedEntry {
   const width = cells.findLastIndex((cell) => cell !== '') + 1;
   if (columns === FIRST_TWO && width > 2) {
-    return { line, message: `${width} cells: name two columns "key" and "value" in the first row` };
+    return { line, message: keysMessage('tooManyCells', { n: width }).text };
   }
   const key = cells[columns.key] ?? '';
   const value = cells[columns.value];
-  if (value === undefined) return { line, message: 'a key and a value are expected' };
+  if (value === undefined) return { line, message: keysMessage('pairExpected').text };
   const entry = textEntry(line, textOf(key), textOf(value));
   const packed = cells[columns.base64] ?? '';
   if ('message' in entry || packed === '') return entry;
@@ -151,7 +153,7 @@ function entryOf({ line, cells }: Row, columns: Columns): Read {
   return { ...entry, ...(bytes as { key: Buffer; value: Buffer }) };
 }
 
-/** Without the apostrophe that keeps it from being a formula. */
+/** Removes the apostrophe that escapes a formula. */
 function textOf(cell: string): string {
   return cell.startsWith("'") && isFormula(cell) ? cell.slice(1) : cell;
 }

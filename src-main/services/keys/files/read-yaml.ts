@@ -1,24 +1,25 @@
-/** Keys in YAML: a list of them, nested names, or what Kubernetes keeps in a ConfigMap or a Secret. */
+/** Reads keys from YAML: a list of records, nested mappings, or Kubernetes ConfigMaps and Secrets. */
 import { type Document, isMap, isSeq, LineCounter, type Node, parseDocument } from 'yaml';
 import { errorMessage } from '../../../base/errors.ts';
-import { base64Bytes, type Read, recordEntry, textEntry } from './entry.ts';
+import { keysMessage } from '../../../messages/keys.ts';
+import { base64Bytes, type ParsedEntry, recordEntry, textEntry } from './entry.ts';
 import { joinNames } from './read-json.ts';
-import { FileFault, linesOf } from './text.ts';
+import { linesOf, ParseError } from './text.ts';
 
-/** A file of a few bytes must not grow into gigabytes. */
+/** Limits alias expansion, which could turn a few bytes into gigabytes. */
 const MAX_ALIASES = 100;
-/** A long list is read so much at a time, since what it becomes takes many times its size. */
+/** A long list is parsed in parts of this size, because the syntax tree is many times larger than the text. */
 const PART_CHARS = 256 * 1024;
-/** What is no list is read as a whole. */
+/** Limit on a document that is not a list, which has to be parsed in one piece. */
 const MAX_DOCUMENT_CHARS = 16 * 1024 * 1024;
 
 interface Part {
-  /** Its first. */
+  /** The first line of the part. */
   line: number;
   text: string;
 }
 
-/** Documents, and long lists in parts that begin with an element. Throws FileFault. */
+/** Splits the text into documents, and long lists into parts that start at an element. Throws ParseError. */
 function* partsOf(text: Iterable<string>): Generator<Part> {
   let lines: string[] = [];
   let chars = 0;
@@ -35,7 +36,7 @@ function* partsOf(text: Iterable<string>): Generator<Part> {
     lines.push(one.startsWith('...') && isEnd ? '' : one);
     chars += one.length + 1;
     if (chars > MAX_DOCUMENT_CHARS) {
-      throw new FileFault(first, 'too large for YAML that is no list of keys: save it as JSON');
+      throw new ParseError(first, keysMessage('yamlTooLarge').text);
     }
   }
   yield { line: first, text: lines.join('\n') };
@@ -46,15 +47,15 @@ interface Parsed {
   lineOf: (node: unknown) => number;
 }
 
-/** What stands there is taken as it is written: `1.50`, `on` and `010` are texts. */
-function* documentsOf(text: Iterable<string>): Generator<Parsed | Read> {
+/** Parses with the failsafe schema, so that `1.50`, `on` and `010` stay strings. */
+function* documentsOf(text: Iterable<string>): Generator<Parsed | ParsedEntry> {
   for (const { line, text: part } of partsOf(text)) {
     const counter = new LineCounter();
     const at = (position: number) => line + Math.max(1, counter.linePos(position).line) - 1;
     const options = { lineCounter: counter, schema: 'failsafe', merge: true } as const;
     const document = parseDocument(part, options);
     for (const { pos, message } of document.errors) {
-      // Without its own place, which is that within a part.
+      // Remove the library's position from the message, because it is relative to the part.
       yield { line: at(pos[0]), message: message.split(/ at line \d|\n/)[0] ?? '' };
     }
     if (document.errors.length > 0 || document.contents === null) continue;
@@ -63,14 +64,14 @@ function* documentsOf(text: Iterable<string>): Generator<Parsed | Read> {
   }
 }
 
-export function* readYaml(text: Iterable<string>): Generator<Read> {
+export function* readYaml(text: Iterable<string>): Generator<ParsedEntry> {
   for (const parsed of documentsOf(text)) {
     if ('line' in parsed) yield parsed;
     else yield* readDocument(parsed);
   }
 }
 
-function* readDocument({ document, lineOf }: Parsed): Generator<Read> {
+function* readDocument({ document, lineOf }: Parsed): Generator<ParsedEntry> {
   const { contents } = document;
   if (isSeq(contents)) {
     for (const item of contents.items) {
@@ -85,7 +86,7 @@ function* readDocument({ document, lineOf }: Parsed): Generator<Read> {
       yield* leavesOf([name], content, lines.get(name) ?? 1);
     }
   } else {
-    yield { line: lineOf(contents), message: 'names with values, or a list of keys, are expected' };
+    yield { line: lineOf(contents), message: keysMessage('mappingExpected').text };
   }
 }
 
@@ -93,11 +94,15 @@ function toJs(node: Node, document: Document, line: number): unknown {
   try {
     return node.toJS(document, { maxAliasCount: MAX_ALIASES });
   } catch (error) {
-    throw new FileFault(line, errorMessage(error));
+    throw new ParseError(line, errorMessage(error));
   }
 }
 
-function* leavesOf(path: readonly string[], content: unknown, line: number): Generator<Read> {
+function* leavesOf(
+  path: readonly string[],
+  content: unknown,
+  line: number,
+): Generator<ParsedEntry> {
   if (typeof content !== 'object' || content === null) {
     yield textEntry(line, joinNames(path), String(content ?? ''));
     return;
@@ -115,21 +120,21 @@ interface Manifest {
   stringData?: Record<string, string>;
 }
 
-/** Where it holds names, in either kind. */
+/** The fields that hold keys in a ConfigMap or a Secret. */
 const DATA = ['binaryData', 'data', 'stringData'] as const;
 
 interface Found {
   manifest: Manifest;
   line: number;
-  /** Of each name in its data. */
+  /** The line of each key in the manifest's data. */
   lines: ReadonlyMap<string, number>;
 }
 
 /**
- * Of several objects each name is put before its keys, so that these stay apart, and of several
- * namespaces these, too.
+ * Reads ConfigMaps and Secrets. To avoid collisions, keys are prefixed with the object's name if there are several
+ * objects, and also with its namespace if there are several namespaces.
  */
-export function* readKubernetes(text: Iterable<string>): Generator<Read> {
+export function* readKubernetes(text: Iterable<string>): Generator<ParsedEntry> {
   const found: Found[] = [];
   for (const parsed of documentsOf(text)) {
     if ('line' in parsed) yield parsed;
@@ -147,7 +152,7 @@ function hasKeys({ manifest: { kind } }: Found): boolean {
   return kind === 'ConfigMap' || kind === 'Secret';
 }
 
-/** One, or those of a list. */
+/** Returns the document's manifest, or its items if it is a List. */
 function manifestsOf({ document, lineOf }: Parsed): Found[] {
   const contents = document.contents as Node;
   const line = lineOf(contents);
@@ -166,11 +171,11 @@ function linesIn(node: unknown, lineOf: Parsed['lineOf']): Map<string, number> {
   return new Map(pairs.map(({ key }) => [String(key), lineOf(key)]));
 }
 
-function* keysOf(found: Found, folder: readonly string[]): Generator<Read> {
+function* keysOf(found: Found, folder: readonly string[]): Generator<ParsedEntry> {
   const { manifest, line: first, lines } = found;
   const { kind = '', data = {}, binaryData = {}, stringData = {} } = manifest;
   if (!hasKeys(found)) {
-    yield { line: first, message: `a ConfigMap or a Secret is expected, not: ${kind}` };
+    yield { line: first, message: keysMessage('manifestExpected', { kind }).text };
     return;
   }
   const texts = kind === 'Secret' ? stringData : data;
@@ -179,7 +184,7 @@ function* keysOf(found: Found, folder: readonly string[]): Generator<Read> {
     yield textEntry(lines.get(name) ?? first, joinNames([...folder, name]), value);
   }
   for (const [name, value] of Object.entries(packed)) {
-    // What is written as text wins, as it does in Kubernetes.
+    // The plain-text field takes precedence, as in Kubernetes.
     if (name in texts) continue;
     const line = lines.get(name) ?? first;
     const bytes = base64Bytes(value, name);

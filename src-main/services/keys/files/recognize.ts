@@ -1,21 +1,21 @@
-/** What a file of keys is, by its content. */
+/** Detects the format of a key file from its content. */
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
-import { formatOfRecord, type Read } from './entry.ts';
+import { formatOfRecord, type ParsedEntry } from './entry.ts';
 import { firstRecord, layoutOf, readJson, readNestedJson, topFields } from './read-json.ts';
 import { readAlternating, readEnv, readProperties } from './read-names.ts';
-import { delimiterOf, hasHeads, isWholeTable, namedDelimiter, readTable } from './read-table.ts';
+import { delimiterOf, hasHeader, isRegularTable, namedDelimiter, readTable } from './read-table.ts';
 import { readKubernetes, readYaml } from './read-yaml.ts';
 import type { TextFile } from './text.ts';
 
 const YAML_START =
   /^(?:%YAML|---(?:\s|$)|- |-\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"[^"]*"|'[^']*'):(?:\s|$))/m;
-/** A value that goes on in the next line, as only .properties have it without quotation marks. */
+/** An unquoted value that continues on the next line, which only .properties files allow. */
 const CONTINUED = /^[^\s#"'`][^"'`\n]*\\\r?\n[ \t]+[^\s=][^=\n]*$/m;
-/** A quotation mark or a remark behind a name, which .properties would take for the value. */
+/** A quote or a comment after the name, which a .properties parser would include in the value. */
 const ENV_ONLY = /^[^#=\n]+=(?:\s*["'`]|[^\n]*\s#)/m;
 const NAME_AND_VALUE = /^\s*(?:export\s+)?[^\s=,;"'#][^\s=,;"']*\s*=/;
 
-/** The likeliest first; more than one: they may read it to other keys. */
+/** Returns the candidate formats, most likely first. Several candidates may produce different keys. */
 export function formatsOf({ head }: TextFile): ImportFormat[] {
   const lines = head.split(/\r?\n/).filter((line) => !/^\s*(?:[#!]|\/\/|```|$)/.test(line));
   const [first = ''] = lines;
@@ -24,7 +24,7 @@ export function formatsOf({ head }: TextFile): ImportFormat[] {
     return /^apiVersion:/m.test(head) && /^kind:/m.test(head) ? ['kubernetes'] : ['yaml'];
   }
   if (NAME_AND_VALUE.test(first) && namedDelimiter(head) === null) return nameFormats(head, lines);
-  // The first line may be the one that is broken.
+  // The first line may be invalid, so the majority of lines decides.
   const most = (form: RegExp) => lines.filter((line) => form.test(line)).length * 2 > lines.length;
   if (most(/^\s*\{/)) return jsonFormats(head);
   const delimiter = delimiterOf(head);
@@ -33,10 +33,10 @@ export function formatsOf({ head }: TextFile): ImportFormat[] {
 }
 
 function tableFormats(head: string, delimiter: string): ImportFormat[] {
-  const named = hasHeads(head, delimiter);
+  const named = hasHeader(head, delimiter);
   if (named === true) return ['csv'];
   const formats: ImportFormat[] = named === null ? ['csv', 'rows'] : ['rows'];
-  return isWholeTable(head, delimiter) ? formats : [...formats, 'lines'];
+  return isRegularTable(head, delimiter) ? formats : [...formats, 'lines'];
 }
 
 function jsonFormats(head: string): ImportFormat[] {
@@ -50,18 +50,18 @@ function jsonFormats(head: string): ImportFormat[] {
   return layout === 'answer' ? ['etcdctl'] : ['jsonl', 'etcdctl'];
 }
 
-/** Programs of .env and of .properties see different things in quotation marks and backslashes. */
+/** Chooses between .env and .properties, which interpret quotes and backslashes differently. */
 function nameFormats(head: string, lines: readonly string[]): ImportFormat[] {
   if (lines.some((line) => /^\s*export\s/.test(line))) return ['env'];
   if (/^\s*!/m.test(head) || (CONTINUED.test(head) && !ENV_ONLY.test(head))) return ['properties'];
-  // A line without a name is a fault, or goes on with a value: it tells nothing of the others.
+  // A line without a name is an error or a continuation, so it is no evidence for either format.
   const named = lines.filter((line) => /[=:]/.test(line));
   const names = named.map((line) => line.split('=', 1)[0]?.trim() ?? '');
   if (names.some((name) => /^\w+(?:\.\w+)+$/.test(name))) return ['properties', 'env'];
   return names.every((name) => !/[a-z]/.test(name)) ? ['env'] : ['env', 'properties'];
 }
 
-export function readAs(file: TextFile, format: ImportFormat): Iterable<Read> {
+export function readAs(file: TextFile, format: ImportFormat): Iterable<ParsedEntry> {
   const { head } = file;
   const text = file.text();
   switch (format) {

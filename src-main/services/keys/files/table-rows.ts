@@ -1,38 +1,43 @@
-/** Rows of CSV, as programs and spreadsheets write it. */
-import { FileFault, linesOf } from './text.ts';
+/** Splits CSV into rows, accepting the variants that tools and spreadsheets write. */
 
-/** A quotation mark that is never closed must not take the rest of the file into one cell. */
+import { keysMessage } from '../../../messages/keys.ts';
+import { linesOf, ParseError } from './text.ts';
+
+/** Keeps an unclosed quote from pulling the rest of the file into one cell. */
 const MAX_ROW_CHARS = 64 * 1024 * 1024;
 
 export interface Row {
-  /** Its first. */
+  /** The first line of the row. */
   line: number;
   cells: string[];
 }
 
 /**
- * Without those that are empty. A blank behind the delimiter is dropped where it is part of it. Breaks within cells are a single \n. Throws FileFault. */
+ * Yields the non-empty rows. A space after the delimiter is dropped if `delimiter` includes it, and line breaks inside
+ * cells become LF. Throws ParseError.
+ */
 export function* rowsOf(text: Iterable<string>, delimiter: string): Generator<Row> {
-  let begun: string[] = [];
+  let partial: string[] = [];
   let first = 0;
   let chars = 0;
   let marks = 0;
   for (const { line, text: one } of linesOf(text)) {
-    if (begun.length === 0) first = line;
-    begun.push(one);
+    if (partial.length === 0) first = line;
+    partial.push(one);
     chars += one.length;
     marks += one.split('"').length - 1;
-    // A cell that is open stays so until there is another mark without a partner.
-    const cells = begun.length > 1 && marks % 2 === 1 ? null : cellsOf(begun.join('\n'), delimiter);
+    // A multi-line cell stays open while the number of quotes is odd.
+    const cells =
+      partial.length > 1 && marks % 2 === 1 ? null : cellsOf(partial.join('\n'), delimiter);
     if (chars > MAX_ROW_CHARS) break;
     if (cells === null) continue;
     if (cells.some((cell) => cell.trim() !== '')) yield { line: first, cells };
-    [begun, chars, marks] = [[], 0, 0];
+    [partial, chars, marks] = [[], 0, 0];
   }
-  if (begun.length > 0) throw new FileFault(first, 'a quotation mark is not closed');
+  if (partial.length > 0) throw new ParseError(first, keysMessage('unclosedQuote').text);
 }
 
-/** null: a quotation mark is not closed. */
+/** Returns the cells of a row, or null if a quote is not closed. */
 function cellsOf(row: string, delimiter: string): string[] | null {
   const cells: string[] = [];
   for (let at = 0; ; ) {
@@ -56,7 +61,7 @@ function cellsOf(row: string, delimiter: string): string[] | null {
 
 function closingMark(row: string, from: number): number {
   let at = row.indexOf('"', from);
-  // Two of them are one that belongs to the cell.
+  // A doubled quote is an escaped quote.
   while (at !== -1 && row[at + 1] === '"') at = row.indexOf('"', at + 2);
   return at;
 }

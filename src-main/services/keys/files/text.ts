@@ -1,13 +1,14 @@
-/** A file as text, whatever it was saved as: with or without a mark, in UTF-8 or UTF-16, compressed or not. */
+/** Decodes a file to text. Handles UTF-8 and UTF-16, byte order marks, and gzip. */
 import { crc32 } from 'node:zlib';
 import { Gunzip } from 'fflate';
 import type { ImportedFile } from '../../../contract/keys/transfer.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 
-/** Longer lines are no text that people or programs write. */
+/** A longer line is not plausible in a text file. */
 const MAX_LINE_CHARS = 64 * 1024 * 1024;
 
-/** What keeps the rest of a file from being read. */
-export class FileFault extends Error {
+/** An error that prevents parsing the rest of the file. */
+export class ParseError extends Error {
   readonly line: number;
 
   constructor(line: number, message: string) {
@@ -16,24 +17,24 @@ export class FileFault extends Error {
   }
 }
 
-export type Saved = Pick<ImportedFile, 'encoding' | 'isPacked'>;
+export type FileEncoding = Pick<ImportedFile, 'encoding' | 'isPacked'>;
 
 type Pieces = Iterable<Uint8Array>;
 
-export interface TextFile extends Saved {
-  /** As much of its beginning as tells what it is. */
+export interface TextFile extends FileEncoding {
+  /** Enough of the start of the file to detect its format. */
   head: string;
-  /** All of it, piece by piece, from the start. */
+  /** Yields the whole text in chunks, from the start. */
   text(): Iterable<string>;
 }
 
 const HEAD_CHARS = 64 * 1024;
-/** Checksum and length. */
+/** The gzip trailer: a checksum and a length. */
 const GZIP_END_BYTES = 8;
-/** The next part is only known by its head, which may have come in several pieces. */
+/** Input that is retained to find a trailer, because the next member's header may span several chunks. */
 const GZIP_KEPT_BYTES = 4_096;
 
-/** `open` gives the file from its start, each time anew. Throws FileFault. */
+/** Detects compression and encoding. Each call of `open` must read the file from the start. Throws ParseError. */
 export function openText(open: () => Pieces): TextFile {
   const { isPacked } = unpack(open());
   const text = () => decode(unpack(open()).pieces).text;
@@ -43,7 +44,7 @@ export function openText(open: () => Pieces): TextFile {
     head += part;
     if (head.length >= HEAD_CHARS) break;
   }
-  // Some spreadsheets still end lines as old Macs did.
+  // Some spreadsheets still end lines with CR, as classic Mac OS did.
   if (head.includes('\n') || !head.includes('\r')) return { head, encoding, isPacked, text };
   const ended = (part: string) => part.replaceAll('\r', '\n');
   const endedText = function* () {
@@ -55,26 +56,26 @@ export function openText(open: () => Pieces): TextFile {
 function unpack(packed: Pieces): { isPacked: boolean; pieces: Pieces } {
   const { start, pieces } = beginningOf(packed, 4);
   if (start.subarray(0, 4).toString('latin1') === 'PK\x03\x04') {
-    throw new FileFault(1, 'a zip archive or a spreadsheet: unpack it, or save the sheet as CSV');
+    throw new ParseError(1, keysMessage('zipFile').text);
   }
   const isPacked = start[0] === 0x1f && start[1] === 0x8b;
   return { isPacked, pieces: isPacked ? gunzip(pieces) : pieces };
 }
 
-/** The library does not look at the checksums, which stand behind each part of such a file. */
+/** Decompresses the file and verifies the checksum after each gzip member, which the library does not do. */
 function* gunzip(packed: Pieces): Generator<Uint8Array> {
   const out: Uint8Array[] = [];
-  let sum = 0;
+  let checksum = 0;
   const stream = new Gunzip((data) => {
-    sum = crc32(data, sum);
+    checksum = crc32(data, checksum);
     out.push(data);
   });
   let recent: Buffer = Buffer.alloc(0);
   let total = 0;
   const checkPart = (end: number) => {
     const at = recent.length - (total - end) - GZIP_END_BYTES;
-    if (recent.readUInt32LE(at) !== sum) throw new Error('wrong checksum');
-    sum = 0;
+    if (recent.readUInt32LE(at) !== checksum) throw new Error('wrong checksum');
+    checksum = 0;
   };
   stream.onmember = checkPart;
   try {
@@ -87,20 +88,20 @@ function* gunzip(packed: Pieces): Generator<Uint8Array> {
     stream.push(new Uint8Array(), true);
     checkPart(total);
   } catch (error) {
-    if (error instanceof FileFault) throw error;
-    throw new FileFault(1, 'the compressed file is damaged or cut off');
+    if (error instanceof ParseError) throw error;
+    throw new ParseError(1, keysMessage('gzipDamaged').text);
   }
   yield* out;
 }
 
-function decode(bytes: Pieces): { encoding: Saved['encoding']; text: Iterable<string> } {
+function decode(bytes: Pieces): { encoding: FileEncoding['encoding']; text: Iterable<string> } {
   const { start, pieces } = beginningOf(bytes, 4);
   const name = encodingOf(start);
   const encoding = name === 'utf-8' ? name : 'utf-16';
   return { encoding, text: decoded(pieces, name) };
 }
 
-/** By its mark, or by the zeros that plain letters have in UTF-16. */
+/** Detects the encoding by the byte order mark, or by the zero bytes that ASCII characters have in UTF-16. */
 function encodingOf([a, b]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if ((a === 0xff && b === 0xfe) || (a !== undefined && a !== 0 && b === 0)) return 'utf-16le';
   return (a === 0xfe && b === 0xff) || (a === 0 && b) ? 'utf-16be' : 'utf-8';
@@ -115,7 +116,10 @@ function* decoded(pieces: Pieces, encoding: string): Generator<string> {
     } catch {
       const [good = ''] = new TextDecoder(encoding).decode(piece).split('\ufffd', 1);
       const what = encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
-      throw new FileFault(line + countBreaks(good), `not ${what} text: save the file as UTF-8`);
+      throw new ParseError(
+        line + countBreaks(good),
+        keysMessage('invalidEncoding', { encoding: what }).text,
+      );
     }
   };
   for (const piece of pieces) {
@@ -132,7 +136,7 @@ export function countBreaks(text: string): number {
   return count;
 }
 
-/** So many bytes of it, where there are as many, and all of it. */
+/** Peeks at the first `length` bytes or more, and returns them together with the complete input. */
 function beginningOf(pieces: Pieces, length: number): { start: Buffer; pieces: Pieces } {
   const rest = pieces[Symbol.iterator]();
   let start = Buffer.alloc(0);
@@ -149,26 +153,27 @@ function beginningOf(pieces: Pieces, length: number): { start: Buffer; pieces: P
 }
 
 export interface Line {
-  /** Counted from 1. */
+  /** Starts at 1. */
   line: number;
   text: string;
 }
 
-/** Without their ends. */
+/** Yields the lines without their line endings. */
 export function* linesOf(text: Iterable<string>): Generator<Line> {
   let line = 1;
-  let begun = '';
+  let partial = '';
   for (const part of text) {
     let from = 0;
     for (let end = part.indexOf('\n'); end !== -1; end = part.indexOf('\n', from)) {
-      yield { line: line++, text: withoutReturn(begun + part.slice(from, end)) };
-      begun = '';
+      yield { line: line++, text: withoutReturn(partial + part.slice(from, end)) };
+      partial = '';
       from = end + 1;
     }
-    begun += part.slice(from);
-    if (begun.length > MAX_LINE_CHARS) throw new FileFault(line, 'the line is too long');
+    partial += part.slice(from);
+    if (partial.length > MAX_LINE_CHARS)
+      throw new ParseError(line, keysMessage('lineTooLong').text);
   }
-  if (begun !== '') yield { line, text: withoutReturn(begun) };
+  if (partial !== '') yield { line, text: withoutReturn(partial) };
 }
 
 function withoutReturn(text: string): string {

@@ -52,10 +52,10 @@ describe('variables', () => {
     expect(read).toEqual(TEXTS);
   });
 
-  it('are refused where there can be none', () => {
+  it('are rejected for colliding names and binary values', () => {
     const writer = keyWriter('env', Buffer.alloc(0));
     writer.write(kv('/a/b', 'x'));
-    expect(() => writer.write(kv('/a_b', 'x'))).toThrow(/another key is called a_b/);
-    expect(() => writer.write(kv('/c', Buffer.from([0xff])))).toThrow(/no text/);
+    expect(() => writer.write(kv('/a_b', 'x'))).toThrow(/another key also maps to a_b/);
+    expect(() => writer.write(kv('/c', Buffer.from([0xff])))).toThrow(/not text/);
   });
 });

@@ -1,6 +1,9 @@
-/** Keys as text in a file, in the formats that other programs take. */
+/** Writes keys in the export formats. */
+
 import { isUtf8 } from 'node:buffer';
+import type { Text } from '../../../base/message.ts';
 import type { ExportFormat } from '../../../contract/keys/file-formats.ts';
+import { keysMessage } from '../../../messages/keys.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
 import { leaseToHex } from '../../shared/ids.ts';
@@ -9,12 +12,12 @@ import { toYaml } from './key-yaml.ts';
 import { isFormula } from './read-table.ts';
 
 interface KeyWriter {
-  /** Stands before the first key. */
+  /** Written before the first key. */
   head: string;
   write(kv: KeyValue): string;
 }
 
-/** `folder`: what all keys have before them, which environment variables go without. */
+/** `folder` is the common prefix of the keys, which is removed from the names of environment variables. */
 export function keyWriter(format: ExportFormat, folder: Buffer): KeyWriter {
   switch (format) {
     case 'jsonl':
@@ -22,7 +25,7 @@ export function keyWriter(format: ExportFormat, folder: Buffer): KeyWriter {
     case 'yaml':
       return { head: '', write: (kv) => toYaml(fieldsOf(kv)) };
     case 'csv':
-      // Without the mark Excel takes the file for one of an older encoding.
+      // Without the byte order mark, Excel assumes a legacy encoding.
       return { head: '\ufeffkey,value,base64\r\n', write: toRow };
     case 'env':
       return { head: '', write: new EnvWriter(folder).write };
@@ -41,7 +44,10 @@ function fieldsOf(kv: KeyValue): Record<string, string | number> {
   };
 }
 
-/** What spreadsheets drop or change is base64, and named in the last cell. */
+/**
+ * Formats a CSV row. Bytes that a spreadsheet would drop or alter are base64-encoded, and the last cell lists those
+ * columns.
+ */
 function toRow({ key, value }: KeyValue): string {
   const packed = [isCell(key) ? '' : 'key', isCell(value) ? '' : 'value'].join(' ').trim();
   const cells = [toCell(key), toCell(value), packed];
@@ -59,7 +65,7 @@ function toCell(bytes: Buffer): string {
   return /[",;|\s]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
 }
 
-/** Variables of an environment have names of letters, digits and `_`, and texts as values. */
+/** Writes environment variables, whose names allow only letters, digits and `_`, and whose values must be text. */
 class EnvWriter {
   readonly #folder: Buffer;
   readonly #names = new Set<string>();
@@ -68,26 +74,28 @@ class EnvWriter {
     this.#folder = folder;
   }
 
-  /** Throws FailedPrecondition for a key that cannot be one. */
+  /** Throws FailedPrecondition for a key that cannot be a variable. */
   readonly write = ({ key, value }: KeyValue): string => {
     const rest = key.subarray(this.#folder.length).toString();
     const name = rest
       .replace(/^\W+/, '')
       .replace(/\W/g, '_')
       .replace(/^(?=\d|$)/, '_');
-    if (this.#names.has(name)) throw noVariable(key, `another key is called ${name} there, too`);
+    if (this.#names.has(name))
+      throw noVariable(keysMessage('variableCollision', { key: `${key}`, name }));
     this.#names.add(name);
-    if (!isUtf8(value) || value.includes(0)) throw noVariable(key, 'its value is no text');
+    if (!isUtf8(value) || value.includes(0))
+      throw noVariable(keysMessage('variableNotText', { key: `${key}` }));
     return `${name}=${quoted(value.toString())}\n`;
   };
 }
 
-function noVariable(key: Buffer, why: string): Error {
-  const hint = 'Export fewer keys, or in another format.';
-  return failure('FailedPrecondition', `${key} cannot be a variable: ${why}`, hint);
+function noVariable(message: Text): Error {
+  const hint = keysMessage('exportFewer');
+  return failure('FailedPrecondition', message, hint);
 }
 
-/** Read alike by shells, Docker and dotenv wherever there is such a way to write it. */
+/** Quotes a value so that shells, Docker and dotenv all read it the same, where that is possible. */
 function quoted(text: string): string {
   if (/^[\w./:@%+,-]*$/.test(text)) return text;
   if (!text.includes("'")) return `'${text}'`;

@@ -1,9 +1,10 @@
-/** Experiments on copies of a cluster's data: on the disk, in a file, at a member, in another cluster. */
+/** Experiments on copies of a cluster's data: on disk, in a snapshot, on a member and in another cluster. */
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixEnd } from '../../../base/bytes.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import { nodePaths } from '../../../supervisor/layout.ts';
 import { downloadSnapshot } from '../../clusters/cluster-clone.ts';
 import { checkSnapshotFile } from '../../clusters/snapshot-file.ts';
@@ -13,13 +14,13 @@ import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 import { putOp } from './requests.ts';
 
-/** Of its log, for those that lag. etcd keeps 5,000, which would take longer to write. */
+/** Log entries retained for lagging followers. etcd retains 5,000, which would take longer to write. */
 export const KEPT_ENTRIES = 1_000;
-/** The log is trimmed after every KEPT_ENTRIES, to as many: twice, so that some are gone, and for good measure. */
+/** Every KEPT_ENTRIES entries, the log is trimmed to that many. Two rounds drop entries, and the third is a margin. */
 const MANY_PUTS = 3 * KEPT_ENTRIES;
 const PUTS_AT_A_TIME = 256;
 
-/** A value can be read in the files of its node. */
+/** Shows that a value is stored in plain text in the node's files. */
 export async function onDisk(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [name = ''] = own.names;
   const { supervisor } = own.cluster;
@@ -38,14 +39,14 @@ export async function onDisk(experiment: ExperimentRun, own: OwnCluster): Promis
     if (await holds(path)) found.push(path.slice(dataDir.length + 1));
   }
   experiment.check(
-    'The value stands as it was sent in {n} of the {total} files of the data folder: {files}.',
-    '该值以原文出现在数据文件夹 {total} 个文件中的 {n} 个里：{files}。',
+    'The value appears in plain text in {n} of the {total} files in the data folder: {files}.',
+    '该值以明文出现在数据目录 {total} 个文件中的 {n} 个里：{files}。',
     found.length > 0,
     { n: found.length, total: files.length, files: found.join(', ') },
   );
 }
 
-/** Two of three members are lost: the third gives a snapshot, and that makes a new cluster. */
+/** Restores a new cluster from a snapshot of the only surviving member of three. */
 export async function restore(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const { leader: survivor } = own;
   await own.put(survivor, 'v1');
@@ -67,7 +68,7 @@ export async function restore(experiment: ExperimentRun, own: OwnCluster): Promi
     bytes.writeUInt8(bytes.readUInt8(middle) ^ 1, middle);
     await writeFile(damaged, bytes);
     const found = await checkSnapshotFile(damaged).then(() => '', errorMessage);
-    experiment.say('A new cluster begins with that file.', '新集群以该文件启动。');
+    experiment.say('A new cluster is restored from that snapshot.', '新集群以该文件启动。');
     const copy = await own.another({ nodes: 1, restoreFrom: file }, 'restored');
     const value = await copy.read(copy.leader);
     const written = await copy.put(copy.leader, 'v2');
@@ -76,24 +77,24 @@ export async function restore(experiment: ExperimentRun, own: OwnCluster): Promi
     );
     const [old = '', now = ''] = ids;
     experiment.check(
-      'One of three members took no write: {error}',
+      'The only surviving member of three rejected a write: {error}',
       '三个成员中仅剩的一个不接受写入：{error}',
       refused !== '',
       { error: refused },
     );
     experiment.check(
-      'Its snapshot has a checksum; with one bit changed it does not match any more.',
+      'Its snapshot has a checksum, which no longer matches after one bit is flipped.',
       '它的快照带有校验和；改变一个比特后便不再匹配。',
       found !== '',
     );
     experiment.check(
-      'The new cluster has the value, “{value}”, and takes writes.',
+      'The new cluster has the value “{value}” and accepts writes.',
       '新集群拥有该值“{value}”，并接受写入。',
       value === 'v1' && written > 0,
       { value },
     );
     experiment.check(
-      'It is another cluster: its id is {now}, that of the old one {old}.',
+      'It is a different cluster: its ID is {now}, and the old ID was {old}.',
       '它是另一个集群：其 ID 为 {now}，旧集群为 {old}。',
       now !== old,
       { now, old },
@@ -103,13 +104,13 @@ export async function restore(experiment: ExperimentRun, own: OwnCluster): Promi
   }
 }
 
-/** Whoever lacks more than the log still has gets the whole state instead. */
+/** Shows that a follower that lags behind the start of the leader's log receives a snapshot. */
 export async function laggard(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [behind = ''] = own.followers;
   await own.put(own.leader, 'v1');
   await own.cut(behind);
   experiment.say(
-    '{n} puts, while {name} is cut off. Here the leader keeps the last {kept} entries of its log. etcd keeps 5,000, and drops older ones after every 100 since 3.6, after every 100,000 before.',
+    '{n} puts are sent while {name} is partitioned. This leader retains the last {kept} log entries. etcd retains 5,000, and trims its log every 100 entries since 3.6, or every 100,000 in earlier versions.',
     '隔离 {name} 期间写入 {n} 次。此处领导者保留日志的最近 {kept} 条。etcd 保留 5,000 条，自 3.6 起每 100 条清理一次旧条目，此前每 100,000 条一次。',
     { n: MANY_PUTS, name: behind, kept: KEPT_ENTRIES },
   );
@@ -123,30 +124,33 @@ export async function laggard(experiment: ExperimentRun, own: OwnCluster): Promi
     });
   });
   await own.put(own.leader, 'v2');
-  const look = (name: string) => own.cluster.etcd.inspectRaft(own.url(name), 0);
-  const [lacks, { firstIndex }] = [(await look(behind)).lastIndex + 1, await look(own.leader)];
+  const inspect = (name: string) => own.cluster.etcd.inspectRaft(own.url(name), 0);
+  const [lacks, { firstIndex }] = [
+    (await inspect(behind)).lastIndex + 1,
+    await inspect(own.leader),
+  ];
   await own.heal();
   let installed = 0;
   await experiment.until(async () => {
-    installed = (await look(behind)).snapshotInstalled;
+    installed = (await inspect(behind)).snapshotInstalled;
     return installed > 0;
   }, 2 * SETTLE_MS);
   const value = await own.read(behind);
   experiment.check(
-    '{name} needed entry {lacks}, and the leader’s log began at {first}.',
+    '{name} needed entry {lacks}, but the leader’s log started at {first}.',
     '{name} 需要条目 {lacks}，而领导者的日志从 {first} 开始。',
     firstIndex > lacks,
     { name: behind, lacks, first: firstIndex },
   );
   experiment.check(
-    'It took a snapshot that stands for all up to entry {installed}, and has the newest value: “{value}”.',
+    'It installed a snapshot that covers all entries up to {installed}, and has the latest value: “{value}”.',
     '它接收了代表截至条目 {installed} 的快照，并拥有最新的值：“{value}”。',
     installed >= lacks && value === 'v2',
     { installed, value },
   );
 }
 
-/** What `etcdctl make-mirror` does: copies a prefix, then follows it with a watch from there. */
+/** Works like `etcdctl make-mirror`: copies a prefix, then follows it with a watch from that revision. */
 export async function mirror(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [source = ''] = own.names;
   const copy = await own.another({ nodes: 1 }, 'copy');
@@ -173,8 +177,8 @@ export async function mirror(experiment: ExperimentRun, own: OwnCluster): Promis
   const rounds = 30;
   let behind = 0;
   experiment.say(
-    'The watch goes on from revision {from}. {rounds} writes follow, and after each the copy is read at once.',
-    'watch 从修订版本 {from} 继续。随后写入 {rounds} 次，每次之后立即读取副本。',
+    'The watch continues from revision {from}. {rounds} writes follow, and the copy is read immediately after each.',
+    '监听从修订版本 {from} 继续。随后写入 {rounds} 次，每次之后立即读取副本。',
     { from, rounds },
   );
   const writes = async () => {
@@ -185,7 +189,7 @@ export async function mirror(experiment: ExperimentRun, own: OwnCluster): Promis
     }
   };
   const written = writes();
-  // Awaited below; until then its failure is nobody's.
+  // The promise is awaited below. This prevents an unhandled rejection until then.
   written.catch(() => {});
   await experiment.until(async () => {
     await follow();
@@ -196,22 +200,23 @@ export async function mirror(experiment: ExperimentRun, own: OwnCluster): Promis
     await experiment.range({ node: source }, 'key=seat', { key: experiment.key('seat') })
   ).kvs;
   const [here] = (await target.range({ key: experiment.key('seat') })).kvs;
-  if (there === undefined || here === undefined) throw failure('NotFound', 'the key is gone');
+  if (there === undefined || here === undefined)
+    throw failure('NotFound', experimentsMessage('keyMissing'));
   experiment.check(
-    'Of {rounds} writes none was missed, and the copy ends with the same value: “{value}”.',
+    'None of the {rounds} writes was missed, and the copy has the same final value: “{value}”.',
     '{rounds} 次写入没有遗漏，副本最终的值相同：“{value}”。',
     copied === rounds && here.value.equals(there.value),
     { rounds, value: here.value.toString() },
   );
   experiment.check(
-    'In between the copy was behind: {behind} times it did not have what had just been written.',
+    'The copy lagged: {behind} times it did not yet have the value that was just written.',
     '其间副本落后：有 {behind} 次还没有刚写入的值。',
     behind > 0,
     { behind },
   );
   experiment.check(
-    'Revisions begin anew: {there} here is {here} there.',
-    '修订版本重新开始：源集群的 {there} 在副本中是 {here}。',
+    'The copy has its own revisions: revision {there} in the source is {here} in the copy.',
+    '副本有自己的修订版本：源集群的 {there} 在副本中是 {here}。',
     here.modRevision !== there.modRevision,
     { there: there.modRevision, here: here.modRevision },
   );

@@ -1,6 +1,6 @@
 /**
- * What an experiment works with: calls that are recorded with what was sent and what came back,
- * under a prefix of its own, and the way to remove all of it again.
+ * The context of a running experiment. It records each request and response, keeps all keys under its own prefix, and
+ * cleans up afterwards.
  */
 import { randomBytes } from 'node:crypto';
 import { idToHex, prefixEnd } from '../../../base/bytes.ts';
@@ -11,6 +11,7 @@ import type {
   ExperimentItem,
   ExperimentParams,
 } from '../../../contract/notes/experiments.ts';
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import { type Event, Event_EventType, type KeyValue } from '../../../proto/etcd/kv.ts';
 import type {
   RangeRequest,
@@ -25,12 +26,12 @@ import { isServiceError, RemoteError } from '../../../remote/errors.ts';
 import { WatchSubscription } from '../../../remote/watch.ts';
 import { failure } from '../../shared/errors.ts';
 
-/** Where experiments write; nothing else of a cluster is touched. */
+/** Experiments write only below this prefix. */
 export const EXPERIMENT_PREFIX = 'raftdeck-notes/';
-/** One experiment, with all its waiting. */
+/** The time limit of one experiment, including its waits. */
 export const EXPERIMENT_TIMEOUT_MS = 60_000;
 const CLEANUP_TIMEOUT_MS = 5_000;
-/** Characters of an HTTP answer that are worth reading. */
+/** A longer HTTP response body is not shown. */
 const MAX_SHOWN = 300;
 
 export interface ExperimentOptions {
@@ -65,7 +66,7 @@ export class ExperimentRun {
     return Math.round(this.clock.nowMs() - this.#startedAtMs);
   }
 
-  /** All that was looked at was as claimed, and something was. */
+  /** Whether there was at least one check, and all checks passed. */
   get held(): boolean {
     return this.#checks > 0 && this.#held === this.#checks;
   }
@@ -74,19 +75,19 @@ export class ExperimentRun {
     return Buffer.from(this.prefix + name);
   }
 
-  /** In both languages; `{name}` stands for a parameter. */
+  /** Reports a narration line in both languages. `{name}` is replaced by a parameter. */
   say(en: string, zh: string, params: ExperimentParams = {}): void {
     this.#push({ kind: 'say', text: { en, zh }, params, atMs: this.atMs });
   }
 
-  /** What was seen, and whether it is as claimed. */
+  /** Reports an observation, and whether it confirms the claim. */
   check(en: string, zh: string, held: boolean, params: ExperimentParams = {}): void {
     this.#checks += 1;
     if (held) this.#held += 1;
     this.#push({ kind: 'check', text: { en, zh }, params, held });
   }
 
-  /** Makes one call and records it; a failure is recorded and thrown. */
+  /** Makes and records one call. A failure is recorded and then thrown. */
   async call<T>(
     call: { who: ExperimentActor; method: string; request: string },
     make: () => Promise<T>,
@@ -107,7 +108,7 @@ export class ExperimentRun {
     }
   }
 
-  /** The revision of the write. */
+  /** Returns the revision of the write. */
   async put(who: ExperimentActor, name: string, value: string, lease = 0n): Promise<number> {
     const leased = lease === 0n ? '' : ` lease=${idToHex(lease)}`;
     const { header } = await this.call(
@@ -123,10 +124,10 @@ export class ExperimentRun {
     return (await this.range(who, `key=${name}`, { key: this.key(name) })).kvs[0] ?? null;
   }
 
-  /** Whatever an else branch read is described too. */
-  txn(who: ExperimentActor, words: string, request: Partial<TxnRequest>): Promise<TxnResponse> {
+  /** Runs a transaction, and records the results of any reads in it. */
+  txn(who: ExperimentActor, summary: string, request: Partial<TxnRequest>): Promise<TxnResponse> {
     return this.call(
-      { who, method: 'Txn', request: words },
+      { who, method: 'Txn', request: summary },
       () => this.etcd.txn(request, this.#options()),
       (response) => {
         const reads = response.responses.flatMap(({ response: one }) =>
@@ -158,7 +159,7 @@ export class ExperimentRun {
     this.#leases.delete(id);
   }
 
-  /** Waits in line until the lock is its own, for `timeoutMs` at most. */
+  /** Waits up to `timeoutMs` to acquire the lock. */
   lock(
     who: ExperimentActor,
     name: string,
@@ -172,30 +173,30 @@ export class ExperimentRun {
     );
   }
 
-  /** Of a service that the connection has no method for. */
+  /** Calls a service for which the connection has no method. */
   unary<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
     timeoutMs: number,
   ): Promise<Response> {
     const [channel] = this.etcd.candidates();
-    if (channel === undefined) throw failure('Unavailable', 'no endpoint to call');
+    if (channel === undefined) throw failure('Unavailable', experimentsMessage('noEndpoint'));
     return channel.unary(method, request, { timeoutMs, signal: this.signal, requireLeader: true });
   }
 
   range(
     who: ExperimentActor,
-    words: string,
+    summary: string,
     request: Partial<RangeRequest>,
   ): Promise<RangeResponse> {
     return this.call(
-      { who, method: 'Range', request: words },
+      { who, method: 'Range', request: summary },
       () => this.etcd.range(request, this.#options()),
       (answer) => this.describeRange(answer),
     );
   }
 
-  /** Why it was refused; null if it was done. What is no answer of the cluster is thrown. */
+  /** Returns the cluster's error message, or null if the request succeeded. Other errors are thrown. */
   async refusal(work: Promise<unknown>): Promise<string | null> {
     try {
       await work;
@@ -207,7 +208,7 @@ export class ExperimentRun {
     }
   }
 
-  /** Opens a watch and waits until the server has it. */
+  /** Opens a watch and waits until the server has created it. */
   async watch(who: ExperimentActor, name: string, fromRevision = 0): Promise<ExperimentWatch> {
     const from = fromRevision === 0 ? '' : ` start_revision=${fromRevision}`;
     const watch = new ExperimentWatch(this, this.key(name), fromRevision, (text) =>
@@ -222,24 +223,27 @@ export class ExperimentRun {
     return watch;
   }
 
-  /** Waits until `holds`; throws Timeout after `withinMs`, and when the run is ended. */
+  /** Waits until `holds` returns true. Throws Timeout after `withinMs`, or the abort reason if the run is stopped. */
   async until(holds: () => boolean | Promise<boolean>, withinMs: number): Promise<void> {
     const deadline = this.clock.nowMs() + withinMs;
     while (!(await holds())) {
       this.signal.throwIfAborted();
       if (this.clock.nowMs() > deadline) {
-        throw failure('Timeout', `not seen within ${Math.round(withinMs / 1_000)} s`);
+        throw failure(
+          'Timeout',
+          experimentsMessage('notObserved', { n: Math.round(withinMs / 1_000) }),
+        );
       }
       await new Promise<void>((resolve) => this.clock.setTimer(20, resolve));
     }
   }
 
-  /** An event that came on a stream of the experiment's own. */
+  /** Records an event from one of the experiment's streams. */
   event(who: ExperimentActor, text: string): void {
     this.#push({ kind: 'event', who, text, atMs: this.atMs });
   }
 
-  /** GET, POST with JSON, or PUT with a form. */
+  /** Sends a GET without a body, a PUT with a form, or a POST with JSON. */
   http(
     who: ExperimentActor,
     url: string,
@@ -266,7 +270,7 @@ export class ExperimentRun {
     return this.until(() => this.clock.nowMs() >= endMs, 2 * ms);
   }
 
-  /** `key="value" mod_revision=…`, the keys of several, or how many there are. */
+  /** Formats a response: `key="value" mod_revision=…` for one key, otherwise the count and the keys. */
   describeRange(response: RangeResponse): string {
     if (response.kvs.length > 1) {
       const keys = response.kvs.map(({ key }) => this.shortKey(key));
@@ -277,13 +281,16 @@ export class ExperimentRun {
     return `${this.shortKey(kv.key)}="${kv.value.toString()}" mod_revision=${kv.modRevision}`;
   }
 
-  /** Without the prefix, which the run begins by naming. */
+  /** Returns a key without the run's prefix, which is shown once at the start. */
   shortKey(key: Buffer): string {
     const text = key.toString();
     return text.startsWith(this.prefix) ? text.slice(this.prefix.length) : text;
   }
 
-  /** Removes all keys and leases of this run, also after it was ended; what fails is `left`. */
+  /**
+   * Deletes the run's keys and leases, even after it was stopped. `left` counts the remaining keys, or is null on
+   * failure.
+   */
   async cleanUp(): Promise<{ keys: number; leases: number; left: number | null; error?: string }> {
     for (const watch of this.#watches) watch.close();
     const range = { key: Buffer.from(this.prefix), rangeEnd: prefixEnd(Buffer.from(this.prefix)) };
@@ -294,7 +301,7 @@ export class ExperimentRun {
         await this.etcd.leaseRevoke(lease, options);
         leases += 1;
       } catch (error) {
-        // It has expired, as it was to; or it will, and its keys with it.
+        // The lease has already expired, or it will expire together with its keys.
         if (!(error instanceof RemoteError)) throw error;
       }
     }
@@ -313,12 +320,12 @@ export class ExperimentRun {
   }
 }
 
-/** A watch of one key whose events are kept. */
+/** A watch on one key that collects its events. */
 export class ExperimentWatch {
   readonly events: Event[] = [];
-  /** The server ended it, since what it began with is compacted. */
+  /** Set if the server cancelled the watch because its start revision is compacted. */
   compactRevision: number | null = null;
-  /** The revision of the cluster when the server had the watch. */
+  /** Resolves with the cluster's revision when the server has created the watch. */
   readonly opened: Promise<number>;
   readonly #subscription: WatchSubscription;
   #reject: (error: Error) => void = () => {};
@@ -334,7 +341,7 @@ export class ExperimentWatch {
       resolve = done;
       this.#reject = reject;
     });
-    // Whoever closes it before does not wait for it.
+    // A watch may be closed before anything awaits `opened`.
     this.opened.catch(() => {});
     const options = { key, rangeEnd: Buffer.alloc(0), startRevision, prevKv: false };
     this.#subscription = new WatchSubscription(
@@ -358,7 +365,7 @@ export class ExperimentWatch {
 
   close(): void {
     this.#subscription.dispose();
-    this.#reject(failure('Cancelled', 'the watch was closed'));
+    this.#reject(failure('Cancelled', experimentsMessage('watchClosed')));
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The experiments that the notes offer beside what they say of etcd: what each asks, and on which
- * cluster. Each makes real calls; what it reports is computed from their answers.
+ * The table of experiments that the notes offer, with each one's question and the cluster that it needs. Experiments
+ * make real calls, and compute their results from the responses.
  */
 import type { NoteText } from '../../../contract/notes/notes.ts';
 import { KEPT_ENTRIES, laggard, mirror, onDisk, restore } from './copies.ts';
@@ -22,88 +22,88 @@ import type { OwnCluster } from './own-cluster.ts';
 import { firstEntry, oneOrder, preVote, quorumReads, staleCandidate } from './quorum.ts';
 import { casLoses, leaseExpiry, lockFencing, watchHistory } from './rivals.ts';
 import { farMembers, slowDisk } from './slow.ts';
-import type { WantedCluster } from './throw-away.ts';
+import type { ClusterSpec } from './temporary-clusters.ts';
 import { oneStream } from './watches.ts';
 
-interface OnChosen {
+interface SharedExperiment {
   about: NoteText;
-  /** It runs on the user's own cluster, under a prefix of its own. */
+  /** The experiment runs on the user's cluster, under its own prefix. */
   own?: undefined;
   run: (experiment: ExperimentRun) => Promise<void>;
 }
-export interface OnItsOwn {
+export interface IsolatedExperiment {
   about: NoteText;
-  /** What it needs: it would disturb a cluster that is in use. */
-  own: WantedCluster;
+  /** The temporary cluster that the experiment needs, because it would disrupt a cluster in use. */
+  own: ClusterSpec;
   run: (experiment: ExperimentRun, own: OwnCluster) => Promise<void>;
 }
-export type Experiment = OnChosen | OnItsOwn;
+export type Experiment = SharedExperiment | IsolatedExperiment;
 
 const about = (en: string, zh: string) => ({ about: { en, zh } });
-const THREE: { own: WantedCluster } = { own: { nodes: 3 } };
-const ONE: { own: WantedCluster } = { own: { nodes: 1 } };
+const THREE: { own: ClusterSpec } = { own: { nodes: 3 } };
+const ONE: { own: ClusterSpec } = { own: { nodes: 1 } };
 
 const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
   'watch-history': {
     run: watchHistory,
     ...about(
-      'A key is written three times in quick succession. Who sees all three: a watch, a watch that fires once and is set again, and a watch that is opened afterwards?',
-      '一个键被连续快速写入三次。谁能全部看到：watch、只触发一次再重新设置的 watch，还是事后才打开的 watch？',
+      'A key is written three times in quick succession. Which of these sees all three writes: a regular watch, a one-shot watch that is set again, or a watch that is opened afterwards?',
+      '一个键被连续快速写入三次。谁能全部看到：监听、只触发一次再重新设置的监听，还是事后才打开的监听？',
     ),
   },
   'lock-fencing': {
     run: lockFencing,
     ...about(
-      'A takes a lock and falls silent until its lease ends. B takes the lock and writes. Then A wakes and writes too, unaware. What stops it?',
-      'A 取得锁后沉默，直到租约到期。B 取得锁并写入。随后 A 醒来，毫不知情地也写入。什么能阻止它？',
+      'A acquires a lock and stalls until its lease expires. B acquires the lock and writes. Then A wakes up and writes too, unaware that it lost the lock. What stops it?',
+      'A 获取锁后停顿，直到租约过期。B 获取锁并写入。随后 A 恢复，在不知已失去锁的情况下也写入。什么能阻止它？',
     ),
   },
   'lease-expiry': {
     run: leaseExpiry,
     ...about(
-      'Three keys hang on a lease that nobody renews, a fourth on none. Which are there afterwards, and how long did it take?',
+      'Three keys are attached to a lease that is never renewed, and a fourth key has no lease. Which keys remain, and how long does the expiry take?',
       '三个键绑定在无人续约的租约上，第四个没有租约。之后哪些还在，用了多久？',
     ),
   },
   'cas-loses': {
     run: casLoses,
     ...about(
-      'A and B read the same revision, and both write on the ground of it. Who wins, and what does the other get to know?',
+      'A and B read the same revision, and both write based on it. Which write wins, and what does the loser get back?',
       'A 与 B 读到同一修订版本，并都以此为据写入。谁会成功，另一方得知什么？',
     ),
   },
   'prefix-range': {
     run: prefixRange,
     ...about(
-      'Keys like fruit/apple look like files in a folder. What does etcd find below “fruit/”, and is there a folder at all?',
+      'Keys like fruit/apple look like files in a folder. What does etcd find under “fruit/”, and does the folder itself exist?',
       'fruit/apple 这样的键看起来像文件夹中的文件。etcd 在 “fruit/” 之下找到什么，文件夹真的存在吗？',
     ),
   },
   'past-read': {
     run: pastRead,
     ...about(
-      'Two keys are written, then one is changed and the other deleted. Can both still be read as they were at one moment?',
+      'Two keys are written, then one is changed and the other deleted. Can both still be read as of the earlier revision?',
       '写入两个键，然后修改一个、删除另一个。还能读到两者在同一时刻的样子吗？',
     ),
   },
   'txn-limits': {
     run: txnLimits,
     ...about(
-      'A transaction of 128 operations, one of 129, and one that writes a key twice. Which are taken?',
+      'Three transactions are sent: one with 128 operations, one with 129, and one that writes a key twice. Which are accepted?',
       '一个含 128 个操作的事务，一个含 129 个，还有一个对同一键写两次。哪些会被接受？',
     ),
   },
   election: {
     run: election,
     ...about(
-      'A and B both want to lead. Who does, what does the other one do meanwhile, and when is it its turn?',
+      'A and B both campaign in an election. Which one becomes the leader, what does the other do meanwhile, and when does it take over?',
       'A 与 B 都想成为领导者。谁当选，另一方其间做什么，何时轮到它？',
     ),
   },
   'lease-kept': {
     run: keepAlive,
     ...about(
-      'A key hangs on a lease of three seconds, which somebody else renews. Is it there after twice that time, and when does it go?',
+      'A key is attached to a three-second lease that another client renews. Does the key still exist after twice the TTL, and when is it deleted?',
       '一个键绑定在三秒的租约上，由另一方续约。两倍时间之后它还在吗，何时消失？',
     ),
   },
@@ -111,47 +111,47 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: quorumReads,
     ...THREE,
     ...about(
-      'One of three members is cut off. What does it answer to a linearizable and to a serializable read?',
-      '三个成员中的一个被隔离。它如何回答线性一致读取与串行化读取？',
+      'One of three members is partitioned. How does it respond to a linearizable read and to a serializable read?',
+      '三个成员中的一个被隔离。它如何响应线性一致读取与可串行化读取？',
     ),
   },
   'v2-reads': {
     run: v2Reads,
     own: { nodes: 3, v2Api: true },
     ...about(
-      'One of three members is cut off. What does it answer to clients of the v2 API, with quorum=true and without?',
-      '三个成员中的一个被隔离。它如何回答 v2 API 的客户端，使用和不使用 quorum=true 有何不同？',
+      'One of three members is partitioned. How does it respond to v2 API clients, with and without quorum=true?',
+      '三个成员中的一个被隔离。它如何响应 v2 API 的客户端，使用和不使用 quorum=true 有何不同？',
     ),
   },
   'quorum-guard': {
     run: quorumGuard,
     ...THREE,
     ...about(
-      'One of three members is dead. May a healthy one be removed, and may the dead one?',
-      '三个成员中有一个已死。可以移除健康的成员吗，可以移除已死的吗？',
+      'One of three members is down. Can a healthy member be removed? Can the failed one?',
+      '三个成员中有一个已宕机。可以移除健康的成员吗？可以移除宕机的成员吗？',
     ),
   },
   learner: {
     run: learner,
     ...ONE,
     ...about(
-      'A learner joins a cluster of one member, and is killed. Does it have the data, does it take writes, does anybody miss it?',
-      '一个学习者加入单成员集群，随后被终止。它有数据吗，接受写入吗，有人需要它吗？',
+      'A learner joins a single-member cluster and is then killed. Does it have the data, does it accept writes, and does its failure affect the cluster?',
+      '一个学习者加入单成员集群，随后被终止。它有数据吗？接受写入吗？它的故障会影响集群吗？',
     ),
   },
   'compacted-read': {
     run: compactedRead,
     ...ONE,
     ...about(
-      'The history is compacted. What do a read and a watch hear that ask for an older revision?',
-      '历史被压缩。请求更旧修订版本的读取和 watch 会得到什么？',
+      'The history is compacted. What happens to a read and a watch that request an older revision?',
+      '历史被压缩。请求更旧修订版本的读取和监听会得到什么？',
     ),
   },
   'quota-alarm': {
     run: quotaAlarm,
     own: { nodes: 1, quotaBytes: SMALL_QUOTA_BYTES },
     ...about(
-      'A store with a quota of 16 MiB is filled. What still works, and what brings it back?',
+      'A store with a quota of 16 MiB is filled. What still works, and how does it recover?',
       '填满配额为 16 MiB 的存储。什么仍可用，如何恢复？',
     ),
   },
@@ -159,48 +159,51 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: defragment,
     own: { nodes: 1, engine: 'etcd' },
     ...about(
-      'The history is compacted. Does the file get smaller, or only once it is defragmented? Needs an etcd on this machine.',
-      '压缩历史。文件会变小吗，还是整理碎片之后才会？需要本机装有 etcd。',
+      'The history is compacted. Does the database file shrink, or only after defragmentation? Requires etcd on this machine.',
+      '压缩历史后，数据库文件会变小吗，还是要在碎片整理之后？需要本机装有 etcd。',
     ),
   },
   'request-size': {
     run: requestSize,
     ...ONE,
-    ...about('A value of 1 MiB and one of 2 MiB.', '一个 1 MiB 的值和一个 2 MiB 的值。'),
+    ...about(
+      'A value of 1 MiB and a value of 2 MiB are written. Which is accepted?',
+      '分别写入 1 MiB 和 2 MiB 的值。哪个会被接受？',
+    ),
   },
   'compare-all': {
     run: compareAll,
     ...about(
-      'A transaction can compare a key’s value, version, revisions and lease, in four ways. All twenty are tried.',
+      'A transaction can compare a key’s value, version, revisions and lease with four operators. All twenty combinations are tested.',
       '事务可以用四种方式比较键的值、版本、修订版本和租约。二十种组合逐一尝试。',
     ),
   },
   'one-lease': {
     run: oneLease,
     ...about(
-      'Three keys hang on one lease. Then one of them is put again, with another lease. What goes with which?',
+      'Three keys are attached to one lease, then one of them is written again with another lease. Which keys does each lease delete?',
       '三个键绑定在一个租约上。随后其中一个以另一租约重新写入。哪个键随哪个租约消失？',
     ),
   },
   'lock-queue': {
     run: lockQueue,
     ...about(
-      'B asks for a lock that A has. When is it answered?',
-      'B 请求 A 持有的锁。它何时得到回答？',
+      'B requests a lock that A holds. When does B get a response?',
+      'B 请求 A 持有的锁。它何时得到响应？',
     ),
   },
   'one-stream': {
     run: oneStream,
     ...about(
-      'Three watches share one stream: of a key, of a prefix, and of deletions alone. What does each see, and until when?',
-      '三个 watch 共用一个流：一个键、一个前缀、仅限删除。各自看到什么，到何时为止？',
+      'Three watches share one stream: on a key, on a prefix, and on deletions only. Which events does each receive, and until when?',
+      '三个监听共用一个流：一个键、一个前缀、仅限删除。各自看到什么，到何时为止？',
     ),
   },
   'one-revision': {
     run: oneRevision,
     ...ONE,
     ...about(
-      'Different keys are written, two at once in a transaction, and all are deleted. Which revisions does that take?',
+      'Several keys are written, two of them in one transaction, and then all are deleted. Which revisions does that use?',
       '写入不同的键，在一个事务中同时写入两个，再全部删除。这占用哪些修订版本？',
     ),
   },
@@ -208,7 +211,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: leaseMinimum,
     own: { nodes: 1, timing: 'etcd' },
     ...about(
-      'A lease of one second is asked for, on a cluster with etcd’s default time-outs. What is granted?',
+      'A one-second lease is requested on a cluster with etcd’s default timeouts. What TTL is granted?',
       '在使用 etcd 默认超时的集群上请求一秒的租约。会授予多少？',
     ),
   },
@@ -216,7 +219,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: anyMember,
     ...THREE,
     ...about(
-      'A key is put with a lease through one member, and that connection is closed. Can the others renew the lease and read the key?',
+      'A key is written with a lease through one member, and that connection is closed. Can the other members renew the lease and read the key?',
       '经由一个成员写入带租约的键，然后关闭该连接。其他成员能为租约续约并读取该键吗？',
     ),
   },
@@ -224,7 +227,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: staleCandidate,
     ...THREE,
     ...about(
-      'The leader is lost, and of the two others one lacks the last write. Which of them is elected?',
+      'The leader fails, and one of the two remaining members lacks the last write. Which of them is elected?',
       '失去领导者，另外两个成员中有一个缺少最后一次写入。谁会当选？',
     ),
   },
@@ -232,7 +235,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: preVote,
     ...THREE,
     ...about(
-      'A member is cut off for many election time-outs, and comes back. Does the leader have to go?',
+      'A member is partitioned for many election timeouts and then rejoins. Does the leader have to step down?',
       '一个成员被隔离了许多个选举超时，然后恢复。领导者需要让位吗？',
     ),
   },
@@ -240,7 +243,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: firstEntry,
     ...THREE,
     ...about(
-      'The leadership moves while nobody writes. What does the new leader do first?',
+      'The leadership is transferred while no client writes. What does the new leader do first?',
       '无人写入时更换领导者。新领导者首先做什么？',
     ),
   },
@@ -248,7 +251,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: oneOrder,
     ...THREE,
     ...about(
-      'Reads through one member after writes through another, and three clients who count up one key through three members.',
+      'Each write through one member is read back through another. Then three clients increment one key through three members.',
       '经由一个成员写入后从另一个成员读取；三个客户端经由三个成员为同一个键加一。',
     ),
   },
@@ -256,7 +259,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: leaseFailover,
     ...THREE,
     ...about(
-      'A lease has run down in part when the leader changes. How much is left?',
+      'The leader changes after part of a lease’s TTL has elapsed. How much time is left?',
       '租约已过去一部分时更换领导者。还剩多少？',
     ),
   },
@@ -264,15 +267,15 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: memberAdd,
     ...THREE,
     ...about(
-      'A fourth member is added, and nobody starts it. What does the cluster know of it, does it take a fifth one, and how many may fail now?',
-      '添加第四个成员但不启动。集群知道它的什么，会接受第五个吗，现在可以失去几个？',
+      'A fourth member is added but never started. How does the cluster list it, does it accept a fifth, and how many members may fail now?',
+      '添加第四个成员但不启动。集群如何列出它？会接受第五个成员吗？现在能容忍几个成员故障？',
     ),
   },
   'start-list': {
     run: startList,
     ...THREE,
     ...about(
-      'Every node is started with a list of all members. Does that list still count once the members have changed?',
+      'Every node is started with a list of all members. Does that list still apply after the membership changes?',
       '每个节点启动时都带有全部成员的列表。成员变更之后，该列表还有效吗？',
     ),
   },
@@ -280,7 +283,7 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: onDisk,
     ...ONE,
     ...about(
-      'A value is put. Can it be read in the files of the node?',
+      'A value is written. Can it be read from the node’s files?',
       '写入一个值。能在节点的文件中读到它吗？',
     ),
   },
@@ -288,15 +291,15 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: restore,
     ...THREE,
     ...about(
-      'Two of three members are lost for good. What is the third one good for?',
-      '三个成员中有两个永久丢失。第三个还有什么用？',
+      'Two of three members are permanently lost. What can be recovered from the third?',
+      '三个成员中有两个永久丢失。能从第三个成员恢复什么？',
     ),
   },
   laggard: {
     run: laggard,
     own: { nodes: 3, snapshotCount: KEPT_ENTRIES },
     ...about(
-      'A member misses more writes than the leader’s log holds. How does it catch up?',
+      'A member misses more writes than the leader’s log retains. How does it catch up?',
       '一个成员错过的写入多于领导者日志所含。它如何追上？',
     ),
   },
@@ -304,15 +307,15 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: mirror,
     ...ONE,
     ...about(
-      'A prefix is copied to a second cluster and then followed with a watch, as etcdctl make-mirror does. Is anything missed, and is the copy ever behind?',
-      '把一个前缀复制到第二个集群，再用 watch 跟随，与 etcdctl make-mirror 相同。会遗漏吗，副本会落后吗？',
+      'A prefix is copied to a second cluster and then followed with a watch, as etcdctl make-mirror does. Are any writes missed, and does the copy ever lag?',
+      '把一个前缀复制到第二个集群，再用监听跟随，与 etcdctl make-mirror 相同。会遗漏吗，副本会落后吗？',
     ),
   },
   'slow-disk': {
     run: slowDisk,
     ...THREE,
     ...about(
-      'Every sync takes 200 ms longer, on one disk of three and then on two. How long does a put take?',
+      'Every disk sync takes 200 ms longer, first on one of three members and then on two. How long does a put take?',
       '每次落盘多用 200 毫秒，先是三块磁盘中的一块，然后是两块。写入需要多久？',
     ),
   },
@@ -320,23 +323,23 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: farMembers,
     ...THREE,
     ...about(
-      'The members move apart: first 50 ms, then further than an election time-out. What happens to writes and to the leader?',
-      '成员之间的距离变远：先是 50 毫秒，然后超过选举超时。写入和领导者会怎样？',
+      'The latency between members rises to 50 ms, then beyond the election timeout. What happens to writes and to the leader?',
+      '成员之间的延迟先增至 50 毫秒，再超过选举超时。写入和领导者会怎样？',
     ),
   },
   health: {
     run: health,
     ...ONE,
     ...about(
-      'What does a member say over HTTP to a monitoring system?',
-      '成员通过 HTTP 对监控系统说什么？',
+      'What does a member report to a monitoring system over HTTP?',
+      '成员通过 HTTP 向监控系统报告什么？',
     ),
   },
   'json-gateway': {
     run: jsonGateway,
     own: { nodes: 1, engine: 'etcd' },
     ...about(
-      'A key is put as JSON over HTTP and read over gRPC, and the other way round. Needs an etcd on this machine.',
+      'A key is written as JSON over HTTP and read over gRPC, and vice versa. Requires etcd on this machine.',
       '以 JSON 经 HTTP 写入键并经 gRPC 读取，再反过来。需要本机装有 etcd。',
     ),
   },
@@ -344,8 +347,8 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     run: roles,
     own: { nodes: 3, engine: 'etcd' },
     ...about(
-      'Who may do what before authentication is switched on, and who afterwards? Needs an etcd on this machine.',
-      '启用身份验证之前谁可以做什么，之后呢？需要本机装有 etcd。',
+      'Who can do what before authentication is enabled, and afterwards? Requires etcd on this machine.',
+      '启用身份认证之前谁可以做什么，之后呢？需要本机装有 etcd。',
     ),
   },
 };

@@ -1,4 +1,4 @@
-/** Experiments on keys, transactions and elections that change nothing but keys of their own. */
+/** Experiments on keys, transactions, locks and elections. */
 import { prefixEnd } from '../../../base/bytes.ts';
 import {
   Compare,
@@ -14,17 +14,17 @@ import { putOp } from './requests.ts';
 
 const LONG_TTL_SECONDS = 60;
 const WAIT_MS = 15_000;
-/** --max-txn-ops, as it comes. */
+/** The default of --max-txn-ops. */
 const MAX_TXN_OPS = 128;
-/** How things can be compared, and whether that holds of something with a smaller one. */
-const WAYS = [
+/** The comparison operators, and the result of each when the other operand is smaller. */
+const OPERATORS = [
   ['=', Compare_CompareResult.EQUAL, false],
   ['!=', Compare_CompareResult.NOT_EQUAL, true],
   ['>', Compare_CompareResult.GREATER, true],
   ['<', Compare_CompareResult.LESS, false],
 ] as const;
 
-/** Keys are flat: a prefix is a range of them, and no key of its own. */
+/** Shows that the key space is flat: a prefix is a range of keys, not a key itself. */
 export async function prefixRange(experiment: ExperimentRun): Promise<void> {
   const below = ['fruit/apple', 'fruit/apple/red', 'fruit/pear'];
   for (const name of ['fruit/pear', 'fruitcake', 'fruit/apple/red', 'fruit/apple']) {
@@ -42,32 +42,32 @@ export async function prefixRange(experiment: ExperimentRun): Promise<void> {
   );
   const other = await experiment.get('a', 'fruitcake');
   experiment.check(
-    'Below the prefix are, in byte order: {keys}.',
+    'The prefix contains these keys, in byte order: {keys}.',
     '该前缀之下按字节顺序有：{keys}。',
     keys.join() === below.join(),
     { keys: keys.join(', ') },
   );
   experiment.check(
-    'There is no key “fruit/”: the folder is a way of reading, not a thing.',
-    '不存在键 “fruit/”：文件夹只是一种读取方式。',
+    'The key “fruit/” does not exist: a folder is only a range of keys.',
+    '不存在键 “fruit/”：文件夹只是一个键的范围。',
     folder === null,
   );
   const isExact = gone.deleted === below.length && other !== null;
   experiment.check(
-    'One request deleted all {deleted}, and left the one that merely begins alike.',
+    'One request deleted all {deleted} keys, and left the key that only starts similarly.',
     '一个请求删除了全部 {deleted} 个，只是开头相似的键保留。',
     isExact,
     { deleted: gone.deleted },
   );
 }
 
-/** The space can be read as it was at a revision; a key that is made again begins anew. */
+/** Shows that keys can be read at an earlier revision, and that a re-created key starts again at version 1. */
 export async function pastRead(experiment: ExperimentRun): Promise<void> {
   await experiment.put('writer', 'seat', 'Ann');
   const then = await experiment.put('writer', 'table', 'four');
   experiment.say(
-    'This moment is revision {revision}. Now the seat is given to somebody else, and the table taken away.',
-    '此刻是修订版本 {revision}。随后座位给了别人，桌子被撤走。',
+    'The current revision is {revision}. Next, “seat” is overwritten and “table” is deleted.',
+    '当前修订版本为 {revision}。接下来覆盖 “seat” 并删除 “table”。',
     { revision: then },
   );
   await experiment.put('writer', 'seat', 'Bob');
@@ -86,17 +86,21 @@ export async function pastRead(experiment: ExperimentRun): Promise<void> {
   await experiment.put('writer', 'table', 'six');
   const again = await experiment.get('a', 'table');
   experiment.check(
-    'At revision {revision} both read as they were: “{seat}” and “{table}”.',
+    'At revision {revision}, both keys have their old values: “{seat}” and “{table}”.',
     '在修订版本 {revision} 两者保持当时的样子：“{seat}” 与 “{table}”。',
     seat === 'Ann' && table === 'four',
     { seat, table, revision: then },
   );
-  experiment.check('Now the deleted key is not there.', '现在被删除的键已不在。', now === null);
-  const isAnew = again?.version === 1 && again.createRevision > then;
   experiment.check(
-    'Made again, it begins anew: version {version}, created at revision {created}.',
+    'At the current revision, the deleted key does not exist.',
+    '在当前修订版本中，被删除的键已不存在。',
+    now === null,
+  );
+  const startsOver = again?.version === 1 && again.createRevision > then;
+  experiment.check(
+    'The re-created key starts over: version {version}, created at revision {created}.',
     '重新创建后从头计数：版本 {version}，创建于修订版本 {created}。',
-    isAnew,
+    startsOver,
     {
       version: again?.version ?? 0,
       created: again?.createRevision ?? 0,
@@ -104,11 +108,11 @@ export async function pastRead(experiment: ExperimentRun): Promise<void> {
   );
 }
 
-/** What one transaction takes: so many operations, and each key once; it is done whole. */
+/** Shows that a transaction is atomic, has an operation limit, and may write each key only once. */
 export async function txnLimits(experiment: ExperimentRun): Promise<void> {
   const puts = (count: number) =>
     Array.from({ length: count }, (_, i) => putOp(experiment.key(`item/${i}`), 'x'));
-  const send = (success: RequestOp[], words: string) => experiment.txn('a', words, { success });
+  const send = (success: RequestOp[], summary: string) => experiment.txn('a', summary, { success });
   await send(puts(MAX_TXN_OPS), `put item/0 … item/${MAX_TXN_OPS - 1}`);
   const key = experiment.key('item/');
   const request = { key, rangeEnd: prefixEnd(key), keysOnly: true };
@@ -120,24 +124,29 @@ export async function txnLimits(experiment: ExperimentRun): Promise<void> {
   const twice = (await experiment.refusal(send(same, 'put item/0, put item/0'))) ?? '';
   const isWhole = kvs.length === MAX_TXN_OPS && revisions.size === 1;
   experiment.check(
-    '{n} operations were taken, and all have the one revision {revision}.',
+    '{n} operations were accepted, and all share revision {revision}.',
     '{n} 个操作被接受，全部属于同一修订版本 {revision}。',
     isWhole,
     { n: kvs.length, revision: kvs[0]?.modRevision ?? 0 },
   );
-  experiment.check('{n} were refused: {error}', '{n} 个被拒绝：{error}', many !== '', {
-    n: tooMany.length,
-    error: many,
-  });
   experiment.check(
-    'The same key twice was refused: {error}',
+    '{n} operations were rejected: {error}',
+    '{n} 个操作被拒绝：{error}',
+    many !== '',
+    {
+      n: tooMany.length,
+      error: many,
+    },
+  );
+  experiment.check(
+    'Writing the same key twice was rejected: {error}',
     '对同一键写两次被拒绝：{error}',
     twice !== '',
     { error: twice },
   );
 }
 
-/** One leads, the other waits in line until the first one resigns. */
+/** Shows that the second candidate waits until the leader resigns. */
 export async function election(experiment: ExperimentRun): Promise<void> {
   const campaign = async (who: 'a' | 'b', value: string) => {
     const { id: lease } = await experiment.grant(who, LONG_TTL_SECONDS);
@@ -160,7 +169,7 @@ export async function election(experiment: ExperimentRun): Promise<void> {
     byB = response;
     return response;
   });
-  // It may fail before anybody looks, when the run is stopped.
+  // If the run is stopped, the promise may reject before it is awaited.
   waiting.catch(() => {});
   const key = experiment.key('boss/');
   const inLine = async () => {
@@ -170,7 +179,7 @@ export async function election(experiment: ExperimentRun): Promise<void> {
   await experiment.until(inLine, WAIT_MS);
   const first = (await leader()).kv?.value.toString() ?? '';
   const isWaiting = byB === null;
-  experiment.say('B has waited in line since. Now A resigns.', 'B 一直在排队。现在 A 退出。');
+  experiment.say('B is still waiting in the queue. Now A resigns.', 'B 一直在排队。现在 A 退出。');
   await experiment.call(
     { who: 'a', method: 'Resign', request: `rev=${byA.leader?.rev ?? 0}` },
     () => experiment.unary(ElectionService.resign, { leader: byA.leader }, WAIT_MS),
@@ -179,31 +188,36 @@ export async function election(experiment: ExperimentRun): Promise<void> {
   const { leader: next } = await waiting;
   const second = (await leader()).kv?.value.toString() ?? '';
   experiment.check(
-    '“{value}” led while the other one waited.',
+    '“{value}” was the leader while the other candidate waited.',
     '“{value}” 当选时另一方在等待。',
     first === 'A' && isWaiting,
     { value: first },
   );
-  experiment.check('Then “{value}” led.', '随后由 “{value}” 领导。', second === 'B', {
-    value: second,
-  });
+  experiment.check(
+    'Then “{value}” became the leader.',
+    '随后 “{value}” 成为领导者。',
+    second === 'B',
+    {
+      value: second,
+    },
+  );
   const [a, b] = [byA.leader?.rev ?? 0, next?.rev ?? 0];
   experiment.check(
-    'B’s number is greater than A’s: {b} after {a}.',
-    'B 的编号大于 A 的：先 {a}，后 {b}。',
+    'B’s revision is greater than A’s: {b} after {a}.',
+    'B 的修订版本大于 A 的：先 {a}，后 {b}。',
     b > a,
     { a, b },
   );
 }
 
-/** One counter for the whole store: what changes something takes the next number, whatever it changes. */
+/** Shows that the store has a single revision counter, which every change increments. */
 export async function oneRevision(experiment: ExperimentRun): Promise<void> {
   const [chair, table] = [experiment.key('chair'), experiment.key('table')];
   const first = await experiment.put('a', 'chair', '1');
   const second = await experiment.put('b', 'table', '1');
-  const words = 'put chair="2", put table="2"';
+  const summary = 'put chair="2", put table="2"';
   const success = [putOp(chair, '2'), putOp(table, '2')];
-  const both = (await experiment.txn('a', words, { success })).header?.revision ?? 0;
+  const both = (await experiment.txn('a', summary, { success })).header?.revision ?? 0;
   const all = { key: experiment.key(''), rangeEnd: prefixEnd(experiment.key('')) };
   const { kvs } = await experiment.range('b', 'all keys', all);
   const { header } = await experiment.call(
@@ -219,7 +233,7 @@ export async function oneRevision(experiment: ExperimentRun): Promise<void> {
   );
   const end = (await experiment.range('b', 'all keys', all)).header?.revision ?? 0;
   experiment.check(
-    'Two puts, a transaction and a deletion took the revisions {first}, {second}, {both} and {gone}.',
+    'Two puts, a transaction and a delete used revisions {first}, {second}, {both} and {gone}.',
     '两次写入、一个事务和一次删除依次取得修订版本 {first}、{second}、{both} 和 {gone}。',
     second === first + 1 && both === first + 2 && gone === first + 3,
     { first, second, both, gone },
@@ -231,14 +245,14 @@ export async function oneRevision(experiment: ExperimentRun): Promise<void> {
     { both },
   );
   experiment.check(
-    'Reads and the compaction took none: the store is at {end}.',
+    'Reads and the compaction used no revision: the store is still at {end}.',
     '读取和压缩不占用修订版本：存储处于 {end}。',
     end === gone,
     { end },
   );
 }
 
-/** Each thing that a transaction can compare, in each of the four ways, where it holds and where not. */
+/** Tests every compare target with every operator. */
 export async function compareAll(experiment: ExperimentRun): Promise<void> {
   const { id: lease } = await experiment.grant('a', LONG_TTL_SECONDS);
   await experiment.put('writer', 'seat', 'a');
@@ -254,11 +268,11 @@ export async function compareAll(experiment: ExperimentRun): Promise<void> {
   const { VERSION, CREATE, MOD, LEASE, VALUE } = Compare_CompareTarget;
   const targets = { version: VERSION, createRevision: CREATE, modRevision: MOD, lease: LEASE };
   let right = 0;
-  const tryOne = async (words: string, compare: Compare, expected: boolean) => {
-    const { succeeded } = await experiment.txn('a', `if ${words}`, { compare: [compare] });
+  const tryOne = async (summary: string, compare: Compare, expected: boolean) => {
+    const { succeeded } = await experiment.txn('a', `if ${summary}`, { compare: [compare] });
     if (succeeded === expected) right += 1;
   };
-  for (const [sign, result, isSo] of WAYS) {
+  for (const [sign, result, isSo] of OPERATORS) {
     for (const [name, target] of Object.entries(targets)) {
       const is = BigInt(numbers[name as keyof typeof numbers]);
       const than = is - 1n;
@@ -270,16 +284,16 @@ export async function compareAll(experiment: ExperimentRun): Promise<void> {
     const compare = { ...Compare.create(), key, target: VALUE, result, targetUnion };
     await tryOne(`value(seat) ${sign} "a"`, compare, isSo);
   }
-  const total = WAYS.length * (Object.keys(targets).length + 1);
+  const total = OPERATORS.length * (Object.keys(targets).length + 1);
   experiment.check(
-    'The key’s figures were each compared with something smaller: {right} of {total} answers were right.',
-    '将该键的各项分别与更小的值比较：{total} 个回答中有 {right} 个正确。',
+    'Each field of the key was compared with a smaller value: {right} of {total} results were correct.',
+    '将该键的各字段分别与更小的值比较：{total} 个结果中有 {right} 个正确。',
     right === total,
     { right, total },
   );
 }
 
-/** Who waits in Lock is let in by the unlock of the one before, in the order in which they came. */
+/** Shows that Lock blocks until the previous holder unlocks. */
 export async function lockQueue(experiment: ExperimentRun): Promise<void> {
   const leases = [await experiment.grant('a', 60), await experiment.grant('b', 60)] as const;
   const byA = await experiment.lock('a', 'lock', leases[0].id, WAIT_MS);
@@ -288,7 +302,7 @@ export async function lockQueue(experiment: ExperimentRun): Promise<void> {
     hasB = true;
     return lock;
   });
-  // It may fail before anybody looks, when the run is stopped.
+  // If the run is stopped, the promise may reject before it is awaited.
   waiting.catch(() => {});
   const key = experiment.key('lock/');
   const inLine = async () =>
@@ -303,14 +317,14 @@ export async function lockQueue(experiment: ExperimentRun): Promise<void> {
   );
   const byB = await waiting;
   experiment.check(
-    'While A had the lock, B’s call had no answer.',
-    'A 持有锁时，B 的调用没有得到回答。',
+    'While A held the lock, B’s request was blocked.',
+    'A 持有锁时，B 的请求一直阻塞。',
     hadToWait,
   );
   const key2 = experiment.shortKey(byB.key);
   experiment.check(
-    'A’s unlock answered it: B has {key}.',
-    'A 解锁后得到回答：B 持有 {key}。',
+    'After A unlocked, B’s request returned: B holds {key}.',
+    'A 解锁后，B 的请求返回：B 持有 {key}。',
     hasB && !byB.key.equals(byA.key),
     { key: key2 },
   );

@@ -1,4 +1,4 @@
-/** Experiments on leases: who renews them, what hangs on them, and what outlives what. */
+/** Experiments on lease renewal, expiry and attached keys. */
 import { EtcdConnection } from '../../../remote/connection.ts';
 import { renewOnce } from '../../../remote/lease-keeper.ts';
 import type { ExperimentRun } from './experiment-run.ts';
@@ -8,19 +8,19 @@ const SHORT_TTL_SECONDS = 3;
 const LONG_TTL_SECONDS = 60;
 const WAIT_MS = 15_000;
 
-/** A lease lives as long as somebody renews it, whoever that is. */
+/** Shows that a lease stays alive as long as any client renews it. */
 export async function keepAlive(experiment: ExperimentRun): Promise<void> {
   const beganMs = experiment.clock.nowMs();
   const { id, ttl } = await experiment.grant('a', SHORT_TTL_SECONDS);
   await experiment.put('a', 'here', '10.0.0.7', id);
   experiment.say(
-    'B renews A’s lease of {ttl} s, three times in its life.',
-    'B 为 A 的 {ttl} 秒租约续约，每个周期三次。',
+    'B renews A’s {ttl} s lease three times per TTL.',
+    'B 为 A 的 {ttl} 秒租约续约，每个 TTL 周期三次。',
     { ttl },
   );
   const agoMs = () => experiment.clock.nowMs() - beganMs;
   let renewedMs = 0;
-  // Twice its life, and well before each end.
+  // Renew for twice the TTL, each time well before the expiry.
   while (agoMs() < 2_000 * ttl) {
     await experiment.call(
       { who: 'b', method: 'LeaseKeepAlive', request: '' },
@@ -33,31 +33,31 @@ export async function keepAlive(experiment: ExperimentRun): Promise<void> {
   }
   const there = await experiment.get('observer', 'here');
   const lived = (agoMs() / 1_000).toFixed(1);
-  experiment.say('Nobody renews it any more.', '不再有人续约。');
+  experiment.say('The renewals stop.', '停止续约。');
   const watch = await experiment.watch('observer', 'here');
   await experiment.until(() => watch.events.length > 0, ttl * 1_000 + WAIT_MS);
   const silent = ((experiment.clock.nowMs() - renewedMs) / 1_000).toFixed(1);
   const gone = await experiment.get('observer', 'here');
   experiment.check(
-    'After {seconds} s the key was there, on a lease of {ttl} s.',
+    'After {seconds} s the key still existed, on a lease of {ttl} s.',
     '{seconds} 秒后键仍在，而租约只有 {ttl} 秒。',
     there !== null,
     { seconds: lived, ttl },
   );
   experiment.check(
-    'It went {seconds} s after the last renewal.',
-    '最后一次续约 {seconds} 秒后它消失。',
+    'The key was deleted {seconds} s after the last renewal.',
+    '最后一次续约 {seconds} 秒后，该键被删除。',
     gone === null,
     { seconds: silent },
   );
 }
 
-/** Whoever leads next gives every lease its whole time again. */
+/** Shows that a new leader resets every lease to its full TTL. */
 export async function leaseFailover(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [next = ''] = own.followers;
   const { id, ttl } = await experiment.grant('a', 10);
   const left = async () => (await experiment.etcd.leaseTimeToLive(id, false)).TTL;
-  experiment.say('Nobody renews it. It is waited for three seconds.', '无人续约。等待三秒。');
+  experiment.say('The lease is not renewed for three seconds.', '三秒内不续约。');
   let before = ttl;
   await experiment.until(async () => {
     await experiment.pause(250);
@@ -67,15 +67,15 @@ export async function leaseFailover(experiment: ExperimentRun, own: OwnCluster):
   await own.moveLeader(next);
   const after = await left();
   experiment.check(
-    'Before the change of leader it had {before} s left, after it {after} s.',
+    'The lease had {before} s left before the leader change, and {after} s after it.',
     '更换领导者之前还剩 {before} 秒，之后还剩 {after} 秒。',
-    // What is left can only grow if it was extended, however long the change took.
+    // The remaining TTL can grow only if it was reset, however long the leader change took.
     before <= ttl - 3 && after > before,
     { before, after },
   );
 }
 
-/** A key that is put with another lease leaves the one that it hung on. */
+/** Shows that writing a key with another lease detaches it from its old lease. */
 export async function oneLease(experiment: ExperimentRun): Promise<void> {
   const [first, second] = [
     await experiment.grant('a', LONG_TTL_SECONDS),
@@ -97,38 +97,42 @@ export async function oneLease(experiment: ExperimentRun): Promise<void> {
   await experiment.revoke('b', second.id);
   const end = await experiment.get('observer', 'seat');
   experiment.check(
-    'Three keys were put with A’s lease, one of them again with B’s: on A’s there are {keys}.',
+    'Three keys were written with A’s lease, and one of them again with B’s. A’s lease now has: {keys}.',
     '三个键以 A 的租约写入，其中一个又以 B 的租约写入：A 的租约上还有 {keys}。',
     onFirst === 'chair, table',
     { keys: onFirst },
   );
   experiment.check(
-    'A’s lease took those along, and left the one that had changed over.',
-    'A 的租约带走了它们，保留了已经转移的那个。',
+    'Revoking A’s lease deleted those keys, but not the key that had moved.',
+    '撤销 A 的租约删除了这些键，但已转移的键仍在。',
     left !== null && others.every((kv) => kv === null),
   );
-  experiment.check('That one went with B’s.', '那个键随 B 的租约消失。', end === null);
+  experiment.check(
+    'Revoking B’s lease deleted that key.',
+    '撤销 B 的租约删除了该键。',
+    end === null,
+  );
 }
 
-/** What is asked for is a wish: the server knows how long it takes to find another leader. */
+/** Shows that the server raises a TTL that is too short to survive a leader election. */
 export async function leaseMinimum(experiment: ExperimentRun): Promise<void> {
   const short = await experiment.grant('a', 1);
   const long = await experiment.grant('a', SHORT_TTL_SECONDS);
   experiment.check(
-    'With an election time-out of 1 s, who asked for 1 s was granted {ttl} s.',
+    'With an election timeout of 1 s, a request for 1 s was granted {ttl} s.',
     '选举超时为 1 秒时，请求 1 秒得到 {ttl} 秒。',
     short.ttl === 2,
     { ttl: short.ttl },
   );
   experiment.check(
-    'Who asked for {asked} s was granted {ttl} s.',
+    'A request for {asked} s was granted {ttl} s.',
     '请求 {asked} 秒得到 {ttl} 秒。',
     long.ttl === SHORT_TTL_SECONDS,
     { asked: SHORT_TTL_SECONDS, ttl: long.ttl },
   );
 }
 
-/** What was made through one connection neither needs it nor the member at its other end. */
+/** Shows that a lease depends neither on the connection nor on the member that granted it. */
 export async function anyMember(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [first = '', second = '', third = ''] = own.names;
   const connection = new EtcdConnection([own.url(first)]);
@@ -141,7 +145,7 @@ export async function anyMember(experiment: ExperimentRun, own: OwnCluster): Pro
   connection.dispose();
   const closedMs = experiment.clock.nowMs();
   experiment.say(
-    'The key was put on that lease. Now the connection is closed for good.',
+    'The key is attached to that lease. Now the connection is closed permanently.',
     '键已绑定到该租约。现在连接永久关闭。',
   );
   const renewer = new EtcdConnection([own.url(second)]);
@@ -161,13 +165,13 @@ export async function anyMember(experiment: ExperimentRun, own: OwnCluster): Pro
   const seconds = (agoMs() / 1_000).toFixed(1);
   const value = await own.read(third);
   experiment.check(
-    '{seconds} s after its connection was closed, the key with a lease of {ttl} s was there: “{value}”.',
+    '{seconds} s after the connection was closed, the key with a lease of {ttl} s still existed: “{value}”.',
     '连接关闭 {seconds} 秒后，租约为 {ttl} 秒的键仍在：“{value}”。',
     value === 'taken',
     { seconds, ttl, value },
   );
   experiment.check(
-    '{first} had granted the lease, {second} renewed it, and {third} was read.',
+    '{first} granted the lease, {second} renewed it, and {third} served the read.',
     '{first} 授予租约，{second} 为其续约，从 {third} 读取。',
     new Set([first, second, third]).size === 3,
     { first, second, third },

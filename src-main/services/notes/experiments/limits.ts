@@ -1,4 +1,6 @@
-/** Experiments that fill, compact and defragment: each on a cluster of one node of its own. */
+/** Experiments on quotas, compaction and defragmentation, each on a temporary single-node cluster. */
+
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import { AlarmRequest_AlarmAction } from '../../../proto/etcd/rpc.ts';
 import { RemoteError } from '../../../remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
@@ -8,10 +10,10 @@ import type { OwnCluster } from './own-cluster.ts';
 const MIB = 1024 * 1024;
 const WAIT_MS = 15_000;
 export const SMALL_QUOTA_BYTES = 16 * MIB;
-/** Far more than the quota takes. */
+/** Far more puts than fit into the quota. */
 const MAX_FILLS = 64;
 
-/** What is compacted cannot be read or watched any more, and whoever asks is told so. */
+/** Shows that reads and watches of a compacted revision fail with an explicit error. */
 export async function compactedRead(experiment: ExperimentRun): Promise<void> {
   const first = await experiment.put('writer', 'seat', 'v1');
   await experiment.put('writer', 'seat', 'v2');
@@ -26,37 +28,37 @@ export async function compactedRead(experiment: ExperimentRun): Promise<void> {
   const error = (await experiment.refusal(old())) ?? '';
   const now = await experiment.get('a', 'seat');
   experiment.say(
-    'A watch that is opened only now asks for everything since revision {revision}.',
-    '此时才打开的 watch 请求自修订版本 {revision} 以来的全部事件。',
+    'A new watch requests all events since revision {revision}.',
+    '此时才打开的监听请求自修订版本 {revision} 以来的全部事件。',
     { revision: first },
   );
   const late = await experiment.watch('late', 'seat', first);
   await experiment.until(() => late.compactRevision !== null, WAIT_MS);
   const revision = late.compactRevision ?? 0;
   experiment.check(
-    'Revision {revision} was readable before, and is refused now: {error}',
+    'Revision {revision} was readable before, and is now rejected: {error}',
     '修订版本 {revision} 先前可读，现在被拒绝：{error}',
     before === 'v1' && error !== '',
     { revision: first, error },
   );
   experiment.check(
-    'The newest value is still there.',
+    'The latest value is still readable.',
     '最新的值仍在。',
     now?.value.toString() === 'v3',
   );
   experiment.check(
-    'The watch was cancelled, and told that revision {revision} is the oldest it can have.',
-    'watch 被取消，并得知最旧可用的修订版本是 {revision}。',
+    'The watch was cancelled, with {revision} as the oldest available revision.',
+    '监听被取消，并得知最旧可用的修订版本是 {revision}。',
     revision === last,
     { revision },
   );
 }
 
-/** At its quota a cluster takes no more puts until somebody makes room and lifts the alarm. */
+/** Shows that a cluster at its quota rejects puts until space is freed and the alarm is disarmed. */
 export async function quotaAlarm(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [node = ''] = own.names;
   experiment.say(
-    'One key is put over and over, 1 MiB each, until {mib} MiB are full: old versions stay.',
+    'One key is written repeatedly with 1 MiB values until the {mib} MiB quota is reached, because old versions are retained.',
     '反复写入同一个键，每次 1 MiB，直到 {mib} MiB 已满：旧版本都会保留。',
     { mib: SMALL_QUOTA_BYTES / MIB },
   );
@@ -76,7 +78,7 @@ export async function quotaAlarm(experiment: ExperimentRun, own: OwnCluster): Pr
     );
   }
   if (!(last instanceof RemoteError) || last.code !== 'NoSpace') {
-    throw last ?? failure('FailedPrecondition', 'the quota was not reached');
+    throw last ?? failure('FailedPrecondition', experimentsMessage('quotaNotReached'));
   }
   const error = (await experiment.refusal(experiment.put('writer', 'note', 'small'))) ?? '';
   const read = await experiment.range('a', 'key=blob keys_only=true', {
@@ -84,8 +86,8 @@ export async function quotaAlarm(experiment: ExperimentRun, own: OwnCluster): Pr
     keysOnly: true,
   });
   experiment.say(
-    'Old versions are compacted away, and the space is given back.',
-    '压缩旧版本，并归还空间。',
+    'Compaction removes the old versions, and defragmentation frees the space.',
+    '压缩清除旧版本，碎片整理释放空间。',
   );
   await compact(experiment, read.header?.revision ?? 0);
   await experiment.call(
@@ -106,29 +108,37 @@ export async function quotaAlarm(experiment: ExperimentRun, own: OwnCluster): Pr
   );
   const revision = await experiment.put('writer', 'note', 'small');
   experiment.check(
-    'After {puts} puts every further one was refused: {error}',
+    'After {puts} puts, all further puts were rejected: {error}',
     '写入 {puts} 次之后，后续写入全部被拒绝：{error}',
     error !== '',
     { puts, error },
   );
-  experiment.check('Reads went on.', '读取照常。', read.kvs.length === 1);
-  experiment.check('Room alone was not enough: {error}', '仅有空间还不够：{error}', still !== '', {
-    error: still,
-  });
+  experiment.check('Reads still worked.', '读取照常。', read.kvs.length === 1);
   experiment.check(
-    'With the alarm lifted the next put was taken, as revision {revision}.',
+    'Freeing space was not enough: {error}',
+    '仅释放空间还不够：{error}',
+    still !== '',
+    {
+      error: still,
+    },
+  );
+  experiment.check(
+    'After the alarm was disarmed, the next put succeeded at revision {revision}.',
     '解除告警后，下一次写入被接受，修订版本 {revision}。',
     revision > 0,
     { revision },
   );
 }
 
-/** Compaction makes room in the file, and the file gets smaller only when it is defragmented. */
+/** Shows that compaction frees space inside the file, and only defragmentation shrinks the file. */
 export async function defragment(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [node = ''] = own.names;
   const value = Buffer.alloc(MIB, 'x');
   let revision = 0;
-  experiment.say('One key is put ten times, 1 MiB each.', '写入同一个键十次，每次 1 MiB。');
+  experiment.say(
+    'One key is written ten times with 1 MiB values.',
+    '写入同一个键十次，每次 1 MiB。',
+  );
   const puts = 10;
   for (let i = 0; i < puts; i++) {
     const { header } = await experiment.etcd.put({ key: experiment.key('blob'), value });
@@ -138,11 +148,11 @@ export async function defragment(experiment: ExperimentRun, own: OwnCluster): Pr
     const { dbSize, dbSizeInUse } = await own.status(node);
     return { file: Math.round(dbSize / MIB), used: Math.round(dbSizeInUse / MIB) };
   };
-  // etcd writes its file a moment after it has answered.
+  // etcd commits to its file a moment after it responds.
   await experiment.until(async () => (await mib()).used >= puts, WAIT_MS);
   const full = await mib();
   await compact(experiment, revision);
-  // Pages are free from the next write on.
+  // Freed pages count as free only after the next write.
   await experiment.until(async () => {
     await experiment.etcd.put({ key: experiment.key('small') });
     return (await mib()).used < full.used;
@@ -155,20 +165,20 @@ export async function defragment(experiment: ExperimentRun, own: OwnCluster): Pr
   );
   const small = await mib();
   experiment.check(
-    'After the compaction the file had {file} MiB as before, of which {used} MiB were in use.',
+    'After the compaction the file was still {file} MiB, of which {used} MiB were in use.',
     '压缩之后文件仍为 {file} MiB，其中使用 {used} MiB。',
     compacted.file >= full.file,
     compacted,
   );
   experiment.check(
-    'Once it was defragmented it had {file} MiB.',
-    '整理碎片之后为 {file} MiB。',
+    'After defragmentation the file was {file} MiB.',
+    '碎片整理之后为 {file} MiB。',
     small.file < compacted.file,
     small,
   );
 }
 
-/** A request may have 1.5 MiB, and no more. */
+/** Shows the request size limit of 1.5 MiB. */
 export async function requestSize(experiment: ExperimentRun): Promise<void> {
   const put = (mib: number) =>
     experiment.call(
@@ -183,10 +193,19 @@ export async function requestSize(experiment: ExperimentRun): Promise<void> {
     key: experiment.key('blob'),
     keysOnly: true,
   });
-  experiment.check('1 MiB was taken.', '1 MiB 被接受。', (small.header?.revision ?? 0) > 0);
-  experiment.check('2 MiB were refused: {error}', '2 MiB 被拒绝：{error}', error !== '', {
-    error,
-  });
+  experiment.check(
+    'The 1 MiB value was accepted.',
+    '1 MiB 的值被接受。',
+    (small.header?.revision ?? 0) > 0,
+  );
+  experiment.check(
+    'The 2 MiB value was rejected: {error}',
+    '2 MiB 的值被拒绝：{error}',
+    error !== '',
+    {
+      error,
+    },
+  );
   experiment.check(
     'The key kept its first value.',
     '该键保留了第一个值。',

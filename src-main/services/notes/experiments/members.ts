@@ -1,14 +1,14 @@
-/** Experiments on who belongs to a cluster, each on one of its own. */
+/** Experiments on cluster membership, each on a temporary cluster. */
 import { initialMembers } from '../../../supervisor/node-args.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
 
-/** Where nobody listens. */
+/** Peer URLs that nothing listens on. */
 const NOWHERE = ['http://127.0.0.1:1', 'http://127.0.0.1:2'] as const;
 
 /**
- * What `read` lists once it has `count` members, or after SETTLE_MS at the latest: who is asked
- * answers from its own state, and may not have applied yet what the leader took.
+ * Returns the result of `read` once it has `count` members, or after SETTLE_MS. The responding member uses its own
+ * state, and may not have applied the leader's change yet.
  */
 async function listedOnce<T>(
   experiment: ExperimentRun,
@@ -24,11 +24,11 @@ async function listedOnce<T>(
   return members;
 }
 
-/** A learner gets the data, and nobody waits for its vote. */
+/** Shows that a learner replicates the data but does not count towards the quorum. */
 export async function learner(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const { cluster, leader: voter } = own;
   await own.put(voter, 'v1');
-  experiment.say('A second member joins, as a learner.', '第二个成员以学习者身份加入。');
+  experiment.say('A second member joins as a learner.', '第二个成员以学习者身份加入。');
   const added = await experiment.call(
     { who: { node: voter }, method: 'MemberAdd', request: 'isLearner=true' },
     () => cluster.members.add({ clusterId: cluster.id, insist: false }),
@@ -47,57 +47,60 @@ export async function learner(experiment: ExperimentRun, own: OwnCluster): Promi
   const error = await own.refusalOfPut(name, 'v2');
   await own.kill(name);
   experiment.say(
-    'A voter would be missed now: one of two is no majority.',
-    '若它有投票权，此时就会缺少多数：两个中的一个不是多数。',
+    'If it were a voting member, the quorum would now be lost: one of two is not a majority.',
+    '如果它是投票成员，此时就会失去法定人数：两个中的一个不构成多数。',
   );
   const written = await own.put(voter, 'v3');
   experiment.check(
-    'The learner has the data, and answers a serializable read: “{value}”.',
-    '学习者拥有数据，并回答串行化读取：“{value}”。',
+    'The learner has the data and serves a serializable read: “{value}”.',
+    '学习者拥有数据，并响应可串行化读取：“{value}”。',
     copy === 'v1',
     { value: copy ?? '' },
   );
   experiment.check(
-    'It refuses a read that has to be current: {error}',
-    '它拒绝须为最新的读取：{error}',
+    'It rejects a linearizable read: {error}',
+    '它拒绝线性一致读取：{error}',
     current.error !== null,
     { error: current.error ?? '' },
   );
-  experiment.check('It takes no writes: {error}', '它不接受写入：{error}', error !== '', { error });
+  experiment.check('It rejects writes: {error}', '它不接受写入：{error}', error !== '', { error });
   experiment.check(
-    'Without it the next write was taken all the same, as revision {revision}.',
+    'With the learner down, the next write still succeeded, at revision {revision}.',
     '没有它，下一次写入照样被接受，修订版本 {revision}。',
     written > 0,
     { revision: written },
   );
 }
 
-/** With one of three members down, no other may be removed; the dead one may. */
+/** Shows that with one of three members down, only the failed member can be removed. */
 export async function quorumGuard(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [dead = '', healthy = ''] = own.followers;
   await own.kill(dead);
-  experiment.say('Two of three are left, and both are needed.', '三个剩两个，而两个都需要。');
+  experiment.say(
+    'Two of three members remain, and both are needed for a quorum.',
+    '三个成员剩下两个，两者都是法定人数所必需的。',
+  );
   const error = (await experiment.refusal(remove(experiment, own, healthy))) ?? '';
-  // For some seconds the others do not know yet that it is gone, and refuse every change.
+  // For a few seconds the other members have not noticed the failure, and reject every change.
   const isGone = async () => (await experiment.refusal(remove(experiment, own, dead))) === null;
   await experiment.until(isGone, 2 * SETTLE_MS);
   const list = async () => (await experiment.etcd.memberList()).members;
   const left = (await listedOnce(experiment, own.names.length - 1, list)).length;
   experiment.check(
-    'The healthy {name} could not be removed: {error}',
+    'The healthy member {name} could not be removed: {error}',
     '健康的 {name} 不能移除：{error}',
     error !== '',
     { name: healthy, error },
   );
   experiment.check(
-    'The dead {name} could; {left} members are left.',
-    '已死的 {name} 可以；还剩 {left} 个成员。',
+    'The failed member {name} was removed; {left} members remain.',
+    '宕机的 {name} 已移除；还剩 {left} 个成员。',
     left === own.names.length - 1,
     { name: dead, left },
   );
 }
 
-/** The cluster knows a member before it runs, takes no other meanwhile, and needs more of them. */
+/** Shows that an added member counts towards the quorum before it starts, and blocks further additions. */
 export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [follower = ''] = own.followers;
   const add = (peerUrl: string) =>
@@ -107,7 +110,7 @@ export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Pro
       ({ member }) => `ID=${member?.ID.toString(16) ?? ''}`,
     );
   experiment.say(
-    'Members must have known each other for some seconds before a change is taken.',
+    'The members must have been connected for a few seconds before a change is accepted.',
     '成员之间须连通数秒后才接受变更。',
   );
   const isTaken = async () => (await experiment.refusal(add(NOWHERE[0]))) === null;
@@ -120,26 +123,26 @@ export async function memberAdd(experiment: ExperimentRun, own: OwnCluster): Pro
   await own.kill(follower);
   const refused = await own.refusalOfPut(own.leader, 'v2');
   experiment.check(
-    'The cluster has {n} members; one of them has no name yet, for nobody has started it.',
+    'The cluster has {n} members. One has no name yet, because it has not been started.',
     '集群有 {n} 个成员；其中一个尚无名称，因为还没有启动它。',
     members.length === own.names.length + 1 && unnamed === 1,
     { n: members.length },
   );
   experiment.check(
-    'Until it runs no other is taken: {error}',
+    'No other member can be added until it is running: {error}',
     '在它运行之前不接受其他成员：{error}',
     error !== '',
     { error },
   );
   experiment.check(
-    'Four members bear the loss of one, as three do: with that one missing a write was taken, with {name} killed too it was not. {error}',
-    '四个成员与三个一样只能失去一个：缺少它时写入被接受，再终止 {name} 后则被拒绝。{error}',
+    'Four members tolerate only one failure, like three. A write succeeded with the new member down, and failed after {name} was also killed. {error}',
+    '四个成员与三个一样只能容忍一个故障：新成员未运行时写入成功，再终止 {name} 后写入失败。{error}',
     written > 0 && refused !== '',
     { name: follower, error: refused },
   );
 }
 
-/** --initial-cluster says who begins; from then on the cluster's own list counts. */
+/** Shows that --initial-cluster applies only to the first start, after which the stored member list is used. */
 export async function startList(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [stays = '', leaves = ''] = own.followers;
   const { supervisor } = own.cluster;
@@ -162,14 +165,14 @@ export async function startList(experiment: ExperimentRun, own: OwnCluster): Pro
   await own.start(stays);
   const afterwards = await listedOnce(experiment, atFirst.length - 1, () => list().catch(() => []));
   experiment.check(
-    'At first the cluster’s list is that of the flag: {list}.',
+    'Initially, the cluster’s member list matches the flag: {list}.',
     '起初集群的成员列表与该参数一致：{list}。',
     atFirst.join() === flag.split(',').sort().join(),
     { list: atFirst.join(', ') },
   );
   experiment.check(
-    '{left} was removed. Started again with the old flag, {stays} knows: {list}.',
-    '{left} 已移除。{stays} 以旧参数重新启动后得知：{list}。',
+    '{left} was removed. After a restart with the old flag, {stays} lists: {list}.',
+    '{left} 已移除。{stays} 以旧参数重启后列出：{list}。',
     afterwards.length === atFirst.length - 1,
     { left: leaves, stays, list: afterwards.join(', ') },
   );

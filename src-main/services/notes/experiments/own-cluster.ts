@@ -1,19 +1,20 @@
-/** What an experiment does to the members of a cluster of its own; every step is recorded. */
+/** Controls the members of an experiment's temporary cluster, and records every step. */
 import { errorMessage } from '../../../base/errors.ts';
 import type { CallParsed } from '../../../contract/calls.ts';
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import type { StatusResponse } from '../../../proto/etcd/rpc.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ExperimentRun } from './experiment-run.ts';
-import type { ThrowAways, WantedCluster } from './throw-away.ts';
+import type { ClusterSpec, TemporaryClusters } from './temporary-clusters.ts';
 
 const START_MS = 30_000;
-/** How long an answer may take on a busy machine, and anything that members do by themselves. */
+/** How long a response or an election may take on a busy machine. */
 export const SETTLE_MS = 15_000;
-/** Many times an election time-out of a local cluster: a member without a quorum that has not answered will not. */
+/** Many election timeouts of a local cluster. A member without a quorum that has not responded by then never will. */
 const REFUSAL_MS = 2_000;
 const VALUE_KEY = 'seat';
-/** Faults end by themselves, should nobody heal them. */
+/** Faults expire after this time, in case they are never healed. */
 const FAULTS_MS = 60_000;
 const NO_LINK_FAULT = { cutOutgoing: false, cutIncoming: false, delayMs: 0, lossPerMille: 0 };
 
@@ -22,16 +23,16 @@ type NodeFaults = CallParsed<'faults.set'>['nodes'][number];
 export class OwnCluster {
   readonly cluster: Cluster;
   readonly names: readonly string[];
-  /** When it was ready. */
+  /** The leader at the time the cluster became ready. */
   readonly leader: string;
   readonly #experiment: ExperimentRun;
-  readonly #others: ThrowAways;
-  /** What its members are called where there are two clusters. */
+  readonly #others: TemporaryClusters;
+  /** The name shown for this cluster's members in an experiment with two clusters. */
   readonly #label: string | null;
 
   private constructor(
     experiment: ExperimentRun,
-    others: ThrowAways,
+    others: TemporaryClusters,
     found: { cluster: Cluster; names: string[]; leader: string; label: string | null },
   ) {
     this.#experiment = experiment;
@@ -42,10 +43,10 @@ export class OwnCluster {
     this.#label = found.label;
   }
 
-  /** With all members and a leader. */
+  /** Waits until all members are up and a leader is elected. */
   static async ready(
     experiment: ExperimentRun,
-    others: ThrowAways,
+    others: TemporaryClusters,
     cluster: Cluster,
     label: string | null = null,
   ): Promise<OwnCluster> {
@@ -53,7 +54,13 @@ export class OwnCluster {
       const { nodes, leader } = cluster.monitor.overview();
       const lost = nodes.find((node) => node.process?.state === 'crashed');
       if (lost !== undefined) {
-        throw failure('Unavailable', `${lost.name} ${lost.process?.lastExit ?? 'has ended'}`);
+        throw failure(
+          'Unavailable',
+          experimentsMessage('nodeFailed', {
+            name: lost.name,
+            cause: lost.process?.lastExit ?? '?',
+          }),
+        );
       }
       const known = nodes.filter((node) => node.memberId !== null && node.version !== null);
       return known.length === nodes.length && leader !== null;
@@ -64,8 +71,8 @@ export class OwnCluster {
     return new OwnCluster(experiment, others, { cluster, names, leader: leader ?? '', label });
   }
 
-  /** A second cluster, which goes with this one. */
-  async another(wanted: WantedCluster, label: string): Promise<OwnCluster> {
+  /** Starts a second cluster, which is removed together with this one. */
+  async another(wanted: ClusterSpec, label: string): Promise<OwnCluster> {
     const cluster = await this.#others.start(wanted);
     return OwnCluster.ready(this.#experiment, this.#others, cluster, label);
   }
@@ -74,7 +81,7 @@ export class OwnCluster {
     return this.names.filter((name) => name !== this.leader);
   }
 
-  /** As far as the members have told. */
+  /** The leader that the members last reported. */
   get leaderNow(): string | null {
     return this.cluster.monitor.overview().leader;
   }
@@ -88,7 +95,7 @@ export class OwnCluster {
     return nodes.find((node) => node.name === name)?.memberId ?? '0';
   }
 
-  /** The revision. Through this member and no other. */
+  /** Writes through this specific member, and returns the revision. */
   async put(name: string, value: string, key = VALUE_KEY, timeoutMs = SETTLE_MS): Promise<number> {
     const request = { key: this.#experiment.key(key), value: Buffer.from(value) };
     const { header } = await this.#experiment.call(
@@ -99,17 +106,17 @@ export class OwnCluster {
     return header?.revision ?? 0;
   }
 
-  /** Why a put was not taken; empty if it was. */
+  /** Returns the error message of a put, or '' if it succeeded. */
   async refusalOfPut(name: string, value: string): Promise<string> {
     return (await this.#experiment.refusal(this.put(name, value, VALUE_KEY, REFUSAL_MS))) ?? '';
   }
 
-  /** The value as this member has it; throws what it answers. */
+  /** Reads the value through this member, and throws its error. */
   async read(name: string, { serializable = false, key = VALUE_KEY } = {}): Promise<string> {
     const request = { key: this.#experiment.key(key), serializable };
-    const words = `key=${key} serializable=${serializable}`;
+    const summary = `key=${key} serializable=${serializable}`;
     const response = await this.#experiment.call(
-      { who: this.#who(name), method: 'Range', request: words },
+      { who: this.#who(name), method: 'Range', request: summary },
       () => this.cluster.etcd.rangeAt(this.url(name), request, this.#limits()),
       (answer) => this.#experiment.describeRange(answer),
     );
@@ -136,7 +143,7 @@ export class OwnCluster {
     return (await this.status(name)).leader === 0n;
   }
 
-  /** Waits for a leader other than this one, and says who it is. */
+  /** Waits for a leader other than `before`, and returns its name. */
   async nextLeader(before: string): Promise<string> {
     await this.#experiment.until(() => (this.leaderNow ?? before) !== before, SETTLE_MS);
     return this.leaderNow ?? '';
@@ -155,34 +162,34 @@ export class OwnCluster {
 
   kill(name: string): Promise<unknown> {
     const make = async () => this.cluster.supervisor?.killNode(name);
-    return this.#do(name, 'SIGKILL', make, 'ended');
+    return this.#do(name, 'SIGKILL', make, 'killed');
   }
 
   start(name: string): Promise<unknown> {
     return this.#do(name, 'start', async () => this.cluster.supervisor?.startNode(name), 'started');
   }
 
-  /** Nothing goes between the member and the others any more; its clients still reach it. */
+  /** Partitions a member from its peers. Clients can still reach it. */
   cut(name: string): Promise<void> {
     const cut = { ...NO_LINK_FAULT, cutOutgoing: true, cutIncoming: true };
     const peers = this.names.filter((other) => other !== name);
     const links = peers.map((peer) => ({ peer, ...cut }));
-    return this.#disturb(`cut ${name} ↔ ${peers.join(', ')}`, [faultsOf(name, { links })]);
+    return this.#injectFaults(`cut ${name} ↔ ${peers.join(', ')}`, [faultsOf(name, { links })]);
   }
 
-  /** Every message between members takes so much longer. */
+  /** Delays every message between members. */
   slowLinks(delayMs: number): Promise<void> {
     const nodes = this.names.map((name) => {
       const peers = this.names.filter((other) => other !== name);
       return faultsOf(name, { links: peers.map((peer) => ({ peer, ...NO_LINK_FAULT, delayMs })) });
     });
-    return this.#disturb(`delay ${delayMs} ms between all members`, nodes);
+    return this.#injectFaults(`delay ${delayMs} ms between all members`, nodes);
   }
 
-  /** Every sync of these members' disks takes so much longer. */
+  /** Delays every disk sync of these members. */
   slowDisks(names: readonly string[], syncDelayMs: number): Promise<void> {
     const nodes = names.map((name) => faultsOf(name, { syncDelayMs }));
-    return this.#disturb(`sync of ${names.join(', ')} + ${syncDelayMs} ms`, nodes);
+    return this.#injectFaults(`sync of ${names.join(', ')} + ${syncDelayMs} ms`, nodes);
   }
 
   async heal(): Promise<void> {
@@ -193,7 +200,7 @@ export class OwnCluster {
     );
   }
 
-  async #disturb(request: string, nodes: NodeFaults[]): Promise<void> {
+  async #injectFaults(request: string, nodes: NodeFaults[]): Promise<void> {
     const faults = { clusterId: this.cluster.id, durationMs: FAULTS_MS, nodes };
     await this.#experiment.call(
       { who: 'observer', method: 'FaultLab.Set', request },

@@ -1,4 +1,4 @@
-/** Parts of transactions that several experiments send. */
+/** Transaction parts that several experiments share. */
 import {
   Compare,
   Compare_CompareResult,
@@ -12,7 +12,7 @@ export function putOp(key: Buffer, value: string): RequestOp {
   return { request: { $case: 'requestPut', value: request } };
 }
 
-/** Nobody has written the key since. */
+/** Holds if the key has not been modified since that revision. */
 export function modRevisionIs(key: Buffer, revision: number): Compare {
   return {
     ...Compare.create(),

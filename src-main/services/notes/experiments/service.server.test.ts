@@ -166,8 +166,8 @@ class Careless extends EtcdConnection {
 
 describe.skipIf(!hasEtcd)('a claim that does not hold', () => {
   it.each([
-    ['cas-loses', casLoses, [/^The second was/, /^In the same step/, /^What is there/]],
-    ['lock-fencing', lockFencing, [/^A’s write with its old/, /^The key that is guarded/]],
+    ['cas-loses', casLoses, [/^The second write/, /^The same transaction/, /^The key holds/]],
+    ['lock-fencing', lockFencing, [/^A’s write with its old/, /^The key that the token protects/]],
   ] as const)('%s says so of a store that compares nothing', async (_, experiment, broken) => {
     const etcd = await startMember('etcd');
     const connection = new Careless([etcd.clientUrl]);

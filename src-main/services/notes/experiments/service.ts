@@ -1,20 +1,23 @@
-/** Runs the experiments of the notes, each as one stream that ends with it. */
+/** Runs the experiments of the notes, each as a stream that closes when the experiment finishes. */
+
 import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { can } from '../../../contract/clusters/capabilities.ts';
 import type { ExperimentItem } from '../../../contract/notes/experiments.ts';
 import type { StreamParsed } from '../../../contract/streams.ts';
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import { clientUrl } from '../../../supervisor/layout.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import type { ClustersService } from '../../clusters/clusters.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { EXPERIMENT_TIMEOUT_MS, ExperimentRun } from './experiment-run.ts';
-import { type Experiment, experimentOf, type OnItsOwn } from './experiments.ts';
+import { type Experiment, experimentOf, type IsolatedExperiment } from './experiments.ts';
 import { OwnCluster } from './own-cluster.ts';
-import { ThrowAways } from './throw-away.ts';
+import { TemporaryClusters } from './temporary-clusters.ts';
 
-/** Experiments that run at once, in all windows. */
+/** The maximum number of concurrent experiments, across all windows. */
 export const MAX_EXPERIMENTS = 4;
 
 export class NotesExperiments {
@@ -30,20 +33,28 @@ export class NotesExperiments {
     this.#logger = logger;
   }
 
-  /** Throws NotFound, InvalidArgument, Unsupported for a remote cluster, FailedPrecondition. */
+  /**
+   * Starts an experiment. Throws NotFound, InvalidArgument, FailedPrecondition, or Unsupported for a remote cluster.
+   */
   open(
     { clusterId, experiment: id }: StreamParsed<'notes.try'>,
     sink: StreamSink<ExperimentItem>,
   ): StreamSource {
     const experiment = experimentOf(id);
-    if (experiment === null) throw failure('NotFound', `there is no experiment ${id}`);
+    if (experiment === null)
+      throw failure('NotFound', experimentsMessage('unknownExperiment', { id }));
     const cluster = experiment.own === undefined ? this.#chosen(clusterId) : null;
     if (this.#running.size >= MAX_EXPERIMENTS) {
-      throw failure('FailedPrecondition', `${MAX_EXPERIMENTS} experiments are running already`);
+      throw failure(
+        'FailedPrecondition',
+        experimentsMessage('tooManyRunning', { n: MAX_EXPERIMENTS }),
+      );
     }
     const end = new AbortController();
     const cancelTimer = this.#clock.setTimer(EXPERIMENT_TIMEOUT_MS, () =>
-      end.abort(failure('Timeout', `not done within ${EXPERIMENT_TIMEOUT_MS / 1_000} s`)),
+      end.abort(
+        failure('Timeout', experimentsMessage('timedOut', { n: EXPERIMENT_TIMEOUT_MS / 1_000 })),
+      ),
     );
     const run = this.#run(experiment, cluster, sink, end.signal).finally(() => {
       cancelTimer();
@@ -52,24 +63,24 @@ export class NotesExperiments {
     });
     this.#running.add(run);
     this.#ends.add(end);
-    return { dispose: () => end.abort(failure('Cancelled', 'the experiment was stopped')) };
+    return { dispose: () => end.abort(failure('Cancelled', experimentsMessage('stopped'))) };
   }
 
-  /** Ends all of them and waits until they have cleaned up. */
+  /** Stops all experiments and waits until they have cleaned up. */
   async close(): Promise<void> {
-    for (const end of this.#ends) end.abort(failure('Cancelled', 'the app is closing'));
+    for (const end of this.#ends) end.abort(failure('Cancelled', experimentsMessage('appClosing')));
     await Promise.allSettled([...this.#running]);
   }
 
-  /** Where the user wants it. */
+  /** Returns the cluster that the user selected, which must be local. */
   #chosen(clusterId: string | undefined): Cluster {
-    if (clusterId === undefined) throw failure('InvalidArgument', 'no cluster was chosen');
+    if (clusterId === undefined) throw failure('InvalidArgument', experimentsMessage('noCluster'));
     const cluster = this.#clusters.get(clusterId);
-    if (cluster.supervisor !== null) return cluster;
+    if (can(cluster.monitor.summary(), 'processes')) return cluster;
     throw failure(
       'Unsupported',
-      `${cluster.name} is a remote cluster: experiments write, and run on local ones alone`,
-      'choose a local cluster, or create one',
+      experimentsMessage('localOnly', { name: cluster.name }),
+      experimentsMessage('chooseLocal'),
     );
   }
 
@@ -87,7 +98,7 @@ export class NotesExperiments {
     };
     try {
       let held = false;
-      if (experiment.own !== undefined) held = await this.#onItsOwn(experiment, begin, push);
+      if (experiment.own !== undefined) held = await this.#runIsolated(experiment, begin, push);
       else if (chosen !== null) {
         const run = begin(chosen);
         try {
@@ -101,45 +112,45 @@ export class NotesExperiments {
       push({ kind: 'verdict', held });
       sink.end();
     } catch (error) {
-      // Why it was ended says more than the call that noticed.
+      // The abort reason is more informative than the error of the interrupted call.
       sink.end(signal.aborted ? signal.reason : error);
     }
   }
 
-  /** Starts what it needs and deletes it afterwards. Whether all was as claimed. */
-  async #onItsOwn(
-    { own, run }: OnItsOwn,
+  /** Runs an experiment on temporary clusters and deletes them afterwards. Returns whether all checks passed. */
+  async #runIsolated(
+    { own, run }: IsolatedExperiment,
     begin: (cluster: Cluster) => ExperimentRun,
     push: (item: ExperimentItem) => void,
   ): Promise<boolean> {
-    const throwAways = new ThrowAways(this.#clusters);
+    const temporary = new TemporaryClusters(this.#clusters);
     let name = '';
     try {
-      const cluster = await throwAways.start(own);
+      const cluster = await temporary.start(own);
       name = cluster.name;
       const experiment = begin(cluster);
-      const ready = await OwnCluster.ready(experiment, throwAways, cluster);
+      const ready = await OwnCluster.ready(experiment, temporary, cluster);
       push({ kind: 'server', etcd: await etcdVersion(cluster, experiment.signal) });
       await run(experiment, ready);
       return experiment.held;
     } finally {
       let left = 0 as number | null;
       try {
-        await throwAways.remove();
+        await temporary.remove();
       } catch (error) {
         left = null;
         const fields = { cluster: name, error: errorMessage(error) };
-        this.#logger.error('the cluster of an experiment cannot be removed', fields);
+        this.#logger.error('cannot remove the cluster of an experiment', fields);
       }
       if (name !== '') push({ kind: 'cleanup', keys: 0, leases: 0, left, cluster: name });
     }
   }
 }
 
-/** null for the app's own node. */
+/** Returns the server's etcd version, or null for Raftdeck's own node. */
 async function etcdVersion(cluster: Cluster, signal: AbortSignal): Promise<string | null> {
   const definition = cluster.supervisor?.definition;
   if (definition === undefined || definition.engine.kind === 'bundled') return null;
-  const asked = definition.nodes.map((node) => cluster.etcd.status(clientUrl(node), { signal }));
-  return (await Promise.any(asked)).version;
+  const statuses = definition.nodes.map((node) => cluster.etcd.status(clientUrl(node), { signal }));
+  return (await Promise.any(statuses)).version;
 }

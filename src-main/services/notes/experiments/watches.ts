@@ -1,5 +1,6 @@
-/** Several watches on one stream, as etcd's clients have them. */
+/** An experiment with several watches on one stream, as etcd's clients use them. */
 import { prefixEnd } from '../../../base/bytes.ts';
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import { Event_EventType } from '../../../proto/etcd/kv.ts';
 import {
   WatchCreateRequest,
@@ -13,7 +14,7 @@ import { failure } from '../../shared/errors.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 
 const WAIT_MS = 10_000;
-/** By the number of the watch on its stream. */
+/** The watch ids on the stream. */
 const KEY = 1;
 const PREFIX = 2;
 const DELETIONS = 3;
@@ -29,8 +30,8 @@ export async function oneStream(experiment: ExperimentRun): Promise<void> {
     await stream.create(KEY, 'key=node/1', { key: experiment.key('node/1'), startRevision });
     await stream.create(PREFIX, 'key=node/ range_end=node0', { ...below, startRevision });
     const filters = [WatchCreateRequest_FilterType.NOPUT];
-    const words = 'key=node/ range_end=node0 filters=NOPUT';
-    await stream.create(DELETIONS, words, { ...below, startRevision, filters });
+    const summary = 'key=node/ range_end=node0 filters=NOPUT';
+    await stream.create(DELETIONS, summary, { ...below, startRevision, filters });
     await experiment.put('writer', 'node/1', '10.0.0.8');
     await experiment.put('writer', 'node/2', '10.0.0.9');
     await experiment.put('writer', 'other', 'x');
@@ -44,20 +45,20 @@ export async function oneStream(experiment: ExperimentRun): Promise<void> {
   }
   const seen = (id: number) => stream.seen(id).join(', ');
   experiment.check(
-    'The watch of one key saw {seen}.',
-    '单个键的 watch 看到 {seen}。',
+    'The watch on one key received {seen}.',
+    '单个键的监听看到 {seen}。',
     seen(KEY) === 'PUT node/1, PUT node/1',
     { seen: seen(KEY) },
   );
   experiment.check(
-    'That of the prefix saw {seen}, and after it was cancelled nothing more.',
-    '前缀的 watch 看到 {seen}，取消之后不再收到事件。',
+    'The watch on the prefix received {seen}, and nothing after it was cancelled.',
+    '前缀的监听看到 {seen}，取消之后不再收到事件。',
     seen(PREFIX) === 'PUT node/1, PUT node/2, DELETE node/2',
     { seen: seen(PREFIX) },
   );
   experiment.check(
-    'That without puts saw {seen}.',
-    '排除写入的 watch 看到 {seen}。',
+    'The watch that filters out puts received {seen}.',
+    '排除写入的监听看到 {seen}。',
     seen(DELETIONS) === 'DELETE node/2',
     { seen: seen(DELETIONS) },
   );
@@ -76,7 +77,7 @@ class SharedStream {
   constructor(experiment: ExperimentRun) {
     this.#experiment = experiment;
     const [channel] = experiment.etcd.candidates();
-    if (channel === undefined) throw failure('Unavailable', 'no endpoint to call');
+    if (channel === undefined) throw failure('Unavailable', experimentsMessage('noEndpoint'));
     this.#stream = channel.duplex(WatchService.watch, { requireLeader: true });
     this.#stream.on('data', (response: WatchResponse) => this.#take(response));
     this.#stream.on('error', (error) => {
@@ -88,10 +89,10 @@ class SharedStream {
     return this.#events.get(id) ?? [];
   }
 
-  create(id: number, words: string, wanted: Partial<WatchCreateRequest>): Promise<void> {
+  create(id: number, summary: string, wanted: Partial<WatchCreateRequest>): Promise<void> {
     const value = { ...WatchCreateRequest.create(), ...wanted, watchId: BigInt(id) };
     const request: WatchRequest = { requestUnion: { $case: 'createRequest', value } };
-    return this.#send(`${words} watch_id=${id}`, request, this.#created, id);
+    return this.#send(`${summary} watch_id=${id}`, request, this.#created, id);
   }
 
   cancel(id: number): Promise<void> {
@@ -105,13 +106,18 @@ class SharedStream {
     this.#stream.cancel();
   }
 
-  async #send(words: string, request: WatchRequest, done: Set<number>, id: number): Promise<void> {
+  async #send(
+    summary: string,
+    request: WatchRequest,
+    done: Set<number>,
+    id: number,
+  ): Promise<void> {
     const isDone = () => {
       if (this.#error !== null) throw this.#error;
       return done.has(id);
     };
     await this.#experiment.call(
-      { who: 'stream', method: 'Watch', request: words },
+      { who: 'stream', method: 'Watch', request: summary },
       () => {
         this.#stream.write(request);
         return this.#experiment.until(isDone, WAIT_MS);

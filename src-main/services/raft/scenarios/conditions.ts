@@ -1,13 +1,13 @@
-/** What a scenario waits for, as it is seen in what the members tell of their Raft. */
+/** The conditions that a scenario can wait for, evaluated on the members' Raft state. */
 import type { RaftEventView, RaftMemberView, RaftView } from '../../../contract/raft/raft.ts';
 
-/** The member that leads, by its own account and in the newest term. */
+/** Returns the member that reports itself as leader in the highest term. */
 export function leaderIn({ members }: Pick<RaftView, 'members'>): RaftMemberView | null {
   const leaders = members.filter(({ role, source }) => role === 'leader' && source !== null);
   return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0] ?? null;
 }
 
-/** One that leads in a newer term than that one, and whom a quorum follows. */
+/** Returns the leader if its term is newer than the old leader's and a quorum follows it. */
 export function successorOf(view: RaftView, old: { name: string; term: number }) {
   const leader = leaderIn(view);
   if (leader === null || (leader.term ?? 0) <= old.term) return null;
@@ -17,7 +17,7 @@ export function successorOf(view: RaftView, old: { name: string; term: number })
   return followers.length >= view.quorum ? leader : null;
 }
 
-/** Everyone answers and follows the same leader. */
+/** Returns whether all members respond and follow the same leader. */
 export function allFollow(view: RaftView): boolean {
   const leader = leaderIn(view);
   if (leader === null) return false;
@@ -26,15 +26,17 @@ export function allFollow(view: RaftView): boolean {
   );
 }
 
-/** Some member has told what only our nodes tell, such as whether it can be disturbed; its Status may come before. */
-export function hasToldOfItself({ members }: RaftView): boolean {
+/**
+ * Returns whether any member has responded to Inspect, which shows if it supports faults. Status may arrive earlier.
+ */
+export function hasInspectedMember({ members }: RaftView): boolean {
   return members.some(({ source }) => source === 'inspect');
 }
 
-/** Entries that a member lacks of what the leader has committed. */
+/** Returns the number of committed entries that a member lacks. */
 export function lagOf(view: RaftView, name: string): number {
   const leader = leaderIn(view);
-  // Who does not answer is judged by what the leader knows of it.
+  // For a member that does not respond, use the leader's match index.
   const match = leader?.followers.find((one) => one.name === name)?.match;
   const applied = view.members.find((one) => one.name === name)?.applied ?? match;
   if (leader === null || applied === undefined) return 0;
@@ -45,7 +47,7 @@ export function caughtUp(view: RaftView): boolean {
   return allFollow(view) && view.members.every(({ name }) => lagOf(view, name) === 0);
 }
 
-/** The term of a split vote since `sinceMs`, with those who stood; null if there was none. */
+/** Returns the term and the candidates of a split vote since `sinceMs`, or null if there was none. */
 export function splitVote(
   events: readonly RaftEventView[],
   sinceMs: number,

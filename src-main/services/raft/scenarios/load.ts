@@ -5,7 +5,7 @@ import type { Logger } from '../../../base/logger.ts';
 import type { ScenarioInfo } from '../../../contract/raft/scenarios.ts';
 import { type Scenario, scenarioSchema } from './schema.ts';
 
-/** In the order of the file names. A file that is wrong is left out, with a warning. */
+/** Loads the scenarios in file name order. An invalid file is skipped with a warning. */
 export async function loadScenarios(folder: string, logger: Logger): Promise<Scenario[]> {
   const scenarios: Scenario[] = [];
   for (const name of (await readdir(folder)).filter((n) => n.endsWith('.json')).sort()) {
@@ -13,7 +13,7 @@ export async function loadScenarios(folder: string, logger: Logger): Promise<Sce
       const value: unknown = JSON.parse(await readFile(join(folder, name), 'utf8'));
       scenarios.push(scenarioSchema.parse(value));
     } catch (error) {
-      logger.warn('a scenario cannot be read', { file: name, error: errorMessage(error) });
+      logger.warn('cannot read a scenario', { file: name, error: errorMessage(error) });
     }
   }
   return scenarios;

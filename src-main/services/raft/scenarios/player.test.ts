@@ -5,7 +5,7 @@ import type { Cluster } from '../../clusters/cluster.ts';
 import type { StreamSink } from '../../session/stream.ts';
 import { ScenarioPlayer } from './player.ts';
 
-/** What the members say by their Status, and then of their Raft. */
+/** A view that is built from either Status or Inspect responses. */
 const seen = (source: 'status' | 'inspect') =>
   ({
     members: ['n1', 'n2', 'n3'].map((name) => ({
@@ -15,10 +15,11 @@ const seen = (source: 'status' | 'inspect') =>
     faultLab: source === 'inspect',
   }) as RaftView;
 
-it('waits until a busy cluster has told whether it can be disturbed', async () => {
+it('waits until a busy cluster has reported whether it supports faults', async () => {
   let view: StreamSink<RaftView> | undefined;
   const cluster = {
-    supervisor: { definition: { engine: { kind: 'bundled' } }, snapshot: () => ({ nodes: [] }) },
+    supervisor: { snapshot: () => ({ nodes: [] }) },
+    monitor: { summary: () => ({ kind: 'local', engine: 'bundled' }) },
     raft: {
       heal: async () => {},
       follow(sink: StreamSink<RaftView>) {
@@ -38,13 +39,13 @@ it('waits until a busy cluster has told whether it can be disturbed', async () =
       return () => {};
     },
   };
-  const told: ScenarioProgress[] = [];
+  const reports: ScenarioProgress[] = [];
   await new Promise<void>((end) => {
     new ScenarioPlayer({
       scenario: { id: 'empty', title: { en: '', zh: '' }, members: 3, steps: [] } as never,
       ...{ cluster, clock, pauseMs: 0, wallClockMs: () => nowMs, onDone: () => {} },
-      sink: { push: (progress) => told.push(progress), end },
+      sink: { push: (progress) => reports.push(progress), end },
     });
   });
-  expect(told.at(-1)).toMatchObject({ state: 'done', error: null, words: { oldTerm: '2' } });
+  expect(reports.at(-1)).toMatchObject({ state: 'done', error: null, words: { oldTerm: '2' } });
 });

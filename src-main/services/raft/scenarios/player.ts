@@ -2,12 +2,13 @@ import type { Clock } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { RaftView } from '../../../contract/raft/raft.ts';
 import type { ScenarioProgress } from '../../../contract/raft/scenarios.ts';
+import { featuresMessage } from '../../../messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import {
   allFollow,
   caughtUp,
-  hasToldOfItself,
+  hasInspectedMember,
   lagOf,
   leaderIn,
   snapshotInstalled,
@@ -19,12 +20,12 @@ import type { ScenarioCluster } from './stage.ts';
 import { Stage } from './stage.ts';
 
 const DEFAULT_WITHIN_MS = 30_000;
-const LOOK_MS = 250;
-/** Restoring is tried so often: members that were killed need a moment until they answer. */
+const POLL_MS = 250;
+/** Restoring is retried, because restarted members need a moment before they respond. */
 const RESTORE_ATTEMPTS = 20;
 const RESTORE_PAUSE_MS = 1_000;
 
-/** Plays one scenario on one local cluster, tells how far it is, and puts everything right again. */
+/** Runs one scenario on a local cluster, reports its progress, and restores the cluster afterwards. */
 export class ScenarioPlayer implements StreamSource {
   readonly #scenario: Scenario;
   readonly #pauseMs: number;
@@ -38,20 +39,20 @@ export class ScenarioPlayer implements StreamSource {
   readonly #cast = new Map<Part, string>();
   #view: RaftView | null = null;
   #progress: ScenarioProgress;
-  /** By the cluster's own clocks: what happened before does not count. */
+  /** Wall-clock time, as in the members' events. Earlier events are ignored. */
   #startedAtMs = 0;
   #oldTerm = 0;
   readonly #played: Promise<void>;
 
   constructor(options: {
     scenario: Scenario;
-    /** Rest after each step. */
+    /** The pause after each step. */
     pauseMs: number;
     cluster: ScenarioCluster;
     clock: Clock;
     wallClockMs: () => number;
     sink: StreamSink<ScenarioProgress>;
-    /** The cluster is as it was, whatever happened. */
+    /** Called after the attempt to restore the cluster, whether or not the scenario succeeded. */
     onDone: () => void;
   }) {
     const { scenario, cluster, clock } = options;
@@ -66,8 +67,8 @@ export class ScenarioPlayer implements StreamSource {
       const mib = Math.floor(maxQuotaBytes / 1024 / 1024);
       throw failure(
         'FailedPrecondition',
-        `this scenario fills the store, which takes too long with this quota`,
-        `Create a local cluster with a quota of ${mib} MiB or less for it.`,
+        featuresMessage('scenarioQuota'),
+        featuresMessage('scenarioQuotaHint', { n: mib }),
       );
     }
     this.#startedAtMs = options.wallClockMs();
@@ -85,18 +86,18 @@ export class ScenarioPlayer implements StreamSource {
     this.#played = this.#play();
   }
 
-  /** Ends it; the cluster is put right in the background. */
+  /** Stops the scenario. The cluster is restored in the background. */
   dispose(): void {
     this.#abort.abort();
   }
 
-  /** Leaves everything as it is, for the cluster is about to end; nothing is started any more. */
+  /** Stops the scenario without restoring or starting anything, because the cluster is shutting down. */
   abandon(): void {
     this.#ending.abort();
     this.#abort.abort();
   }
 
-  /** After it was abandoned this takes as long as the call that is under way. */
+  /** Settles when the player has finished. After `abandon`, it waits only for the current request. */
   get ended(): Promise<void> {
     return this.#played;
   }
@@ -112,31 +113,31 @@ export class ScenarioPlayer implements StreamSource {
     } catch (error) {
       problem = errorMessage(error);
     }
-    this.#tell({ state: 'healing', error: problem });
+    this.#report({ state: 'healing', error: problem });
     const left = await this.#restore();
     this.#follow.dispose();
     this.#onDone();
-    this.#tell({
+    this.#report({
       state: problem === null && left === null ? 'done' : 'failed',
       error: problem ?? left,
     });
     this.#sink.end();
   }
 
-  /** Who plays which part. */
+  /** Checks the preconditions and assigns the scenario's parts to members. */
   async #begin(): Promise<void> {
-    this.#tell({});
-    const unfit = () => failure('Unsupported', 'these nodes cannot be disturbed');
-    if (!this.#stage.areOurNodes) throw unfit();
+    this.#report({});
+    const unfit = () => failure('Unsupported', featuresMessage('noFaultInjection'));
+    if (!this.#stage.supportsFaults) throw unfit();
     const view = await this.#until(DEFAULT_WITHIN_MS, async (seen) =>
-      allFollow(seen) && hasToldOfItself(seen) ? seen : null,
+      allFollow(seen) && hasInspectedMember(seen) ? seen : null,
     );
     if (view === null) {
-      throw failure('FailedPrecondition', 'every node must run and follow a leader first');
+      throw failure('FailedPrecondition', featuresMessage('scenarioNeedsHealthy'));
     }
     const { members } = this.#scenario;
     if (view.members.length < members) {
-      throw failure('FailedPrecondition', `this scenario needs ${members} nodes`);
+      throw failure('FailedPrecondition', featuresMessage('scenarioNeedsNodes', { n: members }));
     }
     if (!view.faultLab) throw unfit();
     const leader = leaderIn(view);
@@ -145,30 +146,30 @@ export class ScenarioPlayer implements StreamSource {
     this.#setPart('first', others.sort()[0] ?? '');
     this.#setPart('second', others[1] ?? '');
     this.#oldTerm = leader?.term ?? 0;
-    this.#say({ oldTerm: String(this.#oldTerm) });
+    this.#setParams({ oldTerm: String(this.#oldTerm) });
   }
 
   async #playStep(i: number, step: ScenarioStep): Promise<void> {
     const startedMs = this.#clock.nowMs();
     const tookMs = () => Math.round(this.#clock.nowMs() - startedMs);
-    this.#tellStep(i, 'doing', null);
+    this.#reportStep(i, 'doing', null);
     await this.#do(step.do ?? []);
     const { until, instead } = step;
-    if (until === undefined) return this.#tellStep(i, 'seen', tookMs());
-    this.#tellStep(i, 'watching', null);
+    if (until === undefined) return this.#reportStep(i, 'seen', tookMs());
+    this.#reportStep(i, 'watching', null);
     const withinMs = step.withinMs ?? DEFAULT_WITHIN_MS;
     const found = await this.#until(withinMs, async (view) => {
-      const seen = await this.#look(until, view);
+      const seen = await this.#check(until, view);
       if (seen !== null || instead === undefined) return seen;
-      if ((await this.#look(instead.seen, view)) !== null) await this.#do(instead.do);
+      if ((await this.#check(instead.seen, view)) !== null) await this.#do(instead.do);
       return null;
     });
     if (found === null) {
-      this.#tellStep(i, 'missed', tookMs());
-      throw failure('FailedPrecondition', `it was not seen within ${withinMs / 1_000} s`);
+      this.#reportStep(i, 'missed', tookMs());
+      throw failure('FailedPrecondition', featuresMessage('notObserved', { n: withinMs / 1_000 }));
     }
-    this.#say(found);
-    this.#tellStep(i, 'seen', tookMs());
+    this.#setParams(found);
+    this.#reportStep(i, 'seen', tookMs());
   }
 
   async #do(actions: readonly Action[]): Promise<void> {
@@ -178,8 +179,8 @@ export class ScenarioPlayer implements StreamSource {
     }
   }
 
-  /** What was found, in words for the texts; null: not yet. */
-  async #look(until: Condition, view: RaftView): Promise<Record<string, string> | null> {
+  /** Returns the text parameters if the condition holds, or null if it does not yet. */
+  async #check(until: Condition, view: RaftView): Promise<Record<string, string> | null> {
     const yes = (is: boolean) => (is ? {} : null);
     switch (until.kind) {
       case 'newLeader': {
@@ -204,11 +205,11 @@ export class ScenarioPlayer implements StreamSource {
       case 'noAlarm':
         return yes(!(await this.#stage.hasNoSpaceAlarm()));
       default:
-        return this.#lookAt(until, this.#nodeOf(until.node), view);
+        return this.#checkNode(until, this.#nodeOf(until.node), view);
     }
   }
 
-  async #lookAt(
+  async #checkNode(
     until: Extract<Condition, { node: Part }>,
     node: string,
     view: RaftView,
@@ -246,17 +247,17 @@ export class ScenarioPlayer implements StreamSource {
     }
   }
 
-  /** What `look` finds in what the members tell; null if nothing within that time. */
+  /** Polls until `check` returns a value, or returns null after `withinMs`. */
   async #until<T>(
     withinMs: number,
-    look: (view: RaftView) => Promise<T | null>,
+    check: (view: RaftView) => Promise<T | null>,
   ): Promise<T | null> {
     const deadlineMs = this.#clock.nowMs() + withinMs;
     while (this.#clock.nowMs() < deadlineMs) {
       this.#abort.signal.throwIfAborted();
-      const found = this.#view === null ? null : await look(this.#view);
+      const found = this.#view === null ? null : await check(this.#view);
       if (found !== null) return found;
-      await this.#stage.delay(LOOK_MS);
+      await this.#stage.delay(POLL_MS);
     }
     return null;
   }
@@ -283,26 +284,27 @@ export class ScenarioPlayer implements StreamSource {
 
   #nodeOf(part: Part): string {
     const node = this.#cast.get(part);
-    if (node === undefined) throw failure('FailedPrecondition', `nobody plays the ${part} yet`);
+    if (node === undefined)
+      throw failure('FailedPrecondition', featuresMessage('partUnassigned', { part }));
     return node;
   }
 
   #setPart(part: Part, node: string): void {
     this.#cast.set(part, node);
-    this.#say({ [part]: node });
+    this.#setParams({ [part]: node });
   }
 
-  #say(words: Record<string, string>): void {
-    this.#tell({ words: { ...this.#progress.words, ...words } });
+  #setParams(words: Record<string, string>): void {
+    this.#report({ words: { ...this.#progress.words, ...words } });
   }
 
-  #tellStep(i: number, state: ScenarioProgress['steps'][number]['state'], tookMs: number | null) {
-    this.#tell({
+  #reportStep(i: number, state: ScenarioProgress['steps'][number]['state'], tookMs: number | null) {
+    this.#report({
       steps: this.#progress.steps.map((one, at) => (at === i ? { state, tookMs } : one)),
     });
   }
 
-  #tell(changes: Partial<ScenarioProgress>): void {
+  #report(changes: Partial<ScenarioProgress>): void {
     this.#progress = { ...this.#progress, ...changes };
     this.#sink.push(this.#progress);
   }

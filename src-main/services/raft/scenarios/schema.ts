@@ -1,35 +1,35 @@
 import { z } from 'zod';
 
 const text = z.strictObject({ en: z.string().min(1), zh: z.string().min(1) });
-/** A part in the scenario: who leads when it begins, the other members in order, who leads later. */
+/** A member's role in a scenario: the initial leader, the other members in name order, or the next leader. */
 const part = z.enum(['leader', 'first', 'second', 'successor']);
 const parts = z.array(part).min(1);
 
 const action = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.enum(['kill', 'start', 'pause', 'resume']), nodes: parts }),
-  /** Cuts every link between these and all others, both ways. */
+  /** Cuts every link between these members and all others, in both directions. */
   z.strictObject({ kind: z.literal('cut'), nodes: parts }),
-  /** Slows the links between two members, in shares of an election time-out. */
+  /** Delays the links between two members. The delay is measured in election timeouts. */
   z.strictObject({
     kind: z.literal('delay'),
     between: z.tuple([part, part]),
     elections: z.number().positive().max(2),
   }),
-  /** Lets so many election time-outs pass. */
+  /** Waits this many election timeouts. */
   z.strictObject({ kind: z.literal('wait'), elections: z.number().positive().max(10) }),
-  /** Puts so many keys; those before are put anew. */
+  /** Puts this many keys, overwriting those of earlier puts. */
   z.strictObject({
     kind: z.literal('put'),
     count: z.number().int().positive().max(50_000),
     value: z.string(),
   }),
-  /** Puts until the members say that there is no space. */
+  /** Puts until the cluster reports NOSPACE. */
   z.strictObject({ kind: z.literal('fill') }),
   z.strictObject({ kind: z.enum(['compact', 'defragment', 'disarm', 'heal', 'removeKeys']) }),
 ]);
 
 const condition = z.discriminatedUnion('kind', [
-  /** Another one leads in a newer term: it is the successor from then on. */
+  /** `newLeader`: a leader is elected in a newer term, and becomes the successor. */
   z.strictObject({ kind: z.enum(['newLeader', 'noLeader', 'allFollow', 'caughtUp']) }),
   z.strictObject({ kind: z.enum(['leadsNoMore', 'stillLeads', 'snapshotInstalled']), node: part }),
   z.strictObject({
@@ -37,10 +37,10 @@ const condition = z.discriminatedUnion('kind', [
     node: part,
     entries: z.number().int().positive(),
   }),
-  /** Two members stood for election in one term, and neither won it. */
+  /** Two members were candidates in the same term, and neither won. */
   z.strictObject({ kind: z.literal('splitVote') }),
   z.strictObject({ kind: z.enum(['writeFails', 'writeWorks', 'readFails']), node: part }),
-  /** A serializable read still finds this value. */
+  /** A serializable read still returns this value. */
   z.strictObject({ kind: z.literal('staleRead'), node: part, value: z.string() }),
   z.strictObject({ kind: z.literal('reads'), node: part, value: z.string() }),
   z.strictObject({ kind: z.enum(['noSpace', 'noAlarm']) }),
@@ -52,7 +52,7 @@ export const scenarioSchema = z.strictObject({
   title: text,
   summary: text,
   members: z.number().int().min(1).max(7),
-  /** The cluster's quota must not be above this: filling it takes too long. */
+  /** The largest quota that the scenario can fill in reasonable time. */
   maxQuotaBytes: z.number().int().positive().optional(),
   steps: z
     .array(
@@ -61,7 +61,7 @@ export const scenarioSchema = z.strictObject({
         do: z.array(action).optional(),
         lookFor: text.optional(),
         until: condition.optional(),
-        /** What chance may bring in place of what is waited for, and what then gives it another try. */
+        /** Another outcome that can occur by chance, and the actions that retry the step. */
         instead: z.strictObject({ seen: condition, do: z.array(action).min(1) }).optional(),
         withinMs: z.number().int().positive().max(300_000).optional(),
       }),

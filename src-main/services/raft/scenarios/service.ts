@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { ScenarioInfo, ScenarioProgress } from '../../../contract/raft/scenarios.ts';
+import { featuresMessage } from '../../../messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { infoOf } from './load.ts';
@@ -7,12 +8,12 @@ import { ScenarioPlayer } from './player.ts';
 import type { Scenario } from './schema.ts';
 import type { ScenarioCluster } from './stage.ts';
 
-/** The scenarios there are, and those that play: one at a time on a cluster. */
+/** Lists and runs scenarios, at most one per cluster. */
 export class ScenarioService {
   readonly #load: () => Promise<Scenario[]>;
   readonly #clock: Clock;
   readonly #wallClockMs: () => number;
-  /** By the clusters' ids. */
+  /** By cluster id. */
   readonly #playing = new Map<string, ScenarioPlayer>();
 
   constructor(load: () => Promise<Scenario[]>, times: { clock: Clock; wallClockMs: () => number }) {
@@ -25,19 +26,17 @@ export class ScenarioService {
     return (await this.#load()).map(infoOf);
   }
 
-  /** Closing the stream ends the scenario; the cluster is put right either way. */
+  /** Starts a scenario. Closing the stream stops it, and the cluster is restored in either case. */
   async play(
     cluster: ScenarioCluster,
     { scenario: id, pauseMs }: { scenario: string; pauseMs: number },
     sink: StreamSink<ScenarioProgress>,
   ): Promise<StreamSource> {
     const scenario = (await this.#load()).find((one) => one.id === id);
-    if (scenario === undefined) throw failure('NotFound', `there is no scenario ${id}`);
+    if (scenario === undefined)
+      throw failure('NotFound', featuresMessage('unknownScenario', { id }));
     if (this.#playing.has(cluster.id)) {
-      throw failure(
-        'FailedPrecondition',
-        'a scenario plays on this cluster, or is being put right',
-      );
+      throw failure('FailedPrecondition', featuresMessage('scenarioRunning'));
     }
     const onDone = () => void this.#playing.delete(cluster.id);
     const player = new ScenarioPlayer({
@@ -48,12 +47,12 @@ export class ScenarioService {
     return player;
   }
 
-  /** Ends all of them where they are, before the clusters are stopped. */
+  /** Stops all scenarios without restoring their clusters. Call it before the clusters are stopped. */
   abandon(): void {
     for (const player of this.#playing.values()) player.abandon();
   }
 
-  /** Once the clusters are stopped: nothing of a scenario goes on after this. */
+  /** Resolves when all scenarios have finished. Call it after the clusters are stopped. */
   async ended(): Promise<void> {
     await Promise.all([...this.#playing.values()].map((player) => player.ended));
   }

@@ -1,6 +1,8 @@
 import { prefixEnd } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { can } from '../../../contract/clusters/capabilities.ts';
 import type { RaftView } from '../../../contract/raft/raft.ts';
+import { featuresMessage } from '../../../messages/features.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { RemoteError } from '../../../remote/errors.ts';
@@ -12,14 +14,14 @@ import type { RaftInspector } from '../raft.ts';
 import { leaderIn } from './conditions.ts';
 import type { Action } from './schema.ts';
 
-/** Keys of scenarios, which are removed at the end. */
+/** The prefix of all scenario keys, which are deleted at the end. */
 export const SCENARIO_PREFIX = 'raftdeck-scenario/';
-/** What reads and writes that are probed are about. */
+/** The key that read probes use. */
 export const PROBE_KEY = `${SCENARIO_PREFIX}value`;
 const PUTS_AT_A_TIME = 256;
 const PUT_ATTEMPTS = 10;
 const PUT_PAUSE_MS = 500;
-/** Nothing that answers takes so long; what does not answer is waited for no longer. */
+/** A healthy member responds well within this time. */
 const PROBE_TIMEOUT_MS = 1_500;
 const FILL_VALUE_BYTES = 512 * 1024;
 const MAX_FILLS = 400;
@@ -34,13 +36,13 @@ export interface ScenarioCluster {
   readonly raft: RaftInspector;
 }
 
-/** What scenarios do to one cluster, and how they look at it. */
+/** Performs a scenario's actions and probes on one cluster. */
 export class Stage {
   readonly #cluster: ScenarioCluster;
   readonly #clock: Clock;
-  /** Those that a scenario has ended, and nobody has started since. */
+  /** Nodes that the scenario has killed. `restore` starts those that are still down. */
   readonly #killed = new Set<string>();
-  /** Aborted when the cluster is about to end: no process is started from then on. */
+  /** Aborted when the cluster is shutting down, after which no process is started. */
   readonly #ending: AbortSignal;
   #view: RaftView | null = null;
 
@@ -50,20 +52,20 @@ export class Stage {
     this.#ending = ending;
   }
 
-  /** Throws FailedPrecondition, Unsupported. */
+  /** Throws Unsupported if Raftdeck does not run the cluster's nodes. */
   static of(cluster: ScenarioCluster, clock: Clock, ending: AbortSignal): Stage {
-    if (cluster.supervisor === null) {
+    if (!can(cluster.monitor.summary(), 'processes')) {
       throw failure(
         'Unsupported',
-        'scenarios play on local clusters only',
-        'Make one to try this.',
+        featuresMessage('scenarioLocalOnly'),
+        featuresMessage('createLocalCluster'),
       );
     }
     return new Stage(cluster, clock, ending);
   }
 
-  get areOurNodes(): boolean {
-    return this.#cluster.supervisor?.definition.engine.kind === 'bundled';
+  get supportsFaults(): boolean {
+    return can(this.#cluster.monitor.summary(), 'faults');
   }
 
   get quotaBytes(): number | null {
@@ -74,7 +76,7 @@ export class Stage {
     this.#view = view;
   }
 
-  /** `nodes` are the members' names in place of their parts. */
+  /** Performs an action. `nodes` are the member names for the action's parts. */
   async act(action: Action, nodes: readonly string[], signal: AbortSignal): Promise<void> {
     const { etcd, raft } = this.#cluster;
     switch (action.kind) {
@@ -115,12 +117,12 @@ export class Stage {
     }
   }
 
-  /** Everything goes on as before: nothing disturbed, all processes running, no key left. */
+  /** Heals all faults, starts the killed nodes and deletes the scenario's keys. */
   async restore(): Promise<void> {
     const { supervisor, raft } = this.#cluster;
     await raft.heal();
     const nodes = supervisor?.snapshot().nodes ?? [];
-    // A cluster that was stopped meanwhile was stopped by somebody.
+    // If all nodes are down, the user has stopped the cluster.
     if (nodes.every(({ pid }) => pid === null)) return;
     for (const { name, pid } of nodes) {
       if (pid === null && this.#killed.has(name)) await this.#start(name);
@@ -134,7 +136,7 @@ export class Stage {
     await this.#cluster.etcd.deleteRange({ key, rangeEnd: prefixEnd(key) });
   }
 
-  /** Null if it worked; else why not. */
+  /** Writes through a node, and returns the error message or null. */
   async writeProblem(node: string): Promise<string | null> {
     const request = { key: Buffer.from(`${SCENARIO_PREFIX}probe`), value: Buffer.from(node) };
     const limits = { timeoutMs: PROBE_TIMEOUT_MS };
@@ -147,7 +149,7 @@ export class Stage {
     return problemOf(this.#cluster.etcd.rangeAt(this.#urlOf(node), request, limits));
   }
 
-  /** Null if the key is not there, or nobody answers. */
+  /** Returns the probe key's value, or null if it is missing or the node does not respond. */
   async read(node: string, serializable: boolean): Promise<string | null> {
     const request = { key: Buffer.from(PROBE_KEY), serializable };
     const limits = { timeoutMs: PROBE_TIMEOUT_MS };
@@ -220,12 +222,14 @@ export class Stage {
     });
   }
 
-  /** Through the leader, for others may be cut off or paused; once more where nobody knows whether it was done. */
+  /**
+   * Writes through the leader, because other members may be partitioned or paused. Retries every error except NOSPACE.
+   */
   async #putOne(request: { key: Buffer; value: Buffer }, signal: AbortSignal): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
         const leader = leaderIn(this.#known());
-        if (leader === null) throw failure('NoLeader', 'no member leads');
+        if (leader === null) throw failure('NoLeader', featuresMessage('noLeader'));
         await this.#cluster.etcd.putAt(this.#urlOf(leader.name), request);
         return;
       } catch (error) {
@@ -250,7 +254,7 @@ export class Stage {
       if (problem instanceof RemoteError && problem.code === 'NoSpace') return;
       throw problem;
     }
-    throw failure('FailedPrecondition', 'the quota was not reached');
+    throw failure('FailedPrecondition', featuresMessage('quotaNotReached'));
   }
 
   get #electionMs(): number {
@@ -258,17 +262,16 @@ export class Stage {
   }
 
   #known(): RaftView {
-    if (this.#view === null) throw failure('Unavailable', 'the members have not answered yet');
+    if (this.#view === null) throw failure('Unavailable', featuresMessage('membersNotResponded'));
     return this.#view;
   }
 
   #urlOf(node: string): string {
     const url = this.#cluster.monitor.urlOf(node);
-    if (url === null) throw failure('NotFound', `there is no node ${node}`);
+    if (url === null) throw failure('NotFound', featuresMessage('unknownNode', { name: node }));
     return url;
   }
 
-  /** As long as members are given to do what is asked of them. */
   delay(ms: number): Promise<void> {
     return new Promise((resolve) => this.#clock.setTimer(ms, resolve));
   }

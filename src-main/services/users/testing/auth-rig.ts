@@ -38,7 +38,7 @@ export function permission(right: Permission['right'], range: string): Permissio
 const RIGHTS = ['read', 'write', 'both'] as const;
 const OPERATOR = { name: 'operator', password: 'word' };
 
-/** Create it inside a `describe`. Each test starts with access control off, and with no user but the operator. */
+/** Create it inside a `describe`. Each test starts with authentication disabled and no user but the operator. */
 export class AuthRig {
   proxy!: FaultyProxy;
   /** The operator's connection, which has the root role. */
@@ -92,7 +92,7 @@ export class AuthRig {
     await this.call('users.logIn', OPERATOR);
   }
 
-  /** Switches access control on, with root's password `secret` unless another is given. */
+  /** Enables authentication, with root's password `secret` unless another is given. */
   async enable(password: string | null = 'secret'): Promise<void> {
     await this.addUser('root', password, 'root');
     await this.direct.write(AuthService.authEnable, {});

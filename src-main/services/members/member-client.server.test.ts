@@ -12,7 +12,7 @@ import { TestFront } from '../../remote/testing/front.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 import { addMember } from '../testing/members.ts';
-import { MemberLine } from './member-line.ts';
+import { MemberClient } from './member-client.ts';
 
 describe.skipIf(!hasEtcd)('a member among others', () => {
   let members: TestMember[];
@@ -35,7 +35,7 @@ describe.skipIf(!hasEtcd)('a member among others', () => {
   });
 
   const lineTo = (clientUrl: string, memberId: string) =>
-    new MemberLine(etcd, { name: 'wanted', memberId, clientUrl });
+    new MemberClient(etcd, { name: 'wanted', memberId, clientUrl });
 
   it('is found behind a gateway, and kept', async () => {
     for (const id of ids) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ClusterEvent } from '../../contract/overview/overview.ts';
-import { eventsSeen, withDurations } from './raft-seen.ts';
+import { observedEvents, withDurations } from './observed-events.ts';
 
 const event = (id: number, kind: ClusterEvent['kind'], node: string, term = 0): ClusterEvent => ({
   ...{ id, kind, node, atMs: id * 1_000, text: '' },
@@ -15,8 +15,10 @@ const EVENTS = [
   event(2, 'started', 'n2'),
   { ...event(1, 'leader', 'n1', 1), detail: { term: 1, unseen: 1 } },
 ];
-const words = (tellsSinceMs: number | null) =>
-  eventsSeen(EVENTS, () => tellsSinceMs).map(({ kind, node, term }) => `${kind} ${node} ${term}`);
+const words = (reportsSinceMs: number | null) =>
+  observedEvents(EVENTS, () => reportsSinceMs).map(
+    ({ kind, node, term }) => `${kind} ${node} ${term}`,
+  );
 
 it('tells of leaders where the members do not: the one before leads no more', () => {
   expect(words(null)).toEqual([
@@ -32,7 +34,7 @@ it('tells of leaders where the members do not: the one before leads no more', ()
 
 it('tells of the first election of a cluster that was started before its eyes', () => {
   const events = [event(2, 'leader', 'n1', 2), event(1, 'started', 'n1')];
-  expect(eventsSeen(events, () => null).map(({ kind }) => kind)).toEqual(['started', 'role']);
+  expect(observedEvents(events, () => null).map(({ kind }) => kind)).toEqual(['started', 'role']);
 });
 
 it('tells only of processes where the members tell the rest', () => {
@@ -45,8 +47,8 @@ it('remembers who led before the process that tells now was started', () => {
 
 it('leaves the start of the process that tells to itself, which is a moment later', () => {
   const events = [event(3, 'started', 'n1'), event(2, 'stopped', 'n1'), event(1, 'started', 'n1')];
-  const seen = (tellsSinceMs: number | null) =>
-    eventsSeen(events, () => tellsSinceMs).map(({ kind, atMs }) => `${kind} ${atMs}`);
+  const seen = (reportsSinceMs: number | null) =>
+    observedEvents(events, () => reportsSinceMs).map(({ kind, atMs }) => `${kind} ${atMs}`);
   expect(seen(3_400)).toEqual(['started 1000', 'stopped 2000']);
   // It told before it was stopped, too.
   expect(seen(1_400)).toEqual(['stopped 2000']);
@@ -59,7 +61,7 @@ it('keeps the duration of each election, even if a term repeats after a restore'
     detail: { term: 4, noLeaderMs },
   });
   const events = [won(2, 56), won(1, 700)];
-  const seen = eventsSeen(events, () => null).toReversed();
+  const seen = observedEvents(events, () => null).toReversed();
   expect(seen.map(({ noLeaderMs }) => noLeaderMs)).toEqual([56, 700]);
   const reported = seen.map(({ noLeaderMs: _, ...rest }) => rest);
   expect(withDurations(reported, events)).toEqual(seen);
@@ -67,11 +69,11 @@ it('keeps the duration of each election, even if a term repeats after a restore'
 
 it('marks the first leader after a restore', () => {
   const restored = { ...event(7, 'leader', 'n3'), detail: { term: 2, unseen: 1, replaced: 1 } };
-  const marked = eventsSeen([restored, ...EVENTS], () => null).filter((one) => one.isReplaced);
+  const marked = observedEvents([restored, ...EVENTS], () => null).filter((one) => one.isReplaced);
   expect(marked).toMatchObject([{ kind: 'leaderKnown', node: 'n3', term: 2 }]);
 });
 
 it('gives each of them an id of its own', () => {
-  const ids = eventsSeen(EVENTS, () => null).map(({ id }) => id);
+  const ids = observedEvents(EVENTS, () => null).map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);
 });

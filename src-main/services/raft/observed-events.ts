@@ -1,7 +1,7 @@
 import type { ClusterEvent } from '../../contract/overview/overview.ts';
 import type { RaftEventView } from '../../contract/raft/raft.ts';
 
-/** Of a process, or of a member that stopped answering: nobody can tell that of itself. */
+/** Events that a member cannot report about itself, because its process stopped or it became unreachable. */
 const PROCESS_KINDS: Partial<Record<ClusterEvent['kind'], RaftEventView['kind']>> = {
   killed: 'killed',
   crashed: 'crashed',
@@ -14,24 +14,25 @@ const PROCESS_KINDS: Partial<Record<ClusterEvent['kind'], RaftEventView['kind']>
 };
 
 /**
- * What the app saw of a cluster from outside, beside what the members tell. A process tells its own elections and starts,
- * and nothing of the one before it. `tellsSinceMs`: from when on this member does; null: it does not.
+ * Converts the app's own observations to Raft events, leaving out what the members report. A process reports its own
+ * start and elections, but nothing about earlier processes. `reportsSinceMs` returns the time from which a member
+ * reports, or null if it does not.
  */
-export function eventsSeen(
+export function observedEvents(
   events: readonly ClusterEvent[],
-  tellsSinceMs: (node: string) => number | null,
+  reportsSinceMs: (node: string) => number | null,
 ): RaftEventView[] {
   const seen: RaftEventView[] = [];
-  /** Of the first process that told, a moment before it began to; never where none did. */
+  /** Returns the launch time of the first process that reported events, or infinity if none did. */
   const launchOf = (name: string): number => {
-    const sinceMs = tellsSinceMs(name);
+    const sinceMs = reportsSinceMs(name);
     if (sinceMs === null) return Number.POSITIVE_INFINITY;
     const isLaunch = ({ node, kind, atMs }: ClusterEvent) =>
       node === name && kind === 'started' && atMs <= sinceMs;
     return events.find(isLaunch)?.atMs ?? sinceMs;
   };
   let leader: string | null = null;
-  // Oldest first: who led before a leader is told by the event before.
+  // Go oldest first, because the previous leader is known from the preceding event.
   for (const event of events.toReversed()) {
     const { id, atMs, node, kind, detail } = event;
     if (node === null) continue;
@@ -43,15 +44,15 @@ export function eventsSeen(
     const process = PROCESS_KINDS[kind];
     if (process !== undefined) add(node, { kind: process, ...causeOf(event) });
     const durations = durationsOf(event);
-    const isTold = (name: string) => (tellsSinceMs(name) ?? Number.POSITIVE_INFINITY) <= atMs;
+    const isReported = (name: string) => (reportsSinceMs(name) ?? Number.POSITIVE_INFINITY) <= atMs;
     const addLost = (name: string) => {
       const { electedWithinMs } = durations;
       const when = electedWithinMs === undefined ? {} : { electedWithinMs };
-      if (!isTold(name)) add(name, { kind: 'leaderLost', member: name, ...when });
+      if (!isReported(name)) add(name, { kind: 'leaderLost', member: name, ...when });
     };
     if (kind === 'started' && atMs < launchOf(node)) add(node, { kind });
     if (kind === 'noLeader' && detail.unconfirmed === 1) {
-      if (!isTold(node)) add(node, { kind: 'leaderLost' });
+      if (!isReported(node)) add(node, { kind: 'leaderLost' });
     } else if (kind === 'noLeader') {
       addLost(node);
       leader = null;
@@ -59,8 +60,8 @@ export function eventsSeen(
     if (kind === 'leader') {
       if (leader !== null && leader !== node) addLost(leader);
       leader = node;
-      if (isTold(node)) continue;
-      // It led when the app began to look: when it was elected is not known.
+      if (isReported(node)) continue;
+      // This member was already the leader when monitoring started, so its election time is unknown.
       const known = { kind: 'leaderKnown', role: 'leader', member: node } as const;
       if (detail.replaced === 1) add(node, { ...known, isReplaced: true });
       else if (detail.unseen === 1) add(node, known);

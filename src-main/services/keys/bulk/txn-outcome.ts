@@ -1,17 +1,17 @@
 /**
- * What became of a transaction whose answer was lost. Each of its changes has a condition that no
- * longer holds once it is made, so that the keys tell, and sending it again never does it twice.
+ * Determines the outcome of a transaction whose response was lost. Applying a change invalidates its condition, so the
+ * keys reveal the outcome and a retry never applies the transaction twice.
  */
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import { ResponseHeader, type TxnResponse } from '../../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { type BulkChange, type BulkPut, toReads, toTxn } from './bulk-change.ts';
 
-type DoubtEtcd = Pick<EtcdConnection, 'txn'>;
+type TxnClient = Pick<EtcdConnection, 'txn'>;
 
-/** The answer that the first try would have got, if that took place; else that of this one. */
-export async function sendAgain(
-  etcd: DoubtEtcd,
+/** Retries a transaction. If the first attempt was applied, returns the response that it would have received. */
+export async function resend(
+  etcd: TxnClient,
   changes: readonly BulkChange[],
 ): Promise<TxnResponse> {
   const failure = toReads(changes, sampleOf(changes));
@@ -24,18 +24,18 @@ export async function sendAgain(
 }
 
 /**
- * The revision at which it took place, or of now where it only deleted; null: it did not take place.
- * Changes nothing.
+ * Returns the revision at which the transaction was applied, or null if it was not. For a transaction that only deleted
+ * keys, returns the current revision. Writes nothing.
  */
 export async function findRevision(
-  etcd: DoubtEtcd,
+  etcd: TxnClient,
   changes: readonly BulkChange[],
 ): Promise<number | null> {
   const success = toReads(changes, sampleOf(changes));
   return revisionOf(changes, await etcd.txn({ success }, {}));
 }
 
-/** The put that is compared with what is there: a single new revision may be anybody's. */
+/** Picks the put whose value is compared, because a new revision on a single key may come from another client. */
 function sampleOf(changes: readonly BulkChange[]): BulkChange | undefined {
   return changes.find(({ put }) => isPut(put));
 }
@@ -52,7 +52,7 @@ function revisionOf(
     const part = responses[i]?.response;
     return { change, row: part?.$case === 'responseRange' ? part.value.kvs[0] : undefined };
   });
-  // All of it happened or nothing.
+  // The transaction is atomic, so one unchanged key proves that it was not applied.
   const isAsBefore = found.some(
     ({ change, row }) => change.put !== 'stays' && row?.modRevision === change.expectModRevision,
   );
@@ -63,7 +63,7 @@ function revisionOf(
   return isGone ? (header?.revision ?? 0) : null;
 }
 
-/** Others may have changed some of the keys since; these have later revisions, or are gone. */
+/** Returns the revision of the puts. Keys that other clients have changed since have later revisions or are missing. */
 function revisionOfPuts(
   found: readonly { change: BulkChange; row: KeyValue | undefined }[],
   sample: BulkChange,
@@ -73,7 +73,7 @@ function revisionOfPuts(
   );
   const revision = Math.min(...puts.map(({ row }) => row.modRevision));
   const together = puts.filter(({ row }) => row.modRevision === revision);
-  // A new key that is not there was not made, or deleted since: most of them tell.
+  // A missing key was either never created or deleted since, so the majority decides.
   const missing = found.filter(({ change, row }) => isPut(change.put) && row === undefined);
   if (missing.length >= together.length) return null;
   const isOurs =

@@ -1,8 +1,6 @@
-/**
- * Clusters that an experiment starts itself and deletes afterwards, so that nothing of the user's is
- * disturbed.
- */
+/** Temporary clusters that an experiment starts and deletes, so that the user's clusters are not affected. */
 import type { TimingPreset } from '../../../contract/clusters/local.ts';
+import { experimentsMessage } from '../../../messages/experiments.ts';
 import { findEtcd } from '../../../supervisor/etcd-binary.ts';
 import type { Cluster } from '../../clusters/cluster.ts';
 import type { ClustersService } from '../../clusters/clusters.ts';
@@ -10,22 +8,22 @@ import { failure } from '../../shared/errors.ts';
 
 const NAME = 'notes-experiment';
 
-export interface WantedCluster {
+export interface ClusterSpec {
   nodes: 1 | 3;
-  /** etcd itself, with the JSON gateway that ours do not have; absent: ours, which can be disturbed. */
+  /** Runs real etcd, with its JSON gateway. By default Raftdeck's nodes run, which support fault injection. */
   engine?: 'etcd';
   timing?: TimingPreset;
   quotaBytes?: number;
-  /** So many entries its leader keeps for those that lag; ours alone. Absent: as many as any. */
+  /** Log entries that the leader retains for lagging followers. It applies only to Raftdeck's nodes. */
   snapshotCount?: number;
-  /** Serves the API of etcd 2, too. */
+  /** Also serves the v2 API. */
   v2Api?: true;
-  /** A snapshot's file. */
+  /** The path of a snapshot file. */
   restoreFrom?: string;
 }
 
-/** All clusters of one experiment. */
-export class ThrowAways {
+/** The temporary clusters of one experiment. */
+export class TemporaryClusters {
   readonly #clusters: ClustersService;
   readonly #open: { cluster: Cluster; release: () => void }[] = [];
 
@@ -33,31 +31,31 @@ export class ThrowAways {
     this.#clusters = clusters;
   }
 
-  /** Throws Unsupported where it is to be of an etcd that this machine does not have. */
-  async start({ engine, snapshotCount, v2Api, ...shape }: WantedCluster): Promise<Cluster> {
+  /** Creates and starts a cluster. Throws Unsupported if it needs etcd and this machine has none. */
+  async start({ engine, snapshotCount, v2Api, ...shape }: ClusterSpec): Promise<Cluster> {
     const path = engine === 'etcd' ? await findEtcd() : null;
     if (engine === 'etcd' && path === null) {
       throw failure(
         'Unsupported',
-        'this experiment needs etcd itself, and there is none on PATH',
-        'install etcd, and run it again',
+        experimentsMessage('needsEtcd'),
+        experimentsMessage('installEtcd'),
       );
     }
     const chosen = path === null ? { kind: 'bundled' as const } : { kind: 'binary' as const, path };
     const log = snapshotCount === undefined ? {} : { snapshotCount };
     const more = { jsonGateway: engine === 'etcd', v2Api, ...log };
-    // Should the app be killed meanwhile, its next start removes what is left.
+    // If the app is killed, its next start removes the cluster.
     const wanted = { ...shape, name: NAME, engine: chosen, throwAway: true, start: false };
     const { id } = await this.#clusters.createLocal(wanted, more);
     const cluster = this.#clusters.get(id);
-    // Its members are looked at for as long as it is there.
+    // Monitor the members for the lifetime of the cluster.
     const following = cluster.monitor.follow(() => {});
     this.#open.push({ cluster, release: () => following.dispose() });
     await this.#clusters.start(id);
     return cluster;
   }
 
-  /** With their data. Tries all of them; throws the first failure. */
+  /** Removes all clusters with their data, then throws the first failure, if any. */
   async remove(): Promise<void> {
     const ends = this.#open.splice(0).map(async ({ cluster, release }) => {
       release();

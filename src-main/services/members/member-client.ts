@@ -1,29 +1,29 @@
 import { idToHex } from '../../base/bytes.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
+import { featuresMessage } from '../../messages/features.ts';
 import { MaintenanceService, type ResponseHeader, StatusRequest } from '../../proto/etcd/rpc.ts';
 import type { CallLimits, EndpointChannel, Method } from '../../remote/channel.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { failure } from '../shared/errors.ts';
 
-/** Of three members behind one address each is met in so many, but for one time in ten thousand. */
+/** With three members behind one address, this many connections miss a given member less than once in 10,000 times. */
 const MAX_CONNECTIONS = 24;
 const STATUS_TIMEOUT_MS = 3_000;
-/** A proxy that gives each call to another member is found out by so many. */
+/** This many calls detect a proxy that sends each call to a different member. */
 const STEADY_CALLS = 3;
 
-/** Its header names the member that gave it. */
-interface Answer {
+/** A response whose header identifies the member that sent it. */
+interface HasHeader {
   header?: ResponseHeader | undefined;
 }
 
 /**
- * Calls that are for one member and no other. Behind a gateway or a load balancer each new
- * connection may lead to another member, and behind a gRPC proxy each call: what counts is who
- * answered. One call at a time.
+ * Sends requests to one specific member. Behind a gateway or a load balancer each new connection may reach another
+ * member, and behind a gRPC proxy each call may, so every response header is checked. Calls must not overlap.
  */
-export class MemberLine implements Disposable {
+export class MemberClient implements Disposable {
   readonly #etcd: Pick<EtcdConnection, 'openChannel'>;
   readonly #member: Pick<NodeView, 'name' | 'memberId' | 'clientUrl'>;
   #channel: EndpointChannel | null = null;
@@ -37,58 +37,63 @@ export class MemberLine implements Disposable {
     this.#member = member;
   }
 
-  /** For what may be done to any member before the right one answers: reads. */
-  async ask<Request, Response extends Answer>(
+  /** Reconnects and repeats the request until the right member responds. Use it only for reads. */
+  async read<Request, Response extends HasHeader>(
     method: Method<Request, Response>,
     request: Request,
     limits: CallLimits,
   ): Promise<Response> {
     for (let made = 0; made < MAX_CONNECTIONS; made++) {
-      const answer = await this.#open().unary(method, request, limits);
-      if (this.#isOurs(answer)) return answer;
-      this.#hangUp();
+      const response = await this.#open().unary(method, request, limits);
+      if (this.#isOurs(response)) return response;
+      this.#disconnect();
     }
     const { name, clientUrl } = this.#member;
     const { address } = parseEndpoint(clientUrl);
-    throw failure('Unavailable', `${name} does not answer at ${address}: another member does`);
+    throw failure('Unavailable', featuresMessage('otherMemberResponds', { name, address }));
   }
 
   status(signal?: AbortSignal) {
     const limits = { timeoutMs: STATUS_TIMEOUT_MS, ...(signal === undefined ? {} : { signal }) };
-    return this.ask(MaintenanceService.status, StatusRequest.create(), limits);
+    return this.read(MaintenanceService.status, StatusRequest.create(), limits);
   }
 
-  /** For what must reach this member alone: a connection that leads to it, for as long as we live. */
+  /** Returns a channel that reaches only this member, for requests with side effects. It is valid until `dispose`. */
   async connect(): Promise<EndpointChannel> {
     await this.status();
     const channel = this.#open();
     for (let call = 1; call < STEADY_CALLS; call++) {
       const limits = { timeoutMs: STATUS_TIMEOUT_MS };
-      const answer = await channel.unary(MaintenanceService.status, StatusRequest.create(), limits);
-      if (!this.#isOurs(answer)) throw this.#unsteady();
+      const response = await channel.unary(
+        MaintenanceService.status,
+        StatusRequest.create(),
+        limits,
+      );
+      if (!this.#isOurs(response)) throw this.#unsteady();
     }
     return channel;
   }
 
   dispose(): void {
     this.#disposed = true;
-    this.#hangUp();
+    this.#disconnect();
   }
 
-  #hangUp(): void {
+  #disconnect(): void {
     this.#channel?.dispose();
     this.#channel = null;
   }
 
   #open(): EndpointChannel {
     const { name, clientUrl } = this.#member;
-    if (this.#disposed) throw failure('Cancelled', 'nobody waits for it any more');
-    if (clientUrl === '') throw failure('Unavailable', `${name} cannot be reached from here`);
+    if (this.#disposed) throw failure('Cancelled', featuresMessage('memberRequestCancelled'));
+    if (clientUrl === '')
+      throw failure('Unavailable', featuresMessage('memberNotRoutable', { name }));
     this.#channel ??= this.#etcd.openChannel(clientUrl);
     return this.#channel;
   }
 
-  #isOurs({ header }: Answer): boolean {
+  #isOurs({ header }: HasHeader): boolean {
     const { memberId } = this.#member;
     return memberId === null || idToHex(header?.memberId ?? 0n) === memberId;
   }
@@ -97,8 +102,8 @@ export class MemberLine implements Disposable {
     const { name, clientUrl } = this.#member;
     return failure(
       'FailedPrecondition',
-      `${parseEndpoint(clientUrl).address} gives each call to another member: nothing can be done to ${name} alone`,
-      'connect to the address of the member itself',
+      featuresMessage('addressIsBalanced', { address: parseEndpoint(clientUrl).address, name }),
+      featuresMessage('useMemberAddress'),
     );
   }
 }

@@ -12,6 +12,7 @@ import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import type { App } from '../../src-main/services/app/app.ts';
 import { openApp } from '../../src-main/services/testing/client.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 const SECRET = 'correct-horse-battery';
@@ -65,7 +66,7 @@ async function killImport(...flags: string[]): Promise<void> {
   await writer.close();
 }
 
-describe.skipIf(!hasEtcd)('no copy of an imported file remains', () => {
+describe.skipIf(!hasEtcd)('no copy of an imported file remains', inFull, () => {
   beforeAll(async () => {
     requireBuild();
     etcd = await startMember('etcd');

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { HTTP_PYTHON, PYTHON, runOverHttp, runSection } from './support/python.ts';
 
@@ -6,7 +7,8 @@ const SECTIONS = ['kv', 'transactions', 'lease', 'lock', 'watch', 'members', 'er
 
 /** A client's cases, if its package is there. */
 function suite(name: string, python: string | undefined, define: (compat: Compat) => void): void {
-  if (python !== undefined) compatSuite(`the Python package ${name}`, [], define);
+  if (python !== undefined)
+    compatSuite(`the Python package ${name}`, [], define, { options: inFull });
   else it.skip(`SKIPPED: Python has no package ${name} here (Debian: python3-${name})`);
 }
 
@@ -21,9 +23,13 @@ suite('etcd3', PYTHON, (compat) => {
 });
 
 suite('etcd3gw', HTTP_PYTHON, (compat) => {
-  compat('over HTTP', async ({ address }) => {
-    const seen = await runOverHttp(address);
-    expect(seen).toBeInstanceOf(Array);
-    return seen;
-  });
+  compat(
+    'over HTTP',
+    async ({ address }) => {
+      const seen = await runOverHttp(address);
+      expect(seen).toBeInstanceOf(Array);
+      return seen;
+    },
+    inFull,
+  );
 });

@@ -10,11 +10,16 @@ import { call, withClients } from './support/grpc.ts';
 if (!onPath('etcdctl')) {
   it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
 } else {
-  compatSuite('etcdctl: leases, locks, elections, alarms, endpoints', [], (compat) => {
-    defineLeases(compat);
-    defineLocks(compat);
-    defineHousekeeping(compat);
-  });
+  compatSuite(
+    'etcdctl: leases, locks, elections, alarms, endpoints',
+    [],
+    (compat) => {
+      defineLeases(compat);
+      defineLocks(compat);
+      defineHousekeeping(compat);
+    },
+    { options: inFull },
+  );
 }
 
 /** Ids, addresses and times that differ between any two clusters. */

@@ -6,6 +6,7 @@ import {
   TxnResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
 import { onPath, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { EtcdctlSession, etcdctl } from './support/etcdctl.ts';
 import { withClients } from './support/grpc.ts';
@@ -14,12 +15,17 @@ import { mask } from './support/mask.ts';
 if (!onPath('etcdctl')) {
   it.skip('ALL etcdctl CASES SKIPPED: etcdctl is not installed (Debian: etcd-client)', () => {});
 } else {
-  compatSuite('etcdctl: get, put, del, txn, watch, compact', [], (compat) => {
-    defineReads(compat);
-    defineWrites(compat);
-    defineWatches(compat);
-    defineCompact(compat);
-  });
+  compatSuite(
+    'etcdctl: get, put, del, txn, watch, compact',
+    [],
+    (compat) => {
+      defineReads(compat);
+      defineWrites(compat);
+      defineWatches(compat);
+      defineCompact(compat);
+    },
+    { options: inFull },
+  );
 }
 
 function revisionOf(target: TestMember): Promise<number> {

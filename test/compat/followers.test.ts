@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { call, failure, type GrpcClients, WatchCall } from './support/grpc.ts';
 import { bytes } from './support/ops.ts';
 
@@ -18,7 +19,7 @@ afterAll(() => cluster.dispose());
 
 const ROUNDS = 50;
 
-test('a read of a revision that the follower is about to have waits for it', async () => {
+test('a read of a revision that the follower is about to have waits for it', inFull, async () => {
   for (let i = 0; i < ROUNDS; i++) {
     const revision = (await leader.set('ahead', `${i}`)).header?.revision ?? 0;
     const key = bytes('ahead');
@@ -27,7 +28,7 @@ test('a read of a revision that the follower is about to have waits for it', asy
   }
 });
 
-test('a watch in compacted history is cancelled', async () => {
+test('a watch in compacted history is cancelled', inFull, async () => {
   const revision = (await leader.set('compacted', 'v')).header?.revision ?? 0;
   await leader.compact(revision);
   const old = { key: bytes('compacted'), revision: revision - 1, serializable: true };
@@ -44,7 +45,7 @@ test('a watch in compacted history is cancelled', async () => {
   watch.close();
 });
 
-test('a snapshot has what was acknowledged before', async () => {
+test('a snapshot has what was acknowledged before', inFull, async () => {
   for (let i = 0; i < 5; i++) {
     const value = `acknowledged ${i}`;
     await leader.set('saved', value);
@@ -54,7 +55,7 @@ test('a snapshot has what was acknowledged before', async () => {
   }
 });
 
-test('a change of members that cannot be is refused as such', async () => {
+test('a change of members that cannot be is refused as such', inFull, async () => {
   const removal = call((...rest) => follower.cluster.memberRemove({ ID: 0n }, ...rest));
   expect((await failure(removal)).message).toBe('etcdserver: member not found');
 });

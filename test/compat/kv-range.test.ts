@@ -3,6 +3,7 @@ import {
   RangeRequest_SortOrder as Order,
   RangeRequest_SortTarget as Sort,
 } from '../../src-main/proto/etcd/rpc.ts';
+import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients } from './support/grpc.ts';
 import { bytes, type DefineCase, grpcCases, prefix } from './support/ops.ts';
@@ -51,26 +52,30 @@ function defineSorts(compat: DefineCase): void {
     return answers;
   });
 
-  compat('every sort at every old revision', async (clients, base) => {
-    await fill(clients, 'sr/');
-    await clients.deleteRange({ key: bytes('sr/b') });
-    await clients.set('sr/b', 'again');
-    const now = await clients.revision();
-    const answers = [];
-    for (let revision = base; revision <= now; revision++) {
-      for (const sortTarget of TARGETS) {
-        for (const sortOrder of [Order.ASCEND, Order.DESCEND]) {
-          const request = { ...prefix('sr/'), revision, sortTarget, sortOrder, limit: 3 };
-          answers.push(await clients.range(request));
+  compat(
+    'every sort at every old revision',
+    async (clients, base) => {
+      await fill(clients, 'sr/');
+      await clients.deleteRange({ key: bytes('sr/b') });
+      await clients.set('sr/b', 'again');
+      const now = await clients.revision();
+      const answers = [];
+      for (let revision = base; revision <= now; revision++) {
+        for (const sortTarget of TARGETS) {
+          for (const sortOrder of [Order.ASCEND, Order.DESCEND]) {
+            const request = { ...prefix('sr/'), revision, sortTarget, sortOrder, limit: 3 };
+            answers.push(await clients.range(request));
+          }
         }
+        answers.push(await clients.range({ ...prefix('sr/'), revision, limit: 2 }));
+        answers.push(await clients.range({ ...prefix('sr/'), revision, countOnly: true }));
+        answers.push(await clients.range({ key: bytes('sr/b'), revision }));
       }
-      answers.push(await clients.range({ ...prefix('sr/'), revision, limit: 2 }));
-      answers.push(await clients.range({ ...prefix('sr/'), revision, countOnly: true }));
-      answers.push(await clients.range({ key: bytes('sr/b'), revision }));
-    }
-    expect(answers.at(-2)).toMatchObject({ count: 5, kvs: [] });
-    return answers;
-  });
+      expect(answers.at(-2)).toMatchObject({ count: 5, kvs: [] });
+      return answers;
+    },
+    inFull,
+  );
 
   compat('sorts leave out values where only keys are wanted', async (clients) => {
     await fill(clients, 'ko/');
@@ -213,29 +218,37 @@ function defineBounds(compat: DefineCase): void {
     return answers;
   });
 
-  compat('keys of a megabyte', async (clients) => {
-    const long = (last: string) =>
-      Buffer.concat([bytes(`hu/${'k'.repeat(HUGE_KEY_BYTES)}`), bytes(last)]);
-    await clients.set('hv/z', 'behind it');
-    for (const last of ['b', 'a', '\xff']) {
-      await clients.put({ key: long(last), value: bytes(last) });
-    }
-    await clients.put({ key: long('a'), value: bytes('2') });
-    const revision = await clients.revision();
-    const answers = [
-      await clients.range({ key: long('a') }),
-      await clients.range({ key: long('a'), revision: revision - 1 }),
-      await clients.range({ ...prefix('hu/'), sortOrder: Order.DESCEND, limit: 2 }),
-      await clients.range({ key: long(''), rangeEnd: long('b') }),
-      await clients.range({ ...prefix('hu/'), revision: revision - 2, countOnly: true }),
-      await clients.deleteRange({ key: long('a'), rangeEnd: bytes('hul') }),
-      await clients.range({ key: bytes('hu/'), rangeEnd: bytes('hv0') }),
-    ];
-    expect(answers[5]).toMatchObject({ deleted: 3 });
-    // The keys themselves are compared by length and end.
-    const short = (kv: { key: Buffer }) => ({ ...kv, key: kv.key.subarray(-3), at: kv.key.length });
-    return answers.map((answer) =>
-      'kvs' in answer ? { ...answer, kvs: answer.kvs.map(short) } : answer,
-    );
-  });
+  compat(
+    'keys of a megabyte',
+    async (clients) => {
+      const long = (last: string) =>
+        Buffer.concat([bytes(`hu/${'k'.repeat(HUGE_KEY_BYTES)}`), bytes(last)]);
+      await clients.set('hv/z', 'behind it');
+      for (const last of ['b', 'a', '\xff']) {
+        await clients.put({ key: long(last), value: bytes(last) });
+      }
+      await clients.put({ key: long('a'), value: bytes('2') });
+      const revision = await clients.revision();
+      const answers = [
+        await clients.range({ key: long('a') }),
+        await clients.range({ key: long('a'), revision: revision - 1 }),
+        await clients.range({ ...prefix('hu/'), sortOrder: Order.DESCEND, limit: 2 }),
+        await clients.range({ key: long(''), rangeEnd: long('b') }),
+        await clients.range({ ...prefix('hu/'), revision: revision - 2, countOnly: true }),
+        await clients.deleteRange({ key: long('a'), rangeEnd: bytes('hul') }),
+        await clients.range({ key: bytes('hu/'), rangeEnd: bytes('hv0') }),
+      ];
+      expect(answers[5]).toMatchObject({ deleted: 3 });
+      // The keys themselves are compared by length and end.
+      const short = (kv: { key: Buffer }) => ({
+        ...kv,
+        key: kv.key.subarray(-3),
+        at: kv.key.length,
+      });
+      return answers.map((answer) =>
+        'kvs' in answer ? { ...answer, kvs: answer.kvs.map(short) } : answer,
+      );
+    },
+    inFull,
+  );
 }

@@ -5,6 +5,7 @@ import type {
   LeaseLeasesResponse,
   LeaseTimeToLiveResponse,
 } from '../../src-main/proto/etcd/rpc.ts';
+import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { call, type GrpcClients, outcome, WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, grpcCases, prefix, put } from './support/ops.ts';
@@ -197,27 +198,31 @@ function defineExpiry(compat: DefineCase): void {
     return [granted, watch.received.map(({ events }) => events), await timeToLive(clients, 7431n)];
   });
 
-  compat('expiry: a lease that is kept alive lives, its neighbour does not', async (clients) => {
-    await clients.grant(7432n, 2);
-    await clients.grant(7433n, 2);
-    await clients.put({ key: bytes('ka/kept'), lease: 7432n });
-    await clients.put({ key: bytes('ka/left'), lease: 7433n });
-    const stream = clients.lease.leaseKeepAlive();
-    stream.on('data', () => {});
-    stream.on('error', () => {});
-    const beat = setInterval(() => void stream.write({ ID: 7432n }), 300);
-    try {
-      await until('the neighbour is gone', async () => !(await leases(clients)).includes('7433'));
-      // Two of its lives later.
-      const gone = performance.now();
-      await until('time passes', () => performance.now() - gone > 4_000);
-      return [await clients.range(prefix('ka/')), await leases(clients)];
-    } finally {
-      clearInterval(beat);
-      stream.cancel();
-      await clients.revoke(7432n);
-    }
-  });
+  compat(
+    'expiry: a lease that is kept alive lives, its neighbour does not',
+    async (clients) => {
+      await clients.grant(7432n, 2);
+      await clients.grant(7433n, 2);
+      await clients.put({ key: bytes('ka/kept'), lease: 7432n });
+      await clients.put({ key: bytes('ka/left'), lease: 7433n });
+      const stream = clients.lease.leaseKeepAlive();
+      stream.on('data', () => {});
+      stream.on('error', () => {});
+      const beat = setInterval(() => void stream.write({ ID: 7432n }), 300);
+      try {
+        await until('the neighbour is gone', async () => !(await leases(clients)).includes('7433'));
+        // Two of its lives later.
+        const gone = performance.now();
+        await until('time passes', () => performance.now() - gone > 4_000);
+        return [await clients.range(prefix('ka/')), await leases(clients)];
+      } finally {
+        clearInterval(beat);
+        stream.cancel();
+        await clients.revoke(7432n);
+      }
+    },
+    inFull,
+  );
 
   compat(
     'keep-alive around the end: told TTL 0, a client finds the keys deleted',
@@ -251,42 +256,46 @@ function defineExpiry(compat: DefineCase): void {
     },
   );
 
-  compat('expiry under load: every key goes, no other one', async (clients) => {
-    const LEASES = 400;
-    await Promise.all(
-      Array.from({ length: LEASES }, (_, i) => clients.grant(BigInt(100_000 + i), 2)),
-    );
-    for (let i = 0; i < LEASES; i += 50) {
+  compat(
+    'expiry under load: every key goes, no other one',
+    async (clients) => {
+      const LEASES = 400;
       await Promise.all(
-        Array.from({ length: 50 }, (_, j) =>
-          clients.txn({
-            success: ['x', 'y'].map((name) =>
-              put(`ld/${i + j}/${name}`, '', { lease: BigInt(100_000 + i + j) }),
-            ),
-          }),
-        ),
-      ).catch(() => {
-        // The first ones may have expired by then: their keys must not come.
-      });
-    }
-    let writing = true;
-    let acknowledged = 0;
-    const writers = Array.from({ length: 8 }, async (_, w) => {
-      for (let i = 0; writing; i++) {
-        await clients.set(`kp/${w}/${i % 50}`, `${i}`);
-        acknowledged++;
+        Array.from({ length: LEASES }, (_, i) => clients.grant(BigInt(100_000 + i), 2)),
+      );
+      for (let i = 0; i < LEASES; i += 50) {
+        await Promise.all(
+          Array.from({ length: 50 }, (_, j) =>
+            clients.txn({
+              success: ['x', 'y'].map((name) =>
+                put(`ld/${i + j}/${name}`, '', { lease: BigInt(100_000 + i + j) }),
+              ),
+            }),
+          ),
+        ).catch(() => {
+          // The first ones may have expired by then: their keys must not come.
+        });
       }
-    });
-    try {
-      await until('no lease is left', async () => (await leases(clients)).length === 0);
-      await until('some writes', () => acknowledged > 100);
-    } finally {
-      writing = false;
-      await Promise.all(writers);
-    }
-    const { count } = await clients.range({ ...prefix('ld/'), countOnly: true });
-    const kept = await clients.range({ ...prefix('kp/'), countOnly: true });
-    expect(kept.count).toBeGreaterThan(8);
-    return count;
-  });
+      let writing = true;
+      let acknowledged = 0;
+      const writers = Array.from({ length: 8 }, async (_, w) => {
+        for (let i = 0; writing; i++) {
+          await clients.set(`kp/${w}/${i % 50}`, `${i}`);
+          acknowledged++;
+        }
+      });
+      try {
+        await until('no lease is left', async () => (await leases(clients)).length === 0);
+        await until('some writes', () => acknowledged > 100);
+      } finally {
+        writing = false;
+        await Promise.all(writers);
+      }
+      const { count } = await clients.range({ ...prefix('ld/'), countOnly: true });
+      const kept = await clients.range({ ...prefix('kp/'), countOnly: true });
+      expect(kept.count).toBeGreaterThan(8);
+      return count;
+    },
+    inFull,
+  );
 }

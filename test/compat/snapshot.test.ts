@@ -128,7 +128,7 @@ const here = onPath('etcd') && onPath('etcdctl');
 if (!here) console.warn('snapshots are not restored: there is no etcd or no etcdctl here');
 
 describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by etcd', () => {
-  it('of an empty store', async () => {
+  it('of an empty store', inFull, async () => {
     const ours = await startOurs();
     await proveRestored(ours, [0, 1]);
   });
@@ -179,7 +179,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
     await proveRestored(ours, [0, 12, 13, 14], (clients) => history(clients, 13, 2));
   });
 
-  it('keeps the revision when all that is newest was compacted away', async () => {
+  it('keeps the revision when all that is newest was compacted away', inFull, async () => {
     const ours = await startOurs();
     await withClients(ours, async (clients) => {
       await clients.set('a', '1');
@@ -259,30 +259,34 @@ describe('the stream of a snapshot', () => {
     expect(leftovers(ours)).toEqual([]);
   });
 
-  it('waits for a slow client, refuses a third one, and cleans up behind those that go away', async () => {
-    const ours = await large();
-    await withClients(ours, async (clients) => {
-      const streams = [0, 1].map(() => {
-        const stream = clients.maintenance.snapshot(SnapshotRequest.create());
-        stream.on('error', () => {});
-        stream.pause();
-        return stream;
+  it(
+    'waits for a slow client, refuses a third one, and cleans up behind those that go away',
+    inFull,
+    async () => {
+      const ours = await large();
+      await withClients(ours, async (clients) => {
+        const streams = [0, 1].map(() => {
+          const stream = clients.maintenance.snapshot(SnapshotRequest.create());
+          stream.on('error', () => {});
+          stream.pause();
+          return stream;
+        });
+        await until('two snapshots', () => (leftovers(ours).length === 2 ? true : undefined));
+        const third = clients.maintenance.snapshot(SnapshotRequest.create());
+        const refused = await new Promise((resolve) => {
+          third.on('error', resolve);
+          third.resume();
+        });
+        expect(refused).toMatchObject({ code: 2, details: 'etcdserver: too many requests' });
+        // The node serves others while they stand still.
+        await clients.set('meanwhile', '1');
+        for (const stream of streams) stream.cancel();
+        await until('nothing left', () => (leftovers(ours).length === 0 ? true : undefined));
       });
-      await until('two snapshots', () => (leftovers(ours).length === 2 ? true : undefined));
-      const third = clients.maintenance.snapshot(SnapshotRequest.create());
-      const refused = await new Promise((resolve) => {
-        third.on('error', resolve);
-        third.resume();
-      });
-      expect(refused).toMatchObject({ code: 2, details: 'etcdserver: too many requests' });
-      // The node serves others while they stand still.
-      await clients.set('meanwhile', '1');
-      for (const stream of streams) stream.cancel();
-      await until('nothing left', () => (leftovers(ours).length === 0 ? true : undefined));
-    });
-  });
+    },
+  );
 
-  it('leaves nothing for good if the node is killed in the middle of it', async () => {
+  it('leaves nothing for good if the node is killed in the middle of it', inFull, async () => {
     const ours = await large();
     await withClients(ours, async (clients) => {
       const stream = clients.maintenance.snapshot(SnapshotRequest.create());

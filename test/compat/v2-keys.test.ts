@@ -309,127 +309,132 @@ function randomSteps(seed: number): V2Step[] {
   });
 }
 
-compatSuite('the v2 API', ['--enable-v2=true'], (compat) => {
-  for (const [name, steps] of Object.entries(TABLES)) {
-    compat(name, (member) => answersTo(member, steps));
-  }
-  compat('odd requests', async (member) => {
-    const client = new V2Client(member);
-    const answers: unknown[] = [];
-    for (const [method, target, form] of RAW) {
-      const { status, text } = await client.askOther(method, `keys${target}`, form, FORM);
-      answers.push([target, status, text.startsWith('{') ? client.masked(text) : text]);
+compatSuite(
+  'the v2 API',
+  ['--enable-v2=true'],
+  (compat) => {
+    for (const [name, steps] of Object.entries(TABLES)) {
+      compat(name, (member) => answersTo(member, steps));
     }
-    return answers;
-  });
-  compat('the largest values', async (member) => {
-    const client = new V2Client(member);
-    const put = async (bytes: number) => {
-      const form = `value=${'x'.repeat(bytes - 'value='.length)}`;
-      const { status } = await client.askOther('PUT', 'keys/large', form, FORM);
-      // On a busy machine etcd may give up on one that it takes otherwise.
-      return status === 500 ? undefined : [status < 300 || status];
-    };
-    const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
-    const answers: unknown[] = [];
-    for (const bytes of sizes) answers.push(await until('it answers', () => put(bytes)));
-    // Other cases read the whole store.
-    await client.ask(['DELETE', '/large']);
-    return answers;
-  });
-  for (const seed of SEEDS) {
-    compat(`seed ${seed}`, (member) => answersTo(member, randomSteps(seed)), inFull);
-  }
-  compat(
-    'the last thousand changes are there for those who come late',
-    async (member) => {
+    compat('odd requests', async (member) => {
       const client = new V2Client(member);
-      const first = (await client.ask(['PUT', '/many', { value: 'first' }])).headers;
-      for (let i = 0; i < 20; i++) {
-        const puts = Array.from({ length: 50 }, (_, k) => client.send(['PUT', `/many-${k}`]));
-        for (const response of await Promise.all(puts)) await response.arrayBuffer();
-      }
-      const late = await client.ask(['GET', '/many', { wait: true, waitIndex: '@/many' }]);
-      return [first, late];
-    },
-    inFull,
-  );
-  for (const [name, { before = [], waits, meanwhile }] of Object.entries(WAITS)) {
-    compat(`waits ${name}`, async (member) => {
-      const client = new V2Client(member);
-      for (const step of before) await client.ask(step);
-      const waiting = await Promise.all(waits.map((wait) => client.wait(...wait)));
-      for (const step of meanwhile) await client.ask(step);
-      const heard = await Promise.all(waiting.map(({ lines }) => lines));
-      return heard.map((lines) => lines.map((line) => client.masked(line)));
-    });
-  }
-  if (!onPath('etcdctl')) it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)');
-  else {
-    compat('etcdctl with ETCDCTL_API=2', async (member) => {
       const answers: unknown[] = [];
-      for (const command of ETCDCTL) answers.push(await etcdctl2(member, command));
+      for (const [method, target, form] of RAW) {
+        const { status, text } = await client.askOther(method, `keys${target}`, form, FORM);
+        answers.push([target, status, text.startsWith('{') ? client.masked(text) : text]);
+      }
       return answers;
     });
-  }
-  if (V2_PYTHON === undefined) it.skip('SKIPPED: Python has no package etcd here (python3-etcd)');
-  else compat('python-etcd', ({ address }) => runOverV2(address));
-  compat('figures', async (member) => {
-    const client = new V2Client(member);
-    // Each has its own times, and its own count of what it did before.
-    const shapes = ['self', 'leader', 'store'].map(async (name) => {
-      const { status, type, text } = await client.askOther('GET', `stats/${name}`);
-      return { status, type, shape: JSON.parse(text, (_, value) => shapeOf(value)) };
+    compat('the largest values', async (member) => {
+      const client = new V2Client(member);
+      const put = async (bytes: number) => {
+        const form = `value=${'x'.repeat(bytes - 'value='.length)}`;
+        const { status } = await client.askOther('PUT', 'keys/large', form, FORM);
+        // On a busy machine etcd may give up on one that it takes otherwise.
+        return status === 500 ? undefined : [status < 300 || status];
+      };
+      const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
+      const answers: unknown[] = [];
+      for (const bytes of sizes) answers.push(await until('it answers', () => put(bytes)));
+      // Other cases read the whole store.
+      await client.ask(['DELETE', '/large']);
+      return answers;
     });
-    return Promise.all([
-      ...shapes,
-      client.askOther('GET', 'stats/none'),
-      client.askOther('POST', 'stats/self'),
-    ]);
-  });
-  compat('users, of which there are none', async (member) => {
-    const client = new V2Client(member);
-    const paths = [
-      'enable',
-      'users',
-      'users/',
-      'users/ann',
-      'roles',
-      'roles/root',
-      'roles/guest',
-      'x',
-      '',
-    ];
-    const answers = paths.map((path) => client.askOther('GET', `auth/${path}`));
-    const refused = ['enable', 'users', 'roles/x'].map((path) =>
-      client.askOther('POST', `auth/${path}`),
-    );
-    return Promise.all([...answers, ...refused]);
-  });
-  compat('members', async (member) => {
-    const client = new V2Client(member);
-    const peerURLs = [member.peerUrl];
-    const requests: [method: string, path: string, body?: unknown, type?: string][] = [
-      ['GET', 'members'],
-      ['GET', 'members/leader'],
-      ['GET', 'machines'],
-      ['POST', 'machines'],
-      ['PATCH', 'members'],
-      ['DELETE', 'members'],
-      ['DELETE', 'members/5'],
-      ['DELETE', 'members/x'],
-      ['PUT', 'members/5', { peerURLs: ['http://127.0.0.1:1'] }],
-      ['POST', 'members', { peerURLs }, 'text/plain'],
-      ['GET', 'nothing'],
-    ];
-    const answers: unknown[] = [];
-    for (const request of requests) answers.push(await client.askOther(...request));
-    // Its words are JSON's or the URL's, or differ.
-    for (const body of [{ peerURLs: 'x' }, { peerURLs: ['nowhere'] }, {}, { peerURLs }]) {
-      answers.push((await client.askOther('POST', 'members', body)).status);
+    for (const seed of SEEDS) {
+      compat(`seed ${seed}`, (member) => answersTo(member, randomSteps(seed)), inFull);
     }
-    // The last case: the member cannot do without the new one from now on.
-    const added = { peerURLs: ['http://127.0.0.1:1'] };
-    return [...answers, await client.askOther('POST', 'members', added)];
-  });
-});
+    compat(
+      'the last thousand changes are there for those who come late',
+      async (member) => {
+        const client = new V2Client(member);
+        const first = (await client.ask(['PUT', '/many', { value: 'first' }])).headers;
+        for (let i = 0; i < 20; i++) {
+          const puts = Array.from({ length: 50 }, (_, k) => client.send(['PUT', `/many-${k}`]));
+          for (const response of await Promise.all(puts)) await response.arrayBuffer();
+        }
+        const late = await client.ask(['GET', '/many', { wait: true, waitIndex: '@/many' }]);
+        return [first, late];
+      },
+      inFull,
+    );
+    for (const [name, { before = [], waits, meanwhile }] of Object.entries(WAITS)) {
+      compat(`waits ${name}`, async (member) => {
+        const client = new V2Client(member);
+        for (const step of before) await client.ask(step);
+        const waiting = await Promise.all(waits.map((wait) => client.wait(...wait)));
+        for (const step of meanwhile) await client.ask(step);
+        const heard = await Promise.all(waiting.map(({ lines }) => lines));
+        return heard.map((lines) => lines.map((line) => client.masked(line)));
+      });
+    }
+    if (!onPath('etcdctl')) it.skip('SKIPPED: etcdctl is not installed (Debian: etcd-client)');
+    else {
+      compat('etcdctl with ETCDCTL_API=2', async (member) => {
+        const answers: unknown[] = [];
+        for (const command of ETCDCTL) answers.push(await etcdctl2(member, command));
+        return answers;
+      });
+    }
+    if (V2_PYTHON === undefined) it.skip('SKIPPED: Python has no package etcd here (python3-etcd)');
+    else compat('python-etcd', ({ address }) => runOverV2(address));
+    compat('figures', async (member) => {
+      const client = new V2Client(member);
+      // Each has its own times, and its own count of what it did before.
+      const shapes = ['self', 'leader', 'store'].map(async (name) => {
+        const { status, type, text } = await client.askOther('GET', `stats/${name}`);
+        return { status, type, shape: JSON.parse(text, (_, value) => shapeOf(value)) };
+      });
+      return Promise.all([
+        ...shapes,
+        client.askOther('GET', 'stats/none'),
+        client.askOther('POST', 'stats/self'),
+      ]);
+    });
+    compat('users, of which there are none', async (member) => {
+      const client = new V2Client(member);
+      const paths = [
+        'enable',
+        'users',
+        'users/',
+        'users/ann',
+        'roles',
+        'roles/root',
+        'roles/guest',
+        'x',
+        '',
+      ];
+      const answers = paths.map((path) => client.askOther('GET', `auth/${path}`));
+      const refused = ['enable', 'users', 'roles/x'].map((path) =>
+        client.askOther('POST', `auth/${path}`),
+      );
+      return Promise.all([...answers, ...refused]);
+    });
+    compat('members', async (member) => {
+      const client = new V2Client(member);
+      const peerURLs = [member.peerUrl];
+      const requests: [method: string, path: string, body?: unknown, type?: string][] = [
+        ['GET', 'members'],
+        ['GET', 'members/leader'],
+        ['GET', 'machines'],
+        ['POST', 'machines'],
+        ['PATCH', 'members'],
+        ['DELETE', 'members'],
+        ['DELETE', 'members/5'],
+        ['DELETE', 'members/x'],
+        ['PUT', 'members/5', { peerURLs: ['http://127.0.0.1:1'] }],
+        ['POST', 'members', { peerURLs }, 'text/plain'],
+        ['GET', 'nothing'],
+      ];
+      const answers: unknown[] = [];
+      for (const request of requests) answers.push(await client.askOther(...request));
+      // Its words are JSON's or the URL's, or differ.
+      for (const body of [{ peerURLs: 'x' }, { peerURLs: ['nowhere'] }, {}, { peerURLs }]) {
+        answers.push((await client.askOther('POST', 'members', body)).status);
+      }
+      // The last case: the member cannot do without the new one from now on.
+      const added = { peerURLs: ['http://127.0.0.1:1'] };
+      return [...answers, await client.askOther('POST', 'members', added)];
+    });
+  },
+  { options: inFull },
+);

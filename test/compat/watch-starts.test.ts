@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import type { WatchResponse } from '../../src-main/proto/etcd/rpc.ts';
+import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, del, grpcCases, prefix, put } from './support/ops.ts';
@@ -162,32 +163,38 @@ function defineEvents(compat: DefineCase): void {
     return live.sort();
   });
 
-  compat('many watchers of one stream each get their own, in order', async (clients) => {
-    const watch = new WatchCall(clients);
-    const COUNT = 300;
-    for (let i = 0; i < COUNT; i++) {
-      if (i % 3 === 0) watch.create({ key: bytes(`ma/${i}`), watchId: i + 1 });
-      else watch.create({ key: bytes(`ma/${i}`), rangeEnd: bytes('ma0'), watchId: i + 1 });
-    }
-    await watch.responses(COUNT);
-    for (let i = 0; i < COUNT; i += 7) await clients.set(`ma/${i}`, `${i}`);
-    await clients.txn({ success: Array.from({ length: 120 }, (_, i) => put(`ma/${i}`, 'all')) });
-    await clients.set('ma/zz', 'end');
-    const touched = Array.from({ length: COUNT }, (_, i) => i).filter((i) => i % 7 === 0);
-    const changes = [...touched, ...Array.from({ length: 120 }, (_, i) => i)].map((i) => `ma/${i}`);
-    const expected = (i: number) =>
-      i % 3 === 0
-        ? changes.filter((key) => key === `ma/${i}`).length
-        : changes.filter((key) => key >= `ma/${i}`).length + 1;
-    const counts = Array.from({ length: COUNT }, (_, i) => expected(i));
-    await watch.events(counts.reduce((sum, count) => sum + count, 0));
-    expect(counts.map((_, i) => watch.eventsOf(i + 1).length)).toEqual(counts);
-    watch.close();
-    return Array.from(
-      { length: COUNT },
-      (_, i) => watch.eventsOf(i + 1).map(({ kv }) => `${kv?.modRevision}:${kv?.key}`).length,
-    );
-  });
+  compat(
+    'many watchers of one stream each get their own, in order',
+    async (clients) => {
+      const watch = new WatchCall(clients);
+      const COUNT = 300;
+      for (let i = 0; i < COUNT; i++) {
+        if (i % 3 === 0) watch.create({ key: bytes(`ma/${i}`), watchId: i + 1 });
+        else watch.create({ key: bytes(`ma/${i}`), rangeEnd: bytes('ma0'), watchId: i + 1 });
+      }
+      await watch.responses(COUNT);
+      for (let i = 0; i < COUNT; i += 7) await clients.set(`ma/${i}`, `${i}`);
+      await clients.txn({ success: Array.from({ length: 120 }, (_, i) => put(`ma/${i}`, 'all')) });
+      await clients.set('ma/zz', 'end');
+      const touched = Array.from({ length: COUNT }, (_, i) => i).filter((i) => i % 7 === 0);
+      const changes = [...touched, ...Array.from({ length: 120 }, (_, i) => i)].map(
+        (i) => `ma/${i}`,
+      );
+      const expected = (i: number) =>
+        i % 3 === 0
+          ? changes.filter((key) => key === `ma/${i}`).length
+          : changes.filter((key) => key >= `ma/${i}`).length + 1;
+      const counts = Array.from({ length: COUNT }, (_, i) => expected(i));
+      await watch.events(counts.reduce((sum, count) => sum + count, 0));
+      expect(counts.map((_, i) => watch.eventsOf(i + 1).length)).toEqual(counts);
+      watch.close();
+      return Array.from(
+        { length: COUNT },
+        (_, i) => watch.eventsOf(i + 1).map(({ kv }) => `${kv?.modRevision}:${kv?.key}`).length,
+      );
+    },
+    inFull,
+  );
 }
 
 const BIG = 700_000;

@@ -1,9 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
-test.describe('a connection belongs to one cluster', () => {
+test.describe('a connection belongs to one cluster', inFull, () => {
   test.skip(!hasEtcd, 'etcd is not installed');
   let own: TestMember;
   let other: TestMember;

@@ -147,29 +147,30 @@ test(
   },
 );
 
-test('an odd name can be seen, is copied as it is, and said in the shell that is chosen', async ({
-  page,
-  target: { client },
-}) => {
-  const name = '/odd/a  b\u202e\\c\nd';
-  await client.put(name, 'value');
-  await goTo(page, 'keys');
-  await page.getByTestId('key-row').click();
-  const title = page.getByTestId('key-name');
-  const marks = title.locator('[data-mark]');
-  await expect(marks).toHaveCount(3);
-  await expect(marks.first()).toHaveAttribute('data-mark', '··');
-  await title.selectText();
-  expect(await page.evaluate('getSelection().toString()')).toBe(name);
+test(
+  'an odd name can be seen, is copied as it is, and said in the shell that is chosen',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const name = '/odd/a  b\u202e\\c\nd';
+    await client.put(name, 'value');
+    await goTo(page, 'keys');
+    await page.getByTestId('key-row').click();
+    const title = page.getByTestId('key-name');
+    const marks = title.locator('[data-mark]');
+    await expect(marks).toHaveCount(3);
+    await expect(marks.first()).toHaveAttribute('data-mark', '··');
+    await title.selectText();
+    expect(await page.evaluate('getSelection().toString()')).toBe(name);
 
-  await page.getByTestId('key-delete').click();
-  const code = page.getByTestId('delete-dialog').locator('code');
-  await expect(code).toContainText("printf '%s\\n'");
-  await page.getByTestId('delete-dialog').getByTestId('shell').click();
-  await expect(page.getByTestId('menu-shell-cmd')).toHaveAttribute('aria-disabled', 'true');
-  await page.getByTestId('menu-shell-powershell').click();
-  await expect(code).toContainText("'' | etcdctl");
-});
+    await page.getByTestId('key-delete').click();
+    const code = page.getByTestId('delete-dialog').locator('code');
+    await expect(code).toContainText("printf '%s\\n'");
+    await page.getByTestId('delete-dialog').getByTestId('shell').click();
+    await expect(page.getByTestId('menu-shell-cmd')).toHaveAttribute('aria-disabled', 'true');
+    await page.getByTestId('menu-shell-powershell').click();
+    await expect(code).toContainText("'' | etcdctl");
+  },
+);
 
 test(
   'End shows the last key as soon as the cluster has counted them',

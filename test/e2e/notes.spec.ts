@@ -164,21 +164,23 @@ test('a claim that nothing can show says so', inFull, async ({ page }) => {
   await screenshots(page, 'notes-no-try');
 });
 
-test('an experiment runs on the local cluster, and shows that its claim holds', async ({
-  page,
-}) => {
-  await tryOut(page, 'watch-missed');
-  // A run is still there after another row was looked at; its words follow the language.
-  await row(page, 'watch-missed').click();
-  await expect(page.getByTestId('experiment-verdict')).toContainText('Confirmed: 2 of 2');
-  await command(page, '>中文');
-  await expect(page.getByTestId('experiment-verdict')).toContainText('已验证');
-  await page.getByTestId('experiment').scrollIntoViewIfNeeded();
-  await screenshots(page, 'notes-try-zh');
-  // Nothing of them is left in the cluster.
-  await goTo(page, 'keys');
-  await expect(page.getByTestId('keys-empty')).toBeVisible();
-});
+test(
+  'an experiment runs on the local cluster, and shows that its claim holds',
+  inFull,
+  async ({ page }) => {
+    await tryOut(page, 'watch-missed');
+    // A run is still there after another row was looked at; its words follow the language.
+    await row(page, 'watch-missed').click();
+    await expect(page.getByTestId('experiment-verdict')).toContainText('Confirmed: 2 of 2');
+    await command(page, '>中文');
+    await expect(page.getByTestId('experiment-verdict')).toContainText('已验证');
+    await page.getByTestId('experiment').scrollIntoViewIfNeeded();
+    await screenshots(page, 'notes-try-zh');
+    // Nothing of them is left in the cluster.
+    await goTo(page, 'keys');
+    await expect(page.getByTestId('keys-empty')).toBeVisible();
+  },
+);
 
 test(
   'a disruptive experiment runs on a temporary cluster and deletes it',

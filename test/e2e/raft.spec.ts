@@ -39,7 +39,7 @@ test('Raft shows each member, how the leader sees the others, and what happened'
   await screenshots(page, 'raft-zh');
 });
 
-test('a leader that is isolated is replaced; healed, it follows', async ({ page }) => {
+test('a leader that is isolated is replaced; healed, it follows', inFull, async ({ page }) => {
   await goTo(page, 'raft');
   const leader = await leaderOf(page);
   await page.getByTestId('open-lab').click();

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
+import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import {
   expect,
@@ -83,31 +84,35 @@ test.describe('watches', () => {
     await expect.poll(() => names(of(/app/))).toEqual(['/app/a', '/app/a', '/app/meanwhile']);
   });
 
-  test('a long list pauses and resumes with the same key', async ({ page, target: { client } }) => {
-    await goTo(page, 'watch');
-    const pane = await openWatch(page, '/');
-    const write = (from: number) => putMany(client, 100, (i) => [`/long/${from + i}`, 'x']);
-    await write(0);
-    await expect(pane.getByTestId('watch-list')).toBeFocused();
-    for (const [round, key] of ['Space', 'Escape'].entries()) {
-      await page.keyboard.press('Space');
-      await write(100 * (round + 1));
-      await expect(pane.getByTestId('watch-held')).toContainText('100 ');
-      await page.keyboard.press(key);
-      await expect(pane.getByTestId('watch-count')).toHaveText(`${100 * (round + 2)} events`);
-      await expect(
-        pane.getByTestId('watch-event').getByText(`/long/${round + 1}99`),
-      ).toBeInViewport();
+  test(
+    'a long list pauses and resumes with the same key',
+    inFull,
+    async ({ page, target: { client } }) => {
+      await goTo(page, 'watch');
+      const pane = await openWatch(page, '/');
+      const write = (from: number) => putMany(client, 100, (i) => [`/long/${from + i}`, 'x']);
+      await write(0);
+      await expect(pane.getByTestId('watch-list')).toBeFocused();
+      for (const [round, key] of ['Space', 'Escape'].entries()) {
+        await page.keyboard.press('Space');
+        await write(100 * (round + 1));
+        await expect(pane.getByTestId('watch-held')).toContainText('100 ');
+        await page.keyboard.press(key);
+        await expect(pane.getByTestId('watch-count')).toHaveText(`${100 * (round + 2)} events`);
+        await expect(
+          pane.getByTestId('watch-event').getByText(`/long/${round + 1}99`),
+        ).toBeInViewport();
+        await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+      }
+      // The keys begin at the newest event, and hold the list as the wheel does.
+      await page.keyboard.press('ArrowUp');
+      await page.keyboard.press('ArrowUp');
+      await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
+      await expect(pane.locator('.row.active')).toContainText('/long/298');
+      await page.keyboard.press('End');
       await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-    }
-    // The keys begin at the newest event, and hold the list as the wheel does.
-    await page.keyboard.press('ArrowUp');
-    await page.keyboard.press('ArrowUp');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
-    await expect(pane.locator('.row.active')).toContainText('/long/298');
-    await page.keyboard.press('End');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-  });
+    },
+  );
 
   test('pause, search, filter, detail with the change, export', async ({
     page,
@@ -158,27 +163,28 @@ test.describe('watches', () => {
     expect(last).toMatchObject({ type: 'put', key: '/job/9', version: 3 });
   });
 
-  test('starts from a revision, or resumes from the earliest one after a compaction', async ({
-    page,
-    target: { client },
-  }) => {
-    await goTo(page, 'watch');
-    let revision = 0;
-    for (let i = 0; i < 20; i++) {
-      revision = (await client.put('/old', `v${i}`)).header?.revision ?? 0;
-    }
-    const early = await openWatch(page, '/old', { scope: 'key', revision: revision - 4 });
-    await expect(early.getByTestId('watch-count')).toHaveText('5 events');
-    await client.compact(revision - 9);
-    const pane = await openWatch(page, '/', { revision: 2 });
-    await expect(pane.getByTestId('watch-compacted')).toContainText(numberText(revision - 9));
-    await screenshots(page, 'watch-compacted');
-    await pane.getByTestId('watch-earliest').click();
-    await expect(pane.getByTestId('watch-count')).toHaveText('10 events');
-    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-  });
+  test(
+    'starts from a revision, or resumes from the earliest one after a compaction',
+    inFull,
+    async ({ page, target: { client } }) => {
+      await goTo(page, 'watch');
+      let revision = 0;
+      for (let i = 0; i < 20; i++) {
+        revision = (await client.put('/old', `v${i}`)).header?.revision ?? 0;
+      }
+      const early = await openWatch(page, '/old', { scope: 'key', revision: revision - 4 });
+      await expect(early.getByTestId('watch-count')).toHaveText('5 events');
+      await client.compact(revision - 9);
+      const pane = await openWatch(page, '/', { revision: 2 });
+      await expect(pane.getByTestId('watch-compacted')).toContainText(numberText(revision - 9));
+      await screenshots(page, 'watch-compacted');
+      await pane.getByTestId('watch-earliest').click();
+      await expect(pane.getByTestId('watch-count')).toHaveText('10 events');
+      await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+    },
+  );
 
-  test('rules notify on the desktop', async ({ page, target: { client } }) => {
+  test('rules notify on the desktop', inFull, async ({ page, target: { client } }) => {
     await goTo(page, 'watch');
     // As text: this side knows no window. A browser without windows grants none.
     await page.evaluate(`{

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { inFull } from '../support/full.ts';
 import { LastInput } from './last-input.ts';
 import { describeFailure } from './report.ts';
 import { runTarget } from './runner.ts';
@@ -13,7 +14,7 @@ beforeAll(() => {
 });
 afterAll(() => last.close());
 
-describe('inputs that others made', () => {
+describe('inputs that others made', inFull, () => {
   for (const [name, { make, testExecutions }] of Object.entries(TARGETS)) {
     it(`do no harm: ${name}`, async () => {
       const result = await runTarget(make, {

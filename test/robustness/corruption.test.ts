@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { LmdbStateStore } from '../../src-main/node/storage/lmdb-store.ts';
 import { etcdctl, onPath, TestCluster, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {
@@ -38,26 +39,31 @@ async function threeWithOneStopped(...flags: string[]): Promise<TestMember> {
   return victim;
 }
 
-test('a member whose data differs does not start if it is to check, and says what to do', async () => {
-  const victim = await threeWithOneStopped();
-  const check = '--experimental-initial-corrupt-check';
-  victim.run(check);
-  await until('a sound one passes', () => victim.client.status(500).catch(() => undefined));
-  expect(victim.log).toContain('"compared":2');
-  await victim.kill('SIGTERM');
-
-  await corrupt(victim);
-  for (let again = 0; again < 2; again++) {
+test(
+  'a member whose data differs does not start if it is to check, and says what to do',
+  inFull,
+  async () => {
+    const victim = await threeWithOneStopped();
+    const check = '--experimental-initial-corrupt-check';
     victim.run(check);
-    expect((await victim.process.exit).code).toBe(2);
-  }
-  expect(victim.log).toContain('this member');
-  expect(victim.log).toContain('holds other data than');
-  await put(node(0), 'the others go on');
-});
+    await until('a sound one passes', () => victim.client.status(500).catch(() => undefined));
+    expect(victim.log).toContain('"compared":2');
+    await victim.kill('SIGTERM');
+
+    await corrupt(victim);
+    for (let again = 0; again < 2; again++) {
+      victim.run(check);
+      expect((await victim.process.exit).code).toBe(2);
+    }
+    expect(victim.log).toContain('this member');
+    expect(victim.log).toContain('holds other data than');
+    await put(node(0), 'the others go on');
+  },
+);
 
 test.runIf(onPath('etcdctl'))(
   'the leader finds a member whose data differs: the CORRUPT alarm stops writes everywhere',
+  inFull,
   async () => {
     const flags = ['--experimental-corrupt-check-time', '300ms'];
     const victim = await threeWithOneStopped(...flags);

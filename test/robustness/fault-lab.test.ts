@@ -48,46 +48,50 @@ async function isolate(member: number, durationMs = 0): Promise<void> {
   }
 }
 
-test('a leader shows its followers, the way to them and what happened; a follower whom it follows', async () => {
-  const { leader, others } = await start([]);
-  await cluster.at(leader).client.put('k', 'v');
-  const seen = await until('both followers have all of it', async () => {
-    const view = await inspect(leader);
-    // Who was heard is forgotten once in an election timeout, and learned anew.
-    const isHeard = view.progress.every(({ recentActive }) => recentActive);
-    const isThere = view.progress.every(({ match }) => match === view.lastIndex);
-    return isHeard && isThere ? view : undefined;
-  });
-  expect(seen).toMatchObject({ role: Role.LEADER, leader: ids[leader], vote: ids[leader] });
-  expect([...(seen.confState?.voters ?? [])].sort()).toEqual([...ids].sort());
-  expect(seen.progress).toHaveLength(2);
-  for (const { state, recentActive, next } of seen.progress) {
-    expect([state, recentActive, next]).toEqual([
-      ProgressState.REPLICATE,
-      true,
-      seen.lastIndex + 1,
-    ]);
-  }
-  const measured = await until('heartbeats are answered', async () => {
-    const { peers } = await inspect(leader);
-    return peers.every(({ roundTripUs }) => roundTripUs > 0) ? peers : undefined;
-  });
-  expect(measured.every(({ connected }) => connected)).toBe(true);
-  expect(seen.log?.walBytes).toBeGreaterThan(0);
-  expect(seen.faultLab).toBe(false);
-  const kinds = seen.events.map(({ kind }) => kind);
-  expect(kinds[0]).toBe(EventKind.STARTED);
-  expect(kinds).toEqual(expect.arrayContaining([EventKind.ROLE, EventKind.LEADER_KNOWN]));
-  const known = await inspect(leader, seen.events.at(-1)?.number ?? 0);
-  expect(known).toMatchObject({ events: [], eventsLost: false });
+test(
+  'a leader shows its followers, the way to them and what happened; a follower whom it follows',
+  inFull,
+  async () => {
+    const { leader, others } = await start([]);
+    await cluster.at(leader).client.put('k', 'v');
+    const seen = await until('both followers have all of it', async () => {
+      const view = await inspect(leader);
+      // Who was heard is forgotten once in an election timeout, and learned anew.
+      const isHeard = view.progress.every(({ recentActive }) => recentActive);
+      const isThere = view.progress.every(({ match }) => match === view.lastIndex);
+      return isHeard && isThere ? view : undefined;
+    });
+    expect(seen).toMatchObject({ role: Role.LEADER, leader: ids[leader], vote: ids[leader] });
+    expect([...(seen.confState?.voters ?? [])].sort()).toEqual([...ids].sort());
+    expect(seen.progress).toHaveLength(2);
+    for (const { state, recentActive, next } of seen.progress) {
+      expect([state, recentActive, next]).toEqual([
+        ProgressState.REPLICATE,
+        true,
+        seen.lastIndex + 1,
+      ]);
+    }
+    const measured = await until('heartbeats are answered', async () => {
+      const { peers } = await inspect(leader);
+      return peers.every(({ roundTripUs }) => roundTripUs > 0) ? peers : undefined;
+    });
+    expect(measured.every(({ connected }) => connected)).toBe(true);
+    expect(seen.log?.walBytes).toBeGreaterThan(0);
+    expect(seen.faultLab).toBe(false);
+    const kinds = seen.events.map(({ kind }) => kind);
+    expect(kinds[0]).toBe(EventKind.STARTED);
+    expect(kinds).toEqual(expect.arrayContaining([EventKind.ROLE, EventKind.LEADER_KNOWN]));
+    const known = await inspect(leader, seen.events.at(-1)?.number ?? 0);
+    expect(known).toMatchObject({ events: [], eventsLost: false });
 
-  const follower = await inspect(others[0]);
-  expect(follower).toMatchObject({ role: Role.FOLLOWER, leader: ids[leader], progress: [] });
-  const { electionDeadlineMs = 0, electionElapsedMs = 0 } = follower.timing ?? {};
-  expect(follower.timing?.electionTimeoutMs).toBe(500);
-  expect(electionDeadlineMs).toBeGreaterThanOrEqual(500);
-  expect(electionElapsedMs).toBeLessThanOrEqual(electionDeadlineMs);
-});
+    const follower = await inspect(others[0]);
+    expect(follower).toMatchObject({ role: Role.FOLLOWER, leader: ids[leader], progress: [] });
+    const { electionDeadlineMs = 0, electionElapsedMs = 0 } = follower.timing ?? {};
+    expect(follower.timing?.electionTimeoutMs).toBe(500);
+    expect(electionDeadlineMs).toBeGreaterThanOrEqual(500);
+    expect(electionElapsedMs).toBeLessThanOrEqual(electionDeadlineMs);
+  },
+);
 
 test(
   'a leader that is cut off is replaced, and follows once the links have healed by themselves',
@@ -136,22 +140,26 @@ test('a slow disk delays what is written, and a broken one ends the member', inF
   expect((await cluster.at(full).process.exit).stderr).toMatch(/ENOSPC: no space left on device/);
 });
 
-test('only a member that is to be disturbed can be, and only where it serves loopback alone', async () => {
-  await start([]);
-  const denied = cluster.at(0).client.setFaults({});
-  await expect(denied).rejects.toMatchObject({ code: grpcStatus.UNIMPLEMENTED });
-  const open = [
-    '--listen-client-urls',
-    'http://0.0.0.0:1',
-    '--advertise-client-urls',
-    'http://x:1',
-  ];
-  const { code, stderr } = await runNode([...LAB, ...open]).exit;
-  expect(code).toBe(2);
-  expect(stderr).toMatch(/--experimental-fault-lab is for members that serve 127.0.0.1 alone/);
-});
+test(
+  'only a member that is to be disturbed can be, and only where it serves loopback alone',
+  inFull,
+  async () => {
+    await start([]);
+    const denied = cluster.at(0).client.setFaults({});
+    await expect(denied).rejects.toMatchObject({ code: grpcStatus.UNIMPLEMENTED });
+    const open = [
+      '--listen-client-urls',
+      'http://0.0.0.0:1',
+      '--advertise-client-urls',
+      'http://x:1',
+    ];
+    const { code, stderr } = await runNode([...LAB, ...open]).exit;
+    expect(code).toBe(2);
+    expect(stderr).toMatch(/--experimental-fault-lab is for members that serve 127.0.0.1 alone/);
+  },
+);
 
-test('faults that make no sense are refused, and those in force stay', async () => {
+test('faults that make no sense are refused, and those in force stay', inFull, async () => {
   await start(LAB);
   const lasting = { peer: ids[1] as bigint, delayMs: 3 };
   await cluster.at(0).client.setFaults({ links: [lasting] });

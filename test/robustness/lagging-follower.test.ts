@@ -1,11 +1,12 @@
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 
 let cluster: TestCluster;
 afterEach(() => cluster.dispose());
 
-test('a member that missed more than the log holds catches up by a snapshot', async () => {
+test('a member that missed more than the log holds catches up by a snapshot', inFull, async () => {
   // So few that what the member missed is gone from the others' logs.
   cluster = await TestCluster.start({ count: 3, flags: ['--snapshot-count', '40'] });
   const [first, , lagging] = cluster.members as [TestMember, TestMember, TestMember];

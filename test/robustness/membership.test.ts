@@ -57,7 +57,7 @@ function join(i: number, others: string[]): void {
 
 const exitCode = async (member: TestMember) => (await member.process.exit).code;
 
-describe.runIf(onPath('etcdctl'))('etcdctl member', () => {
+describe.runIf(onPath('etcdctl'))('etcdctl member', inFull, () => {
   test(
     'grows a single node to three: a learner that is promoted, then a voter',
     inFull,
@@ -199,7 +199,7 @@ describe.runIf(onPath('etcdctl'))('etcdctl member', () => {
   });
 });
 
-describe('a node that wants to join', () => {
+describe('a node that wants to join', inFull, () => {
   test('is told what to do if it was not added, or nobody is there', inFull, async () => {
     node(0).run(...of(0));
     await put(node(0), 'first');
@@ -212,7 +212,7 @@ describe('a node that wants to join', () => {
   });
 });
 
-describe('the capability of a fresh cluster', () => {
+describe('the capability of a fresh cluster', inFull, () => {
   test('strict: nothing is served before every member was there once, then whoever is lost', async () => {
     const flags = ['--strict-capability'];
     for (const i of [0, 1]) node(i).run(...of(0, 1, 2), ...flags);

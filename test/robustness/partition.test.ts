@@ -175,7 +175,7 @@ test('a follower that is not heard keeps up, and its voice is not missed', inFul
   expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
 });
 
-test('an election fails no linearizable read', async () => {
+test('an election fails no linearizable read', inFull, async () => {
   const { leader, followers } = await start();
   let running = true;
   const failures: unknown[] = [];

@@ -60,7 +60,7 @@ afterAll(async () => {
   removeDir(dataDir);
 });
 
-test('a member that is cut off answers serializable reads alone', async () => {
+test('a member that is cut off answers serializable reads alone', inFull, async () => {
   const key = new Uint8Array(Buffer.from('bench'));
   await until('the cluster can be written to', () =>
     client
@@ -105,7 +105,7 @@ async function play(scenario: string): Promise<ScenarioProgress> {
   return stream.items.at(-1) as ScenarioProgress;
 }
 
-describe('scenarios on a real cluster', () => {
+describe('scenarios on a real cluster', inFull, () => {
   for (const scenario of [
     'leader-lost',
     'minority-partition',
@@ -181,7 +181,7 @@ describe('scenarios on a real cluster', () => {
 test.each([
   ['while it plays', 'watching'],
   ['while it is put right', 'closed'],
-])('closing the app %s leaves no process behind', async (_when, moment) => {
+])('closing the app %s leaves no process behind', inFull, async (_when, moment) => {
   const dir = tempDir();
   const launcher = new BuiltNodes();
   const closing = await createApp({ ...options(dir), launcher });

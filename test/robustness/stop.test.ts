@@ -83,7 +83,7 @@ test(
   },
 );
 
-test('a follower stops at once, and what it was asked before is answered', async () => {
+test('a follower stops at once, and what it was asked before is answered', inFull, async () => {
   cluster = await TestCluster.start({ count: 3, fastElections: true });
   const leader = await cluster.leader();
   const [follower] = cluster.others(leader) as [TestMember];
@@ -100,7 +100,7 @@ test('a follower stops at once, and what it was asked before is answered', async
   }
 });
 
-test('a leader without anybody to hand over to still stops in time', async () => {
+test('a leader without anybody to hand over to still stops in time', inFull, async () => {
   cluster = await TestCluster.start({ count: 3, fastElections: true });
   const leader = await cluster.leader();
   for (const other of cluster.others(leader)) other.signal('SIGSTOP');
@@ -110,7 +110,7 @@ test('a leader without anybody to hand over to still stops in time', async () =>
   expect(performance.now() - asked).toBeLessThan(DEFAULT_STOP_DEADLINE_MS);
 });
 
-test('a second signal ends it at once', async () => {
+test('a second signal ends it at once', inFull, async () => {
   cluster = await TestCluster.start({ count: 3, fastElections: true });
   for (const second of ['SIGTERM', 'SIGINT'] as const) {
     const leader = await cluster.leader();

@@ -11,29 +11,36 @@ afterEach(() => cluster.dispose());
 
 const MIB = 1024 * 1024;
 
-test('--auto-compaction-retention in seconds compacts, and what is current stays', async () => {
-  const retentionMs = 2_000;
-  const flags = ['--auto-compaction-mode=periodic', `--auto-compaction-retention=${retentionMs}ms`];
-  cluster = await TestCluster.start({ count: 3, flags });
-  const client = cluster.at(0).client;
-  const begun = performance.now();
-  for (let i = 0; i < 20; i++) await client.put('key', `v${i}`);
-  const old = (await client.put('key', 'last')).header?.revision ?? 0;
-  const refused = await until('the history is gone', () =>
-    client.at('key', old - 5).then(
-      ({ kvs }) => void expect(kvs[0]?.value.toString()).toBe('v15'),
-      (error: unknown) => error,
-    ),
-  );
-  expect(performance.now() - begun).toBeGreaterThan(retentionMs);
-  expect(refused).toMatchObject({
-    code: status.OUT_OF_RANGE,
-    details: 'etcdserver: mvcc: required revision has been compacted',
-  });
-  for (const i of [0, 1, 2]) {
-    expect((await cluster.at(i).client.get('key')).kvs[0]?.value.toString()).toBe('last');
-  }
-});
+test(
+  '--auto-compaction-retention in seconds compacts, and what is current stays',
+  inFull,
+  async () => {
+    const retentionMs = 2_000;
+    const flags = [
+      '--auto-compaction-mode=periodic',
+      `--auto-compaction-retention=${retentionMs}ms`,
+    ];
+    cluster = await TestCluster.start({ count: 3, flags });
+    const client = cluster.at(0).client;
+    const begun = performance.now();
+    for (let i = 0; i < 20; i++) await client.put('key', `v${i}`);
+    const old = (await client.put('key', 'last')).header?.revision ?? 0;
+    const refused = await until('the history is gone', () =>
+      client.at('key', old - 5).then(
+        ({ kvs }) => void expect(kvs[0]?.value.toString()).toBe('v15'),
+        (error: unknown) => error,
+      ),
+    );
+    expect(performance.now() - begun).toBeGreaterThan(retentionMs);
+    expect(refused).toMatchObject({
+      code: status.OUT_OF_RANGE,
+      details: 'etcdserver: mvcc: required revision has been compacted',
+    });
+    for (const i of [0, 1, 2]) {
+      expect((await cluster.at(i).client.get('key')).kvs[0]?.value.toString()).toBe('last');
+    }
+  },
+);
 
 test('defragment gives room back while reads and writes go on', inFull, async () => {
   cluster = await TestCluster.start({ count: 1, flags: ['--max-request-bytes', String(2 * MIB)] });

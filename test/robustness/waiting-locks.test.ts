@@ -24,7 +24,7 @@ function connect(member: TestMember): ConcurrencyClients {
   return clients;
 }
 
-test('one queue spans the members, whichever of them a client talks to', async () => {
+test('one queue spans the members, whichever of them a client talks to', inFull, async () => {
   const { members } = await startMembers();
   const leases = [1n, 2n, 3n, 4n, 5n, 6n];
   const via = (index: number) => members[index % members.length] as ConcurrencyClients;

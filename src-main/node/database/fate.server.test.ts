@@ -1,4 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { inFull } from '../../../test/support/full.ts';
 import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
 import { Cable } from '../../services/testing/cable.ts';
 import { putRequest } from '../apply/testing/machine.ts';
@@ -9,7 +10,7 @@ import { openNode } from './testing/nodes.ts';
 const put = (node: DatabaseNode, key: string) =>
   node.propose<'put'>({ $case: 'put', value: putRequest({ key, value: 'x' }) });
 
-describe.skipIf(!hasPostgres)('a write whose answer is lost is done once', () => {
+describe.skipIf(!hasPostgres)('a write whose answer is lost is done once', inFull, () => {
   test.each([
     ['and answered, if the log still has it', 0, 'answered'],
     ['and times out, if the log may have lost it', KEPT_TURNS, 'Timeout'],

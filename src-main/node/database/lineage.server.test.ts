@@ -166,7 +166,7 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
   }
 });
 
-describe.skipIf(!hasPostgres)('a dump that is restored under open connections', () => {
+describe.skipIf(!hasPostgres)('a dump that is restored under open connections', inFull, () => {
   const requests: Record<string, (node: DatabaseNode) => Promise<unknown>> = {
     'a read': (node) => getValue(node, 'owner'),
     'a write': (node) => putKey(node, 'owner', 'during'),

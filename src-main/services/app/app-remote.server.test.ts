@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
+import { inFull } from '../../../test/support/full.ts';
 import { closedEndpoint } from '../../base/testing/free-ports.ts';
 import { until } from '../../base/testing/wait.ts';
 import type { LeaseRow } from '../../contract/leases/leases.ts';
@@ -188,57 +189,61 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     );
   });
 
-  it('follows thousands of leases, and reads the keys of those that are looked at', async () => {
-    const [cluster] = await client.call('clusters.list', {});
-    const clusterId = cluster?.id ?? '';
-    const total = 2_000;
-    const batch = 200;
-    for (let i = 0; i < total; i += batch) {
-      const ttls = Array.from({ length: batch }, (_, k) => 100_000 - i - k);
-      await Promise.all(ttls.map((ttl) => client.call('leases.grant', { clusterId, ttl })));
-    }
-    const stream = client.open('leases.follow', { clusterId });
-    const count = client.open('leases.count', { clusterId });
-    const list = await until('all are read', () => {
-      const followed = followedLeases(stream.items);
-      const rows = [...followed.leases.values()].filter((row) => row !== null);
-      return followed.total === total && rows.length === total ? rows : undefined;
-    });
-    expect(stream.items[0]).toMatchObject({ reset: true, total, removed: [] });
-    expect(stream.items[0]?.added.split(' ')).toHaveLength(total);
-    expect(Math.max(...stream.items.map((item) => item.rows.length))).toBeLessThanOrEqual(500);
-    // Nobody looked: the keys of so many were not read.
-    expect(list.every((row) => row.keyCount === null)).toBe(true);
-    list.sort((a, b) => a.ttl - b.ttl);
-    const [soonest, other] = list as [LeaseRow, LeaseRow];
-    expect(soonest.grantedTtl).toBe(100_000 - total + 1);
-    expect(count.items.at(-1)).toEqual({ total });
-    count.close();
+  it(
+    'follows thousands of leases, and reads the keys of those that are looked at',
+    inFull,
+    async () => {
+      const [cluster] = await client.call('clusters.list', {});
+      const clusterId = cluster?.id ?? '';
+      const total = 2_000;
+      const batch = 200;
+      for (let i = 0; i < total; i += batch) {
+        const ttls = Array.from({ length: batch }, (_, k) => 100_000 - i - k);
+        await Promise.all(ttls.map((ttl) => client.call('leases.grant', { clusterId, ttl })));
+      }
+      const stream = client.open('leases.follow', { clusterId });
+      const count = client.open('leases.count', { clusterId });
+      const list = await until('all are read', () => {
+        const followed = followedLeases(stream.items);
+        const rows = [...followed.leases.values()].filter((row) => row !== null);
+        return followed.total === total && rows.length === total ? rows : undefined;
+      });
+      expect(stream.items[0]).toMatchObject({ reset: true, total, removed: [] });
+      expect(stream.items[0]?.added.split(' ')).toHaveLength(total);
+      expect(Math.max(...stream.items.map((item) => item.rows.length))).toBeLessThanOrEqual(500);
+      // Nobody looked: the keys of so many were not read.
+      expect(list.every((row) => row.keyCount === null)).toBe(true);
+      list.sort((a, b) => a.ttl - b.ttl);
+      const [soonest, other] = list as [LeaseRow, LeaseRow];
+      expect(soonest.grantedTtl).toBe(100_000 - total + 1);
+      expect(count.items.at(-1)).toEqual({ total });
+      count.close();
 
-    // What is looked at has its keys read; a check does it for all, and counts.
-    await client.call('keys.put', {
-      clusterId,
-      key: bytes('a'),
-      value: bytes(''),
-      lease: other.id,
-    });
-    const now = (id: string) => followedLeases(stream.items).leases.get(id);
-    await until('its key is seen', async () => {
-      await client.call('leases.look', { clusterId, ids: [soonest.id, other.id, 'dead'] });
-      return now(other.id)?.keyCount === 1 && now(soonest.id)?.keyCount === 0 ? true : undefined;
-    });
-    expect(text(now(other.id)?.firstKey ?? bytes(''))).toBe('a');
-    const check = client.open('leases.orphans', { clusterId });
-    await until('the check is through', () => check.ends.length > 0);
-    expect(check.items.at(-1)).toEqual({
-      checked: total,
-      total,
-      orphans: total - 1,
-      isDone: true,
-    });
-    await until('all have their number of keys', () =>
-      [...followedLeases(stream.items).leases.values()].every((row) => row?.keyCount !== null),
-    );
-    stream.close();
-  });
+      // What is looked at has its keys read; a check does it for all, and counts.
+      await client.call('keys.put', {
+        clusterId,
+        key: bytes('a'),
+        value: bytes(''),
+        lease: other.id,
+      });
+      const now = (id: string) => followedLeases(stream.items).leases.get(id);
+      await until('its key is seen', async () => {
+        await client.call('leases.look', { clusterId, ids: [soonest.id, other.id, 'dead'] });
+        return now(other.id)?.keyCount === 1 && now(soonest.id)?.keyCount === 0 ? true : undefined;
+      });
+      expect(text(now(other.id)?.firstKey ?? bytes(''))).toBe('a');
+      const check = client.open('leases.orphans', { clusterId });
+      await until('the check is through', () => check.ends.length > 0);
+      expect(check.items.at(-1)).toEqual({
+        checked: total,
+        total,
+        orphans: total - 1,
+        isDone: true,
+      });
+      await until('all have their number of keys', () =>
+        [...followedLeases(stream.items).leases.values()].every((row) => row?.keyCount !== null),
+      );
+      stream.close();
+    },
+  );
 });

@@ -119,7 +119,9 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     expect(await client.call('users.table', { clusterId })).toMatchObject({ enabled: false });
   });
 
-  it('lets its owner in as root where it was restored with users', () => restoreWithUsers());
+  it('lets its owner in as root where it was restored with users', inFull, () =>
+    restoreWithUsers(),
+  );
   it.skipIf(TELLS_NOTHING === undefined)(
     'lets its owner in also where etcd tells strangers nothing, not even who leads',
     inFull,

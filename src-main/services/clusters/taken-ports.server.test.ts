@@ -4,6 +4,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { inFull } from '../../../test/support/full.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
@@ -39,7 +40,7 @@ async function take(port: number): Promise<void> {
 it.each([
   ['one of three nodes', 3, 'peerPort'],
   ['the only node', 1, 'clientPort'],
-] as const)('moves %s to free ports, with its data', async (_, count, port) => {
+] as const)('moves %s to free ports, with its data', inFull, async (_, count, port) => {
   const name = clusterId;
   await client.call('clusters.createLocal', { name, nodes: count });
   await healthy();

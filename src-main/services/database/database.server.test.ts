@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestCluster } from '../../../test/support/cluster.ts';
+import { inFull } from '../../../test/support/full.ts';
 import { hasPostgres, TestPostgres } from '../../../test/support/postgres.ts';
 import { until } from '../../base/testing/wait.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
@@ -87,7 +88,7 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     await where(isHealthy, 'it is back');
   });
 
-  it('says that the database is away, and when it is back', async () => {
+  it('says that the database is away, and when it is back', inFull, async () => {
     const following = client.open('cluster.overview', { clusterId });
     await until('it is healthy', () => following.items.find(isHealthy));
     await postgres.kill();

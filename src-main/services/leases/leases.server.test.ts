@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
+import { inFull } from '../../../test/support/full.ts';
 import { systemClock } from '../../base/clock.ts';
 import type { OrphanCheck } from '../../contract/leases/leases.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
@@ -10,7 +11,7 @@ import { inParallel } from '../shared/parallel.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { LeaseInspector } from './leases.ts';
 
-describe.skipIf(!hasEtcd)('many leases', () => {
+describe.skipIf(!hasEtcd)('many leases', inFull, () => {
   let server: TestMember;
   let etcd: EtcdConnection;
   let leases: LeaseInspector;

@@ -15,7 +15,7 @@ import { addMember } from '../testing/members.ts';
 /** For members that are never started. */
 const nowhere = async () => `http://${await closedEndpoint()}`;
 
-describe.skipIf(!hasEtcd)('members of a remote cluster', () => {
+describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
   let dir: string;
   let app: App;
   let client: TestClient;

@@ -55,8 +55,10 @@ const OTHERWISE_ON_A_DATABASE = new Set([
 ]);
 
 export interface SuiteOptions {
-  /** `npm run test:all` runs it on a database, too. */
+  /** `npm run test:all` also runs the suite on a database. */
   onDatabase?: boolean;
+  /** Applies to the whole suite, for example `inFull`. */
+  options?: TestOptions;
 }
 
 /**
@@ -68,11 +70,12 @@ export function compatSuite(
   title: string,
   flags: string[],
   define: (compat: Compat) => void,
-  { onDatabase = false }: SuiteOptions = {},
+  { onDatabase = false, options: suiteOptions = {} }: SuiteOptions = {},
 ): void {
   const cases: NamedCase[] = [];
   define((name, run, options = {}) => cases.push({ name, options, run }));
-  if (!databaseWanted) describe(title, () => compare(title, 'raftdeck', flags, cases));
+  if (!databaseWanted)
+    describe(title, suiteOptions, () => compare(title, 'raftdeck', flags, cases));
   if (!hasPostgres || !(databaseWanted || onDatabase)) return;
   const possible = cases.filter(({ name }) => !OTHERWISE_ON_A_DATABASE.has(name));
   if (possible.length === 0) return;

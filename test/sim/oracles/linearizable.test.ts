@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src-main/base/prng.ts';
+import { inFull } from '../../support/full.ts';
 import type { History, KvOperation } from '../history.ts';
 import { isKv, isSerializable } from './effects.ts';
 import { checkHistory } from './index.ts';
@@ -27,7 +28,7 @@ describe('legal histories', () => {
     }
   });
 
-  test('of 20,000 operations on 50 keys pass', () => {
+  test('of 20,000 operations on 50 keys pass', inFull, () => {
     const big = { seed: 1, operations: 20_000, keys: 50, clients: 20, unknownPercent: 5 };
     const { history } = legalHistory({ ...big, watched: true });
     expect(checkHistory(history)).toEqual([]);
@@ -266,7 +267,7 @@ describe('violations', () => {
   });
 });
 
-test('finds what brute force finds in many small histories, and nothing else', () => {
+test('finds what brute force finds in many small histories, and nothing else', inFull, () => {
   const random = seededRandom(11);
   const count = { legal: 0, illegal: 0, unsure: 0, unsureFound: 0, searched: 0 };
   for (let seed = 0; seed < 1_500; seed++) {

@@ -56,7 +56,7 @@ test.describe('nodes on a database', () => {
     await expect(page.getByRole('button', { name: 'Defragment…' })).toHaveCount(0);
   });
 
-  test('of a local cluster come and go', inFull, async ({ page }) => {
+  test('can be added to and removed from a local cluster', inFull, async ({ page }) => {
     await page.getByTestId('add-cluster').click();
     await page.getByTestId('local-name').fill('shop');
     await page.getByTestId('local-nodes').getByText('1', { exact: true }).click();
@@ -79,7 +79,7 @@ test.describe('nodes on a database', () => {
     await expectAccessible(page, 'change-database');
   });
 
-  test('say that the database is away, and go on when it is back', inFull, async ({ page }) => {
+  test('report a database outage and recover from it', inFull, async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await postgres.kill();
     const health = page.getByTestId('cluster-health');

@@ -4,10 +4,10 @@ import { expect, goTo, putMany, runCode, screenshots, test } from './fixtures.ts
 
 const KEYS = 150;
 
-test.describe('operations on many keys', () => {
+test.describe('bulk operations', () => {
   test.skip(!hasEtcd, 'etcdctl is not on PATH');
 
-  test('are checked, run, and undone', async ({ page, target: { nodes, client } }) => {
+  test('are previewed, run and undone', async ({ page, target: { nodes, client } }) => {
     const count = (prefix: string) =>
       etcdctl(nodes, 'get', prefix, '--prefix', '--keys-only').stdout.split('\n').filter(Boolean)
         .length;

@@ -129,7 +129,7 @@ test.describe('the detail of a key', () => {
     const input = page.getByTestId('draft-input');
     await expect(input).toBeFocused();
     await write(page, 'draft-input', '{"maxAttempts": }');
-    await expect(page.getByTestId('draft-issue')).toContainText('1');
+    await expect(page.getByTestId('draft-issue')).toContainText('Invalid JSON at line 1');
     await screenshots(page, 'detail-issue');
     await page.getByTestId('draft-mode').selectOption('text');
     await expect(page.getByTestId('draft-issue')).toContainText('Invalid JSON at line 1');

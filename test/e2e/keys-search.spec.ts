@@ -4,7 +4,7 @@ import { expect, goTo, putMany, screenshots, test } from './fixtures.ts';
 const KEYS = 5_000;
 const KINDS = ['orders', 'Users', 'carts'];
 
-test.describe('the search through keys', () => {
+test.describe('key search', () => {
   test('finds texts and patterns in keys and values', async ({ page, target: { client } }) => {
     await putMany(client, KEYS, (i) => [
       `/app/${KINDS[i % 3]}/${String(i).padStart(5, '0')}`,
@@ -81,7 +81,7 @@ test.describe('the search through keys', () => {
   });
 
   test(
-    'what is found is selected, renamed and deleted as in the list',
+    'matches can be selected, renamed and deleted as in the list',
     inFull,
     async ({ page, target: { client } }) => {
       await putMany(client, 8, (i) => [`/${i}/${i % 2 === 0 ? 'old' : 'new'}`, 'x']);

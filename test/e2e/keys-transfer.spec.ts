@@ -42,7 +42,7 @@ async function drop(page: Page, path: string): Promise<void> {
 test.describe('keys in files', () => {
   test.skip(!hasEtcd, 'etcdctl is not on PATH');
 
-  test('are exported, looked over, imported and taken back', async ({
+  test('are exported, previewed, imported and undone', async ({
     page,
     target: { nodes, client },
   }, info) => {

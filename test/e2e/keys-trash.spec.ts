@@ -38,7 +38,9 @@ test.describe('deleted keys', () => {
       await expect(page.getByTestId('trash-value')).toHaveText('last of b');
       await client.put('/t/b', 'made anew');
       await page.getByTestId('trash-restore').click();
-      await expect(page.getByTestId('trash-error')).toContainText('meanwhile');
+      await expect(page.getByTestId('trash-error')).toContainText(
+        'Another client has recreated this key',
+      );
       expect(etcdctl(nodes, 'get', '--print-value-only', '/t/b').stdout.trim()).toBe('made anew');
 
       // The same by a copied command.

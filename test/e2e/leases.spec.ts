@@ -123,7 +123,7 @@ test(
   },
 );
 
-test('a lease is known by its keys, and takes others in its pane', async ({
+test('a lease is labelled by its keys, and its drawer attaches more', async ({
   page,
   target: { client },
 }) => {

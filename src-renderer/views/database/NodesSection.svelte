@@ -11,8 +11,8 @@ import { formatRate } from '../../components/samples.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatInteger, formatLatency } from '../../lib/format.ts';
 import type { DatabaseModel } from './database-model.svelte.ts';
-import { ratesNow } from './figures.ts';
 import { databaseMessages } from './messages.ts';
+import { ratesNow } from './rates.ts';
 
 interface Props {
   view: DatabaseView;
@@ -67,7 +67,7 @@ const rows = $derived(
           busy={model.busy === 'add'}
           busyLabel={w('adding')}
           disabled={isStopped || model.busy !== null}
-          title={isStopped ? w('sayStopped') : undefined}
+          title={isStopped ? w('statusStopped') : undefined}
           testid="database-add"
           onclick={() => void model.addNode()}>{w('addNode')}</Button>
       </div>
@@ -117,7 +117,7 @@ const rows = $derived(
                 label={w('remove', { node: node.name })}
                 testid="database-remove-{node.name}"
                 onclick={() => {
-                  model.asked = node;
+                  model.pendingRemoval = node;
                 }}
               />
             {/if}

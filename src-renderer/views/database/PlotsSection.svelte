@@ -4,8 +4,8 @@ import SamplePlot from '../../components/SamplePlot.svelte';
 import { type Figure, formatRate } from '../../components/samples.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatLatency } from '../../lib/format.ts';
-import { rate, ratesNow } from './figures.ts';
 import { databaseMessages } from './messages.ts';
+import { rate, ratesNow } from './rates.ts';
 
 interface Props {
   samples: readonly DatabaseSample[];

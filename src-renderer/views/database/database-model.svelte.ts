@@ -16,10 +16,10 @@ export class DatabaseModel {
   /** The error that stopped the updates. */
   problem = $state.raw<unknown>(null);
   /** The node whose removal is waiting for confirmation. */
-  asked = $state.raw<DatabaseNodeView | null>(null);
+  pendingRemoval = $state.raw<DatabaseNodeView | null>(null);
   busy = $state<'add' | 'remove' | null>(null);
   /** The error from the last attempt to add or remove a node. */
-  refusal = $state.raw<unknown>(null);
+  actionError = $state.raw<unknown>(null);
   readonly #client: ContractClient;
   readonly #clusterId: string;
   #stream: StreamHandle | null = null;
@@ -51,9 +51,9 @@ export class DatabaseModel {
     );
   }
 
-  removeAsked(): Promise<void> {
-    const id = this.asked?.ownId ?? '';
-    this.asked = null;
+  confirmRemoval(): Promise<void> {
+    const id = this.pendingRemoval?.ownId ?? '';
+    this.pendingRemoval = null;
     return this.#change('remove', () =>
       this.#client.call('members.remove', { clusterId: this.#clusterId, id }),
     );
@@ -67,11 +67,11 @@ export class DatabaseModel {
   async #change(kind: 'add' | 'remove', change: () => Promise<unknown>): Promise<void> {
     if (this.busy !== null) return;
     this.busy = kind;
-    this.refusal = null;
+    this.actionError = null;
     try {
       await change();
     } catch (error) {
-      this.refusal = error;
+      this.actionError = error;
     } finally {
       this.busy = null;
     }

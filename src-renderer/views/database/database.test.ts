@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseSample, DatabaseWork } from '../../../src-main/contract/database/database.ts';
-import { rate, ratesNow } from './figures.ts';
+import { rate, ratesNow } from './rates.ts';
 import { isVacuumBehind, vacuumCommand } from './tables.ts';
 
 const work = (commits: number, changes: number, commitMs: number): DatabaseWork => ({

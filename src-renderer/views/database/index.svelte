@@ -13,10 +13,10 @@ import { useMessages, useT } from '../../lib/context.ts';
 import { holdFocus } from '../../lib/hold-focus.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import { DatabaseModel } from './database-model.svelte.ts';
-import { ratesNow } from './figures.ts';
 import { databaseMessages } from './messages.ts';
 import NodesSection from './NodesSection.svelte';
 import PlotsSection from './PlotsSection.svelte';
+import { ratesNow } from './rates.ts';
 import TablesSection from './TablesSection.svelte';
 
 const { cluster, overview, client }: ViewProps = $props();
@@ -36,17 +36,17 @@ const isSilent = $derived(
 
 const sentence = $derived.by(() => {
   if (view === null) return { lead: '', rest: w('loading') };
-  if (cluster.health === 'stopped') return { lead: w('sayStopped'), rest: '' };
-  if (cluster.health === 'unreachable') return { lead: w('sayUnreachable'), rest: '' };
-  if (isSilent) return { lead: w('saySilent'), rest: w('saySilentRest') };
+  if (cluster.health === 'stopped') return { lead: w('statusStopped'), rest: '' };
+  if (cluster.health === 'unreachable') return { lead: w('statusUnreachable'), rest: '' };
+  if (isSilent) return { lead: w('statusSilent'), rest: w('statusSilentRest') };
   const now = ratesNow(model.samples, null);
   if (now === null) {
-    const isTold = view.nodes.some(({ connections }) => connections !== null);
-    return { lead: '', rest: isTold ? t('plot.measuring') : w('sayUntold') };
+    const hasMetrics = view.nodes.some(({ connections }) => connections !== null);
+    return { lead: '', rest: hasMetrics ? t('plot.measuring') : w('statusUntold') };
   }
-  if (now.changes === null) return { lead: '', rest: w('sayIdle') };
+  if (now.changes === null) return { lead: '', rest: w('statusIdle') };
   const figures = { rate: formatRate(now.commitsPerS), changes: formatRate(now.changes) };
-  return { lead: '', rest: w('sayWrites', figures) };
+  return { lead: '', rest: w('statusWrites', figures) };
 });
 
 onMount(() => {
@@ -57,7 +57,7 @@ onMount(() => {
 
 <svelte:window
   onkeydown={(event) => {
-    if (event.key === 'Escape') model.asked = null;
+    if (event.key === 'Escape') model.pendingRemoval = null;
   }}
 />
 
@@ -81,8 +81,8 @@ onMount(() => {
       </div>
     {/if}
   </header>
-  {#if model.asked !== null}
-    {@const { name, clientUrl } = model.asked}
+  {#if model.pendingRemoval !== null}
+    {@const { name, clientUrl } = model.pendingRemoval}
     <Notice tone="warn" testid="database-confirm">
       {w('confirmRemove', { node: name, address: clientUrl.replace(/^https?:\/\//, '') })}
       {#snippet action()}
@@ -91,18 +91,18 @@ onMount(() => {
             size="sm"
             kbd="Esc"
             onclick={() => {
-              model.asked = null;
+              model.pendingRemoval = null;
             }}>{t('common.cancel')}</Button>
         </span>
         <Button
           size="sm"
           variant="danger"
           testid="database-remove"
-          onclick={() => void model.removeAsked()}>{w('doRemove', { node: name })}</Button>
+          onclick={() => void model.confirmRemoval()}>{w('doRemove', { node: name })}</Button>
       {/snippet}
     </Notice>
-  {:else if model.refusal !== null}
-    <Notice tone="danger" testid="database-refusal">{errorText(model.refusal)}</Notice>
+  {:else if model.actionError !== null}
+    <Notice tone="danger" testid="database-refusal">{errorText(model.actionError)}</Notice>
   {/if}
   {#if view !== null}
     <div class="parts">

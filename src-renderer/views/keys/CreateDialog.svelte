@@ -112,7 +112,7 @@ function onkeydown(event: KeyboardEvent): void {
     />
   {/if}
   {#if form.existing !== null || form.error !== null}
-    <div {@attach (told) => told.scrollIntoView({ block: 'nearest' })}>
+    <div {@attach (notice) => notice.scrollIntoView({ block: 'nearest' })}>
       {#if form.existing !== null}
         {@const existing = form.existing}
         <Notice tone="danger" testid="create-exists">

@@ -85,7 +85,7 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
   onclose();
   if (!hasWritten) return;
   browser.clearMarks();
-  await model.readAnew();
+  await model.reload();
   if (renamedTo !== null) browser.openKey(renamedTo);
 }
 </script>

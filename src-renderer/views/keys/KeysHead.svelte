@@ -37,30 +37,32 @@ const newer = $derived(
 );
 const listed = $derived.by(() => {
   const { loaded, count: n, revision } = pages;
-  if (!loaded) return pages.problem === null ? w('sayLoading') : '';
-  if (pages.isCounting) return w('sayCounting', { revision });
+  if (!loaded) return pages.problem === null ? w('statusLoading') : '';
+  if (pages.isCounting) return w('statusCounting', { revision });
   if (isEveryKey(pages.listed)) {
     if (browser.past !== null)
-      return n === 0 ? pastMessages('say0', { revision }) : pastMessages('say', { n, revision });
-    return n === 0 ? w('sayNone', { revision }) : w('sayCount', { n, revision });
+      return n === 0
+        ? pastMessages('statusNone', { revision })
+        : pastMessages('status', { n, revision });
+    return n === 0 ? w('statusNone', { revision }) : w('statusCount', { n, revision });
   }
-  if (isOneKey(pages.listed)) return listMessages('sayOne', { revision });
-  const told = listedText(pages.listed, PREFIX_CHARS);
+  if (isOneKey(pages.listed)) return listMessages('statusOne', { revision });
+  const scopeText = listedText(pages.listed, PREFIX_CHARS);
   const isRange = pages.listed.rangeEnd !== undefined;
   return isRange
-    ? listMessages('sayRange', { n, revision, range: told })
-    : w('sayMatch', { n, revision, prefix: told });
+    ? listMessages('statusRange', { n, revision, range: scopeText })
+    : w('statusMatch', { n, revision, prefix: scopeText });
 });
-const said = $derived.by(() => {
-  if (place === 'txn') return txnMessages('say');
-  if (place === 'trash') return trashMessages('say');
-  return place === 'operations' ? operationsMessages('say') : listed;
+const statusText = $derived.by(() => {
+  if (place === 'txn') return txnMessages('status');
+  if (place === 'trash') return trashMessages('status');
+  return place === 'operations' ? operationsMessages('status') : listed;
 });
 </script>
 
 <header class="view-head">
   <h1>{w('title')}</h1>
-  <p class="say ell" role="status" title={said} data-testid="keys-say">{said}</p>
+  <p class="say ell" role="status" title={statusText} data-testid="keys-say">{statusText}</p>
   {#if newer > 0 && place === 'list'}
     <Button
       variant="quiet"

@@ -134,7 +134,7 @@ const isReading = $derived.by(() => {
 
 /** Moves the focus to the list after the new rows load, so that no key of the previous prefix is opened. */
 function enter(): void {
-  browser.endPause();
+  browser.flushSearch();
   entering = { text: browser.prefixText, field: document.activeElement };
 }
 
@@ -146,7 +146,7 @@ $effect(() => {
   if (isWanted) untrack(() => (finding ?? list)?.enter());
 });
 
-const told = $derived.by(() => {
+const selectionText = $derived.by(() => {
   const { folders, marked } = browser;
   if (folders.count === 0) return w('marked', { count: marked.size });
   const parts = [listMessages('folders', { n: folders.count })];
@@ -194,7 +194,7 @@ const commands: RowCommands = {
     onkind={(next) => mode.setKind(next)}
     onfind={() => (finder.isOpen ? leaveFind() : find())}
     onbulk={(action) => onbulk(action, scopeOfListed(pages.listed))}
-    onfile={(way) => (way === 'export' ? onexport(scopeOfListed(pages.listed)) : onimport())}
+    onfile={(action) => (action === 'export' ? onexport(scopeOfListed(pages.listed)) : onimport())}
   />
   {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
     <Notice tone="warn" testid="keys-stale">
@@ -230,7 +230,7 @@ const commands: RowCommands = {
   {#if browser.markedCount > 0}
     <div class="foot-bar" data-testid="keys-marked">
       <span class="med grow ell">
-        {told}
+        {selectionText}
       </span>
       <CopyButton text={markedCommands} label={w('copyCommand')} withLabel />
       <Button

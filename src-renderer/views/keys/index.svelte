@@ -32,7 +32,7 @@ const trashMessages = useMessages(keysTrashMessages);
 const model = untrack(() => new KeysModel(client, () => cluster));
 const { browser, tree, mode, finder } = model;
 const { pages } = browser;
-const { place, trouble } = $derived(model);
+const { place, outage } = $derived(model);
 let list: ListPane | undefined = $state();
 let pane: KeyPane | undefined = $state();
 
@@ -56,7 +56,7 @@ $effect(() => {
   shown = params;
 });
 $effect(() => {
-  const now = trouble;
+  const now = outage;
   untrack(() => model.follow(now));
 });
 $effect(() => model.retryLater());
@@ -128,12 +128,12 @@ function leave(): void {
   {ondrop}
 >
   <KeysHead {model} {actions} newest={overview?.revision ?? 0} {refusal} />
-  {#if trouble !== null && pages.loaded}
+  {#if outage !== null && pages.loaded}
     <Notice
-      tone={trouble === 'stopped' ? 'plain' : 'warn'}
-      testid="keys-{trouble}"
-      action={trouble === 'stale' ? toOverview : undefined}
-    >{w(trouble)}</Notice>
+      tone={outage === 'stopped' ? 'plain' : 'warn'}
+      testid="keys-{outage}"
+      action={outage === 'stale' ? toOverview : undefined}
+    >{w(outage)}</Notice>
   {/if}
   {#if place !== 'operations'}
     <OperationsNotice model={model.operations} onshow={actions.operations} />
@@ -176,7 +176,7 @@ function leave(): void {
       {finder}
       reach={cluster}
       {refusal}
-      isStopped={trouble === 'stopped'}
+      isStopped={outage === 'stopped'}
       oncreate={actions.create}
       onbulk={(kind, scope) => model.change(kind, scope)}
       onexport={(scope) => model.export(scope)}

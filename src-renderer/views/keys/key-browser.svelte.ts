@@ -64,11 +64,11 @@ export class KeyBrowser {
     if (text === this.prefixText) return;
     this.prefixText = text;
     clearTimeout(this.#searchTimer);
-    this.#searchTimer = setTimeout(() => this.endPause(), SEARCH_DELAY_MS);
+    this.#searchTimer = setTimeout(() => this.flushSearch(), SEARCH_DELAY_MS);
   }
 
   /** Runs the pending listing now instead of after the debounce delay. */
-  endPause(): void {
+  flushSearch(): void {
     if (this.#searchTimer === undefined) return;
     clearTimeout(this.#searchTimer);
     this.#searchTimer = undefined;
@@ -156,7 +156,7 @@ export class KeyBrowser {
   }
 
   /** Shows the list and the open key at a past revision, or at the latest if it is null. */
-  async travel(revision: number | null): Promise<void> {
+  async showRevision(revision: number | null): Promise<void> {
     this.past = revision;
     this.pages.pinned = revision;
     this.opened.pinned = revision;

@@ -178,7 +178,7 @@ export class KeyPages {
     const hasFirst = this.loaded || page > 0;
     // A response can be cut short by its size limit, so repeat until the page is full or the listing ends.
     while (!ended && rows.length < PAGE_ROWS) {
-      const answer: KeyPage = await this.#client.call(
+      const response: KeyPage = await this.#client.call(
         'keys.list',
         {
           clusterId: this.#clusterId,
@@ -193,11 +193,11 @@ export class KeyPages {
       );
       if (signal.aborted) return;
       // Only the first response of a listing contains the total.
-      if (page === 0 && rows.length === 0) this.#takeCount(answer, signal);
-      for (const row of answer.rows) rows.push(row);
-      revision = answer.revision;
-      ended = answer.next === null || answer.rows.length === 0;
-      after = answer.next ?? undefined;
+      if (page === 0 && rows.length === 0) this.#takeCount(response, signal);
+      for (const row of response.rows) rows.push(row);
+      revision = response.revision;
+      ended = response.next === null || response.rows.length === 0;
+      after = response.next ?? undefined;
       if (!hasFirst) this.#showFirst(rows, revision);
     }
     // At the end of the listing, the rows read override any earlier count.

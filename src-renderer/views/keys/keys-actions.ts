@@ -29,7 +29,7 @@ export interface KeysActions {
 }
 
 /** An entry becomes a shortcut if it has `keys`, and a palette item if it has an `id`. */
-type Way = Pick<PaletteAction, 'label' | 'run' | 'icon' | 'keys'> & { id?: string };
+type ActionEntry = Pick<PaletteAction, 'label' | 'run' | 'icon' | 'keys'> & { id?: string };
 
 /** Returns the shortcuts and palette items of the view. Must be called during component initialisation. */
 export function useKeysActions(actions: KeysActions): {
@@ -47,7 +47,7 @@ export function useKeysActions(actions: KeysActions): {
   const txnMessages = useMessages(keysTxnMessages);
   const { create, refresh, bulk, find, past, trash, exportKeys, importKeys, txn, kind } = actions;
   const { operations } = actions;
-  const ways: Way[] = [
+  const entries: ActionEntry[] = [
     { keys: '/', label: () => w('searchLabel'), run: actions.focusSearch },
     { keys: 'n', id: 'create', icon: 'plus', label: () => w('newKey'), run: create },
     { keys: 'r', id: 'refresh', icon: 'refresh', label: () => w('refresh'), run: refresh },
@@ -73,11 +73,11 @@ export function useKeysActions(actions: KeysActions): {
   ];
   const group = () => w('title');
   return {
-    shortcuts: ways.flatMap(({ keys, label, run }) =>
+    shortcuts: entries.flatMap(({ keys, label, run }) =>
       keys === undefined ? [] : [{ keys, label, group, run }],
     ),
-    palette: ways.flatMap(({ keys: _, id, ...way }) =>
-      id === undefined ? [] : [{ id: `keys.${id}`, ...way }],
+    palette: entries.flatMap(({ keys: _, id, ...entry }) =>
+      id === undefined ? [] : [{ id: `keys.${id}`, ...entry }],
     ),
   };
 }

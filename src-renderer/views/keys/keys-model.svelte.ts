@@ -36,7 +36,7 @@ export type KeysDialog =
   | { kind: 'import'; run: ImportRun }
   | { kind: 'bulk'; model: BulkModel };
 
-function mayPass(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   return error !== null && ['Unavailable', 'NoLeader', 'Timeout'].includes(asCallError(error).code);
 }
 
@@ -63,7 +63,7 @@ export class KeysModel {
   readonly #cluster: () => ViewProps['cluster'];
   #newKey: CreateForm | null = null;
   /** The value from the previous call to `follow`. */
-  #trouble: KeysModel['trouble'] | undefined;
+  #outage: KeysModel['outage'] | undefined;
 
   constructor(client: ContractClient, cluster: () => ViewProps['cluster']) {
     const { id } = cluster();
@@ -73,12 +73,12 @@ export class KeysModel {
     this.tree = new KeyTree(client, id);
     this.finder = new KeyFinder(client, id);
     this.mode = new ListMode(browserStorage(), id);
-    this.operations = new OperationsModel(client, id, () => void this.readAnew());
+    this.operations = new OperationsModel(client, id, () => void this.reload());
     this.recentTxns = new RecentTxns(browserStorage(), id);
   }
 
   /** The cluster's outage state. `stale` means that there is no quorum, but a member can still serve its local data. */
-  readonly trouble: 'stopped' | 'stale' | 'gone' | null = $derived.by(() => {
+  readonly outage: 'stopped' | 'stale' | 'gone' | null = $derived.by(() => {
     const { health, upCount } = this.#cluster();
     if (health === 'stopped') return 'stopped';
     if (health === 'noQuorum') return upCount > 0 ? 'stale' : 'gone';
@@ -123,25 +123,25 @@ export class KeysModel {
   }
 
   /** Reloads the list and repeats the search after a bulk change. */
-  async readAnew(): Promise<void> {
+  async reload(): Promise<void> {
     const { browser, finder } = this;
     if (finder.ran !== null) finder.run(browser.pages.listed, browser.past);
     await browser.refresh();
   }
 
   /** Reloads when the cluster recovers, or when an empty view can at least get stale data from one member. */
-  follow(trouble: KeysModel['trouble']): void {
-    const isChanged = this.#trouble !== undefined && this.#trouble !== trouble;
-    const isReadable = trouble === null || (trouble === 'stale' && !this.browser.pages.loaded);
+  follow(outage: KeysModel['outage']): void {
+    const isChanged = this.#outage !== undefined && this.#outage !== outage;
+    const isReadable = outage === null || (outage === 'stale' && !this.browser.pages.loaded);
     if (isChanged && isReadable) void this.browser.refresh();
-    this.#trouble = trouble;
+    this.#outage = outage;
   }
 
   /** Schedules a reload after a transient error, such as during startup or an election. Returns a cancel function. */
   retryLater(): (() => void) | undefined {
     const { pages, opened } = this.browser;
     const failed = opened.state.kind === 'failed' ? opened.state.error : null;
-    if (this.trouble === 'stopped' || !(mayPass(pages.problem) || mayPass(failed)))
+    if (this.outage === 'stopped' || !(isTransient(pages.problem) || isTransient(failed)))
       return undefined;
     const timer = setTimeout(() => void this.browser.refresh(), RETRY_MS);
     return () => clearTimeout(timer);
@@ -236,10 +236,10 @@ export class KeysModel {
     const { pages } = this.browser;
     if (!pages.loaded || pages.revision === 0) return;
     this.place = 'list';
-    const travel = (revision: number) => void this.browser.travel(revision);
-    this.past = new PastModel(...this.#source, () => pages.prefix, travel);
+    const showRevision = (revision: number) => void this.browser.showRevision(revision);
+    this.past = new PastModel(...this.#source, () => pages.prefix, showRevision);
     void this.past.begin(pages.revision);
-    travel(pages.revision);
+    showRevision(pages.revision);
   }
 
   /** Returns to the key list at the latest revision. */
@@ -259,6 +259,6 @@ export class KeysModel {
   #leavePast(): void {
     if (this.past === null) return;
     this.past = null;
-    void this.browser.travel(null);
+    void this.browser.showRevision(null);
   }
 }

@@ -50,7 +50,7 @@ test.each([
   [{}, null, null],
 ] as const)('of a cluster that is %j is told: %s; writes are refused: %s', (cluster, ...told) => {
   const { model } = setup(cluster);
-  expect([model.trouble, model.refusal]).toEqual(told);
+  expect([model.outage, model.refusal]).toEqual(told);
   model.create();
   model.import();
   model.changeMany();

@@ -3,14 +3,14 @@ import type { Catalogue, Messages, Translation } from '../../lib/i18n/catalogue.
 /** Messages for the Keys view. */
 const en = {
   title: 'Keys',
-  sayCount: { one: '1 key at revision {revision}', other: '{n} keys at revision {revision}' },
-  sayMatch: {
+  statusCount: { one: '1 key at revision {revision}', other: '{n} keys at revision {revision}' },
+  statusMatch: {
     one: '1 key starts with {prefix}, at revision {revision}',
     other: '{n} keys start with {prefix}, at revision {revision}',
   },
-  sayNone: 'No keys at revision {revision}',
-  sayLoading: 'Loading keys',
-  sayCounting: 'Counting the keys at revision {revision}',
+  statusNone: 'No keys at revision {revision}',
+  statusLoading: 'Loading keys',
+  statusCounting: 'Counting the keys at revision {revision}',
   refresh: 'Refresh',
   newKey: 'New key',
   searchLabel: 'Key prefix',
@@ -141,11 +141,11 @@ const en = {
 
 const zh: Translation<typeof en> = {
   title: '键',
-  sayCount: '{n} 个键，修订版本 {revision}',
-  sayMatch: '{n} 个键以 {prefix} 开头，修订版本 {revision}',
-  sayNone: '没有键，修订版本 {revision}',
-  sayCounting: '修订版本 {revision} 的前几个键，正在统计总数',
-  sayLoading: '正在读取键',
+  statusCount: '{n} 个键，修订版本 {revision}',
+  statusMatch: '{n} 个键以 {prefix} 开头，修订版本 {revision}',
+  statusNone: '没有键，修订版本 {revision}',
+  statusCounting: '修订版本 {revision} 的前几个键，正在统计总数',
+  statusLoading: '正在读取键',
   refresh: '刷新',
   newKey: '新建键',
   searchLabel: '键前缀',

@@ -26,7 +26,7 @@ const share = $derived.by(() => {
     : [progress.checked, progress.total];
   return all === 0 ? 0 : done / all;
 });
-const say = $derived.by(() => {
+const statusText = $derived.by(() => {
   if (search.running && progress?.keys) {
     return w('orphanLooking', { count: progress.keys.looked, total: progress.keys.total });
   }
@@ -47,7 +47,7 @@ const say = $derived.by(() => {
 
 <div class="check" data-testid="orphan-bar">
   <span class={['sm', 'grow', 'ell', search.problem === null ? 'dim' : 't-danger']} role="status">
-    {say}
+    {statusText}
   </span>
   {#if search.running}
     <span class="meter">
@@ -55,7 +55,7 @@ const say = $derived.by(() => {
         value={share}
         tone="plain"
         label={w('orphanCheck')}
-        valueText={say}
+        valueText={statusText}
       />
     </span>
     <Button size="sm" testid="orphan-stop" onclick={() => search.stop()}>{w('orphanStop')}</Button>

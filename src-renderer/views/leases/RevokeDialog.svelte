@@ -79,11 +79,11 @@ async function run(): Promise<void> {
           <span role="columnheader">{w('revokeKey')}</span>
           <span role="columnheader">{w('revokeLease')}</span>
         </div>
-        {#each plan.sample as doomed, index (index)}
-          {@const text = displayBytes(doomed.key)}
+        {#each plan.sample as attached, index (index)}
+          {@const text = displayBytes(attached.key)}
           <div class="tr" role="row">
             <span role="cell" class="mono" title={text}><ExactText shown={text} /></span>
-            <span role="cell" class="mono faint">{doomed.lease}</span>
+            <span role="cell" class="mono faint">{attached.lease}</span>
           </div>
         {/each}
         {#if plan.keyCount > plan.sample.length}

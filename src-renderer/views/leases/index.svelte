@@ -60,22 +60,22 @@ const noKeysLabel = $derived.by(() => {
 });
 const sentence = $derived.by(() => {
   if (!table.loaded) {
-    const isInVain = isStopped || hasNoQuorum || hasNoDatabase || model.problem !== null;
-    return isInVain ? '' : w('sayLoading');
+    const cannotLoad = isStopped || hasNoQuorum || hasNoDatabase || model.problem !== null;
+    return cannotLoad ? '' : w('statusLoading');
   }
-  if (table.livingCount === 0) return w('sayNone');
+  if (table.livingCount === 0) return w('statusNone');
   const leases = w('leaseCount', { n: table.total });
   const keys = keysText(table.keyCount);
   const isKnown = table.keysReadCount === table.livingCount;
-  const parts = [isKnown ? w('saySummary', { leases, keys }) : w('sayLeases', { leases })];
+  const parts = [isKnown ? w('statusSummary', { leases, keys }) : w('statusLeases', { leases })];
   if (table.isPart) return joinSentences(...parts);
   if (table.readCount < table.livingCount) {
-    parts.push(w('sayReading', { count: table.readCount, total: table.livingCount }));
+    parts.push(w('statusReading', { count: table.readCount, total: table.livingCount }));
   } else if (table.staleCount > 0) {
     const read = table.livingCount - table.staleCount;
-    parts.push(w('sayExpiringOf', { count: table.expiringCount, read }));
+    parts.push(w('statusExpiringOf', { count: table.expiringCount, read }));
   } else if (table.expiringCount > 0) {
-    parts.push(w('sayExpiring', { n: table.expiringCount }));
+    parts.push(w('statusExpiring', { n: table.expiringCount }));
   }
   return joinSentences(...parts);
 });
@@ -86,7 +86,7 @@ $effect(() => {
   untrack(() => model.follow());
 });
 
-$effect(() => lookup.look(table.query.trim()));
+$effect(() => lookup.search(table.query.trim()));
 
 onMount(() => {
   const timer = setInterval(() => model.tick(), TICK_MS);
@@ -213,7 +213,7 @@ function keysText(count: number): string {
           <span class="sm faint ell">{w('unsearched', { n: table.unsearchedCount })}</span>
         {:else if table.total > table.items.length && table.livingCount > 0}
           <span class="sm faint ell">
-            {w('sayCut', { count: table.livingCount, total: table.total })}
+            {w('statusCut', { count: table.livingCount, total: table.total })}
           </span>
         {/if}
       </div>
@@ -242,14 +242,14 @@ function keysText(count: number): string {
           <Button onclick={() => model.follow()}>{w('retry')}</Button>
         </EmptyState>
       {:else if !table.loaded}
-        <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('sayLoading')} />
+        <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
       {:else if table.items.length === 0}
         <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
           <p class="sm faint next">{w('emptyCommand')}</p>
           <CommandLine command={etcdctl(cluster, 'lease', 'grant', '60')} />
         </EmptyState>
-      {:else if rows.length === 0 && lookup.isLooking}
-        <Skeleton rows={1} columns={['120px', '30%', '60px', '25%']} label={w('sayLoading')} />
+      {:else if rows.length === 0 && lookup.isSearching}
+        <Skeleton rows={1} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
       {:else if rows.length === 0}
         <EmptyState
           title={w('noMatchTitle')}

@@ -12,7 +12,7 @@ export class KeyLookup {
   found = $state.raw<ReadonlyMap<string, Uint8Array>>(new Map());
   /** Whether more than `MAX_LOOKED_UP` keys have the prefix. */
   isCut = $state(false);
-  isLooking = $state(false);
+  isSearching = $state(false);
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #clusterId: string;
 
@@ -22,11 +22,11 @@ export class KeyLookup {
   }
 
   /** Starts a debounced search and returns a function that cancels it. */
-  look(text: string): () => void {
+  search(text: string): () => void {
     const abort = new AbortController();
     this.found = new Map();
     this.isCut = false;
-    this.isLooking = text !== '';
+    this.isSearching = text !== '';
     const timer = setTimeout(() => text !== '' && void this.#read(text, abort.signal), DELAY_MS);
     return () => {
       clearTimeout(timer);
@@ -44,6 +44,6 @@ export class KeyLookup {
     const rows = page?.rows.toReversed() ?? [];
     this.found = new Map(rows.flatMap(({ key, lease }) => (lease === null ? [] : [[lease, key]])));
     this.isCut = page !== null && page.next !== null;
-    this.isLooking = false;
+    this.isSearching = false;
   }
 }

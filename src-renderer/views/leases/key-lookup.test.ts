@@ -5,9 +5,9 @@ import { KeyLookup } from './key-lookup.svelte.ts';
 
 async function lookUp(call: () => Promise<unknown>): Promise<KeyLookup> {
   const lookup = new KeyLookup({ call } as Pick<ContractClient, 'call'>, 'dev');
-  lookup.look('/a');
-  expect(lookup.isLooking).toBe(true);
-  await expect.poll(() => lookup.isLooking).toBe(false);
+  lookup.search('/a');
+  expect(lookup.isSearching).toBe(true);
+  await expect.poll(() => lookup.isSearching).toBe(false);
   return lookup;
 }
 

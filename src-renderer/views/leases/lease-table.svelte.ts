@@ -19,7 +19,7 @@ export interface LeaseItem {
   /** The expiry time on the local clock, or infinity if it is unknown. */
   endMs: number;
   readAtMs: number;
-  /** Whether an old reading says that the lease is expiring, although it may have been renewed since. */
+  /** Whether the lease is expiring according to an old reading, although it may have been renewed since. */
   isStale: boolean;
   /** When the lease was found to be gone, or null while it exists. */
   goneAtMs: number | null;

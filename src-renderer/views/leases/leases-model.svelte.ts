@@ -8,7 +8,7 @@ import { OrphanSearch } from './orphan-search.svelte.ts';
 import { RevokePlan } from './revoke-plan.svelte.ts';
 
 /** The polling interval for visible rows. */
-export const LOOK_EVERY_MS = 1_000;
+export const POLL_INTERVAL_MS = 1_000;
 /** Polling starts only after scrolling has stopped for this long. */
 export const SETTLE_MS = 120;
 const CONCURRENT_RENEWALS = 16;
@@ -36,7 +36,7 @@ export class LeasesModel {
   readonly #clusterId: string;
   readonly #nowMs: () => number;
   #stream: StreamHandle | null = null;
-  #lookTimer: ReturnType<typeof setTimeout> | undefined;
+  #pollTimer: ReturnType<typeof setTimeout> | undefined;
   #shown = { from: 0, to: 0 };
   #disposed = false;
   #keysAbort: AbortController | null = null;
@@ -73,8 +73,8 @@ export class LeasesModel {
   /** Sets the visible rows, which are polled from now on. */
   show(from: number, to: number): void {
     this.#shown = { from, to };
-    clearTimeout(this.#lookTimer);
-    this.#lookTimer = setTimeout(() => void this.#look(), SETTLE_MS);
+    clearTimeout(this.#pollTimer);
+    this.#pollTimer = setTimeout(() => void this.#poll(), SETTLE_MS);
   }
 
   tick(): void {
@@ -146,7 +146,7 @@ export class LeasesModel {
 
   dispose(): void {
     this.#disposed = true;
-    clearTimeout(this.#lookTimer);
+    clearTimeout(this.#pollTimer);
     this.#stream?.close();
     this.#stream = null;
     this.check.stop();
@@ -154,8 +154,8 @@ export class LeasesModel {
   }
 
   /** Asks the main process to read the visible leases, then schedules the next poll. */
-  async #look(): Promise<void> {
-    clearTimeout(this.#lookTimer);
+  async #poll(): Promise<void> {
+    clearTimeout(this.#pollTimer);
     const shown = this.table.visible.slice(this.#shown.from, this.#shown.to);
     const open = this.table.open;
     const living = [...(open === null ? [] : [open]), ...shown].filter((i) => i.goneAtMs === null);
@@ -169,8 +169,8 @@ export class LeasesModel {
     }
     await whenSeen();
     if (this.#disposed) return;
-    clearTimeout(this.#lookTimer);
-    this.#lookTimer = setTimeout(() => void this.#look(), LOOK_EVERY_MS);
+    clearTimeout(this.#pollTimer);
+    this.#pollTimer = setTimeout(() => void this.#poll(), POLL_INTERVAL_MS);
   }
 
   async #while<T>(ids: readonly string[], run: () => Promise<T>): Promise<T> {

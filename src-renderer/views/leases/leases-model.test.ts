@@ -3,7 +3,7 @@ import type { LeaseChange, LeaseRow } from '../../../src-main/contract/leases/le
 import { ContractCallError } from '../../api/client.ts';
 import { REOPEN_MS } from '../../api/follow.ts';
 import { FakeClient } from '../../testing/fake-client.ts';
-import { LeasesModel, LOOK_EVERY_MS, SETTLE_MS } from './leases-model.svelte.ts';
+import { LeasesModel, POLL_INTERVAL_MS, SETTLE_MS } from './leases-model.svelte.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -125,16 +125,16 @@ test('has what is shown read, over and over, and nothing else', async () => {
   vi.advanceTimersByTime(SETTLE_MS);
   expect(fake.calls.map((call) => call.input)).toEqual([{ clusterId: 'c1', ids: ['b'] }]);
   // The next look waits for this one, whether it succeeds or not.
-  vi.advanceTimersByTime(5 * LOOK_EVERY_MS);
+  vi.advanceTimersByTime(5 * POLL_INTERVAL_MS);
   expect(fake.calls).toHaveLength(1);
   fake.lastCall('leases.look').reject(new ContractCallError('Unavailable', 'no leader'));
   await settle();
-  vi.advanceTimersByTime(LOOK_EVERY_MS);
+  vi.advanceTimersByTime(POLL_INTERVAL_MS);
   expect(fake.calls).toHaveLength(2);
   fake.lastCall('leases.look').resolve({ read: 1 });
   model.dispose();
   await settle();
-  vi.advanceTimersByTime(5 * LOOK_EVERY_MS);
+  vi.advanceTimersByTime(5 * POLL_INTERVAL_MS);
   expect(fake.calls).toHaveLength(2);
 });
 

@@ -12,7 +12,7 @@ export interface RevokePort {
 
 export type RevokePhase = 'checking' | 'ready' | 'running' | 'failed';
 
-export interface DoomedKey {
+export interface AttachedKey {
   key: Uint8Array;
   lease: string;
 }
@@ -23,7 +23,7 @@ export class RevokePlan {
   ids = $state.raw<readonly string[]>([]);
   phase = $state<RevokePhase>('checking');
   keyCount = $state(0);
-  sample = $state.raw<readonly DoomedKey[]>([]);
+  sample = $state.raw<readonly AttachedKey[]>([]);
   /** The number of leases that were gone before they could be revoked. */
   goneCount = $state(0);
   error = $state.raw<unknown>(null);

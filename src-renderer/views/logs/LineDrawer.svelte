@@ -5,7 +5,7 @@ import Drawer from '../../components/Drawer.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import { useMessages } from '../../lib/context.ts';
 import { formatClockMs, formatDateTime } from '../../lib/format.ts';
-import { lineJson } from './log-book.svelte.ts';
+import { lineJson } from './log-buffer.svelte.ts';
 import { logsMessages } from './messages.ts';
 
 const { line, onclose }: { line: LogLine; onclose: () => void } = $props();

@@ -20,7 +20,7 @@ import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatClock, formatClockMs } from '../../lib/format.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import LineDrawer from './LineDrawer.svelte';
-import { fieldsText, LogBook, lineJson, type MinLevel } from './log-book.svelte.ts';
+import { fieldsText, LogBuffer, lineJson, type MinLevel } from './log-buffer.svelte.ts';
 import { LogStream } from './log-stream.svelte.ts';
 import { logsMessages } from './messages.ts';
 
@@ -30,7 +30,7 @@ const t = useT();
 const w = useMessages(logsMessages);
 
 const hasLogs = $derived(can(cluster, 'processes'));
-const book = new LogBook();
+const buffer = new LogBuffer();
 let stream = $state.raw<LogStream | null>(null);
 let list: VirtualList | undefined = $state();
 let search: HTMLInputElement | undefined = $state();
@@ -41,27 +41,27 @@ let open = $state.raw<LogLine | null>(null);
 const MAX_COPIED = 5_000;
 
 const nodes = $derived(overview?.nodes.map((node) => node.name) ?? []);
-const selected = $derived(open === null ? -1 : book.shown.indexOf(open));
+const selected = $derived(open === null ? -1 : buffer.shown.indexOf(open));
 const sentence = $derived.by(() => {
-  if (!book.loaded) return hasLogs ? w('reading') : '';
-  const count = book.isFiltered
-    ? w('sayShown', { shown: book.shown.length, n: book.total })
-    : w('say', { n: book.total });
+  if (!buffer.loaded) return hasLogs ? w('reading') : '';
+  const count = buffer.isFiltered
+    ? w('statusShown', { shown: buffer.shown.length, n: buffer.total })
+    : w('status', { n: buffer.total });
   const parts = [count];
-  if (book.warnings > 0) parts.push(w('sayWarn', { n: book.warnings }));
-  if (book.errors > 0) parts.push(w('sayError', { n: book.errors }));
+  if (buffer.warnings > 0) parts.push(w('statusWarn', { n: buffer.warnings }));
+  if (buffer.errors > 0) parts.push(w('statusError', { n: buffer.errors }));
   const text = parts.join(app.i18n.language === 'zh' ? '，' : ', ');
-  return book.dropped > 0 ? `${text}. ${w('sayDropped', { n: book.dropped })}` : text;
+  return buffer.dropped > 0 ? `${text}. ${w('statusDropped', { n: buffer.dropped })}` : text;
 });
 
 onMount(() => {
-  if (hasLogs) stream = new LogStream(client, cluster.id, book);
+  if (hasLogs) stream = new LogStream(client, cluster.id, buffer);
   return () => stream?.dispose();
 });
 
 // Another view can link to one node's logs, even while this view is mounted.
 $effect(() => {
-  book.node = params.node ?? '';
+  buffer.node = params.node ?? '';
 });
 
 $effect(() =>
@@ -79,40 +79,40 @@ $effect(() =>
   app.offer(() => [
     {
       id: 'logs-follow',
-      label: () => (book.paused ? w('follow') : w('pause')),
-      icon: book.paused ? 'toEnd' : 'pause',
+      label: () => (buffer.paused ? w('follow') : w('pause')),
+      icon: buffer.paused ? 'toEnd' : 'pause',
       run: toggle,
     },
-    { id: 'logs-clear', label: () => w('clear'), icon: 'close', run: () => book.clear() },
+    { id: 'logs-clear', label: () => w('clear'), icon: 'close', run: () => buffer.clear() },
   ]),
 );
 
 function toggle(): void {
-  if (book.paused) follow();
-  else book.pause(Date.now());
+  if (buffer.paused) follow();
+  else buffer.pause(Date.now());
 }
 
 function follow(): void {
   open = null;
   active = -1;
-  book.resume();
-  void tick().then(() => list?.reveal(book.shown.length - 1));
+  buffer.resume();
+  void tick().then(() => list?.reveal(buffer.shown.length - 1));
 }
 
 async function loadOlder(): Promise<void> {
   // Pause first, or the list would scroll to its end.
-  book.pause(Date.now());
-  const [first] = book.shown;
+  buffer.pause(Date.now());
+  const [first] = buffer.shown;
   await stream?.older().catch((error: unknown) => app.toasts.failed(errorText(error)));
   await tick();
-  if (first !== undefined) list?.reveal(book.shown.indexOf(first));
+  if (first !== undefined) list?.reveal(buffer.shown.indexOf(first));
 }
 
 function openLine(index: number): void {
-  const line = book.shown[index];
+  const line = buffer.shown[index];
   if (line === undefined) return;
   // Pause, so that the list does not move while the user is reading.
-  book.pause(Date.now());
+  buffer.pause(Date.now());
   open = line;
 }
 
@@ -122,7 +122,7 @@ function close(): void {
 }
 
 function shownText(): string {
-  return book.shown.slice(-MAX_COPIED).map(lineJson).join('\n');
+  return buffer.shown.slice(-MAX_COPIED).map(lineJson).join('\n');
 }
 
 const levelOptions = $derived([
@@ -151,10 +151,10 @@ const nodeOptions = $derived([
         />
         <CopyButton withLabel variant="default" size="md" text={shownText} label={w('copyShown')} />
         <Button
-          icon={book.paused ? 'toEnd' : 'pause'}
-          variant={book.paused ? 'primary' : 'default'}
+          icon={buffer.paused ? 'toEnd' : 'pause'}
+          variant={buffer.paused ? 'primary' : 'default'}
           testid="logs-follow"
-          onclick={toggle}>{book.paused ? w('follow') : w('pause')}</Button>
+          onclick={toggle}>{buffer.paused ? w('follow') : w('pause')}</Button>
       </div>
     {/if}
   </header>
@@ -164,7 +164,7 @@ const nodeOptions = $derived([
     <div class="bar">
       <div class="search">
         <TextField
-          bind:value={book.query}
+          bind:value={buffer.query}
           bind:element={search}
           label={w('search')}
           hideLabel
@@ -173,44 +173,44 @@ const nodeOptions = $derived([
           kbd="/"
           testid="logs-search"
           onkeydown={(event) => {
-            if (event.key === 'Escape') book.query = '';
+            if (event.key === 'Escape') buffer.query = '';
             else if (event.key === 'ArrowDown' || event.key === 'Enter') list?.focus();
           }}
         />
       </div>
       <div class="node">
         <Select
-          bind:value={book.node}
+          bind:value={buffer.node}
           label={w('node')}
           hideLabel
           options={nodeOptions}
           testid="logs-node"
         />
       </div>
-      <Segments bind:value={book.minLevel} label={w('level')} options={levelOptions} testid="logs-level" />
-      <IconButton icon="trash" label={w('clear')} onclick={() => book.clear()} />
+      <Segments bind:value={buffer.minLevel} label={w('level')} options={levelOptions} testid="logs-level" />
+      <IconButton icon="trash" label={w('clear')} onclick={() => buffer.clear()} />
     </div>
     {#if stream !== null && stream.error !== null}
       <Notice tone="warn">{w('ended', { error: stream.error })}</Notice>
     {/if}
-    {#if book.paused}
+    {#if buffer.paused}
       <Notice isSpoken={false} testid="logs-paused">
-        {w('paused', { at: formatClock(book.pausedAtMs) })}
-        {book.heldCount === 0 ? w('heldNone') : w('held', { n: book.heldCount })}
-        {#if book.heldDropped > 0}<span class="dim">{w('heldDropped', { n: book.heldDropped })}</span>{/if}
+        {w('paused', { at: formatClock(buffer.pausedAtMs) })}
+        {buffer.heldCount === 0 ? w('heldNone') : w('held', { n: buffer.heldCount })}
+        {#if buffer.heldDropped > 0}<span class="dim">{w('heldDropped', { n: buffer.heldDropped })}</span>{/if}
         {#snippet action()}
           <Button size="sm" kbd="Space" onclick={follow}>
-            {book.heldCount === 0 ? w('follow') : w('resume')}
+            {buffer.heldCount === 0 ? w('follow') : w('resume')}
           </Button>
         {/snippet}
       </Notice>
     {/if}
     <div class="split beside">
       <div class="lines">
-        {#if book.older > 0}
+        {#if buffer.older > 0}
           <div class="older sm dim" data-testid="logs-older">
-            {w('older', { n: book.older })}
-            {#if book.mayGrow && book.begin?.isEnd === false}
+            {w('older', { n: buffer.older })}
+            {#if buffer.mayGrow && buffer.begin?.isEnd === false}
               <Button size="sm" disabled={stream?.isReadingOlder} onclick={loadOlder}>
                 {w('olderLoad')}
               </Button>
@@ -219,28 +219,28 @@ const nodeOptions = $derived([
             {/if}
           </div>
         {/if}
-        {#if !book.loaded}
+        {#if !buffer.loaded}
           <Skeleton columns={['84px', '40px', '40px', '60%']} />
-        {:else if book.shown.length === 0}
-          {#if book.total === 0}
+        {:else if buffer.shown.length === 0}
+          {#if buffer.total === 0}
             <EmptyState title={w('emptyTitle')} text={w('emptyText')} />
           {:else}
-            <EmptyState title={w('noMatchTitle')} text={w('noMatchText', { n: book.total })}>
-              <Button onclick={() => book.showAll()}>{w('showAll')}</Button>
+            <EmptyState title={w('noMatchTitle')} text={w('noMatchText', { n: buffer.total })}>
+              <Button onclick={() => buffer.showAll()}>{w('showAll')}</Button>
             </EmptyState>
           {/if}
         {:else}
           <VirtualList
             bind:this={list}
             bind:active
-            count={book.shown.length}
+            count={buffer.shown.length}
             label={w('listLabel')}
             {selected}
-            follow={!book.paused}
-            keyOf={(index) => `${book.shown[index]?.node}-${book.shown[index]?.seq}`}
-            onactive={() => book.pause(Date.now())}
+            follow={!buffer.paused}
+            keyOf={(index) => `${buffer.shown[index]?.node}-${buffer.shown[index]?.seq}`}
+            onactive={() => buffer.pause(Date.now())}
             onatend={(atEnd) => {
-              if (!atEnd) untrack(() => book.pause(Date.now()));
+              if (!atEnd) untrack(() => buffer.pause(Date.now()));
             }}
             onopen={openLine}
             onmark={toggle}
@@ -255,7 +255,7 @@ const nodeOptions = $derived([
         </div>
             {/snippet}
             {#snippet row(index)}
-              {@const line = book.shown[index]}
+              {@const line = buffer.shown[index]}
               {#if line}
                 <div class="cells line">
                   <span role="gridcell" class="faint">

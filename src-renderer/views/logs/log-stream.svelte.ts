@@ -1,7 +1,7 @@
 import type { LogLine } from '../../../src-main/contract/logs/logs.ts';
 import { type ContractClient, errorText, type StreamHandle } from '../../api/client.ts';
 import { follow } from '../../api/follow.ts';
-import type { LogBook } from './log-book.svelte.ts';
+import type { LogBuffer } from './log-buffer.svelte.ts';
 
 /** The number of lines read per node when the view opens. */
 const TAIL_LINES = 1_000;
@@ -13,13 +13,13 @@ const OLDER_LINES = 2_000;
 export class LogStream {
   error = $state<string | null>(null);
   isReadingOlder = $state(false);
-  readonly #book: LogBook;
+  readonly #buffer: LogBuffer;
   readonly #stream: StreamHandle;
 
   readonly #readOlder: (node: string, beforeSeq: number) => Promise<LogLine[]>;
 
-  constructor(client: ContractClient, clusterId: string, book: LogBook) {
-    this.#book = book;
+  constructor(client: ContractClient, clusterId: string, buffer: LogBuffer) {
+    this.#buffer = buffer;
     this.#readOlder = (node, beforeSeq) =>
       client.call('logs.older', { clusterId, node, beforeSeq, limit: OLDER_LINES });
     let isFirst = true;
@@ -27,10 +27,10 @@ export class LogStream {
     this.#stream = follow(client, 'logs.follow', input, {
       onItems: (items) => {
         // A new stream repeats the tail, so drop the lines already received.
-        if (isFirst) book.restart();
+        if (isFirst) buffer.restart();
         isFirst = false;
         this.error = null;
-        for (const lines of items) book.take(lines);
+        for (const lines of items) buffer.take(lines);
       },
       onEnd: (error) => {
         isFirst = true;
@@ -41,11 +41,11 @@ export class LogStream {
 
   /** Loads older lines for the node that limits the start of the list. */
   async older(): Promise<void> {
-    const begin = this.#book.begin;
+    const begin = this.#buffer.begin;
     if (begin === null || this.isReadingOlder) return;
     this.isReadingOlder = true;
     try {
-      this.#book.takeOlder(begin.node, await this.#readOlder(begin.node, begin.seq));
+      this.#buffer.takeOlder(begin.node, await this.#readOlder(begin.node, begin.seq));
     } finally {
       this.isReadingOlder = false;
     }

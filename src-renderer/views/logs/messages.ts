@@ -3,11 +3,11 @@ import type { Messages } from '../../lib/i18n/catalogue.ts';
 /** Messages for the Logs view. */
 const en = {
   title: 'Logs',
-  say: { one: '{n} line', other: '{n} lines' },
-  sayShown: '{shown} of {n} lines shown',
-  sayWarn: { one: '{n} warning', other: '{n} warnings' },
-  sayError: { one: '{n} error', other: '{n} errors' },
-  sayDropped: 'The oldest {n} were dropped.',
+  status: { one: '{n} line', other: '{n} lines' },
+  statusShown: '{shown} of {n} lines shown',
+  statusWarn: { one: '{n} warning', other: '{n} warnings' },
+  statusError: { one: '{n} error', other: '{n} errors' },
+  statusDropped: 'The oldest {n} were dropped.',
   reading: 'Loading logs',
   older: {
     one: '{n} older line is not listed.',
@@ -59,11 +59,11 @@ const en = {
 
 const zh = {
   title: '日志',
-  say: '{n} 行',
-  sayShown: '显示 {shown} 行，共 {n} 行',
-  sayWarn: '{n} 条警告',
-  sayError: '{n} 条错误',
-  sayDropped: '最旧的 {n} 行已舍弃。',
+  status: '{n} 行',
+  statusShown: '显示 {shown} 行，共 {n} 行',
+  statusWarn: '{n} 条警告',
+  statusError: '{n} 条错误',
+  statusDropped: '最旧的 {n} 行已舍弃。',
   reading: '正在读取日志',
   older: '未列出 {n} 行更早的日志。',
   olderLoad: '加载更早的日志',

@@ -40,7 +40,7 @@ const intro = $derived.by(() => {
     ? w('checked', { revision: check.revision })
     : w('checkText');
 });
-const going = $derived(
+const progressText = $derived(
   phase === 'running'
     ? w('running', { n: formatInteger((model.progress?.changed ?? 0) / model.writesPerKey) })
     : w('checking', {
@@ -74,7 +74,7 @@ function choose(kind: BulkKind): void {
   name="bulk"
   {title}
   {intro}
-  {going}
+  {progressText}
   checkFailed={(error) => w('checkFailed', { error })}
   isSmall={model.only !== undefined && model.kind !== 'delete'}
   {place}

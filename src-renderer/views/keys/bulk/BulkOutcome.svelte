@@ -4,8 +4,8 @@ import type { ContractClient } from '../../../api/client.ts';
 import Notice from '../../../components/Notice.svelte';
 import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
-import LeftKeysList from './LeftKeysList.svelte';
 import { keysBulkMessages } from './messages.ts';
+import SkippedKeysList from './SkippedKeysList.svelte';
 
 interface Props {
   progress: BulkProgress;
@@ -18,7 +18,7 @@ interface Props {
 const { progress, isUndone, writesPerKey, client, clusterId }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
-const said = $derived.by(() => {
+const summary = $derived.by(() => {
   const { changed, revision } = progress;
   const n = changed / writesPerKey;
   if (n === 0) return w(isUndone ? 'undoneNone' : 'doneNone');
@@ -32,7 +32,7 @@ const hasLeft = $derived(
 </script>
 
 <p class="med" role="status" data-testid="bulk-outcome" data-ended={progress.ended}>
-  {said}
+  {summary}
   {#if progress.ended === 'cancelled'}{w(isUndone ? 'cancelledBack' : 'cancelled')}{/if}
 </p>
 {#if left > 0}<p data-testid="bulk-left-over">{w('left', { n: left })}</p>{/if}
@@ -42,5 +42,5 @@ const hasLeft = $derived(
   </Notice>
 {/if}
 {#if hasLeft}
-  {#key progress.id}<LeftKeysList {client} {clusterId} id={progress.id} />{/key}
+  {#key progress.id}<SkippedKeysList {client} {clusterId} id={progress.id} />{/key}
 {/if}

@@ -20,7 +20,7 @@ interface Props {
   title: string;
   intro: string;
   /** The progress text for every phase except undo. */
-  going: string;
+  progressText: string;
   checkFailed: (error: string) => string;
   /** If true, Enter also runs the change after its preview. */
   isSmall?: boolean;
@@ -37,7 +37,7 @@ const {
   name,
   title,
   intro,
-  going,
+  progressText,
   checkFailed,
   isSmall = false,
   place,
@@ -61,12 +61,12 @@ function submit(event: SubmitEvent): void {
   <form class="stack" onsubmit={submit} data-phase={phase} data-testid="{name}-form">
     {@render children()}
     {#if phase === 'reading' || phase === 'checking' || isWriting}
-      <div class="going" role="status">
+      <div class="progress" role="status">
         <Meter value={run.share} label={title} tone="plain" />
         <span class="sm dim">
           {phase === 'undoing'
             ? w('undoing', { n: formatInteger((run.progress?.changed ?? 0) / run.writesPerKey) })
-            : going}
+            : progressText}
         </span>
         {#if isWriting}<span class="sm dim">{w('stays')}</span>{/if}
       </div>
@@ -80,7 +80,7 @@ function submit(event: SubmitEvent): void {
         client={run.client}
         clusterId={run.clusterId}
       />
-      {#if run.back === 'undo'}
+      {#if run.undoAction === 'undo'}
         <ActionCode
           raftdeck={undoCommand(place, run.progress.id)}
           label={w('undoAsCode')}
@@ -104,9 +104,9 @@ function submit(event: SubmitEvent): void {
       <Button testid="{name}-cancel" onclick={() => run.cancel()}>{w('cancelRun')}</Button>
       <Button testid="{name}-leave" onclick={onclose} kbd="Esc">{w('close')}</Button>
     {:else if isOver}
-      {#if run.back !== null}
+      {#if run.undoAction !== null}
         <Button icon="history" testid="{name}-undo" onclick={() => run.undo()}>
-          {w(run.back)}
+          {w(run.undoAction)}
         </Button>
       {/if}
       <Button variant="primary" testid="{name}-close" onclick={onclose}>{w('close')}</Button>
@@ -126,7 +126,7 @@ function submit(event: SubmitEvent): void {
   .stack > :global([role='radiogroup']) {
     justify-self: start;
   }
-  .going {
+  .progress {
     display: grid;
     gap: 6px;
     min-height: 40px;

@@ -149,15 +149,15 @@ describe('an undoing', () => {
 
   it('that ended early goes on with the same operation until nothing is left', () => {
     const { fake, model } = ran();
-    expect(model.back).toBe('undo');
+    expect(model.undoAction).toBe('undo');
     model.undo();
     wrote(fake, { id: 'b2', ended: 'failed', left: 10 }, BROKE);
-    expect([model.phase, model.back]).toEqual(['undone', 'undoRest']);
+    expect([model.phase, model.undoAction]).toEqual(['undone', 'undoRest']);
     model.undo();
     wrote(fake, { id: 'b2', changed: 4, ended: 'cancelled', left: 6 });
     model.undo();
     wrote(fake, { id: 'b2', changed: 10, ended: 'done', left: 0 });
-    expect(model.back).toBe(null);
+    expect(model.undoAction).toBe(null);
     model.undo();
     const undoing = { name: 'keys.bulkUndo', input: { id: 'b1' } };
     expect(fake.streams.slice(2)).toMatchObject([undoing, undoing, undoing]);
@@ -167,14 +167,14 @@ describe('an undoing', () => {
     const { fake, model } = ran();
     model.undo();
     wrote(fake, { id: 'b2', changed: 4 }, BROKE);
-    expect([model.isLost, model.back]).toEqual([true, null]);
+    expect([model.isLost, model.undoAction]).toEqual([true, null]);
   });
 
   it('that was refused before it began is offered again', () => {
     const { fake, model } = ran();
     model.undo();
     fake.lastStream('keys.bulkUndo').end(new ContractCallError('Conflict', 'another one runs'));
-    expect([model.phase, model.back, model.progress?.changed]).toEqual(['ended', 'undo', 10]);
+    expect([model.phase, model.undoAction, model.progress?.changed]).toEqual(['ended', 'undo', 10]);
   });
 });
 

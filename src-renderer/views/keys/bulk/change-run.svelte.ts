@@ -81,7 +81,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   }
 
   /** The undo action on offer: undo the change, or resume an incomplete undo. */
-  get back(): 'undo' | 'undoRest' | null {
+  get undoAction(): 'undo' | 'undoRest' | null {
     const { phase, progress } = this;
     if (progress === null || this.isLost) return null;
     if (phase === 'ended') return progress.canUndo ? 'undo' : null;
@@ -121,8 +121,8 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
 
   /** Undoes the change, or resumes an incomplete undo. */
   undo(): void {
-    if (this.back === 'undo') this.#undoId = this.progress?.id ?? null;
-    if (this.back === null || this.#undoId === null) return;
+    if (this.undoAction === 'undo') this.#undoId = this.progress?.id ?? null;
+    if (this.undoAction === null || this.#undoId === null) return;
     const input = { clusterId: this.clusterId, id: this.#undoId, stays: true };
     this.#follow('undoing', 'undone', (handlers) =>
       this.client.open('keys.bulkUndo', input, handlers),

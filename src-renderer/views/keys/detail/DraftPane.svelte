@@ -14,7 +14,7 @@ import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import CopyAs from './CopyAs.svelte';
 import type { Draft } from './draft.svelte.ts';
-import { kindWord } from './kind-text.ts';
+import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';
 import { TextIssue } from './text-issue.svelte.ts';
 
@@ -75,7 +75,7 @@ const problem = $derived.by(() => {
 const hint = $derived.by(() => {
   if (draft.note !== null)
     return draft.note === 'cannotShow' ? viewMessages('cannotShow') : w('formatRefused');
-  if (draft.isTooLargeToKeep) return w('notKept');
+  if (draft.isTooLargeToStore) return w('notKept');
   if (draft.mode === 'hex' && draft.lineEnding === 'mixed') return viewMessages('mixedLines');
   return null;
 });
@@ -176,7 +176,7 @@ export function focus(): void {
   <p class="under sm t-danger" role="alert" data-testid="draft-problem">{problem}</p>
 {:else if issue !== null}
   <p class="under med t-warn" role="status" data-testid="draft-issue">
-    {w('issueLine', { language: kindWord(w, draft.checkedAs), line: issue.line, message: issue.message })}
+    {w('issueLine', { language: kindLabel(w, draft.checkedAs), line: issue.line, message: issue.message })}
   </p>
 {/if}
 {#if draft.save.kind === 'failed'}

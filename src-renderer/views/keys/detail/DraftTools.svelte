@@ -4,7 +4,7 @@ import Checkbox from '../../../components/Checkbox.svelte';
 import Select from '../../../components/Select.svelte';
 import { useMessages } from '../../../lib/context.ts';
 import type { Draft, DraftMode } from './draft.svelte.ts';
-import { kindWord } from './kind-text.ts';
+import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';
 
 const { draft }: { draft: Draft } = $props();
@@ -33,7 +33,7 @@ const MODES: readonly DraftMode[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base
   hideLabel
   size="sm"
   width="168px"
-  options={MODES.map((mode) => ({ value: mode, label: kindWord(w, mode) }))}
+  options={MODES.map((mode) => ({ value: mode, label: kindLabel(w, mode) }))}
   testid="draft-mode"
   onchange={(mode) => draft.setMode(mode)}
 />

@@ -114,7 +114,7 @@ function searchBefore(): void {
 function onkey(event: KeyboardEvent): void {
   if (event.key !== 'Escape') return;
   event.preventDefault();
-  if (history.asksRestore) cancelRestore();
+  if (history.isConfirmingRestore) cancelRestore();
   else onback();
 }
 </script>
@@ -237,8 +237,8 @@ function onkey(event: KeyboardEvent): void {
   <Notice tone="danger" testid="restore-problem">{problem}</Notice>
 {/if}
 {#if entry !== null}
-  <div class="foot-bar" role="presentation" onkeydown={history.asksRestore ? onkey : undefined}>
-    {#if history.asksRestore}
+  <div class="foot-bar" role="presentation" onkeydown={history.isConfirmingRestore ? onkey : undefined}>
+    {#if history.isConfirmingRestore}
       <span class="grow wrap" role="status">
         {modRevision === 0
           ? w('restoreGoneText', { revision: entry.revision })

@@ -25,7 +25,7 @@ import type { Draft } from './draft.svelte.ts';
 import { MAX_DRAFTS, type SaveOutcome } from './editor.svelte.ts';
 import HistoryPane from './HistoryPane.svelte';
 import KeyHeader from './KeyHeader.svelte';
-import { kindWord } from './kind-text.ts';
+import { kindLabel } from './kind-label.ts';
 import MergePane from './MergePane.svelte';
 import { keyDetailMessages } from './messages.ts';
 import ValuePane from './ValuePane.svelte';
@@ -92,7 +92,7 @@ onMount(() => {
     leave();
   };
 });
-$effect(() => model.keepDrafts());
+$effect(() => model.persistDrafts());
 
 const history = {
   label: () => w('openHistory'),
@@ -154,10 +154,10 @@ function leaveDraft(of: Draft): void {
 export async function save(): Promise<void> {
   if (refusal !== null || tab !== 'value') return;
   if (mergePane && merge !== null) await mergePane.save();
-  else await said(await model.save());
+  else await afterSave(await model.save());
 }
 
-async function said(outcome: SaveOutcome): Promise<void> {
+async function afterSave(outcome: SaveOutcome): Promise<void> {
   if (outcome !== 'saved') return;
   app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }));
   await tick();
@@ -174,7 +174,7 @@ function choose(next: ViewKind | 'auto'): void {
   model.choose(next === 'auto' ? null : next);
   if (next === 'auto' || key === null) return;
   const prefix = displayBytes(folderOf(key)) || '""';
-  app.toasts.done(w('viewRemembered', { kind: kindWord(w, next), prefix }));
+  app.toasts.done(w('viewRemembered', { kind: kindLabel(w, next), prefix }));
 }
 </script>
 
@@ -211,9 +211,9 @@ function choose(next: ViewKind | 'auto'): void {
       options={[
         {
           value: 'auto' as ViewKind | 'auto',
-          label: w('viewAuto', { kind: kindWord(w, content.best) }),
+          label: w('viewAuto', { kind: kindLabel(w, content.best) }),
         },
-        ...content.kinds.map((one) => ({ value: one, label: kindWord(w, one) })),
+        ...content.kinds.map((one) => ({ value: one, label: kindLabel(w, one) })),
       ]}
       testid="value-mode"
       onchange={choose}
@@ -289,7 +289,7 @@ function choose(next: ViewKind | 'auto'): void {
               base={merge.base}
               theirText={merge.theirText}
               {refusal}
-              onsave={async (merged) => said(await editor.saveMerged(draft, merged))}
+              onsave={async (merged) => afterSave(await editor.saveMerged(draft, merged))}
               ondiscard={() => editor.discard(draft)}
               onkeep={() => editor.keepEditing(draft)}
             />
@@ -298,7 +298,7 @@ function choose(next: ViewKind | 'auto'): void {
           <ConflictPanel
             {draft}
             theirs={draft.save.theirs}
-            onoverwrite={async () => said(await editor.overwrite(draft))}
+            onoverwrite={async () => afterSave(await editor.overwrite(draft))}
             ondiscard={() => editor.discard(draft)}
             onkeep={() => editor.keepEditing(draft)}
           />

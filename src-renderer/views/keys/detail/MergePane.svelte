@@ -9,7 +9,7 @@ import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import ConflictHead from './ConflictHead.svelte';
 import type { Draft } from './draft.svelte.ts';
-import { kindWord } from './kind-text.ts';
+import { kindLabel } from './kind-label.ts';
 import { type Choice, type Decision, MergeModel } from './merge.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
 import { TextIssue } from './text-issue.svelte.ts';
@@ -181,7 +181,7 @@ function choose(index: number, choice: Choice): void {
   </div>
   {#if checked.found !== null}
     <p class="cut med t-warn" role="status" data-testid="merge-issue">
-      {w('issueLine', { language: kindWord(w, draft.checkedAs), line: checked.found.line, message: checked.found.message })}
+      {w('issueLine', { language: kindLabel(w, draft.checkedAs), line: checked.found.line, message: checked.found.message })}
     </p>
   {/if}
   <div class="foot-bar">

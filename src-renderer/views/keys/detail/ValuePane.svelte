@@ -9,7 +9,7 @@ import { keysMessages } from '../messages.ts';
 import CodeEditor from './CodeEditor.svelte';
 import type { ViewKind } from './content.ts';
 import HexView from './HexView.svelte';
-import { kindWord } from './kind-text.ts';
+import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';
 import { type Fact, render, renderNow, type Shown } from './render.ts';
 
@@ -31,7 +31,7 @@ function factText(fact: Fact): string {
   if (fact.kind === 'invalidJson') return w('factInvalidJson');
   if (fact.kind === 'unpacked') {
     const { from, bytes, as } = fact;
-    return w('factUnpacked', { from, size: formatBytes(bytes), kind: kindWord(w, as) });
+    return w('factUnpacked', { from, size: formatBytes(bytes), kind: kindLabel(w, as) });
   }
   const { object, name, namespace, apiVersion } = fact;
   return namespace === ''

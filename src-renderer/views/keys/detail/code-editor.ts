@@ -41,7 +41,7 @@ import {
   lineNumbers,
 } from '@codemirror/view';
 import { diffLines } from '../../../lib/line-diff.ts';
-import { oddCharacters } from './code-odd.ts';
+import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
 import type { Issue } from './issue.ts';
 import type { Language } from './languages.ts';
@@ -130,7 +130,7 @@ export class CodeEditorView {
           search({ top: true }),
           linter(null),
           codeTheme,
-          oddCharacters,
+          invisibleCharacters,
           changedLines,
           marks,
           listener,

@@ -5,7 +5,7 @@ import { type Content, inspectContent, type ViewKind } from './content.ts';
 import type { Draft } from './draft.svelte.ts';
 import { BrowserDraftClaims } from './draft-claims.ts';
 import { DraftJournal } from './draft-journal.ts';
-import { BrowserDraftStore, DraftKeeper, type DraftStore } from './draft-store.ts';
+import { BrowserDraftStore, DraftPersister, type DraftStore } from './draft-store.ts';
 import type { SaveOutcome } from './editor.svelte.ts';
 import { browserStorage, Preferences } from './preferences.svelte.ts';
 import { type TextStore, ViewerMemory } from './viewer-memory.ts';
@@ -16,7 +16,7 @@ export class DetailModel {
   readonly preferences: Preferences;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
-  readonly #keeper: DraftKeeper;
+  readonly #persister: DraftPersister;
   /** Incremented when a viewer is chosen, because `ViewerMemory` is not reactive. */
   #choices = $state(0);
   /** The key to edit as soon as its value has loaded. */
@@ -34,7 +34,7 @@ export class DetailModel {
     const journal = new DraftJournal(storage, clusterId);
     const own = new DraftJournal(storage && sessionStorage, clusterId);
     const claims = new BrowserDraftClaims(clusterId);
-    this.#keeper = new DraftKeeper(drafts, journal, clusterId, own, claims);
+    this.#persister = new DraftPersister(drafts, journal, clusterId, own, claims);
   }
 
   readonly key: Uint8Array | null = $derived.by(() => this.#browser.opened.key);
@@ -131,20 +131,20 @@ export class DetailModel {
   /** Restores the drafts stored before the last reload and returns their number. */
   async restoreDrafts(): Promise<number> {
     // Without IndexedDB, drafts last only until the next reload.
-    const records = await this.#keeper.load().catch(() => []);
+    const records = await this.#persister.load().catch(() => []);
     this.#browser.editor.restore(records);
     return records.length;
   }
 
   /** Schedules a write of the changed drafts to IndexedDB. */
-  keepDrafts(): void {
+  persistDrafts(): void {
     const changed = this.#browser.editor.drafts.filter((draft) => draft.isChanged);
-    const tooLarge = this.#keeper.sync(changed.map((draft) => draft.record()));
-    for (const draft of changed) draft.isTooLargeToKeep = tooLarge.has(toHex(draft.key));
+    const tooLarge = this.#persister.sync(changed.map((draft) => draft.record()));
+    for (const draft of changed) draft.isTooLargeToStore = tooLarge.has(toHex(draft.key));
   }
 
   /** Stores the drafts before the view is closed or unloaded. */
   leave(): void {
-    this.#keeper.leave();
+    this.#persister.leave();
   }
 }

@@ -7,7 +7,7 @@ import { utf8Encode } from '../../../lib/bytes.ts';
 import { FakeClient } from '../../../testing/fake-client.ts';
 import type { DraftRecord } from './draft.svelte.ts';
 import { DraftJournal, MAX_JOURNAL_CHARS } from './draft-journal.ts';
-import { DraftKeeper, type DraftStore, MAX_KEPT_BYTES } from './draft-store.ts';
+import { DraftPersister, type DraftStore, MAX_STORED_BYTES } from './draft-store.ts';
 import { KeyHistory } from './key-history.svelte.ts';
 import { check, format } from './languages.ts';
 import { LeaseClock } from './lease-clock.svelte.ts';
@@ -108,7 +108,7 @@ describe('edits that are kept over a reload', () => {
 
   it('are written after a pause, once, and removed when they are done', async () => {
     const store = new Store();
-    const keeper = new DraftKeeper(store, journal(), 'c');
+    const keeper = new DraftPersister(store, journal(), 'c');
     // Before it is known what is kept nothing is written over it.
     keeper.sync([record('a', '0')]);
     expect(vi.getTimerCount()).toBe(0);
@@ -121,7 +121,7 @@ describe('edits that are kept over a reload', () => {
     keeper.sync([record('a', '2')]);
     await keeper.flush();
     expect(store.writes).toBe(1);
-    const again = new DraftKeeper(store, journal(), 'c');
+    const again = new DraftPersister(store, journal(), 'c');
     expect(await again.load()).toEqual([record('a', '2')]);
     again.sync([]);
     await again.flush();
@@ -132,11 +132,11 @@ describe('edits that are kept over a reload', () => {
     const [store, texts] = [new Store(), new Texts()];
     const stuck: DraftStore = { load: store.load, write: () => new Promise(() => {}) };
     await store.write('c', new Map([['62', record('b', 'old')]]));
-    const leaving = new DraftKeeper(stuck, journal(texts), 'c');
+    const leaving = new DraftPersister(stuck, journal(texts), 'c');
     await leaving.load();
     leaving.sync([record('a', 'late')]);
     leaving.leave();
-    const next = new DraftKeeper(store, journal(texts), 'c');
+    const next = new DraftPersister(store, journal(texts), 'c');
     expect(await next.load()).toEqual([record('a', 'late')]);
     next.sync([record('a', 'late')]);
     await next.flush();
@@ -146,15 +146,15 @@ describe('edits that are kept over a reload', () => {
 
   it('are those of their own tab, though another edits the same key', async () => {
     const [store, all, tab] = [new Store(), new Texts(), new Texts()];
-    const first = new DraftKeeper(store, journal(all), 'c', journal(tab));
-    const second = new DraftKeeper(store, journal(all), 'c');
+    const first = new DraftPersister(store, journal(all), 'c', journal(tab));
+    const second = new DraftPersister(store, journal(all), 'c');
     await Promise.all([first.load(), second.load()]);
     first.sync([record('a', 'mine')]);
     await first.flush();
     second.sync([record('a', 'theirs')]);
     await second.flush();
     first.leave();
-    const reloaded = new DraftKeeper(store, journal(all), 'c', journal(tab));
+    const reloaded = new DraftPersister(store, journal(all), 'c', journal(tab));
     expect(await reloaded.load()).toEqual([record('a', 'mine')]);
   });
 
@@ -163,7 +163,7 @@ describe('edits that are kept over a reload', () => {
     await store.write('c', new Map([['61', record('a', 'open elsewhere')]]));
     const open = new Set(['61']);
     const claims = { hold: () => {}, elsewhere: async () => open };
-    const keeper = () => new DraftKeeper(store, journal(), 'c', journal(), claims);
+    const keeper = () => new DraftPersister(store, journal(), 'c', journal(), claims);
     const other = keeper();
     expect(await other.load()).toEqual([]);
     // What this tab does not have is not over.
@@ -186,9 +186,9 @@ describe('edits that are kept over a reload', () => {
 
   it('are bounded, and it is said which are not kept', async () => {
     const store = new Store();
-    const keeper = new DraftKeeper(store, journal(), 'c');
+    const keeper = new DraftPersister(store, journal(), 'c');
     await keeper.load();
-    const large = record('large', 'x'.repeat(MAX_KEPT_BYTES));
+    const large = record('large', 'x'.repeat(MAX_STORED_BYTES));
     expect(keeper.sync([record('a', '1'), large])).toEqual(new Set(['6c61726765']));
     await keeper.flush();
     expect(store.kept.size).toBe(1);

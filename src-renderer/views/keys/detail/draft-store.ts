@@ -5,9 +5,9 @@ import type { DraftClaims } from './draft-claims.ts';
 import { type DraftChanges, DraftJournal } from './draft-journal.ts';
 
 /** The maximum total size of the stored drafts of one cluster. */
-export const MAX_KEPT_BYTES = 16 * 1024 * 1024;
+export const MAX_STORED_BYTES = 16 * 1024 * 1024;
 /** The debounce delay before drafts are written. */
-export const KEEP_DELAY_MS = 250;
+export const PERSIST_DELAY_MS = 250;
 
 const DATABASE = 'raftdeck-drafts';
 const STORE = 'drafts';
@@ -19,7 +19,7 @@ export interface DraftStore {
 }
 
 /** Compares the open drafts with the stored ones and writes the difference, debounced. */
-export class DraftKeeper {
+export class DraftPersister {
   readonly #store: DraftStore;
   readonly #journal: DraftJournal;
   /** This tab's own copy of its drafts. Other tabs may edit the same keys, and IndexedDB has only the last write. */
@@ -68,18 +68,18 @@ export class DraftKeeper {
   /** Sets the drafts to store. Returns the keys, in hex, of the drafts that exceed the size limit. */
   sync(records: readonly DraftRecord[]): Set<string> {
     const tooLarge = new Set<string>();
-    let room = MAX_KEPT_BYTES;
+    let freeBytes = MAX_STORED_BYTES;
     this.#claims?.hold(new Set(records.map((record) => toHex(record.key))));
     this.#wanted = records.filter((record) => {
       // A character takes about one byte on disk.
       const size = record.text.length + record.baseValue.length;
-      if (size > room) tooLarge.add(toHex(record.key));
-      else room -= size;
+      if (size > freeBytes) tooLarge.add(toHex(record.key));
+      else freeBytes -= size;
       return !tooLarge.has(toHex(record.key));
     });
     if (this.#isLoaded) {
       clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => void this.flush(), KEEP_DELAY_MS);
+      this.#timer = setTimeout(() => void this.flush(), PERSIST_DELAY_MS);
     }
     return tooLarge;
   }

@@ -64,7 +64,7 @@ export class Draft {
   /** The last action that failed. Typing clears it. */
   note = $state<'cannotShow' | 'formatRefused' | null>(null);
   /** Whether the draft is too large to survive a reload. */
-  isTooLargeToKeep = $state(false);
+  isTooLargeToStore = $state(false);
 
   constructor(detail: Pick<KeyDetail, 'key' | 'value' | 'modRevision'>, view?: ViewKind) {
     const content = inspectContent(detail.value);

@@ -33,8 +33,8 @@ export class Editor {
   /** Adds stored drafts. An open draft of the same key is newer and takes precedence. */
   restore(records: readonly DraftRecord[]): void {
     const kept = records.filter((record) => this.of(record.key) === null);
-    const room = MAX_DRAFTS - this.drafts.length;
-    this.drafts = [...this.drafts, ...kept.slice(0, Math.max(0, room)).map(Draft.restore)];
+    const freeSlots = MAX_DRAFTS - this.drafts.length;
+    this.drafts = [...this.drafts, ...kept.slice(0, Math.max(0, freeSlots)).map(Draft.restore)];
   }
 
   /**

@@ -60,7 +60,7 @@ export class KeyHistory {
   comparison = $state.raw<Comparison>({ kind: 'none' });
   restoring = $state(false);
   /** Whether restoring the selected version is waiting for confirmation. */
-  asksRestore = $state(false);
+  isConfirmingRestore = $state(false);
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -71,7 +71,7 @@ export class KeyHistory {
   #deletions: number[] | null = null;
   #isComplete = true;
   /** Whether the list reaches back to a creation of the key, or is empty because the key does not exist. */
-  #isLifeOver = false;
+  #reachedCreation = false;
   #comparing: AbortController | null = null;
   #view: ViewKind = 'text';
 
@@ -92,13 +92,15 @@ export class KeyHistory {
 
   async loadMore(): Promise<void> {
     if (this.loading || this.end !== 'more') return;
-    await this.#run(() => (this.#isLifeOver ? this.#nextLife() : this.#page(this.#next)));
+    await this.#run(() =>
+      this.#reachedCreation ? this.#loadBeforeCreation() : this.#page(this.#next),
+    );
   }
 
   /** Searches for versions before the key's creation. This is expensive, because the server replays its history. */
   async searchBefore(): Promise<void> {
     if (this.loading || this.end !== 'created') return;
-    await this.#run(() => this.#nextLife());
+    await this.#run(() => this.#loadBeforeCreation());
   }
 
   async #page(before: number | undefined): Promise<void> {
@@ -112,19 +114,19 @@ export class KeyHistory {
     );
     this.entries = [...this.entries, ...puts];
     this.#next = page.next ?? undefined;
-    this.#isLifeOver = page.end === 'created' || page.end === 'absent';
-    if (!this.#isLifeOver) {
+    this.#reachedCreation = page.end === 'created' || page.end === 'absent';
+    if (!this.#reachedCreation) {
       this.end = page.end === 'compacted' ? 'compacted' : 'more';
     } else if (this.entries.length === 0) {
       // The key is currently deleted, so only earlier versions can be shown.
-      await this.#nextLife();
+      await this.#loadBeforeCreation();
     } else {
-      this.end = this.#endOfLife();
+      this.end = this.#endAtCreation();
     }
   }
 
   /** Continues with the deletion that precedes the oldest listed version. */
-  async #nextLife(): Promise<void> {
+  async #loadBeforeCreation(): Promise<void> {
     if (this.#deletions === null) {
       const before = this.end;
       this.end = 'searching';
@@ -141,7 +143,7 @@ export class KeyHistory {
       }
     }
     const deletion = this.#olderDeletion();
-    this.end = this.#endOfLife();
+    this.end = this.#endAtCreation();
     if (deletion === undefined) return;
     this.entries = [...this.entries, { kind: 'delete', revision: deletion }];
     await this.#page(deletion);
@@ -153,7 +155,7 @@ export class KeyHistory {
   }
 
   /** Returns what is known to precede the creation of the oldest listed version. */
-  #endOfLife(): HistoryEnd {
+  #endAtCreation(): HistoryEnd {
     if (this.#deletions === null) return 'created';
     if (this.#olderDeletion() !== undefined) return 'more';
     if (!this.#isComplete) return 'incomplete';
@@ -174,19 +176,19 @@ export class KeyHistory {
   select(index: number): void {
     if (index < 0 || index >= this.entries.length) return;
     this.selected = index;
-    this.asksRestore = false;
+    this.isConfirmingRestore = false;
     void this.#compare();
   }
 
   /** Asks for confirmation and diffs against the current value. `modRevision` is 0 if the key does not exist. */
   askRestore(modRevision: number): void {
-    this.asksRestore = true;
+    this.isConfirmingRestore = true;
     if (modRevision > 0) this.pinned = modRevision;
     void this.#compare();
   }
 
   cancelRestore(): void {
-    this.asksRestore = false;
+    this.isConfirmingRestore = false;
     void this.#compare();
   }
 
@@ -255,7 +257,7 @@ export class KeyHistory {
     // Diff from older to newer regardless of selection order. A restore diffs from current to restored.
     const chosen = this.#other() ?? null;
     const isNewer = chosen !== null && chosen.revision > entry.revision;
-    const isBackwards = isNewer && !this.asksRestore;
+    const isBackwards = isNewer && !this.isConfirmingRestore;
     const [other, newer] = isBackwards ? [entry, chosen] : [chosen, entry];
     if (this.comparison.kind !== 'ready') this.comparison = { kind: 'loading' };
     try {

@@ -270,20 +270,20 @@ describe('the remembered viewer', () => {
 });
 
 describe('invalid JSON', () => {
-  const value = new TextEncoder().encode('{"a": 1,}');
+  const value = utf8Encode('{"a": 1,}');
 
-  it('opens as text and can still be viewed as JSON, marked as invalid', async () => {
+  it('opens as text and can still be viewed as JSON, marked as invalid', () => {
     expect(inspectContent(value)).toMatchObject({
       best: 'text',
       kinds: ['text', 'json', 'hex', 'base64'],
     });
-    expect(await render(value, 'json')).toMatchObject({
+    expect(renderNow(value, 'json')).toMatchObject({
       text: '{"a": 1,}',
       facts: [{ kind: 'invalidJson' }],
     });
   });
 
   it('is not confused with an INI section', () => {
-    expect(inspectContent(new TextEncoder().encode('[main]\na=1')).kinds).not.toContain('json');
+    expect(inspectContent(utf8Encode('[main]\na=1')).kinds).not.toContain('json');
   });
 });

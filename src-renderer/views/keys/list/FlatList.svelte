@@ -6,9 +6,9 @@ import { useMessages } from '../../../lib/context.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import KeyRowCells from './KeyRowCells.svelte';
-import { lastWas } from './last-was.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { onRowKey, type RowCommands, targetOf } from './row-commands.ts';
+import { sameEventFlag } from './same-event-flag.ts';
 
 interface Props {
   heads: Snippet;
@@ -18,13 +18,13 @@ interface Props {
 }
 
 const { heads, browser, withSize, commands }: Props = $props();
-const sayLimit = useMarkLimit();
+const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const { pages, opened, editor } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
 /** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
-const click = lastWas();
+const click = sameEventFlag();
 
 const selected = $derived.by(() => {
   const { key } = opened;
@@ -55,7 +55,7 @@ export function enter(): void {
 }
 
 function mark(index: number): void {
-  if (!browser.toggleMark(index)) sayLimit(browser.limitOf);
+  if (!browser.toggleMark(index)) notifyLimit(browser.limitOf);
 }
 
 function markRange(from: number, to: number, isNew: boolean): void {
@@ -64,7 +64,7 @@ function markRange(from: number, to: number, isNew: boolean): void {
   const rows = function* () {
     for (let index = first; index <= last; index++) yield pages.row(index);
   };
-  if (!browser.markRange(rows(), isNew)) sayLimit('keys');
+  if (!browser.markRange(rows(), isNew)) notifyLimit('keys');
 }
 
 function onopen(index: number): void {

@@ -54,7 +54,7 @@ const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied'
     <Button onclick={() => void pages.retry()}>{viewMessages('retry')}</Button>
   </EmptyState>
 {:else if !pages.loaded}
-  <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('sayLoading')} />
+  <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('statusLoading')} />
 {:else if isEveryKey(pages.listed)}
   <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
     <div class="next">

@@ -25,7 +25,7 @@ interface Props {
   onkind: (kind: ListKind) => void;
   onfind: () => void;
   onbulk: (kind: BulkKind) => void;
-  onfile: (way: 'export' | 'import') => void;
+  onfile: (action: 'export' | 'import') => void;
 }
 
 const {

@@ -12,11 +12,11 @@ import { formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import type { KeyTree, TreeRow } from './key-tree.svelte.ts';
-import { lastWas } from './last-was.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { keysListMessages } from './messages.ts';
 import { onRowKey, type RowCommands } from './row-commands.ts';
 import type { RowTarget } from './row-target.ts';
+import { sameEventFlag } from './same-event-flag.ts';
 
 interface Props {
   heads: Snippet;
@@ -27,13 +27,13 @@ interface Props {
 }
 
 const { heads, browser, tree, separator, commands }: Props = $props();
-const sayLimit = useMarkLimit();
+const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 
 let list: VirtualList | undefined = $state();
 /** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
-const click = lastWas();
+const click = sameEventFlag();
 
 const selected = $derived.by(() => {
   const row = tree.rows[tree.cursor];
@@ -93,15 +93,15 @@ function mark(index: number): void {
   const row = tree.rows[index];
   if (row === undefined || row.kind === 'more') return;
   if (row.kind === 'folder') {
-    if (!browser.toggleFolder(row.folder.prefix)) sayLimit('folders');
-  } else if (!browser.toggleRow(row.row)) sayLimit(browser.limitOf);
+    if (!browser.toggleFolder(row.folder.prefix)) notifyLimit('folders');
+  } else if (!browser.toggleRow(row.row)) notifyLimit(browser.limitOf);
 }
 
 function markRange(from: number, to: number, isNew: boolean): void {
   tree.cursor = to;
   const rows = tree.rows.slice(Math.min(from, to), Math.max(from, to) + 1);
   const keys = rows.flatMap((row) => (row.kind === 'key' ? [row.row] : []));
-  if (!browser.markRange(keys, isNew)) sayLimit('keys');
+  if (!browser.markRange(keys, isNew)) notifyLimit('keys');
 }
 
 function targetAt(index: number): RowTarget | null {

@@ -10,7 +10,7 @@ export const MAX_REOPENED = 50;
 /** The maximum depth to which a chain of single folders is expanded automatically. */
 const MAX_OPENED_LEVELS = 5;
 /** The number of folders counted per request. */
-const COUNTED_AT_ONCE = 32;
+const COUNT_BATCH_SIZE = 32;
 
 export interface Folder {
   prefix: Uint8Array;
@@ -139,7 +139,7 @@ export class KeyTree {
   /** Sets the visible rows, loads the placeholders among them and counts their folders. */
   async inView(from: number, to: number): Promise<void> {
     this.#inView = [from, to];
-    await this.#attend();
+    await this.#loadVisible();
   }
 
   /** Loads a folder again after an error. */
@@ -152,7 +152,7 @@ export class KeyTree {
     this.#abort.abort();
   }
 
-  async #attend(): Promise<void> {
+  async #loadVisible(): Promise<void> {
     void this.#countFolders();
     const [from, to] = this.#inView;
     for (const row of this.rows.slice(from, to + 1)) {
@@ -188,7 +188,7 @@ export class KeyTree {
     const folders = this.rows.slice(from, to + 1).flatMap((row) => {
       return row.kind === 'folder' && row.folder.count === null ? [row.folder] : [];
     });
-    return folders.slice(0, COUNTED_AT_ONCE);
+    return folders.slice(0, COUNT_BATCH_SIZE);
   }
 
   async #load(folder: Folder): Promise<void> {
@@ -204,7 +204,7 @@ export class KeyTree {
     folder.isLoading = true;
     const from = folder.next ?? folder.first;
     try {
-      const answer = await this.#client.call(
+      const response = await this.#client.call(
         'keys.level',
         {
           clusterId: this.#clusterId,
@@ -217,9 +217,9 @@ export class KeyTree {
         { signal },
       );
       if (signal.aborted) return;
-      if (this.#revision === 0) this.#revision = answer.revision;
-      for (const entry of answer.entries) folder.entries.push(toEntry(entry, folder.depth + 1));
-      folder.next = answer.next;
+      if (this.#revision === 0) this.#revision = response.revision;
+      for (const entry of response.entries) folder.entries.push(toEntry(entry, folder.depth + 1));
+      folder.next = response.next;
       folder.problem = null;
     } catch (error) {
       if (!signal.aborted) folder.problem = error;
@@ -294,7 +294,7 @@ export class KeyTree {
     if (at !== null && nameOf(rows[this.cursor]) !== at) {
       this.cursor = rows.findIndex((row) => nameOf(row) === at);
     }
-    void this.#attend();
+    void this.#loadVisible();
   }
 }
 

@@ -69,9 +69,9 @@ export class MarkedFolders {
   }
 
   #set(others: readonly Mark[], mark: Mark): boolean {
-    const isSaid = isInside(others, mark) === mark.isIn;
-    if (!isSaid && others.length >= MAX_MARKED_FOLDERS) return false;
-    this.#marks = isSaid ? others : [...others, mark];
+    const isRedundant = isInside(others, mark) === mark.isIn;
+    if (!isRedundant && others.length >= MAX_MARKED_FOLDERS) return false;
+    this.#marks = isRedundant ? others : [...others, mark];
     return true;
   }
 

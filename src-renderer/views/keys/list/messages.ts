@@ -9,8 +9,8 @@ const en = {
   separator: 'Separator',
   colKeys: 'Keys',
   searchHint: 'Enter a prefix, or a range such as /a .. /m (the end is excluded)',
-  sayOne: 'Exact key only, at revision {revision}',
-  sayRange: {
+  statusOne: 'Exact key only, at revision {revision}',
+  statusRange: {
     one: '1 key in the range {range}, at revision {revision}',
     other: '{n} keys in the range {range}, at revision {revision}',
   },
@@ -37,8 +37,8 @@ const zh: Translation<typeof en> = {
   separator: '分隔符',
   colKeys: '键数',
   searchHint: '输入前缀，或形如 /a .. /m 的范围（不含终点）',
-  sayOne: '仅此一个键，修订版本 {revision}',
-  sayRange: '范围 {range} 内有 {n} 个键，修订版本 {revision}',
+  statusOne: '仅此一个键，修订版本 {revision}',
+  statusRange: '范围 {range} 内有 {n} 个键，修订版本 {revision}',
   noneInRange: '范围 {range} 内没有键',
   rowMenu: '行操作',
   copyPrefix: '复制前缀',

@@ -26,7 +26,7 @@ const w = useMessages(keysOperationsMessages);
 /** Keys are truncated in the title. Their full names appear below it. */
 const TITLE_CHARS = 32;
 const { id, action, places, placeCount, progress, isRunning } = $derived(operation);
-const { looked, total } = $derived(model.wayOf(operation));
+const { looked, total } = $derived(model.progressOf(operation));
 const state = $derived(model.stateOf(operation));
 const title = $derived(operationTitle(w, operation, model.all ?? [], TITLE_CHARS));
 const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? action : null);
@@ -56,18 +56,18 @@ const isAllOfFrom = $derived(
         disabled={refusal !== null}
         title={refusal ?? ''}
         testid="operation-go-on"
-        onclick={() => model.goOn(id)}
-      >{w('goOn')}</Button>
+        onclick={() => model.resume(id)}
+      >{w('resume')}</Button>
     {/if}
   </header>
-  {#if model.refusal !== null}
+  {#if model.actionError !== null}
     <Notice tone="danger" testid="operation-refused">
-      {w('refused', { error: errorText(model.refusal) })}
+      {w('refused', { error: errorText(model.actionError) })}
     </Notice>
   {/if}
   <div class="body">
     {#if isRunning || looked < total}
-      <div class="going">
+      <div class="progress">
         <Meter value={looked / total} label={w('progress')} tone="plain" />
         <span class="sm dim" data-testid="operation-looked">{w('looked', { looked, total })}</span>
       </div>
@@ -113,8 +113,8 @@ const isAllOfFrom = $derived(
       {/if}
       <!-- Resuming an incomplete undo needs the journal of this operation, so do not offer to remove it. -->
       <footer hidden={state === 'undoneInPart'}>
-        <Button testid="operation-put-away" onclick={() => void model.putAway(id)}>
-          {w('putAway')}
+        <Button testid="operation-put-away" onclick={() => void model.forget(id)}>
+          {w('forget')}
         </Button>
         <p class="sm faint">
           {state === 'unreadable' ? w('unreadableKept') : w('kept', { max: MAX_OPERATIONS_KEPT })}
@@ -153,7 +153,7 @@ const isAllOfFrom = $derived(
     padding: var(--s-2) var(--gutter) var(--s-4);
     overflow: auto;
   }
-  .going {
+  .progress {
     display: grid;
     gap: 6px;
   }

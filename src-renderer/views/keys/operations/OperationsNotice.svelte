@@ -17,12 +17,12 @@ const w = useMessages(keysOperationsMessages);
 const TITLE_CHARS = 32;
 </script>
 
-{#if model.pressing !== null}
-  {@const { isRunning } = model.pressing}
-  {@const way = model.wayOf(model.pressing)}
-  {@const what = operationTitle(w, model.pressing, model.all ?? [], TITLE_CHARS)}
+{#if model.announced !== null}
+  {@const { isRunning } = model.announced}
+  {@const progress = model.progressOf(model.announced)}
+  {@const what = operationTitle(w, model.announced, model.all ?? [], TITLE_CHARS)}
   <Notice tone={isRunning ? 'plain' : 'warn'} testid="operations-notice">
-    {w(isRunning ? 'runningNotice' : 'cutOffNotice', { what, ...way })}
+    {w(isRunning ? 'runningNotice' : 'cutOffNotice', { what, ...progress })}
     {#snippet action()}
       <Button size="sm" testid="operations-show" onclick={onshow}>{w('show')}</Button>
     {/snippet}

@@ -68,8 +68,8 @@ function choose(index: number): void {
           {#if one !== undefined}
             {@const state = model.stateOf(one)}
             {@const warns = state === 'cutOff' || state === 'unreadable'}
-            {@const way = model.wayOf(one)}
-            {@const isInPart = way.total > 0 && way.looked < way.total}
+            {@const progress = model.progressOf(one)}
+            {@const isInPart = progress.total > 0 && progress.looked < progress.total}
             <div class="row" data-testid="operations-row" data-state={state}>
               <span class="ell" title={operationTitle(w, one, all, 200)}>
                 {operationTitle(w, one, all, TITLE_CHARS)}
@@ -78,7 +78,7 @@ function choose(index: number): void {
                 {#if warns}<Icon name="alert" size={12} />{/if}{w(state)}
               </span>
               <span class="xs faint">{formatWhen(one.startedAtMs, app.nowMs)}</span>
-              <span class="xs faint num">{isInPart ? w('looked', way) : ''}</span>
+              <span class="xs faint num">{isInPart ? w('looked', progress) : ''}</span>
             </div>
           {/if}
         {/snippet}

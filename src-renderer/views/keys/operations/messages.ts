@@ -3,7 +3,7 @@ import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 /** Messages for the list of bulk operations. */
 const en = {
   open: 'Operations',
-  say: 'Bulk operations to monitor, resume or undo',
+  status: 'Bulk operations to monitor, resume or undo',
   close: 'Back to keys',
   none: 'No operations yet',
   noneText:
@@ -47,17 +47,17 @@ const en = {
   runningNotice: '“{what}” is running: {looked} of {total} keys.',
   failed: 'The operation did not finish: {error}',
   refused: 'The action failed: {error}',
-  goOn: 'Resume',
+  resume: 'Resume',
   undo: 'Undo',
   cancel: 'Cancel remaining',
   show: 'Show',
-  putAway: 'Remove from list',
+  forget: 'Remove from list',
   kept: 'The previous values are stored on this machine for undo, until you remove this operation or {max} newer ones finish.',
 } as const;
 
 const zh: Translation<typeof en> = {
   open: '批量操作',
-  say: '可查看、继续或撤销的批量操作',
+  status: '可查看、继续或撤销的批量操作',
   close: '返回键列表',
   none: '还没有批量操作',
   noneText: '批量移动、复制、删除、导入和租约更改会列在这里，并可撤销。',
@@ -99,11 +99,11 @@ const zh: Translation<typeof en> = {
   runningNotice: '“{what}”正在运行：{looked} / {total} 个键。',
   failed: '操作未完成：{error}',
   refused: '操作失败：{error}',
-  goOn: '继续',
+  resume: '继续',
   undo: '撤销',
   cancel: '取消其余部分',
   show: '查看',
-  putAway: '从列表中移除',
+  forget: '从列表中移除',
   kept: '为便于撤销，键的原有内容保存在本机，直到你将其移除，或有 {max} 个更新的操作完成。',
 };
 

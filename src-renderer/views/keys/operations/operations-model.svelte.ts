@@ -18,7 +18,7 @@ export class OperationsModel {
   /** The operations, newest first, or null until the list has loaded. */
   all = $state.raw<readonly KeyOperation[] | null>(null);
   /** The error from the last action. */
-  refusal = $state.raw<unknown>(null);
+  actionError = $state.raw<unknown>(null);
   readonly client: ContractClient;
   readonly clusterId: string;
   readonly #list: StreamHandle;
@@ -40,14 +40,14 @@ export class OperationsModel {
   /**
    * The operation to announce in the Keys view: a running one, or else one that was interrupted after changing keys.
    */
-  readonly pressing: KeyOperation | null = $derived.by(() => {
+  readonly announced: KeyOperation | null = $derived.by(() => {
     const all = this.all ?? [];
     const isInPart = (one: KeyOperation) => one.progress.canUndo && this.stateOf(one) === 'cutOff';
     return all.find(({ isRunning }) => isRunning) ?? all.find(isInPart) ?? null;
   });
 
   readonly chosen: KeyOperation | null = $derived(
-    this.all?.find(({ id }) => id === this.#chosenId) ?? this.pressing ?? this.all?.[0] ?? null,
+    this.all?.find(({ id }) => id === this.#chosenId) ?? this.announced ?? this.all?.[0] ?? null,
   );
 
   stateOf({ id, kind, isRunning, progress }: KeyOperation): OperationState {
@@ -60,7 +60,10 @@ export class OperationsModel {
   }
 
   /** Returns the progress of an operation in keys. */
-  wayOf({ looked, total, undoes, writesPerKey }: KeyOperation): { looked: number; total: number } {
+  progressOf({ looked, total, undoes, writesPerKey }: KeyOperation): {
+    looked: number;
+    total: number;
+  } {
     // An undo counts writes instead of keys.
     const each = undoes === null ? 1 : writesPerKey;
     return { looked: looked / each, total: total / each };
@@ -68,10 +71,10 @@ export class OperationsModel {
 
   choose(id: string | null): void {
     this.#chosenId = id;
-    this.refusal = null;
+    this.actionError = null;
   }
 
-  goOn(id: string): void {
+  resume(id: string): void {
     this.#begin('keys.goOn', id);
   }
 
@@ -83,7 +86,7 @@ export class OperationsModel {
     return this.#call('keys.bulkCancel', id);
   }
 
-  putAway(id: string): Promise<void> {
+  forget(id: string): Promise<void> {
     return this.#call('keys.putAway', id);
   }
 
@@ -107,7 +110,7 @@ export class OperationsModel {
         },
         onEnd: (error) => {
           this.#begun.delete(stream);
-          if (!hasBegun) this.#refused(error);
+          if (!hasBegun) this.#recordError(error);
         },
       },
     );
@@ -115,16 +118,16 @@ export class OperationsModel {
   }
 
   async #call(name: 'keys.bulkCancel' | 'keys.putAway', id: string): Promise<void> {
-    this.refusal = null;
+    this.actionError = null;
     try {
       await this.client.call(name, { clusterId: this.clusterId, id });
     } catch (error) {
-      this.#refused(error);
+      this.#recordError(error);
     }
   }
 
   /** Records an error, unless the user cancelled the confirmation prompt of a guarded cluster. */
-  #refused(error: unknown): void {
-    if (error !== null && asCallError(error).code !== 'Cancelled') this.refusal = error;
+  #recordError(error: unknown): void {
+    if (error !== null && asCallError(error).code !== 'Cancelled') this.actionError = error;
   }
 }

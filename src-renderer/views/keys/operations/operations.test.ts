@@ -5,7 +5,7 @@ import { ContractCallError } from '../../../api/client.ts';
 import { utf8Encode } from '../../../lib/bytes.ts';
 import { I18n } from '../../../lib/i18n/i18n.svelte.ts';
 import { FakeClient } from '../../../testing/fake-client.ts';
-import { LeftKeys } from '../bulk/left-keys.svelte.ts';
+import { SkippedKeys } from '../bulk/skipped-keys.svelte.ts';
 import { keysOperationsMessages } from './messages.ts';
 import { operationTitle } from './operation-title.ts';
 import { OperationsModel } from './operations-model.svelte.ts';
@@ -59,23 +59,23 @@ function setup(...all: KeyOperation[]) {
   return { fake, model, tell, onended };
 }
 
-describe('the operations on many keys', () => {
-  it('press for attention when they run or were cut off, not when they ended or were cancelled', () => {
+describe('bulk operations', () => {
+  it('are announced while running or interrupted, but not when done or cancelled', () => {
     const { model, tell } = setup(operation('b3'), operation('b2', 'cancelled'), operation('b1'));
-    expect(model.pressing).toBeNull();
+    expect(model.announced).toBeNull();
     expect(model.chosen?.id).toBe('b3');
     tell(operation('b4'), operation('b3', 'failed'), operation('b2', null));
-    expect([model.pressing?.id, model.chosen?.id]).toEqual(['b3', 'b3']);
+    expect([model.announced?.id, model.chosen?.id]).toEqual(['b3', 'b3']);
     tell(operation('b4'), operation('b3', 'failed'), operation('b2', null, { isRunning: true }));
-    expect(model.pressing?.id).toBe('b2');
+    expect(model.announced?.id).toBe('b2');
     tell(undoing('b4', 'b3'), operation('b3', 'failed', { canGoOn: false }));
-    expect(model.pressing).toBeNull();
+    expect(model.announced).toBeNull();
     // Nothing was done: whoever asked for it has been told.
     tell(operation('b4', 'failed', { progress: { ...PROGRESS, ended: 'failed', canUndo: false } }));
-    expect(model.pressing).toBeNull();
+    expect(model.announced).toBeNull();
   });
 
-  it('tell once when one has ended, whoever began it', () => {
+  it('notify once when an operation ends, even if another client started it', () => {
     const running = operation('b1', null, { isRunning: true });
     const { tell, onended } = setup(running);
     tell(running);
@@ -85,7 +85,7 @@ describe('the operations on many keys', () => {
     expect(onended).toHaveBeenCalledOnce();
   });
 
-  it('tell what has become of each', () => {
+  it('report their state', () => {
     const { model } = setup(
       ...[undoing('b7', 'b6', 'cancelled'), operation('b6'), undoing('b5', 'b4')],
       ...[operation('b4', null), operation('b3', null), operation('b2', 'cancelled')],
@@ -102,18 +102,18 @@ describe('the operations on many keys', () => {
     ]);
   });
 
-  it('count the keys of a move once, though each is written at two places', () => {
+  it('count a moved key once, although it takes two writes', () => {
     const [from, to] = [utf8Encode('/m/'), utf8Encode('/n/')];
     const move = operation('b1', 'done', { action: { kind: 'move', from, to, replace: false } });
     const undo = { ...undoing('b2', 'b1'), looked: 4_000, total: 10_000, writesPerKey: 2 as const };
     const { model } = setup(undo, move);
-    expect(model.wayOf(move)).toEqual({ looked: 5_000, total: 5_000 });
-    expect(model.wayOf(undo)).toEqual({ looked: 2_000, total: 5_000 });
+    expect(model.progressOf(move)).toEqual({ looked: 5_000, total: 5_000 });
+    expect(model.progressOf(undo)).toEqual({ looked: 2_000, total: 5_000 });
   });
 
-  it('go on without the page, and an undoing is shown as it begins', () => {
+  it('continue without the UI, and select an undo when it starts', () => {
     const { fake, model, tell } = setup(operation('b2'), operation('b1', 'failed'));
-    model.goOn('b1');
+    model.resume('b1');
     expect(fake.lastStream('keys.goOn').input).toEqual({ clusterId: 'c1', id: 'b1', stays: true });
     fake.lastStream('keys.goOn').push({ ...PROGRESS, id: 'b1' });
     expect(model.chosen?.id).toBe('b1');
@@ -123,22 +123,22 @@ describe('the operations on many keys', () => {
     expect(model.chosen?.id).toBe('b3');
     // What ended it then is told by the list.
     fake.lastStream('keys.bulkUndo').end(new ContractCallError('NoLeader', 'no leader'));
-    expect(model.refusal).toBeNull();
+    expect(model.actionError).toBeNull();
   });
 
-  it('say why nothing was begun, unless the user thought better of it', async () => {
+  it('report a failed start, unless the user cancelled it', async () => {
     const { fake, model } = setup(operation('b1', 'failed'));
     const busy = new ContractCallError('FailedPrecondition', 'another one runs');
-    model.goOn('b1');
+    model.resume('b1');
     fake.lastStream('keys.goOn').end(busy);
-    expect(model.refusal).toBe(busy);
-    model.goOn('b1');
+    expect(model.actionError).toBe(busy);
+    model.resume('b1');
     fake.lastStream('keys.goOn').end(new ContractCallError('Cancelled', 'not confirmed'));
-    expect(model.refusal).toBeNull();
-    const away = model.putAway('b1');
+    expect(model.actionError).toBeNull();
+    const away = model.forget('b1');
     fake.lastCall('keys.putAway').reject(busy);
     await away;
-    expect(model.refusal).toBe(busy);
+    expect(model.actionError).toBe(busy);
   });
 });
 
@@ -162,9 +162,9 @@ it('names an operation by what it does, and to which keys', () => {
   expect(title(operation('b1', 'done', off))).toBe('Detach /m/ and 4 more from their leases');
 });
 
-it('copies the names of all keys that were left alone, as they were', () => {
+it('copies the names of all skipped keys verbatim', () => {
   const fake = new FakeClient();
-  const left = new LeftKeys(fake.client, 'c1', 'b1');
+  const left = new SkippedKeys(fake.client, 'c1', 'b1');
   const one = (key: Uint8Array) => ({ key, why: 'changed', expectModRevision: 1, modRevision: 2 });
   fake.lastStream('keys.leftAlone').push([one(utf8Encode('C:\\a'))], [one(utf8Encode('/a\nb'))]);
   expect([left.count, left.toText()]).toEqual([2, 'C:\\a\n/a\\x0ab\n']);
@@ -179,5 +179,5 @@ it('shows an unreadable operation as such, and not as interrupted', () => {
     canGoOn: false,
   });
   const { model } = setup(unreadable);
-  expect([model.stateOf(unreadable), model.pressing]).toEqual(['unreadable', null]);
+  expect([model.stateOf(unreadable), model.announced]).toEqual(['unreadable', null]);
 });

@@ -4,8 +4,8 @@ import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 const en = {
   open: 'As of…',
   title: 'Past revision',
-  say: { one: '{n} key as of revision {revision}', other: '{n} keys as of revision {revision}' },
-  say0: 'No keys as of revision {revision}',
+  status: { one: '{n} key as of revision {revision}', other: '{n} keys as of revision {revision}' },
+  statusNone: 'No keys as of revision {revision}',
   slider: 'Revision, from the oldest readable to the newest',
   range: 'readable from {oldest} to {newest}',
   at: 'current at {when}',
@@ -34,8 +34,8 @@ const en = {
 const zh: Translation<typeof en> = {
   open: '历史版本…',
   title: '历史修订版本',
-  say: '修订版本 {revision} 时有 {n} 个键',
-  say0: '修订版本 {revision} 时没有键',
+  status: '修订版本 {revision} 时有 {n} 个键',
+  statusNone: '修订版本 {revision} 时没有键',
   slider: '修订版本，从最早可读到最新',
   range: '可读范围 {oldest} 至 {newest}',
   at: '{when} 时为最新',

@@ -20,7 +20,7 @@ export class PastModel {
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #prefix: () => Uint8Array;
-  readonly #travel: (revision: number) => void;
+  readonly #showRevision: (revision: number) => void;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** The readable range is probed with `prefix`, because the user may lack permission for other keys. */
@@ -28,12 +28,12 @@ export class PastModel {
     client: ContractClient,
     clusterId: string,
     prefix: () => Uint8Array,
-    travel: (revision: number) => void,
+    showRevision: (revision: number) => void,
   ) {
     this.#client = client;
     this.#clusterId = clusterId;
     this.#prefix = prefix;
-    this.#travel = travel;
+    this.#showRevision = showRevision;
   }
 
   /** Starts at a revision, which must be readable. */
@@ -67,7 +67,7 @@ export class PastModel {
     const within = Math.max(this.oldest, Math.min(this.newest, Math.trunc(revision)));
     this.wanted = within;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#travel(within), pauseMs);
+    this.#timer = setTimeout(() => this.#showRevision(within), pauseMs);
   }
 
   /** Returns the time of the last sample at or before a revision, in Unix ms, or null if there is none. */

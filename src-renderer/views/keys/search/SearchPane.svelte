@@ -16,10 +16,10 @@ import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
-import { lastWas } from '../list/last-was.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import { useMarkLimit } from '../list/mark-limit.ts';
 import { onRowKey, type RowCommands, targetOf } from '../list/row-commands.ts';
+import { sameEventFlag } from '../list/same-event-flag.ts';
 import { keysMessages } from '../messages.ts';
 import { type FindMode, type KeyFinder, splitAt } from './key-finder.svelte.ts';
 import { keysSearchMessages } from './messages.ts';
@@ -33,14 +33,14 @@ interface Props {
 }
 
 const { finder, browser, commands, onfindanywhere, onclose }: Props = $props();
-const sayLimit = useMarkLimit();
+const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysSearchMessages);
 
 let field: HTMLInputElement | undefined = $state();
 let list: VirtualList | undefined = $state();
 /** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
-const click = lastWas();
+const click = sameEventFlag();
 
 const scope = $derived(browser.pages.listed);
 const hits = $derived(finder.hits);
@@ -134,14 +134,14 @@ function onopen(index: number): void {
 function mark(index: number): void {
   const hit = hits[index];
   if (hit !== undefined && !browser.toggleRow(hit.row)) {
-    sayLimit(browser.limitOf);
+    notifyLimit(browser.limitOf);
   }
 }
 
 function markRange(from: number, to: number, isNew: boolean): void {
   finder.cursor = to;
   const rows = hits.slice(Math.min(from, to), Math.max(from, to) + 1).map(({ row }) => row);
-  if (!browser.markRange(rows, isNew)) sayLimit('keys');
+  if (!browser.markRange(rows, isNew)) notifyLimit('keys');
 }
 
 function onmenu(index: number, at: DOMRect): void {

@@ -24,7 +24,7 @@ const w = useMessages(keysTransferMessages);
 
 let prefix = $derived(run.prefix);
 const optionOf = (value: ImportFormat) => ({ value, label: w(value) });
-const how = $derived([
+const traits = $derived([
   ...(found.isPacked ? [w('packed')] : []),
   ...(found.encoding === 'utf-16' ? ['UTF-16'] : []),
 ]);
@@ -65,7 +65,7 @@ function putBefore(): void {
           onchange={readAs}
         />
       {/if}
-      <span class="sm dim">{how.join(', ')}</span>
+      <span class="sm dim">{traits.join(', ')}</span>
     </div>
   </FormRow>
 {/if}

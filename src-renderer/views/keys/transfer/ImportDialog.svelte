@@ -7,7 +7,7 @@ import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import ChangeDialog from '../bulk/ChangeDialog.svelte';
 import ImportChoices from './ImportChoices.svelte';
-import ImportFigures from './ImportFigures.svelte';
+import ImportSummary from './ImportSummary.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 
@@ -24,7 +24,7 @@ let input: HTMLInputElement | undefined = $state();
 let isOver = $state(false);
 
 const { phase, check } = $derived(run);
-const going = $derived.by(() => {
+const progressText = $derived.by(() => {
   if (phase === 'running') return w('running', { n: formatInteger(run.progress?.changed ?? 0) });
   if (run.isReading) return w('reading', { file: run.fileName });
   const looked = formatInteger(check?.looked ?? 0);
@@ -50,7 +50,7 @@ function ondrop(event: DragEvent): void {
   intro={phase === 'checked' && check !== null
     ? w('checked', { file: run.fileName, revision: check.revision })
     : w('importIntro')}
-  {going}
+  {progressText}
   checkFailed={(error) => w('unreadable', { error })}
   {place}
   {onclose}
@@ -88,7 +88,7 @@ function ondrop(event: DragEvent): void {
     <ImportChoices {run} found={run.found} />
   {/if}
   {#if phase === 'checked' && check !== null}
-    <ImportFigures {run} {check} />
+    <ImportSummary {run} {check} />
     {#if run.canRun}
       <ActionCode
         raftdeck={importCommand(place, run.fileName, {

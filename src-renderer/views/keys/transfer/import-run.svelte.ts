@@ -25,7 +25,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** The ID of the upload in the main process, or empty before a file is opened. */
   #id = '';
   /** Incremented on each phase change and on dispose, to abandon an upload in progress. */
-  #turn = 0;
+  #generation = 0;
 
   /** The number of existing keys that will be overwritten. The preview does not account for `except`. */
   readonly changes: number = $derived.by(() => {
@@ -39,11 +39,11 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   protected get writes(): number {
     const { check, skipFaults } = this;
     if (check === null || (check.faultCount > 0 && !skipFaults)) return 0;
-    return this.isInDoubt ? 0 : check.adds + this.changes;
+    return this.isAmbiguous ? 0 : check.adds + this.changes;
   }
 
   /** Whether the format is ambiguous and the user has not chosen one yet. */
-  get isInDoubt(): boolean {
+  get isAmbiguous(): boolean {
     return (this.found?.choices.length ?? 0) > 0;
   }
 
@@ -61,7 +61,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** Uploads a file to the main process and starts the preview. */
   async take(file: Blob & { name: string }): Promise<void> {
     this.begin('reading');
-    const turn = this.#turn;
+    const generation = this.#generation;
     this.fileName = file.name;
     this.size = file.size;
     this.sent = 0;
@@ -75,13 +75,13 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       for (let at = 0; at < file.size; at += MAX_IMPORT_CHUNK_BYTES) {
         const part = file.slice(at, at + MAX_IMPORT_CHUNK_BYTES);
         const bytes = new Uint8Array(await part.arrayBuffer());
-        if (turn !== this.#turn) return;
+        if (generation !== this.#generation) return;
         await this.client.call('keys.importChunk', { clusterId, id, bytes });
         this.sent = Math.min(file.size, at + bytes.length);
       }
-      if (turn === this.#turn) this.startCheck();
+      if (generation === this.#generation) this.startCheck();
     } catch (error) {
-      if (turn !== this.#turn) return;
+      if (generation !== this.#generation) return;
       this.error = error;
       this.phase = 'form';
     }
@@ -107,7 +107,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   override dispose(): void {
-    this.#turn += 1;
+    this.#generation += 1;
     super.dispose();
     if (this.#id === '') return;
     const input = { clusterId: this.clusterId, id: this.#id };
@@ -115,7 +115,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected override begin(phase: ChangePhase): void {
-    this.#turn += 1;
+    this.#generation += 1;
     super.begin(phase);
   }
 

@@ -122,10 +122,10 @@ describe('an import', () => {
     expect([run.phase, run.hasWritten, run.share]).toEqual(['ended', true, 1]);
     run.undo();
     wrote({ id: 'b2', changed: 1, left: 2, ended: 'cancelled' });
-    expect(run.back).toBe('undoRest');
+    expect(run.undoAction).toBe('undoRest');
     run.undo();
     wrote({ id: 'b3', changed: 2, left: 0 });
-    expect([run.phase, run.back]).toEqual(['undone', null]);
+    expect([run.phase, run.undoAction]).toEqual(['undone', null]);
     run.dispose();
     expect(fake.streams).toMatchObject([
       { name: 'keys.importCheck', input: { id: 'i1', overwrite: false } },

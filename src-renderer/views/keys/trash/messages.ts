@@ -3,7 +3,7 @@ import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 /** Messages for the list of deleted keys. */
 const en = {
   open: 'Deleted keys',
-  say: 'Deleted since the last compaction, with their last values',
+  status: 'Deleted since the last compaction, with their last values',
   close: 'Back to keys',
   prefix: 'Key prefix',
   refresh: 'Refresh',
@@ -37,7 +37,7 @@ const en = {
 
 const zh: Translation<typeof en> = {
   open: '已删除的键',
-  say: '上次压缩之后被删除的键，以及它们最后的值。',
+  status: '上次压缩之后被删除的键，以及它们最后的值。',
   close: '返回键列表',
   prefix: '键前缀',
   refresh: '刷新',

@@ -20,7 +20,7 @@ const UNCERTAIN = ['Unavailable', 'Timeout', 'Internal'];
 
 const isUncertain = $derived(run.error !== null && UNCERTAIN.includes(asCallError(run.error).code));
 
-function said(result: TxnResult): string {
+function summary(result: TxnResult): string {
   if (result.kind === 'put') return w('wrote');
   if (result.kind === 'delete') return w('deleted', { n: result.deleted });
   return w('found', { n: result.count });
@@ -50,7 +50,7 @@ function said(result: TxnResult): string {
           <div class="head">
             <span class="kind">{w(result.kind)}</span>
             <span class="mono ell" title={operation && displayBytes(operation.key)}>{#if operation}<ExactText shown={displayBytes(operation.key)} />{/if}</span>
-            <span class="did">{said(result)}</span>
+            <span class="did">{summary(result)}</span>
           </div>
           {#if result.kind === 'get' && result.rows.length > 0}
             <dl>

@@ -44,10 +44,10 @@ const command = $derived.by(() => {
   return (text('bash')?.length ?? 0) <= MAX_CODE_CHARS ? text : null;
 });
 const branches: readonly Branch[] = ['success', 'failure'];
-const kinds: readonly { kind: Kind; word: 'addPut' | 'addGet' | 'addDelete' }[] = [
-  { kind: 'put', word: 'addPut' },
-  { kind: 'get', word: 'addGet' },
-  { kind: 'delete', word: 'addDelete' },
+const kinds: readonly { kind: Kind; label: 'addPut' | 'addGet' | 'addDelete' }[] = [
+  { kind: 'put', label: 'addPut' },
+  { kind: 'get', label: 'addGet' },
+  { kind: 'delete', label: 'addDelete' },
 ];
 
 onMount(() => (form?.querySelector('input') ?? form?.querySelector('button'))?.focus());
@@ -93,8 +93,8 @@ function onkeydown(event: KeyboardEvent): void {
           <div class="section-head">
             <h2>{w(branch)}</h2>
             <div class="acts">
-              {#each kinds as { kind, word } (kind)}
-                <Button size="sm" icon="plus" testid="txn-add-{branch}-{kind}" onclick={(event) => add(event, () => draft.addOperation(branch, kind))}>{w(word)}</Button>
+              {#each kinds as { kind, label } (kind)}
+                <Button size="sm" icon="plus" testid="txn-add-{branch}-{kind}" onclick={(event) => add(event, () => draft.addOperation(branch, kind))}>{w(label)}</Button>
               {/each}
             </div>
           </div>

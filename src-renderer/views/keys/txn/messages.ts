@@ -4,7 +4,7 @@ import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 const en = {
   open: 'Transaction',
   title: 'Transaction',
-  say: 'The comparisons and one branch run atomically',
+  status: 'The comparisons and one branch run atomically',
   close: 'Back to keys',
   compare: 'If all of these are true',
   compareNone: 'No comparisons, so the Then branch always runs.',
@@ -62,7 +62,7 @@ const en = {
 const zh: Translation<typeof en> = {
   open: '事务',
   title: '事务',
-  say: '比较与其中一个分支以原子方式执行',
+  status: '比较与其中一个分支以原子方式执行',
   close: '返回键列表',
   compare: '若以下全部成立',
   compareNone: '没有比较条件，因此总是执行“则”分支。',

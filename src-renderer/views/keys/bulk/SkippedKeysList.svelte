@@ -8,8 +8,8 @@ import Notice from '../../../components/Notice.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
-import { LeftKeys } from './left-keys.svelte.ts';
 import { keysBulkMessages } from './messages.ts';
+import { SkippedKeys } from './skipped-keys.svelte.ts';
 
 interface Props {
   client: ContractClient;
@@ -23,7 +23,7 @@ const app = useApp();
 const w = useMessages(keysBulkMessages);
 
 const MAX_ROWS = 8;
-const left = untrack(() => new LeftKeys(client, clusterId, id));
+const left = untrack(() => new SkippedKeys(client, clusterId, id));
 onDestroy(() => left.close());
 
 function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {

@@ -24,7 +24,7 @@ const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
 const isDone = $derived(check.faultCount === 0 && check.adds + check.changes + check.kept === 0);
 const present = $derived(check.sample.filter((one) => one.present !== null));
 const adds = $derived(check.sample.filter((one) => one.present === null));
-const untold = $derived(check.changes + check.kept - present.length);
+const unlistedCount = $derived(check.changes + check.kept - present.length);
 </script>
 
 {#if check.faultCount > 0}
@@ -90,7 +90,7 @@ const untold = $derived(check.changes + check.kept - present.length);
           </span>
         </li>
       {/each}
-      {#if untold > 0}<li class="sm faint all">{w('moreExist', { n: untold })}</li>{/if}
+      {#if unlistedCount > 0}<li class="sm faint all">{w('moreExist', { n: unlistedCount })}</li>{/if}
       {#each adds as one, index (index)}
         {@const text = displayBytes(one.key)}
         <li class="sm new" data-testid="import-new">

@@ -1,5 +1,5 @@
 /** Returns a flag that resets in the next microtask, to detect two list callbacks caused by the same event. */
-export function lastWas(): { note(): void; isNow(): boolean } {
+export function sameEventFlag(): { note(): void; isNow(): boolean } {
   let isNow = false;
   return {
     note: () => {

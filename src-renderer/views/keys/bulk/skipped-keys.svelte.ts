@@ -3,7 +3,7 @@ import type { ContractClient, StreamHandle } from '../../../api/client.ts';
 import { displayBytes, plainText } from '../../../lib/bytes.ts';
 
 /** Streams the list of keys that an operation skipped. */
-export class LeftKeys {
+export class SkippedKeys {
   /** The number of keys received so far. */
   count = $state(0);
   error = $state.raw<unknown>(null);

@@ -11,7 +11,7 @@ export type MinLevel = 'debug' | 'info' | 'warn' | 'error';
 const RANK: Readonly<Record<LogLine['level'], number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
 /** The earliest loaded line of a node. */
-export interface Begin {
+export interface FirstLine {
   node: string;
   seq: number;
   atMs: number;
@@ -20,7 +20,7 @@ export interface Begin {
 }
 
 /** The log lines of all nodes, merged by time and filtered. New lines are held back while paused. */
-export class LogBook {
+export class LogBuffer {
   /** The node filter, or empty for all nodes. */
   node = $state('');
   minLevel = $state<MinLevel>('debug');
@@ -37,18 +37,18 @@ export class LogBook {
   /** The sort time of each line. */
   readonly #times = new WeakMap<LogLine, number>();
   readonly #lastTimes = new Map<string, number>();
-  readonly #begins = new Map<string, Begin>();
+  readonly #begins = new Map<string, FirstLine>();
 
   /**
    * The start of the list: the latest first line among the nodes that have older lines. Showing anything earlier would
    * make that node look silent. Null if no node has older lines.
    */
-  readonly begin: Begin | null = $derived.by(() => {
+  readonly begin: FirstLine | null = $derived.by(() => {
     void this.#version;
     const cut = [...this.#begins.values()].filter(
       ({ node, seq }) => seq > 1 && (this.node === '' || this.node === node),
     );
-    return cut.reduce<Begin | null>((a, b) => (a === null || b.atMs > a.atMs ? b : a), null);
+    return cut.reduce<FirstLine | null>((a, b) => (a === null || b.atMs > a.atMs ? b : a), null);
   });
   readonly #listed: readonly LogLine[] = $derived.by(() => {
     void this.#version;

@@ -18,7 +18,7 @@ const KEYS = {
   base64: 'kindBase64',
 } as const;
 
-export function kindWord(
+export function kindLabel(
   w: MessageLookup<(typeof keyDetailMessages)['en']>,
   kind: ViewKind,
 ): string {

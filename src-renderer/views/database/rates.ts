@@ -23,8 +23,8 @@ function sum(all: readonly DatabaseWork[]): DatabaseWork {
 
 /** Returns the work of `node` (null: all nodes) in a sample, or null if no node reported any. */
 function workOf({ work }: DatabaseSample, node: string | null): DatabaseWork | null {
-  const told = node === null ? Object.values(work) : [work[node] ?? []].flat();
-  return told.length === 0 ? null : sum(told);
+  const reported = node === null ? Object.values(work) : [work[node] ?? []].flat();
+  return reported.length === 0 ? null : sum(reported);
 }
 
 export interface Rates {
@@ -58,11 +58,11 @@ export function rate(of: keyof Rates, node: string | null): Figure<DatabaseSampl
 export function ratesNow(samples: readonly DatabaseSample[], node: string | null): Rates | null {
   const lastMs = samples.at(-1)?.atMs ?? 0;
   const recent = samples.filter(({ atMs }) => atMs > lastMs - RECENT_MS);
-  const told = recent.flatMap((sample) => {
+  const reported = recent.flatMap((sample) => {
     const work = workOf(sample, node);
     return work === null ? [] : [{ work, forMs: sample.forMs }];
   });
-  if (told.length === 0) return null;
-  const forMs = told.reduce((total, one) => total + one.forMs, 0);
-  return ratesOf(sum(told.map(({ work }) => work)), forMs);
+  if (reported.length === 0) return null;
+  const forMs = reported.reduce((total, one) => total + one.forMs, 0);
+  return ratesOf(sum(reported.map(({ work }) => work)), forMs);
 }

@@ -1,6 +1,8 @@
 import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
+test.use({ firstRun: true });
+
 test('the first run brings up three nodes and shows them', ownApp, async ({ page }) => {
   await goTo(page, 'overview');
   for (const name of ['n1', 'n2', 'n3']) {

@@ -9,7 +9,7 @@ import { TestClient } from '../support/client.ts';
 import { ROOT, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { launchApp, type RunningApp } from './hosts.ts';
-import { SharedApp } from './shared-app.ts';
+import { createDev, SharedApp } from './shared-app.ts';
 
 export { expect };
 
@@ -32,6 +32,8 @@ interface Fixtures {
   dataDir: string;
   page: Page;
   where: Where;
+  /** For `ownApp` tests: the app creates `dev` itself, with the election timeout that users get. */
+  firstRun: boolean;
   target: Target;
   /** Writes to the target, and is not ours. */
   etcd3: Etcd3;
@@ -49,11 +51,12 @@ export const ownApp = { tag: '@own-app' };
  *       await expect(page.getByTestId('key-row')).toHaveText(/a/);
  *     });
  *
- * `page` shows the app with its first cluster, `dev`, which has three nodes and no keys; an error on the page's console
- * fails the test. The app is the one of the test before, tidied up (see shared-app.ts); `ownApp` gives a test its own.
+ * `page` shows the app with its first cluster, `dev`, which has three nodes, a long election timeout and no keys.
+ * A console error fails the test. Tests share the app (see shared-app.ts); `ownApp` gives a test its own.
  */
 export const test = base.extend<Fixtures, { shared: SharedApp }>({
   where: ['a local cluster', { option: true }],
+  firstRun: [false, { option: true }],
   shared: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the names of what a fixture needs.
     async ({}, use, { project }) => {
@@ -63,9 +66,10 @@ export const test = base.extend<Fixtures, { shared: SharedApp }>({
     },
     { scope: 'worker' },
   ],
-  dataDir: async ({ shared }, use, { tags }) => {
+  dataDir: async ({ shared, firstRun }, use, { tags }) => {
     if (!tags.includes(ownApp.tag)) return use(shared.dataDir);
     const dataDir = tempDir();
+    if (!firstRun) await createDev(dataDir);
     await use(dataDir);
     removeDir(dataDir);
   },

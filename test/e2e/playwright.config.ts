@@ -1,4 +1,5 @@
 import { defineConfig } from '@playwright/test';
+import { isSecondTier } from '../support/full.ts';
 
 /** What measures the page has the machine to itself: it runs when all others are through. */
 const LOADS = ['watch-load.spec.ts', 'keys-load.spec.ts'];
@@ -14,13 +15,13 @@ export function onHost(host: 'browser' | 'electron') {
   ];
 }
 
-// Three files at a time: each waits for its nodes, its host and its page half of the time.
 export default defineConfig({
   testDir: '.',
   testMatch: '*.spec.ts',
   outputDir: '../../test-output/e2e',
   globalSetup: './hosts.ts',
-  workers: 3,
+  // A test waits for its nodes, host or page about half of the time.
+  workers: isSecondTier ? 1 : 3,
   fullyParallel: false,
   retries: 0,
   // The longest take half a minute; a busy machine may need several times that.

@@ -4,6 +4,8 @@ import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
+test.use({ firstRun: true });
+
 const members = (page: Page, role: string) =>
   page.locator(`[data-testid="raft-members"] [role="row"][data-role="${role}"]`);
 
@@ -198,39 +200,37 @@ test(
   },
 );
 
-test(
-  'a scenario runs, reports its observations and heals the cluster',
-  inFull,
-  async ({ page }) => {
-    test.setTimeout(240_000);
-    await goTo(page, 'raft');
-    const leader = await leaderOf(page);
-    await page.getByTestId('open-lab').click();
-    await page.getByRole('tab', { name: 'Scenarios' }).click();
-    await expect(page.getByTestId('scenario-list').getByRole('listitem')).toHaveCount(6);
-    await screenshots(page, 'raft-scenarios');
-    await page.getByRole('button', { name: 'Run: A leader in the minority' }).click();
-    const steps = page.getByTestId('scenario-step');
-    await expect(steps.first()).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
-    await expect(steps.nth(1)).toContainText(`All links of ${leader} are cut`);
-    // It goes on while another view is looked at.
-    await goTo(page, 'overview');
-    await goTo(page, 'raft');
-    await expect(page.getByTestId('scenario-status')).toHaveAttribute('data-state', 'done', {
-      timeout: 120_000,
-    });
-    for (const step of await steps.all()) await expect(step).toHaveAttribute('data-state', 'seen');
-    await screenshots(page, 'raft-scenario-done');
-    await expect(members(page, 'follower')).toHaveCount(2);
-    await page.getByTestId('scenario-back').click();
-    await page.getByRole('button', { name: 'Run: The quorum is lost' }).click();
-    await expect(steps.nth(1)).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
-    await page.getByTestId('scenario-stop').click();
-    await expect(page.getByTestId('scenario-status')).toContainText('Stopped. Healing all faults');
-    await expect(members(page, 'leader')).toHaveCount(1, { timeout: 60_000 });
-    await expect(members(page, 'follower')).toHaveCount(2, { timeout: 60_000 });
-  },
-);
+test('a scenario runs, reports its observations and heals the cluster', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page }) => {
+  test.setTimeout(240_000);
+  await goTo(page, 'raft');
+  const leader = await leaderOf(page);
+  await page.getByTestId('open-lab').click();
+  await page.getByRole('tab', { name: 'Scenarios' }).click();
+  await expect(page.getByTestId('scenario-list').getByRole('listitem')).toHaveCount(6);
+  await screenshots(page, 'raft-scenarios');
+  await page.getByRole('button', { name: 'Run: A leader in the minority' }).click();
+  const steps = page.getByTestId('scenario-step');
+  await expect(steps.first()).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
+  await expect(steps.nth(1)).toContainText(`All links of ${leader} are cut`);
+  // It goes on while another view is looked at.
+  await goTo(page, 'overview');
+  await goTo(page, 'raft');
+  await expect(page.getByTestId('scenario-status')).toHaveAttribute('data-state', 'done', {
+    timeout: 120_000,
+  });
+  for (const step of await steps.all()) await expect(step).toHaveAttribute('data-state', 'seen');
+  await screenshots(page, 'raft-scenario-done');
+  await expect(members(page, 'follower')).toHaveCount(2);
+  await page.getByTestId('scenario-back').click();
+  await page.getByRole('button', { name: 'Run: The quorum is lost' }).click();
+  await expect(steps.nth(1)).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
+  await page.getByTestId('scenario-stop').click();
+  await expect(page.getByTestId('scenario-status')).toContainText('Stopped. Healing all faults');
+  await expect(members(page, 'leader')).toHaveCount(1, { timeout: 60_000 });
+  await expect(members(page, 'follower')).toHaveCount(2, { timeout: 60_000 });
+});
 
 test(
   'the same key from each node: a member that is cut off reads stale, or not at all',

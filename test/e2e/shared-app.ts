@@ -1,11 +1,34 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { connectToApp } from '../../src-main/hosts/control/client.ts';
-import { removeDir, tempDir } from '../support/cluster.ts';
+import { ClusterRegistry } from '../../src-main/supervisor/registry.ts';
+import { freeBasePort, removeDir, tempDir } from '../support/cluster.ts';
 import { closeChromium, launchApp, openInBrowser, type RunningApp, serve } from './hosts.ts';
 
 const dev = { clusterId: 'dev' };
 /** As a range from here to here: all keys. */
 const ZERO = new Uint8Array(1);
+
+/** Long enough that a node starved of CPU does not start an election, and short enough to wait for a failover. */
+const TIMING = { heartbeatMs: 100, electionMs: 2_000 };
+
+/** Creates `dev` as the first run would, but with a long election timeout. */
+export async function createDev(dataDir: string): Promise<void> {
+  const registry = await ClusterRegistry.open(dataDir);
+  try {
+    await registry.create({
+      name: 'dev',
+      nodes: 3,
+      basePort: await freeBasePort(6),
+      timing: TIMING,
+    });
+  } finally {
+    await registry.close();
+  }
+  const running = { schemaVersion: 1, clusterIds: [dev.clusterId] };
+  await writeFile(join(dataDir, 'running.json'), JSON.stringify(running));
+}
 
 interface Running {
   open(): Promise<RunningApp>;
@@ -53,7 +76,10 @@ export class SharedApp {
   #running: Promise<Running> | undefined;
 
   constructor(project: string) {
-    this.#start = () => (project === 'browser' ? inBrowser(this.dataDir) : inWindow(this.dataDir));
+    this.#start = async () => {
+      await createDev(this.dataDir);
+      return project === 'browser' ? inBrowser(this.dataDir) : inWindow(this.dataDir);
+    };
   }
 
   /** A page of a user who was never here. It is closed, and the app tidied up, by `leave`. */

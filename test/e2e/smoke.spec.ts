@@ -4,6 +4,8 @@ import { freeBasePort } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { endpoints, expect, goTo, healthy, ownApp, test } from './fixtures.ts';
 
+test.use({ firstRun: true });
+
 test('creates a cluster, edits a key and connects over TLS', {
   tag: [ownApp.tag, inFull.tag],
 }, async ({ page, dataDir }) => {

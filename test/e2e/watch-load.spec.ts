@@ -5,6 +5,8 @@ import { inFull } from '../support/full.ts';
 import { expect, goTo, ownApp, test } from './fixtures.ts';
 import { FREEZE_MS, tell, traceTasks } from './page-tasks.ts';
 
+test.use({ firstRun: true });
+
 /** A minute shows the whole: `RAFTDECK_LOAD_SECONDS=60 npx playwright test … watch-load`. */
 const SECONDS = Number(process.env.RAFTDECK_LOAD_SECONDS ?? 10);
 const EVENTS_PER_SECOND = 5_000;

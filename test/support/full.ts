@@ -1,11 +1,16 @@
 /**
- * Marks what `npm test` leaves out and `npm run test:all` runs: what takes long and shows little that is new. Give it as
- * the second argument of a test or a `describe`, in Vitest and in Playwright alike:
+ * Moves a test to the second tier: `npm test` skips it and `npm run test:all` runs it. Use it for tests that are slow,
+ * wait for elections or timeouts, or repeat a check at a larger scale. Pass it as the second argument of a test or a
+ * `describe`, in Vitest and in Playwright:
  *
  *     test('plays every scenario', inFull, async () => { … });
  *     describe(engine, engine === 'etcd' ? inFull : {}, () => { … });
- *     test('with a time-out of its own', { ...inFull, timeout: 200_000 }, async () => { … });
+ *     test('has its own timeout', { ...inFull, timeout: 200_000 }, async () => { … });
  *
- * Hooks of a `describe` run only if one of its tests does. `npx vitest run FILE` and `npx playwright test FILE` run all.
+ * The hooks of a `describe` run only if one of its tests does. `npx vitest run FILE` and `npx playwright test FILE` run
+ * both tiers.
  */
 export const inFull = { tags: ['full'], tag: '@full' };
+
+/** True under `npm run test:all`, which runs one cluster at a time. */
+export const isSecondTier: boolean = process.env.TEST_TIER === 'full';

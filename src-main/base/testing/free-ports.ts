@@ -1,21 +1,23 @@
 import { createServer } from 'node:net';
 
 /**
- * Where tests let servers listen: below the range that Linux and macOS take the ports of outgoing connections from, or
- * one of those could sit on the port of a server that is down for a moment; and apart from the product's own ports.
+ * The ports of test servers. They lie below the ephemeral ranges of Linux and macOS, so that no outgoing connection can
+ * take a port between the probe and the bind, or while its server restarts. The product uses another range.
  */
 const FROM = 10_240;
 const TO = 20_000;
 const MAX_ATTEMPTS = 50;
-/** Workers of a test runner that may run at once, each with ports of its own. */
+/** Left unused after each block, because a member that the app adds takes the next free ports. */
+const SPARE_PORTS = 4;
+/** The most workers that a test runner may run concurrently. */
 const MAX_WORKERS = 4;
 
-/** Ports that were given out: their servers may be down for a moment, or not up yet. */
-const given = new Set<number>();
+/** The next port to hand out. Counting up reuses a port only after the worker's entire range. */
+let nextPort: number | undefined;
 
 /**
- * The part of a range of ports that belongs to this worker of the test runner: a port may look free because the server of
- * another worker's test has not bound it yet, or is started anew.
+ * Returns this worker's part of a port range. Workers do not share ports, because a port that probes as free may belong
+ * to a server that has not bound it yet.
  */
 export function ownPorts(from: number, to: number): [from: number, to: number] {
   const { VITEST_POOL_ID, TEST_PARALLEL_INDEX } = process.env;
@@ -24,16 +26,15 @@ export function ownPorts(from: number, to: number): [from: number, to: number] {
   return [from + worker * width, from + (worker + 1) * width];
 }
 
-/** The first of `count` TCP ports in a row that are free now. Chosen at random: several suites may run at once. */
+/** Returns the first of `count` consecutive TCP ports that are free now. */
 export async function freeBasePort(count: number): Promise<number> {
   const [from, to] = ownPorts(FROM, TO);
+  // The start is random, because several suites may run concurrently.
+  nextPort ??= from + Math.floor(Math.random() * (to - from));
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    const base = from + Math.floor(Math.random() * (to - from - count));
-    const ports = inARow(base, count);
-    if (ports.some((port) => given.has(port))) continue;
-    // Before the probes, which take a moment: another test of this process may look, too.
-    for (const port of ports) given.add(port);
-    const free = await Promise.all(ports.map(isFree));
+    const base: number = nextPort + count > to ? from : nextPort;
+    nextPort = base + count + SPARE_PORTS;
+    const free = await Promise.all(inARow(base, count).map(isFree));
     if (free.every(Boolean)) return base;
   }
   throw new Error(`no ${count} free ports in a row`);
@@ -44,7 +45,7 @@ export async function freePorts(count: number): Promise<number[]> {
   return inARow(await freeBasePort(count), count);
 }
 
-/** host:port at which nobody listens: a port of this worker, or a stranger might. */
+/** Returns a host:port that refuses connections. The port is this worker's, so no other test binds it. */
 export async function closedEndpoint(): Promise<string> {
   return `127.0.0.1:${await freeBasePort(1)}`;
 }

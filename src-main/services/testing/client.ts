@@ -23,9 +23,6 @@ export const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 export const text = (value: Uint8Array | undefined | null) => Buffer.from(value ?? []).toString();
 export const hasLeader = (overview: ClusterOverview) => overview.leader !== null;
 
-/** A free port's neighbours may be taken. */
-const MAX_ATTEMPTS = 5;
-
 /** The renderer's side, in a few lines. */
 export class TestClient {
   readonly #app: App;
@@ -73,19 +70,9 @@ export class TestClient {
     return until(what, () => stream.items.find(holds)).finally(stream.close);
   }
 
-  /**
-   * A running cluster "dev" of three nodes, on ports that no other test is likely to take
-   * meanwhile.
-   */
+  /** Starts the cluster "dev" with three nodes and the longest election timeout that the app offers. */
   async createDev(): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-      const basePort = await freeBasePort(6);
-      try {
-        await this.call('clusters.createLocal', { name: 'dev', nodes: 3, basePort });
-        return;
-      } catch (error) {
-        if (attempt === MAX_ATTEMPTS) throw error;
-      }
-    }
+    const basePort = await freeBasePort(6);
+    await this.call('clusters.createLocal', { name: 'dev', nodes: 3, basePort, timing: 'etcd' });
   }
 }

@@ -1,36 +1,36 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
-import { inFull } from './test/support/full.ts';
+import { inFull, isSecondTier } from './test/support/full.ts';
 import { LongestFirst } from './test/support/longest-first.ts';
 
-// Two cores carry the nodes, the clients and the runner: few workers, generous time-outs. One process after the other would
-// spend much of its time on starting, so a test puts back what it changes of the process: timers, globals, environment.
+// Nodes, clients and the runner share two cores, so there are few workers and long timeouts. Test files share a process to
+// save its startup time, so a test must restore what it changes there: timers, globals and the environment.
 const shared = {
   testTimeout: 60_000,
   hookTimeout: 60_000,
   expect: { poll: { timeout: 30_000 } },
-  // The summary of a run has only the message of a failure, in which "[ Array(1) ]" tells nothing.
+  // The summary shows only a failure's message, where a truncated "[ Array(1) ]" is useless.
   chaiConfig: { truncateThreshold: 500 },
   pool: 'forks' as const,
   isolate: false,
 };
 
-/** Tests beside their sources that start an etcd or a node of ours: they mostly wait. */
+/** Colocated tests that start etcd or a Raftdeck node. */
 const SERVER_TESTS = 'src-*/**/*.server.test.ts';
 
-/** Those that start servers run together, after all others: projects of one group share their workers. */
+/** Projects that start servers form one group, which shares its workers and runs after the unit tests. */
 const onServers = {
   ...shared,
   setupFiles: ['test/support/app-ports.ts'],
   testTimeout: 300_000,
   hookTimeout: 300_000,
   sequence: { groupOrder: 1 },
-  // They wait for leases, elections and time-outs half of the time. Ports are kept apart for no more than four.
-  maxWorkers: 4,
+  // `npm run test:all` runs one cluster at a time. free-ports.ts supports at most four workers.
+  ...(isSecondTier ? { maxWorkers: 1, maxConcurrency: 1 } : { maxWorkers: 3 }),
 };
 
-/** A list of files is made when it is compiled, and would still name those that are gone. */
+/** Excludes `import.meta.glob` from the cache, because a cached list would still name deleted files. */
 const freshLists: Plugin = {
   name: 'fresh-lists',
   configureVitest: ({ experimental_defineCacheKeyGenerator: define }) => {
@@ -38,7 +38,7 @@ const freshLists: Plugin = {
   },
 };
 
-/** Only unit tests need it, but what is compiled with other plugins is compiled anew. */
+/** Only unit tests need Svelte, but projects share compiled modules only if their plugins are the same. */
 const plugins = () => [svelte({ configFile: 'src-renderer/svelte.config.js' }), freshLists];
 
 export default defineConfig({
@@ -60,7 +60,6 @@ export default defineConfig({
             'test/support/**/*.test.ts',
             'test/sim/**/*.test.ts',
             'test/fuzz/**/*.test.ts',
-            'test/bench/**/*.test.ts',
             'test/electron/**/*.test.ts',
             'test/releases/promises.test.ts',
           ],

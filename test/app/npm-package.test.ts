@@ -21,7 +21,7 @@ function withNode(major: number): NodeJS.ProcessEnv {
   return { ...env, PATH: `${nodeFolder(major)}:/usr/bin:/bin`, HOME: home };
 }
 
-describe('the npm package', inFull, () => {
+describe('the npm package', () => {
   beforeAll(async () => {
     const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', home], {
       cwd: ROOT,
@@ -31,7 +31,10 @@ describe('the npm package', inFull, () => {
   });
   afterAll(() => removeDir(home));
 
-  it.each([22, 24])('runs a cluster on Node %i', async (major) => {
+  it('runs a cluster on Node 22', () => runCluster(22));
+  it('runs a cluster on Node 24', inFull, () => runCluster(24));
+
+  async function runCluster(major: number): Promise<void> {
     if (nodeFolder(major) === undefined) {
       console.log(`Node ${major} is NOT FOUND, and the package is not tried on it`);
       return;
@@ -58,9 +61,9 @@ describe('the npm package', inFull, () => {
       up.kill();
       await once(up, 'exit');
     }
-  });
+  }
 
-  it('serves the app to a browser, run by npx', async () => {
+  it('serves the app to a browser, run by npx', inFull, async () => {
     const args = ['--yes', `--package=${tarball()}`, '--', 'raftdeck', 'serve', '--no-open'];
     const serve = spawn('npx', args, { env, cwd: home, detached: true });
     try {

@@ -18,14 +18,13 @@ import {
  * etcd's client for Node that is not ours, as its users use it. It knows nothing of the services
  * for locks and elections and follows their recipes itself.
  */
-const TARGETS: [Engine, boolean][] = [
-  ['etcd', etcdWanted],
-  ['raftdeck', raftdeckWanted],
-];
+const TARGETS: [Engine, boolean][] = [['raftdeck', raftdeckWanted]];
 
-// The two are waited for together; what is tested of each goes on one after the other.
+// A run on etcd checks only these tests themselves, so it needs COMPAT_TARGETS=etcd.
+if (process.env.COMPAT_TARGETS !== undefined) TARGETS.push(['etcd', etcdWanted]);
+
 for (const [name, wanted] of TARGETS)
-  describe.concurrent(`the npm package etcd3 on three nodes of ${name}`, inFull, () => {
+  describe(`the npm package etcd3 on three nodes of ${name}`, inFull, () => {
     if (!wanted) {
       it.skip(`SKIPPED: no ${name} here, or left out by COMPAT_TARGETS`);
       return;
@@ -43,7 +42,7 @@ for (const [name, wanted] of TARGETS)
       return client;
     };
     beforeAll(async () => {
-      cluster = await TestCluster.start({ engine: name, count: 3 });
+      cluster = await TestCluster.start({ engine: name, count: 3, fastElections: true });
     });
     afterEach(() => {
       for (const client of clients.splice(0)) client.close();
@@ -51,12 +50,12 @@ for (const [name, wanted] of TARGETS)
     afterAll(async () => {
       await cluster?.dispose();
     });
-    describe.sequential('kv', () => defineKv(connect));
-    describe.sequential('leases', () => defineLeases(connect));
-    describe.sequential('locks', () => defineLocks(connect));
-    describe.sequential('elections', () => defineElections(connect, () => cluster));
-    describe.sequential('stm', () => defineStm(connect));
-    describe.sequential('watch', () => defineWatch(connect, () => cluster));
+    describe('kv', () => defineKv(connect));
+    describe('leases', () => defineLeases(connect));
+    describe('locks', () => defineLocks(connect));
+    describe('elections', () => defineElections(connect, () => cluster));
+    describe('stm', () => defineStm(connect));
+    describe('watch', () => defineWatch(connect, () => cluster));
   });
 
 function defineKv(connect: Connect): void {

@@ -1,3 +1,3 @@
 import { matrixOf } from './matrix.ts';
 
-matrixOf('3.5.37', ['prefixUser']);
+matrixOf('3.5.37', [], ['prefixUser']);

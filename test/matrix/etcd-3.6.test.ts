@@ -1,3 +1,3 @@
 import { matrixOf } from './matrix.ts';
 
-matrixOf('3.6.17', ['learner']);
+matrixOf('3.6.17', [], ['learner']);

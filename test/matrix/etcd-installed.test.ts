@@ -1,3 +1,3 @@
 import { matrixOf, WAYS_OF_SERVERS } from './matrix.ts';
 
-matrixOf('installed', ['gateway'], WAYS_OF_SERVERS);
+matrixOf('installed', [], WAYS_OF_SERVERS);

@@ -10,15 +10,17 @@ import { WAYS, type WayName } from './ways.ts';
 
 const CHECKS: readonly Check[] = [...KEY_CHECKS, ...CLUSTER_CHECKS];
 
-/**
- * For the newest. What the app does differs by what src-main/remote/etcd-facts.ts says of a version: of another one the
- * ways show enough that a fact speaks of.
- */
+/** For the newest etcd. Older versions need only the ways in which src-main/remote/etcd-facts.ts says they differ. */
 export const EVERY_WAY = Object.keys(WAYS) as WayName[];
 
-/** For our own node, for the oldest, and for 3.5.4, of which most facts are true: what the server has a part in, not the network. */
+/** The ways in which the server's behavior matters, rather than the network's. */
 export const WAYS_OF_SERVERS: readonly WayName[] = [
-  ...(['direct', 'proxy', 'root', 'prefixUser', 'learner', 'restored'] as const),
+  'direct',
+  'proxy',
+  'root',
+  'prefixUser',
+  'learner',
+  'restored',
 ];
 
 /** Built since the last `npm test`, which has seen nothing of them. */
@@ -38,11 +40,8 @@ export function matrixOf(
     }
     const ways = [...new Set([...short, ...others])];
     const seen = NEW_ETCDS.includes(name) ? [] : short;
-    const define = (way: WayName) =>
-      describe.sequential(way, seen.includes(way) ? {} : inFull, () => checksOf(server, way));
-    // Side by side: where one hangs, most of the time is spent on waiting for it.
-    describe.concurrent('all answer', () => ways.filter((way) => way !== 'paused').forEach(define));
-    if (ways.includes('paused')) describe.concurrent('one hangs', () => void define('paused'));
+    for (const way of ways)
+      describe(way, seen.includes(way) ? {} : inFull, () => checksOf(server, way));
   });
 }
 

@@ -1,3 +1,3 @@
 import { matrixOf, WAYS_OF_SERVERS } from './matrix.ts';
 
-matrixOf('raftdeck', ['direct'], [...WAYS_OF_SERVERS, 'paused']);
+matrixOf('raftdeck', ['learner'], [...WAYS_OF_SERVERS, 'paused']);

@@ -42,8 +42,9 @@ export interface Way {
 const LAG_MS = 30;
 
 async function start(server: Server, count: number, options: ClusterOptions = {}) {
-  const { command } = server;
-  return (await TestCluster.start({ engine: 'etcd', count, command, ...options })).members;
+  const { name, command } = server;
+  const engine = name === 'raftdeck' ? name : 'etcd';
+  return (await TestCluster.start({ engine, count, command, ...options })).members;
 }
 const urls = (members: readonly TestMember[]) => members.map(({ clientUrl }) => clientUrl);
 /** Members that say that they are where nobody listens. */

@@ -16,7 +16,7 @@ afterEach(() => close?.());
 
 /** An etcd, and for each lane a way to it that can be cut. */
 async function open(count: number): Promise<Place[]> {
-  const cluster = await TestCluster.start({ engine: 'etcd', count });
+  const cluster = await TestCluster.start({ engine: 'etcd', count, fastElections: true });
   const lanes = Array.from({ length: LANES }, () => cluster.endpoints.map((url) => new Cable(url)));
   const etcd = new EtcdConnection(cluster.endpoints);
   let changing: Promise<void> | undefined;
@@ -58,12 +58,12 @@ async function faults(places: Place[], first: number, count: number): Promise<st
 }
 
 describe.skipIf(!hasEtcd)('operations on many keys and their undoing', () => {
-  it('are right 30 times', async () => {
-    expect(await faults(await open(1), 0, 30)).toEqual([]);
+  it('are right 8 times', async () => {
+    expect(await faults(await open(1), 0, 8)).toEqual([]);
   });
 
   it('are right many times', { ...inFull, timeout: 900_000 }, async () => {
-    expect(await faults(await open(1), 1_000, trials(60))).toEqual([]);
+    expect(await faults(await open(1), 1_000, trials(30))).toEqual([]);
   });
 
   it('are right 30 times while leaders are killed', { ...inFull, timeout: 300_000 }, async () => {

@@ -1,27 +1,18 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Begun late, one of these would have the other workers wait for it; nothing in their size tells that they take long. */
+/** The gate's slowest files. If one started late, the other workers would be idle at the end. */
 const LONGEST = [
-  // Together, since a worker that changes projects has to load all of the app anew.
+  // The matrix files are adjacent, because a worker that switches projects reloads the app.
   '/test/matrix/raftdeck.test.ts',
   '/test/matrix/etcd-3.7.test.ts',
-  '/test/matrix/etcd-installed.test.ts',
-  '/test/matrix/etcd-3.5.4.test.ts',
-  '/test/matrix/etcd-3.6.11.test.ts',
-  '/test/matrix/etcd-3.5.test.ts',
-  '/test/matrix/etcd-3.6.test.ts',
-  '/test/robustness/many-keys.test.ts',
-  '/test/app/killed.test.ts',
-  '/test/robustness/history.test.ts',
-  '/src-main/remote/connection.server.test.ts',
+  '/test/app/npm-package.test.ts',
+  '/test/releases/data.test.ts',
   '/test/app/clusters.test.ts',
-  '/src-main/services/members/member-admin.server.test.ts',
-  '/test/robustness/partition.test.ts',
-  '/test/robustness/membership.test.ts',
-  '/test/robustness/scenarios.test.ts',
+  '/src-main/remote/connection.server.test.ts',
+  '/src-main/hosts/cli/keys/keys.server.test.ts',
 ];
 
-/** Vitest's own order, but for the tests that are known to take longest. */
+/** Starts the slowest files first, and keeps Vitest's order for the others. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);

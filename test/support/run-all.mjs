@@ -2,7 +2,7 @@
 // spend on waiting. Ends with one line of counts.
 // Prints one line per step and the failures. Each step's full output is in test-output/reports.
 //   npm test             everything except the tests that full.ts marks
-//   npm run test:all     the tests that `npm test` leaves out
+//   npm run test:all     the tests that `npm test` leaves out, one cluster at a time
 //   npm run test:matrix  the app over every version of etcd, in every way of reaching it
 import '../../bin/needs-node.js';
 import { once } from 'node:events';
@@ -155,6 +155,7 @@ const buildIfNeeded = () => check('build', script('build -- --if-needed'));
 const buildEtcds = inSpareTime((options) => spawnFile('test/support/etcd-versions.mjs', options));
 
 async function testRest() {
+  process.env.TEST_TIER = 'full';
   if (!(await buildIfNeeded())) return;
   const before = etcdVersions().map(({ version }) => version);
   const etcds = check('etcd in other versions', buildEtcds);

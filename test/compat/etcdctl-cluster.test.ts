@@ -220,6 +220,8 @@ function defineHousekeeping(compat: Compat): void {
     async (target) => {
       const { code, stdout, error } = await etcdctl(target, [
         ...['check', 'datascale', '--load=s', '--auto-compact', '--auto-defrag'],
+        // Its 50 clients connect concurrently, which can exceed the default of 2 s on a busy machine.
+        ...['--dial-timeout=30s', '--command-timeout=30s'],
       ]);
       expect(code, error).toBe(0);
       const left = await etcdctl(target, ['get', '/etcdctl-check-datascale/', '--prefix']);

@@ -2,14 +2,18 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import {
   type Engine,
-  etcdctl,
   onPath,
   type Ran,
+  etcdctl as runEtcdctl,
   TestCluster,
   type TestMember,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { etcdWanted, raftdeckWanted } from './support/compat.ts';
+
+/** The default timeouts of 2 and 5 s expire on a busy machine. */
+const etcdctl = (endpoints: string[], ...args: string[]) =>
+  runEtcdctl(endpoints, '--dial-timeout=25s', '--command-timeout=25s', ...args);
 
 /** A running cluster of three, and a place for a fourth. */
 interface Cluster {
@@ -36,7 +40,7 @@ const initialCluster = (members: readonly TestMember[]) => [
 /** Runs etcdctl until it does not say any more that the members have not known each other for long enough. */
 async function settled(cluster: Cluster, ...args: string[]): Promise<Ran> {
   return until(args.join(' '), () => {
-    const ran = etcdctl(cluster.endpoints.slice(0, 1), '--command-timeout=25s', ...args);
+    const ran = etcdctl(cluster.endpoints.slice(0, 1), ...args);
     if (ran.code === 0) return ran;
     if (/unhealthy cluster|in sync with leader/.test(ran.stderr)) return undefined;
     throw new Error(`etcdctl ${args.join(' ')}: ${ran.stderr}`);
@@ -139,6 +143,8 @@ const cases: [string, Case][] = [
     'member add, start, promote, update and remove',
     async (c) => {
       const { spare } = c;
+      // Only the member that made a change is sure to have applied it.
+      const first = c.endpoints.slice(0, 1);
       const added = await settled(
         c,
         'member',
@@ -147,9 +153,9 @@ const cases: [string, Case][] = [
         '--learner',
         `--peer-urls=${spare.peerUrl}`,
       );
-      const unstarted = etcdctl(c.endpoints, 'member', 'list');
+      const unstarted = etcdctl(first, 'member', 'list');
       const id = /Member +([0-9a-f]+) added/.exec(added.stdout)?.[1] ?? '';
-      const early = etcdctl(c.endpoints, 'member', 'promote', id);
+      const early = etcdctl(first, 'member', 'promote', id);
       spare.run(...initialCluster([...c.nodes, spare]), '--initial-cluster-state', 'existing');
       await until('the learner has started', () =>
         etcdctl(c.endpoints, 'member', 'list').stdout.includes(`${id}, started, m3`)
@@ -168,12 +174,12 @@ const cases: [string, Case][] = [
       const watching = etcdctl([spare.clientUrl], 'lease', 'list');
       const status = etcdctl([spare.clientUrl], 'endpoint', 'status');
       const promoted = await settled(c, 'member', 'promote', id);
-      const again = etcdctl(c.endpoints, 'member', 'promote', id);
+      const again = etcdctl(first, 'member', 'promote', id);
       const updated = await settled(c, 'member', 'update', id, `--peer-urls=${spare.peerUrl}`);
-      const list = etcdctl(c.endpoints, 'member', 'list');
+      const list = etcdctl(first, 'member', 'list');
       const removed = await settled(c, 'member', 'remove', id);
       const { code } = await spare.process.exit;
-      const gone = etcdctl(c.endpoints, 'member', 'remove', id);
+      const gone = etcdctl(first, 'member', 'remove', id);
       expect(status.code).toBe(0);
       const rest = [promoted, again, updated, list, removed, gone];
       return [

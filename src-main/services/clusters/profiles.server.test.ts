@@ -207,6 +207,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
       until(`${value} is seen`, () =>
         JSON.stringify(watch.items, hexed).includes(Buffer.from(value).toString('hex')),
       );
+    await until('the watch is open', () => watch.items.some(({ kind }) => kind === 'opened'));
     await put('/app/a', 'before');
     await seen('before');
     await etcd.restart();

@@ -62,7 +62,7 @@ const SPEAKS_TO: Record<Reason, Option[]> = {
 const AGAINST: [Option, NoteSystem, string, string][] = [
   ['job.data', 'etcd', 'choosing/misfits', 'SQL'],
   ['changes.yes', 'zookeeper', 'choosing/misfits', 'every change has to be seen'],
-  ['changes.yes', 'consul', 'choosing/misfits', 'Nor for a reliable stream of changes'],
+  ['changes.yes', 'consul', 'choosing/misfits', 'or a reliable stream of changes'],
   ['takeover.yes', 'consul', 'locks/takeover', 'After up to 35 s'],
   ['sites.near', 'consul', 'multi-dc/stretch', 'Not meant'],
   ['sites.far', 'consul', 'multi-dc/data', 'its own KV store without replication'],

@@ -44,7 +44,7 @@ describe('the command line', () => {
     [['up', '--nodess', '3'], "unknown option '--nodess'", 'did you mean --nodes?'],
     [['servr'], "unknown command 'servr'", 'did you mean serve?'],
     [['up', '--nodes', '0'], "'--nodes <n>'", 'see raftdeck up --help'],
-    [['up', '--nodes', 'three'], 'whole number', 'see raftdeck up --help'],
+    [['up', '--nodes', 'three'], 'an integer', 'see raftdeck up --help'],
     [['up', '--base-port', '70000'], 'from 1 to 65535', 'see raftdeck up --help'],
     [['up', '--timing', 'slow'], 'Allowed choices are local, etcd, paper', 'see raftdeck up'],
     [['up', '--quota-backend-bytes', '2G'], 'a number of bytes', 'see raftdeck up --help'],
@@ -101,7 +101,7 @@ describe('the settings of a new cluster', () => {
 
   it.each([
     [['--engine', '/bin/sh'], 'is no etcd'],
-    [['--auto-compaction-mode', 'periodic'], 'belong together'],
+    [['--auto-compaction-mode', 'periodic'], 'must be given together'],
   ])('are refused before anything is made: %s', async (flags, message) => {
     const dir = await tempDir();
     const { code, stderr } = await raftdeck(['up', '--data-dir', dir, ...flags]).exit;

@@ -112,7 +112,7 @@ describe('raftdeck clusters, while no app runs', () => {
     expect((await stat(file)).size).toBe(saved.bytes);
     expect(await run(dir, 'clusters', 'snapshot', 'dev', file)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('hint: choose a file that is not there yet'),
+      stderr: expect.stringContaining('hint: choose a new file name'),
     });
     expect((await stat(file)).size).toBe(saved.bytes);
 
@@ -137,7 +137,9 @@ describe('raftdeck clusters, while no app runs', () => {
     const restored = await run(dir, 'clusters', 'restore', file, 'copy', '--nodes', '1');
     expect(restored).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('"raftdeck clusters secure copy --yes" lets you in as root'),
+      stderr: expect.stringContaining(
+        '"raftdeck clusters secure copy --yes" gives you access as root',
+      ),
     });
     const secured = await run(dir, 'clusters', 'secure', 'copy', '--yes');
     expect(secured).toMatchObject({ code: 0, stderr: '' });
@@ -151,7 +153,7 @@ describe('raftdeck clusters, while no app runs', () => {
     const refused = await run(dir, 'nodes', 'kill', 'dev', 'n1');
     expect(refused).toMatchObject({ code: 1, stdout: '' });
     expect(refused.stderr).toContain('dev is guarded');
-    expect(refused.stderr).toContain('hint: add --confirm');
+    expect(refused.stderr).toContain('hint: to confirm, add --confirm');
     expect(await alive(made)).toEqual([true]);
     await json(dir, 'nodes', 'kill', 'dev', 'n1', '--confirm', 'dev');
     expect(await alive(made)).toEqual([false]);
@@ -162,7 +164,7 @@ describe('raftdeck clusters, while no app runs', () => {
     const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const asked = await run(dir, 'clusters', 'remove', 'dev');
     expect(asked).toMatchObject({ code: 2, stdout: '' });
-    expect(asked.stderr).toContain('stops 1 node, takes it off the list and deletes the data');
+    expect(asked.stderr).toContain('stops 1 node, removes it from the list and deletes the data');
     expect(await alive(made)).toEqual([true]);
     expect(await json(dir, 'clusters', 'remove', 'dev', '--yes')).toEqual({
       removed: 'dev',
@@ -197,15 +199,15 @@ describe('raftdeck clusters, beside the app', () => {
     const { code, stderr } = await run(dir, 'clusters');
     await lock.release();
     expect(code).toBe(1);
-    expect(stderr).toContain(`in use by process ${process.pid}, which does not answer`);
+    expect(stderr).toContain(`in use by process ${process.pid}, which does not respond`);
     expect(stderr).toContain('hint: do it in that Raftdeck, or close it');
   });
 });
 
-describe('wrong words', () => {
+describe('invalid arguments', () => {
   it.each([
-    [['clusters', 'start', 'nope'], 1, 'there is no cluster nope', 'raftdeck clusters shows'],
-    [['nodes', 'kill', 'nope', 'n1'], 1, 'there is no cluster nope', 'raftdeck clusters shows'],
+    [['clusters', 'start', 'nope'], 1, 'there is no cluster nope', 'raftdeck clusters lists'],
+    [['nodes', 'kill', 'nope', 'n1'], 1, 'there is no cluster nope', 'raftdeck clusters lists'],
     [['clusters', 'stat', 'dev'], 2, "unknown command 'stat'", 'did you mean'],
     [['clusters', 'start'], 2, "missing required argument 'cluster'", 'see raftdeck clusters'],
     [['clusters', 'create', 'x', '--nodes', '2'], 2, 'one of 1, 3, 5, 7', 'see raftdeck clusters'],
@@ -224,7 +226,7 @@ describe('wrong words', () => {
     }
     const { code, stderr } = await run(dir, 'clusters', 'status', 'My test');
     expect(code).toBe(1);
-    expect(stderr).toContain('hint: name one by its id: my-test, my-test-2');
+    expect(stderr).toContain('hint: select one by its id: my-test, my-test-2');
     expect((await json(dir, 'clusters', 'status', 'my-test')).health).toBe('stopped');
   });
 });

@@ -46,7 +46,7 @@ it('knows a cluster by its id, its address or as the only one, and keeps to its 
   const deletion = ['keys', 'delete', '--all', '--yes', ...byAddress];
   const asked = await run(deletion);
   expect(asked).toMatchObject({ code: 1, stdout: '' });
-  expect(asked.stderr).toContain('hint: add --confirm with the name of the cluster');
+  expect(asked.stderr).toContain('hint: to confirm, add --confirm with the name of the cluster');
   expect(await run([...deletion, '--confirm', 'dev'])).toMatchObject({ code: 0 });
 
   await writeFile(join(dir, 'read-only.json'), MARKED);
@@ -56,7 +56,9 @@ it('knows a cluster by its id, its address or as the only one, and keeps to its 
 
   await writeFile(join(dir, 'read-only.json'), MARKED.replace('"dev"', ''));
   await run(['clusters', 'stop', 'dev', '--confirm', 'dev']);
-  expect((await run(['keys', 'list'])).stderr).toContain('hint: raftdeck clusters start dev');
+  expect((await run(['keys', 'list'])).stderr).toContain(
+    'hint: to start it, run: raftdeck clusters start dev',
+  );
 });
 
 describe('several shells', inFull, () => {
@@ -96,7 +98,7 @@ it('commands can read what another one prints, while no app is open', inFull, as
 });
 
 describe.runIf(hasEtcd)('an operation', inFull, () => {
-  it('is ended by Ctrl-C or from another shell, and goes on from there', async () => {
+  it('is cancelled by Ctrl-C or from another shell, and resumes', async () => {
     const etcd = await startMember('etcd');
     onTestFinished(() => etcd.dispose());
     const { dir, run } = await terminal({ ETCDCTL_ENDPOINTS: etcd.address });
@@ -125,8 +127,8 @@ describe.runIf(hasEtcd)('an operation', inFull, () => {
     expect(code).toBe(1);
     const { changed } = JSON.parse(stdout) as { changed: number };
     expect(changed).toBeLessThan(20_000);
-    expect(stderr).toContain('It ended early: raftdeck keys go-on b2 does the rest.');
-    expect(await run(['keys', 'go-on', 'b2'])).toMatchObject({ code: 0 });
+    expect(stderr).toContain('To resume, run: raftdeck keys resume b2');
+    expect(await run(['keys', 'resume', 'b2'])).toMatchObject({ code: 0 });
     const count = async () => (await run(['keys', 'list', '/b/'])).stdout.split('\n').length - 1;
     expect(await count()).toBe(20_000);
 
@@ -136,12 +138,13 @@ describe.runIf(hasEtcd)('an operation', inFull, () => {
     const cancel = raftdeck(['keys', 'cancel'], env);
     await until(
       'the cancellation is reported',
-      passes(() => cancel.stderr().includes('b3 ends with its transaction')),
+      passes(() => cancel.stderr().includes('b3 will stop after its current transaction')),
     );
     etcd.signal('SIGCONT');
-    expect((await cancel.exit).stdout).toMatch(/^b3 has changed \d+ keys\n$/);
+    expect((await cancel.exit).stdout).toMatch(/^b3 changed \d+ keys\n$/);
     expect(await undo.exit).toMatchObject({ code: 1 });
-    expect((await run(['keys', 'cancel', 'b3'])).stderr).toContain('b3 does not run');
+    expect((await run(['keys', 'cancel', 'b3'])).stderr).toContain('b3 is not running');
+    // The released name is an alias of `resume`.
     expect(await run(['keys', 'go-on', 'b3'])).toMatchObject({ code: 0 });
     expect(await count()).toBe(0);
   });

@@ -133,7 +133,7 @@ describe('raftdeck up', () => {
       'the node catches up',
       passes(async () => expect(await get(victim.clientUrl, 'k')).toBe('while it was down')),
     );
-    expect(cluster.stderr()).toContain(`node ${victim.name} killed by SIGKILL; starting it again`);
+    expect(cluster.stderr()).toContain(`node ${victim.name} killed by SIGKILL; restarting it`);
     const restarted = await pidFromFile(dir, victim.name);
     cluster.process.kill('SIGTERM');
     expect((await cluster.exit).code).toBe(0);

@@ -27,7 +27,7 @@ describe('decodeFrame', () => {
     // An array of 2^25 items in an array of as many, and so on: 8 bytes an item if room is made.
     const nested = Buffer.alloc(500, Buffer.from([0xdd, 0x02, 0, 0, 0]));
     const inputs = [nested, Buffer.from([0xdf, 0xff, 0xff, 0xff, 0xff]), Buffer.from([0xdc, 0, 9])];
-    for (const input of inputs) expect(() => decodeFrame(input)).toThrow(/ends too early/);
+    for (const input of inputs) expect(() => decodeFrame(input)).toThrow(/is truncated/);
   });
 
   it('refuses what is nested without end, torn, or no MessagePack', () => {

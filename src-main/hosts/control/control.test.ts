@@ -22,7 +22,7 @@ async function openApp(dataDir: string): Promise<{ app: App; control: ControlSer
   return { app, control };
 }
 
-describe('the door for the command line', () => {
+describe('the control server', () => {
   it('speaks the contract with whoever can read the data folder', async () => {
     const dataDir = await folder();
     const { control } = await openApp(dataDir);
@@ -127,7 +127,7 @@ describe('the door for the command line', () => {
     });
     await expect(failing).rejects.toThrow('no room');
     client.close();
-    await expect(client.call('clusters.list', {})).rejects.toThrow('ended');
+    await expect(client.call('clusters.list', {})).rejects.toThrow('exited');
     await control.close();
   });
 });

@@ -187,7 +187,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     const commands = [
       ...['list', 'get k', 'search k', 'history k', 'put k v', 'restore k', 'export', 'delete k'],
       ...['copy k --to l', 'move k --to l', 'lease none k', `import ${import.meta.filename}`],
-      ...['operations', 'cancel', 'undo b1', 'go-on b1', 'put-away b1'],
+      ...['operations', 'cancel', 'undo b1', 'resume b1', 'forget b1'],
     ];
     for (const command of commands) {
       const args = ['keys', ...command.split(' '), '--cluster', 'saved'];
@@ -238,7 +238,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect((await run(deletion)).stderr).toContain('saved is guarded');
     const { code, stderr } = await run([...deletion, '--confirm', 'saved']);
     expect(code).toBe(0);
-    expect(stderr).toMatch(/keys undo b100001 --cluster saved .* --user somebody takes/);
+    expect(stderr).toMatch(/keys undo b100001 --cluster saved .* --user somebody\n/);
     app.client.confirm = 'saved';
     await app.client.call('clusters.unguard', { clusterId });
     expect(await run(['keys', 'undo', 'b100001', ...limited])).toMatchObject({ code: 0 });

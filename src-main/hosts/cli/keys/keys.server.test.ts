@@ -69,9 +69,12 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     for (const verb of ['restore', 'history']) {
       const { code, stderr } = await keys(verb, '/e/a');
       expect(code).toBe(1);
-      expect(stderr).toMatch(/the search ended before it found a deletion.*--rev/s);
+      expect(stderr).toMatch(/the search reached its limit before it found a deletion.*--rev/s);
     }
-    const early = { code: 0, stderr: 'The search ended early: older deletions may be missing.\n' };
+    const early = {
+      code: 0,
+      stderr: 'The search reached its limit, so older deletions may be missing.\n',
+    };
     expect(await keys('list', '/e/', '--deleted')).toMatchObject({ ...early, stdout: '' });
     await result('put', '/e/a', 'two');
     expect(await keys('history', '/e/a')).toMatchObject(early);
@@ -85,7 +88,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await result('get', '/i/a')).toBe('one\n');
   });
 
-  it('tells what a key was, and brings it back', async () => {
+  it('lists the history of a key and restores it', async () => {
     for (const value of ['one', 'two']) await result('put', '/h/a', value);
     const [newest, oldest] = jsonLines(await result('history', '/h/a', '--json'));
     expect([newest?.value, oldest?.value]).toEqual(['two', 'one']);
@@ -96,7 +99,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await result('get', '/h/a')).toBe('one\n');
     const there = await keys('restore', '/h/a');
     expect(there).toMatchObject({ code: 1, stdout: '' });
-    expect(there.stderr).toContain('hint: raftdeck keys history shows what it was');
+    expect(there.stderr).toContain('hint: choose a revision from raftdeck keys history');
     expect((await keys('delete', '/h/a')).stdout).toBe('1 key deleted\n');
     expect(await keys('delete', '/h/a')).toMatchObject({ code: 1, stdout: '' });
     expect(await result('list', '/h/', '--deleted')).toBe('/h/a\n');
@@ -123,7 +126,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
   });
 });
 
-describe.runIf(hasEtcd)('many keys at once', () => {
+describe.runIf(hasEtcd)('bulk operations', () => {
   /** Keys below a folder, with their values. */
   async function below(prefix: string): Promise<Record<string, unknown>> {
     const entries = jsonLines(await result('export', '--prefix', prefix));
@@ -141,7 +144,7 @@ describe.runIf(hasEtcd)('many keys at once', () => {
       .map(([key, value]) => `${JSON.stringify({ key, value })}\n`)
       .join('');
 
-  it('copies, moves, deletes and takes it back', async () => {
+  it('copies, moves, deletes and undoes', async () => {
     const old = { '/m/a': '1', '/m/b': '2', '/m/c': '3' };
     expect((await imported(file(old))).stdout).toBe('3 keys written\n');
     const plan = await result('copy', '--prefix', '/m/', '--to', '/n/', '--dry-run');
@@ -153,23 +156,23 @@ describe.runIf(hasEtcd)('many keys at once', () => {
     // Two are in the way, and stay.
     const moved = await keys('move', '--prefix', '/m/', '--to', '/n/', '--json');
     expect(moved.code).toBe(1);
-    expect(moved.stderr).toContain('Left alone, since there is a key at the new place: 2 keys');
+    expect(moved.stderr).toContain('Skipped 2 keys whose destination exists');
     expect(await below('/m/')).toEqual({ '/m/a': '1', '/m/c': '3' });
     const { id } = JSON.parse(moved.stdout) as { id: string };
-    expect((await keys('undo', id)).stdout).toBe('1 key put back\n');
+    expect((await keys('undo', id)).stdout).toBe('1 key restored\n');
     expect(await below('/m/')).toEqual(old);
 
     const asked = await keys('delete', '--start', '/m/a', '--end', '/m/c', '/n/c');
     expect(asked).toMatchObject({ code: 2, stdout: '' });
-    expect(asked.stderr).toBe('raftdeck: 3 keys would be deleted\nhint: add --yes to do it\n');
+    expect(asked.stderr).toBe('raftdeck: 3 keys would be deleted\nhint: add --yes to confirm\n');
     await keys('delete', '--start', '/m/a', '--end', '/m/c', '/n/c', '--yes');
     expect([await below('/m/'), await below('/n/')]).toEqual([{ '/m/c': '3' }, { '/n/a': '1' }]);
     const [newest] = jsonLines(await result('operations', '--json'));
     expect(newest).toMatchObject({ kind: 'delete', changed: 3, canUndo: true });
-    await result('put-away', String(newest?.id));
+    await result('forget', String(newest?.id));
     const gone = await keys('undo', String(newest?.id));
     expect(gone).toMatchObject({ code: 1, stdout: '' });
-    expect(gone.stderr).toContain('hint: name the --endpoints that it was made with');
+    expect(gone.stderr).toContain('hint: pass the same --endpoints');
   });
 
   it('writes a file back, and says what it would overwrite', async () => {
@@ -187,6 +190,11 @@ describe.runIf(hasEtcd)('many keys at once', () => {
     const broken = await imported('{"key":"/f/d"}\n');
     expect(broken).toMatchObject({ code: 1, stdout: '' });
     expect(broken.stderr).toContain('line 1: "value" is missing');
+    for (const flag of ['--skip-errors', '--skip-faults']) {
+      const key = `/g/${flag}`;
+      await imported(`${file({ [key]: '1' })}{"key":"/g/d"}\n`, flag);
+      expect(await result('get', key)).toBe('1\n');
+    }
   });
 
   it('imports nothing from a file without keys or without values', async () => {
@@ -197,7 +205,7 @@ describe.runIf(hasEtcd)('many keys at once', () => {
     const keysOnly = [dump('/v/', '--keys-only'), dump('/v/', '--keys-only', '-w', 'json')];
     const lists = [await result('list', '/v/'), await result('list', '/v/', '--json')];
     for (const text of [...empty, ...keysOnly, ...lists]) {
-      const outcome = await imported(text, '--overwrite', '--skip-faults');
+      const outcome = await imported(text, '--overwrite', '--skip-errors');
       expect(outcome, text).toMatchObject({ code: 1, stdout: '' });
     }
     expect(await below('/v/')).toEqual({ '/v/a': '1', '/v/b': '2' });
@@ -205,17 +213,19 @@ describe.runIf(hasEtcd)('many keys at once', () => {
     expect(files.filter((name) => name.includes('staged/'))).toEqual([]);
   });
 
-  it('names the keys that an undoing leaves alone', async () => {
+  it('lists the keys that an undo skips', async () => {
     await imported(file({ '/o/a': '1', '/o/b': '2' }));
     const { stdout } = await keys('copy', '--prefix', '/o/', '--to', '/u/', '--json');
     const { id } = JSON.parse(stdout) as { id: string };
     await result('put', '/u/a', 'since');
     const undone = await keys('undo', id, '--json');
     expect(undone.code).toBe(1);
-    expect(undone.stderr).toContain('1 key left alone: raftdeck keys operations');
+    expect(undone.stderr).toContain(
+      'Skipped 1 key. For the reasons, run: raftdeck keys operations',
+    );
     expect(await below('/u/')).toEqual({ '/u/a': 'since' });
     const left = await result('operations', (JSON.parse(undone.stdout) as { id: string }).id);
-    expect(left).toBe('/u/a: changed by somebody else meanwhile\n');
+    expect(left).toBe('/u/a: modified by another client\n');
   });
 
   it('takes keys off their lease', async () => {
@@ -225,7 +235,7 @@ describe.runIf(hasEtcd)('many keys at once', () => {
     await result('put', '/l/a', '1', '--lease', lease);
     await result('put', '/l/b', '2');
     expect((await keys('lease', lease, '--prefix', '/l/')).stdout).toBe(
-      '1 key put on another lease\n',
+      '1 key moved to another lease\n',
     );
     await keys('lease', 'none', '/l/a');
     const leases = jsonLines(await result('list', '/l/', '--json')).map((one) => one.lease);
@@ -242,7 +252,7 @@ describe.runIf(hasEtcd && hasOpenssl)('an address with TLS', () => {
   const list = (url: string, ...flags: string[]) =>
     said(['keys', 'list', '--endpoints', url, ...flags]);
 
-  it('that fails is told with the flag that mends it', async () => {
+  it('names the flag that fixes a failure', async () => {
     const { authority, address, url, client } = secure;
     const trusted = ['--cacert', authority.ca];
     expect(await list(url, ...trusted)).toMatchObject({ code: 0, stderr: '' });
@@ -250,12 +260,14 @@ describe.runIf(hasEtcd && hasOpenssl)('an address with TLS', () => {
     expect(unknown.stderr).toContain(`raftdeck: ${address} has a certificate that is not trusted`);
     expect(unknown.stderr).toContain('--cacert FILE');
     expect((await list(url, '--cacert', client.cert)).stderr).toContain('--cacert FILE');
-    expect((await list(`http://${address}`)).stderr).toContain('hint: write https://');
+    expect((await list(`http://${address}`)).stderr).toContain('hint: use an https://');
     expect((await list(url, '--cacert', client.key)).stderr).toContain(
       'hint: Give the certificate',
     );
     await secure.restart({ demandsCertificate: true });
-    expect((await list(url, ...trusted)).stderr).toContain(`${address} wants a client certificate`);
+    expect((await list(url, ...trusted)).stderr).toContain(
+      `${address} requires a client certificate`,
+    );
     const own = ['--cert', client.cert, '--key', client.key];
     expect(await list(url, ...trusted, ...own)).toMatchObject({ code: 0, stderr: '' });
     const locked = join(dir, 'locked.key');
@@ -267,30 +279,35 @@ describe.runIf(hasEtcd && hasOpenssl)('an address with TLS', () => {
     vi.unstubAllEnvs();
     secure.enableAuth();
     expect((await list(url, ...trusted, ...own)).stderr).toContain(
-      'the name in the client certificate',
+      'the common name of the client certificate',
     );
   });
 });
 
-describe('what is wrong is said', () => {
+describe('usage errors', () => {
   it.each<[string[], number, string, string]>([
-    [['list'], 2, 'the app knows no cluster', 'name an etcd with --endpoints'],
-    [['list', '--cluster', 'nope'], 1, 'there is no cluster nope', 'raftdeck clusters shows'],
+    [['list'], 2, 'there are no saved clusters', 'pass --endpoints'],
+    [['list', '--cluster', 'nope'], 1, 'there is no cluster nope', 'raftdeck clusters lists'],
     [['get'], 2, "missing required argument 'key'", 'see raftdeck keys'],
-    [['get', 'a\\q', '--escapes'], 2, '"\\q" begins with no escape', '--escapes knows'],
-    [['list', '--end', 'b'], 2, 'It must not come before', 'see raftdeck keys'],
-    [['put', 'a', 'b', '--lease', 'x'], 2, 'It must be an id in hex', 'see raftdeck keys'],
-    [['delete'], 2, 'no key is named', 'name keys, folders with --prefix'],
-    [['delete', '--prefix', '', '--yes'], 2, 'stands for all keys', 'say --all'],
+    [['get', 'a\\q', '--escapes'], 2, '"\\q" starts with an invalid escape', '--escapes supports'],
+    [['list', '--end', 'b'], 2, 'It must follow a --start', 'see raftdeck keys'],
+    [['put', 'a', 'b', '--lease', 'x'], 2, 'It must be a hexadecimal id', 'see raftdeck keys'],
+    [['delete'], 2, 'no key was given', 'pass keys, --prefix'],
+    [['delete', '--prefix', '', '--yes'], 2, 'selects all keys', 'pass --all'],
     [['delete', ''], 2, 'a key is empty', 'check for an unset variable'],
     [['lease', 'none', '--start', 'a', '--end', ''], 2, '--end is empty', 'omit --end'],
-    [['move', '--from', '', '--to', '/b/'], 2, 'no key is named', 'name keys'],
+    [['move', '--from', '', '--to', '/b/'], 2, 'no key was given', 'pass keys'],
     [['put', '', 'v'], 2, 'It must not be empty', ''],
     [['restore', ''], 2, 'It must not be empty', ''],
     [['import', ''], 2, 'It must not be empty', ''],
     [['import', 'file', '--overwrite', '--except', ''], 2, 'It must not be empty', ''],
     [['export', '-o', ''], 2, 'It must not be empty', ''],
-    [['copy', '/a', '/b', '--to', '/c'], 2, 'more than one folder or key', 'say with --from'],
+    [
+      ['copy', '/a', '/b', '--to', '/c'],
+      2,
+      'more than one prefix or key',
+      'pass their common prefix',
+    ],
     [['list', '--endpoints', 'a b'], 1, '"a b" is not an endpoint', ''],
     [['list', '--endpoints', 'a:1', '--user', 'me'], 2, 'no password for me', 'set ETCDCTL_'],
   ])('%j', async (args, exitCode, message, hint) => {
@@ -304,6 +321,8 @@ describe('what is wrong is said', () => {
     const at = ['--data-dir', join(dir, 'local')];
     await said(['clusters', 'create', "Anna's shop", '--no-start', ...at]);
     const { stderr } = await said(['keys', 'list', '--cluster', "Anna's shop", ...at]);
-    expect(stderr).toContain(`hint: raftdeck clusters start 'Anna'\\''s shop' --data-dir ${at[1]}`);
+    expect(stderr).toContain(
+      `hint: to start it, run: raftdeck clusters start 'Anna'\\''s shop' --data-dir ${at[1]}`,
+    );
   });
 });

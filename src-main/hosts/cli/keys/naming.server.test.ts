@@ -126,7 +126,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
 
   it('does not replace https with the http of a saved cluster', async () => {
     await save('plain', [near.clientUrl]);
-    expect(await put(['--endpoints', `https://${near.address}`])).toMatch(/^1 .*speaks no TLS/);
+    expect(await put(['--endpoints', `https://${near.address}`])).toMatch(/^1 .*does not use TLS/);
   });
 
   it('rejects a name that two clusters have, or that is the id of another', async () => {

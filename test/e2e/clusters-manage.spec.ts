@@ -71,7 +71,7 @@ test(
   },
 );
 
-test('a cluster is renamed, and removed with what that loses said first', {
+test('a cluster is renamed, then removed after a data loss warning', {
   tag: [inFull.tag, ownApp.tag],
 }, async ({ page, dataDir }) => {
   const menu = async (item: string) => {

@@ -30,7 +30,7 @@ async function runShown(command: string): Promise<{ endpoint: string; code: numb
 }
 
 test(
-  'a throw-away cluster of etcd works in every view, and is gone once it is stopped',
+  'a temporary etcd cluster works in every view, and is deleted when it stops',
   inFull,
   async ({ page, dataDir }) => {
     test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
@@ -129,7 +129,7 @@ test('the options and the guard speak Chinese', inFull, async ({ page }) => {
   await screenshots(page, 'add-options-zh');
 });
 
-test('a binary that is no etcd is refused with the reason', inFull, async ({ page }) => {
+test('a binary that is not etcd is rejected with the reason', inFull, async ({ page }) => {
   await page.getByTestId('add-cluster').click();
   await page.getByTestId('local-more').click();
   await page.getByTestId('local-engine').getByText('Custom etcd').click();

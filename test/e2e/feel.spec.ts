@@ -58,10 +58,16 @@ test('the palette: everything from the keyboard', async ({ page }) => {
   await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
 });
 
-test('whoever goes somewhere by keyboard is there, and sees it', async ({
-  page,
-  target: { client },
-}) => {
+test('the palette finds Undo by its Chinese name from another view', async ({ page }) => {
+  await page.getByTestId('open-palette').click();
+  await page.getByTestId('palette-input').fill('撤销');
+  await expect(page.getByRole('option').first()).toContainText('Undo');
+  await screenshots(page, 'palette-synonym');
+  await page.keyboard.press('Enter');
+  await expect(page.getByTestId('operations-view')).toBeVisible();
+});
+
+test('keyboard navigation moves the focus and shows it', async ({ page, target: { client } }) => {
   await client.put('/only', 'one');
   const main = page.getByRole('main');
   const isMarked = (part: Element) => getComputedStyle(part, '::after').borderStyle === 'solid';
@@ -109,7 +115,7 @@ test('whoever goes somewhere by keyboard is there, and sees it', async ({
 });
 
 test(
-  'the sheet tells the shortcuts of now, and behind a dialog no letter does a thing',
+  'the sheet lists the current shortcuts, and a dialog disables them',
   inFull,
   async ({ page }) => {
     await goTo(page, 'watch');

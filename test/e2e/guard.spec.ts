@@ -1,7 +1,7 @@
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, screenshots, test, withNode } from './fixtures.ts';
 
-test('a guarded cluster wants its name for whatever destroys something, and for nothing else', async ({
+test('a guarded cluster requires its name for destructive actions only', async ({
   page,
   target: { client },
 }) => {

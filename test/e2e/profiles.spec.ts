@@ -64,7 +64,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
   });
 
   test(
-    'is told what is missing, step by step; keeps secrets apart; is edited',
+    'reports each missing setting, stores secrets separately, and can be edited',
     inFull,
     async ({ page, dataDir }) => {
       await page.getByTestId('add-cluster').click();

@@ -4,7 +4,7 @@ import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
 
 test(
-  'a cluster is secured, tells programs how they get in, and is opened again',
+  'securing a cluster shows the client settings, and can be reverted',
   inFull,
   async ({ page }) => {
     const nodes = await endpoints(page);

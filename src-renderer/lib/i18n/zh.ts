@@ -221,7 +221,7 @@ export const zh: Translation<typeof en> = {
   'palette.at.database': '连接、锁、表',
   'palette.at.users': '密码、权限、身份认证',
   'palette.at.logs': '节点的错误和警告',
-  'palette.at.notes': 'etcd、ZooKeeper、Consul',
+  'palette.at.notes': '各种存储的差异',
 
   'shortcuts.title': '键盘快捷键',
   'shortcuts.groupApp': '全局',

@@ -5,6 +5,7 @@ import { experimentsMessage } from './experiments.ts';
 import { featuresMessage } from './features.ts';
 import { keysMessage } from './keys.ts';
 import { remoteMessage } from './remote.ts';
+import { rendererMessage } from './renderer.ts';
 import { supervisorMessage } from './supervisor.ts';
 
 /** Every message that the main process can report, by id. */
@@ -15,5 +16,6 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...featuresMessage.templates,
   ...keysMessage.templates,
   ...remoteMessage.templates,
+  ...rendererMessage.templates,
   ...supervisorMessage.templates,
 };

@@ -1,7 +1,4 @@
-/**
- * Every call of the app's page to its main process; nothing crosses that is not here. Each feature
- * declares its own in the folder of its name.
- */
+/** All calls that a client can make to the main process. Each feature declares its own in its folder. */
 import type { z } from 'zod';
 import { APP_CALLS } from './app/app.ts';
 import { CLUSTER_CALLS, NODE_CALLS } from './clusters/clusters.ts';
@@ -60,8 +57,8 @@ export const CALLS = {
 } as const satisfies Calls;
 
 export type CallName = keyof typeof CALLS;
-/** What a caller passes: defaults may be left out. */
+/** The input as a caller passes it, in which fields with defaults are optional. */
 export type CallInput<N extends CallName> = z.input<(typeof CALLS)[N]['input']>;
-/** What the handler gets, after validation. */
+/** The input as the handler receives it, after validation. */
 export type CallParsed<N extends CallName> = z.output<(typeof CALLS)[N]['input']>;
 export type CallOutput<N extends CallName> = OutputOf<(typeof CALLS)[N]>;

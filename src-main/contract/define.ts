@@ -1,14 +1,15 @@
-/**
- * How a call or a stream is declared: one entry in the table of its feature. Whoever serves it is in
- * services/app/handlers.ts.
- */
+/** Each call or stream is one entry in the table of its feature. Its handler is in services/FEATURE/handlers.ts. */
 import type { z } from 'zod';
+import type { Capability } from './clusters/capabilities.ts';
 
 /**
- * What a call or stream does: 'write' changes a cluster, its processes or its data; 'destroy' is a
- * write that takes something away, many things at once, or a member out of service; 'read' looks at
- * one; 'app' concerns this app alone. Where a cluster is marked read-only both kinds of writes are
- * refused; where it is guarded, 'destroy' wants its name as a confirmation.
+ * What a call or stream does.
+ * - 'app' affects only this app.
+ * - 'read' reads from a cluster.
+ * - 'write' changes a cluster, its processes or its data.
+ * - 'destroy' is a write that deletes something, changes many keys, or takes a member out of service.
+ *
+ * A read-only cluster rejects 'write' and 'destroy'. A guarded cluster requires its name as confirmation for 'destroy'.
  */
 export type Effect = 'app' | 'read' | 'write' | 'destroy';
 
@@ -16,14 +17,16 @@ declare const TYPE: unique symbol;
 export interface Output<T> {
   readonly [TYPE]?: T;
 }
-/** The type of what comes back. This app makes it, so nothing checks it at run time. */
+/** Declares the output type. The app produces the output itself, so it is not validated at run time. */
 export const gives = <T>(): Output<T> => ({});
 
 export interface Declared {
   readonly input: z.ZodObject;
-  /** Of a stream: each of its items. */
+  /** For a stream, the type of each item. */
   readonly output: Output<unknown>;
   readonly effect: Effect;
+  /** The capability that the cluster must have. Without it the call fails with Unsupported. */
+  readonly needs?: Capability;
 }
 export type Calls = Readonly<Record<string, Declared>>;
 export type OutputOf<D extends Declared> = D['output'] extends Output<infer T> ? T : never;

@@ -1,6 +1,6 @@
 import type { MessageRef } from '../base/message.ts';
 
-/** The error codes that the main process sends to clients. Programs should test the code, never the message. */
+/** The error codes that the main process sends to clients. Clients should test the code, never the message. */
 export const CONTRACT_ERROR_CODES = [
   'InvalidArgument',
   'NotFound',
@@ -13,7 +13,7 @@ export const CONTRACT_ERROR_CODES = [
   'Compacted',
   'TooLarge',
   'PermissionDenied',
-  /** The cluster is guarded: the same again with its name as `confirm`. */
+  /** The cluster is guarded. Repeat the call with the cluster's name as `confirm`. */
   'Unconfirmed',
   'Unauthenticated',
   'Timeout',
@@ -25,7 +25,7 @@ export const CONTRACT_ERROR_CODES = [
 ] as const;
 export type ContractErrorCode = (typeof CONTRACT_ERROR_CODES)[number];
 
-/** How an error crosses: what happened, and what to do where we know it. */
+/** An error as clients receive it: what failed and, if known, the next step. */
 export interface ContractError {
   code: ContractErrorCode;
   message: string;

@@ -1,7 +1,4 @@
-/**
- * Keys and values are bytes. This is how they become text for people and back, without losing any: in the page and in a
- * terminal alike.
- */
+/** Converts keys and values between bytes and readable text without loss, for both the UI and the command line. */
 
 const SIMPLE_ESCAPES: ReadonlyMap<number, string> = new Map([
   [0x09, '\\t'],
@@ -17,17 +14,17 @@ const FROM_SIMPLE: ReadonlyMap<string, number> = new Map([
   ['0', 0x00],
 ]);
 /**
- * Characters that do not show, that look like a plain blank, or that reorder what stands around them: a key must not be
- * able to look like another. U+3000 is as wide as a Chinese character, and seen.
+ * Characters that are invisible, look like a space or reorder their neighbours, and so could make one key look like
+ * another. U+3000 is exempt because it is visibly as wide as a Chinese character.
  */
 const HIDDEN = /(?![ \u3000])[\p{C}\p{Z}\p{DI}\u2800]/u;
-/** Joiners and variants within these do show: as another picture. */
+/** Joiners and variation selectors inside an emoji are visible, because they change the picture. */
 const EMOJI =
   /\p{ExtPict}[\uFE0F\p{EMod}]?(?:\u200D\p{ExtPict}[\uFE0F\p{EMod}]?)*|[\d#*]\uFE0F\u20E3/u;
 const ESCAPED = new RegExp(`(${EMOJI.source})|${HIDDEN.source}|\\\\`, 'gu');
 const EMOJIS = new RegExp(EMOJI, 'gu');
 
-/** Printable ASCII without the backslash: nearly every key, and quick to check. */
+/** Printable ASCII without the backslash. This fast path covers nearly every key. */
 const NEEDS_NO_ESCAPE = /^[\x20-\x5b\x5d-\x7e]*$/;
 
 export function hasHidden(text: string): boolean {
@@ -38,7 +35,7 @@ export function utf8Encode(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** The text, or null if the bytes are not valid UTF-8. */
+/** Returns the text, or null if the bytes are not valid UTF-8. */
 export function utf8Decode(bytes: Uint8Array): string | null {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -48,21 +45,21 @@ export function utf8Decode(bytes: Uint8Array): string | null {
 }
 
 /**
- * Bytes as one unambiguous line of text: printable UTF-8 as it is, a backslash doubled, anything else as \n, \t, \r or
- * \xNN (byte by byte). `parseEscapes` is its inverse.
+ * Formats bytes as one unambiguous line. Printable UTF-8 is unchanged, a backslash is doubled, and all other bytes
+ * become \n, \t, \r or \xNN. `parseEscapes` is the inverse.
  */
 export function displayBytes(bytes: Uint8Array): string {
   const text = utf8Decode(bytes);
   return text === null ? escapeInvalid(bytes) : displayText(text);
 }
 
-/** The same of text, such as a member's name. */
+/** Like `displayBytes` for text, such as a member's name. */
 export function displayText(text: string): string {
   if (NEEDS_NO_ESCAPE.test(text)) return text;
   return text.replace(ESCAPED, (char, emoji) => emoji ?? escapeChar(char));
 }
 
-/** A name within a line for people: a backslash stands for itself, and blanks at the ends can be seen. */
+/** Formats a name for use in a sentence. Backslashes are not doubled, and a leading or trailing space is escaped. */
 export function shownName(name: string): string {
   return displayText(name).replaceAll('\\\\', '\\').replace(/^ | $/g, '\\x20');
 }
@@ -71,7 +68,7 @@ function escapeChar(char: string): string {
   return SIMPLE_ESCAPES.get(char.charCodeAt(0)) ?? hexEscapes(utf8Encode(char));
 }
 
-/** What is valid stays readable: only the broken bytes are escaped. */
+/** Escapes only the invalid bytes, so that the valid parts stay readable. */
 function escapeInvalid(bytes: Uint8Array): string {
   let out = '';
   let at = 0;
@@ -89,7 +86,7 @@ function escapeInvalid(bytes: Uint8Array): string {
   return out;
 }
 
-/** Bytes of the UTF-8 sequence that starts with `lead`; 0 if none does. */
+/** Returns the length of the UTF-8 sequence that starts with `lead`, or 0 if it is not a lead byte. */
 function sequenceLength(lead: number): number {
   if (lead < 0x80) return 1;
   if (lead >= 0xc2 && lead < 0xe0) return 2;
@@ -105,10 +102,7 @@ function hexEscapes(bytes: Uint8Array): string {
 
 export type ParsedBytes = { ok: true; bytes: Uint8Array } | { ok: false; at: number };
 
-/**
- * Text with \n, \t, \r, \0, \\ and \xNN as bytes; `at` is the index of an escape that is none of
- * these.
- */
+/** Parses text with the escapes \n, \t, \r, \0, \\ and \xNN. On failure, `at` is the index of the invalid escape. */
 export function parseEscapes(text: string): ParsedBytes {
   const out: number[] = [];
   let plainFrom = 0;

@@ -1,4 +1,4 @@
-/** Every stream: a call that answers with items until one side ends it. Declared as calls are. */
+/** All streams. A stream is declared like a call, and sends items until either side closes it. */
 import type { z } from 'zod';
 import { APP_STREAMS } from './app/app.ts';
 import { CLUSTER_STREAMS } from './clusters/clusters.ts';

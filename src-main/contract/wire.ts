@@ -1,9 +1,9 @@
 import type { ContractError } from './errors.ts';
 
 /**
- * The frames between renderer and main, the same in both hosts: MessagePack over a WebSocket in the browser host,
- * structured clone over IPC in Electron. Streams carry batches and run on credits: main sends at most as many
- * batches as the renderer granted, coalesces or queues (bounded) beyond that, so a slow view slows only itself.
+ * The frames between the renderer and the main process: MessagePack over a WebSocket in the browser host, structured
+ * clone over IPC in Electron. Streams use credit-based flow control. The main process sends at most as many batches as
+ * the renderer has granted, and coalesces or queues the rest up to a limit, so a slow view slows only itself.
  */
 export type ClientFrame =
   | ({ t: 'call'; id: number; name: string; input: unknown } & Confirmed)
@@ -12,7 +12,7 @@ export type ClientFrame =
   | { t: 'credit'; id: number; credits: number }
   | { t: 'close'; id: number };
 
-/** The name of the cluster, typed in by the user for this one action: see Effect in define.ts. */
+/** The cluster's name, typed by the user to confirm one action. See Effect in define.ts. */
 export interface Confirmed {
   confirm?: string | undefined;
 }
@@ -24,17 +24,19 @@ export type ServerFrame =
   /** The stream ended; with an error if it failed. */
   | { t: 'end'; id: number; error?: ContractError };
 
-/** Credits a client grants when it opens a stream, and tops up as it consumes. */
+/** The credits that a client grants when it opens a stream, and replenishes as it consumes batches. */
 export const STREAM_CREDITS = 8;
-/** Items main may hold for one stream beyond its credits; a stream of whole states keeps only the newest. */
+/** The number of items queued for one stream beyond its credits. A `latest` stream keeps only the newest item. */
 export const STREAM_QUEUE_ITEMS = 10_000;
-/** Largest frame either side accepts. */
+/** The largest frame that either side accepts. */
 export const MAX_FRAME_BYTES = 64 * 1024 * 1024;
 
-/** What Electron's preload exposes and the browser host's WebSocket client implements: the only door to main. */
+/** The renderer's only channel to the main process, implemented by Electron's preload and by the WebSocket client. */
 export interface Transport {
   send(frame: ClientFrame): void;
   onFrame(listener: (frame: ServerFrame) => void): void;
-  /** 'open' once frames flow; 'closed' when main is gone (calls then fail with Unavailable). */
+  /**
+   * 'open' once frames can be sent; 'closed' when the main process is gone, after which calls fail with Unavailable.
+   */
   onState(listener: (state: 'connecting' | 'open' | 'closed') => void): void;
 }

@@ -1,10 +1,10 @@
-/** What the app says of itself: its settings, its versions, and what goes into a report. */
+/** Calls about the app itself: settings, versions and diagnostics. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { none } from '../fields.ts';
 
-/** Every setting; those that are left out keep their value. */
+/** All settings. Omitted ones keep their value. */
 export const settingsInput = z
   .object({
     theme: z.enum(['system', 'light', 'dark']),
@@ -35,31 +35,31 @@ export const APP_CALLS = {
     output: gives<About>(),
     effect: 'app',
   },
-  /** The desktop app's window, to the front: a notification was clicked. */
+  /** Brings the desktop window to the front, for example after a click on a notification. */
   'app.showWindow': {
     input: none,
     output: gives<Record<string, never>>(),
     effect: 'app',
   },
-  /** Asks the repository that built this package, if the settings say so. */
+  /** Checks the project's repository for a newer release, if the settings allow it. */
   'app.newVersion': {
     input: none,
     output: gives<{ found: NewVersion | null }>(),
     effect: 'app',
   },
-  /** The data folder, in the file manager of the machine that the app runs on. */
+  /** Opens the data folder in the file manager of the machine that runs the app. */
   'app.showDataFolder': {
     input: none,
     output: gives<Record<string, never>>(),
     effect: 'app',
   },
-  /** A zip for a report, without what is nobody's business. */
+  /** Creates a zip file for a bug report, with private data redacted. */
   'app.diagnostics': {
     input: none,
     output: gives<Diagnostics>(),
     effect: 'app',
   },
-  /** Writes down that a view broke, for the diagnostics. */
+  /** Logs the crash of a view, so that it appears in the diagnostics. */
   'app.viewBroke': {
     input: z
       .object({
@@ -84,7 +84,7 @@ export const APP_CALLS = {
 } as const satisfies Calls;
 
 export const APP_STREAMS = {
-  /** What was chosen outside of the page: in the native menu or the tray. */
+  /** Commands chosen in the native menu or the tray. */
   'app.commands': {
     input: none,
     output: gives<AppCommand>(),
@@ -96,36 +96,36 @@ export interface Settings {
   theme: 'system' | 'light' | 'dark';
   language: 'system' | 'en' | 'zh';
   density: 'compact' | 'comfortable';
-  /** Which local clusters are started with the app; lastRun: those that ran when it was closed. */
+  /** Which local clusters start with the app. lastRun: those that were running when it quit. */
   startClusters: 'lastRun' | 'all' | 'none';
-  /** What becomes of running local clusters when the app ends. */
+  /** What happens to running local clusters when the app quits. */
   quitClusters: 'stop' | 'leave';
-  /** Electron: with its window closed the app stays in the tray. */
+  /** Desktop app only: keep running in the tray when the window is closed. */
   closeToTray: boolean;
-  /** A notification when a cluster loses its quorum or one of its nodes crashes. */
+  /** Show a notification when a cluster loses its quorum or a node crashes. */
   notifyTrouble: boolean;
-  /** Say what a stop of a cluster comes to before it is done. */
+  /** Ask for confirmation before stopping a cluster. */
   confirmStop: boolean;
-  /** Commands are shown and copied for it; system: the one that people use there. */
+  /** The shell syntax of displayed and copied commands. system: the usual shell of the operating system. */
   shell: 'system' | 'bash' | 'zsh' | 'powershell' | 'cmd';
-  /** Ask for a newer version when the app opens, and say so. */
+  /** Check for a newer version at startup. */
   tellNewVersion: boolean;
-  /** Show what a new user can do with the first cluster, until that is closed. */
+  /** Show the getting-started tips until the user dismisses them. */
   firstSteps: boolean;
-  /** Shortcuts of one character, such as N; those with Ctrl or Alt always work. */
+  /** Enable single-key shortcuts, such as N. Shortcuts with Ctrl or Alt always work. */
   singleKeys: boolean;
 }
 
 export interface NewVersion {
   version: string;
-  /** Its page. */
+  /** The release page. */
   url: string;
 }
 
 export interface About {
-  /** Name and version, as they are called: "Electron", "Node.js", "Store". */
+  /** Display names and versions of Raftdeck and its runtimes, such as "Electron" and "Node.js". */
   versions: { name: string; version: string }[];
-  /** The etcd that the shell would find; null where there is none. */
+  /** The etcd on PATH; null if there is none. */
   etcd: { path: string; version: string } | null;
   licence: string;
 }
@@ -133,30 +133,30 @@ export interface About {
 export interface Diagnostics {
   fileName: string;
   zip: Uint8Array;
-  /** What is in it, as it is in it. */
+  /** The files in the zip, with their uncompressed sizes. */
   files: { path: string; bytes: number }[];
-  /** How many values were taken out of them. */
+  /** The number of redacted values. */
   redactions: number;
 }
 
 export type AppCommand =
   | { name: 'palette' | 'find' | 'shortcuts' | 'settings' | 'addCluster' | 'diagnostics' | 'about' }
-  /** Shows it; stopCluster asks besides. */
+  /** Both open the cluster; stopCluster also asks whether to stop it. */
   | { name: 'cluster' | 'stopCluster'; clusterId: string };
 
 export interface AppInfo {
   version: string;
-  /** cli: a command that is the app for as long as it runs. */
+  /** cli: a command that runs the app for its own duration. */
   host: 'electron' | 'browser' | 'cli';
   platform: string;
   dataDir: string;
-  /** A command finds this folder without --data-dir. */
+  /** Commands find this folder without --data-dir. */
   isDefaultDataDir: boolean;
   nodeVersion: string;
-  /** Nodes can go on without the app: not in an AppImage, whose files are gone when it ends. */
+  /** Whether nodes can outlive the app. They cannot in an AppImage, whose files disappear when it exits. */
   canLeaveNodes: boolean;
   /** The app can show its data folder in a file manager. */
   canShowFolder: boolean;
-  /** The page of the newest release; null where nobody knows of any. */
+  /** The page of the latest release; null if the package has no known repository. */
   releases: string | null;
 }

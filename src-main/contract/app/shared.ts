@@ -1,12 +1,12 @@
-/** What the page and main both need to have, and not only to know the type of: no schemas here. */
+/** Values that both the renderer and the main process need at run time. This file must not import schemas. */
 import type { Settings } from './app.ts';
 
-/** Keys of what both the page and the native menu offer, so that they agree. */
+/** Shortcuts that the UI and the native menu share. */
 export const APP_SHORTCUTS = {
   palette: 'mod+k',
   shortcuts: 'mod+/',
   settings: 'mod+,',
-  /** In the desktop app only: a browser finds by itself. */
+  /** Desktop app only, because browsers have their own Find. */
   find: 'mod+f',
 } as const;
 

@@ -1,8 +1,8 @@
-/** An etcd's address as people write it; the page and the services read it alike. */
+/** Parses etcd addresses as users type them, identically in the renderer and the services. */
 export interface Address {
-  /** null: nothing was said. */
+  /** null if the text has no scheme. */
   scheme: 'http' | 'https' | null;
-  /** host:port, the host in lower case, and in brackets if it is an IPv6 address. */
+  /** host:port. The host is in lower case, and in brackets if it is an IPv6 address. */
   address: string;
 }
 
@@ -12,7 +12,9 @@ const PARTS = /^(?:(https?):\/\/)?([^/?#@\s]+)(?:[/?#]\S*)?$/i;
 const BARE_IPV6 = /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i;
 const HOST_AND_PORT = /^(\[[\da-f:.]+\]|[\w\u0080-\uffff][\w.\-\u0080-\uffff]*)(?::(\d{1,5}))?$/i;
 
-/** Without a port it is etcd's; a path is left out, since etcd's API has none. null: it is no address. */
+/**
+ * Parses an address; null if it is invalid. The port defaults to 2379. A path is dropped, because etcd's API has none.
+ */
 export function readAddress(text: string): Address | null {
   const [, scheme, where = ''] = PARTS.exec(text.trim()) ?? [];
   const [, typed, digits] = HOST_AND_PORT.exec(BARE_IPV6.test(where) ? `[${where}]` : where) ?? [];
@@ -27,13 +29,13 @@ export function readAddress(text: string): Address | null {
   };
 }
 
-/** An address but for its port, which there cannot be. */
+/** Returns whether the text is a valid address except for an out-of-range port. */
 export function hasWrongPort(text: string): boolean {
   const rest = text.trim().replace(/:\d+\/?$/, '');
   return rest !== text.trim() && readAddress(text) === null && readAddress(rest) !== null;
 }
 
-/** As certificates and resolvers have it: "Bücher.example" is "xn--bcher-kva.example". */
+/** Normalizes a host as certificates and resolvers do: "Bücher.example" becomes "xn--bcher-kva.example". */
 function plainHost(typed: string): string | null {
   try {
     return new URL(`http://${typed}`).hostname;

@@ -1,4 +1,4 @@
-/** The clusters of the app, and the processes of those on this machine. */
+/** Calls on the cluster list and on the processes of local clusters. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
@@ -17,13 +17,13 @@ export const CLUSTER_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** Whether everything that changes it is refused, whoever asks. */
+  /** Marks the cluster read-only, so that every call that changes it is rejected. */
   'clusters.setReadOnly': {
     input: inCluster({ readOnly: z.boolean() }),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** From now on whatever destroys wants the cluster's name with it; taking that back does, too. */
+  /** Requires the cluster's name as confirmation for every destructive call, including `clusters.unguard`. */
   'clusters.guard': {
     input: inCluster({}),
     output: gives<ClusterSummary>(),
@@ -40,23 +40,25 @@ export const CLUSTER_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** A remote one is forgotten; a local one is stopped, and its data deleted if asked. */
+  /** Removes a remote connection, or stops and removes a local cluster. `deleteData` also deletes its data. */
   'clusters.remove': {
     input: inCluster({ deleteData: z.boolean() }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
   'clusters.start': {
-    /** `otherPorts`: where another program has the ports of a node, it gets free ones. */
+    /** `otherPorts` moves nodes whose ports are in use to free ones. */
     input: inCluster({ otherPorts: z.boolean().optional() }),
     output: gives<Record<string, never>>(),
-    // A cluster that was stopped is started by the app as well, the next time it opens.
+    // Allowed on a read-only cluster, because the app also starts clusters automatically when it opens.
     effect: 'app',
+    needs: 'processes',
   },
   'clusters.stop': {
     input: inCluster({}),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'processes',
   },
 } as const satisfies Calls;
 
@@ -65,37 +67,43 @@ export const NODE_CALLS = {
     input: inCluster({ node: nodeName }),
     output: gives<Record<string, never>>(),
     effect: 'app',
+    needs: 'processes',
   },
   'nodes.stop': {
     input: inCluster({ node: nodeName }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'processes',
   },
   'nodes.kill': {
     input: inCluster({ node: nodeName }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'processes',
   },
   'nodes.restart': {
     input: inCluster({ node: nodeName }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'processes',
   },
-  /** SIGSTOP and SIGCONT: as on a machine that hangs. */
+  /** Pause and resume send SIGSTOP and SIGCONT, which simulates a machine that hangs. */
   'nodes.pause': {
     input: inCluster({ node: nodeName }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'processes',
   },
   'nodes.resume': {
     input: inCluster({ node: nodeName }),
     output: gives<Record<string, never>>(),
     effect: 'app',
+    needs: 'processes',
   },
 } as const satisfies Calls;
 
 export const CLUSTER_STREAMS = {
-  /** The whole list, at once and after every change. */
+  /** Sends the complete list immediately and after every change. */
   'clusters.follow': {
     input: none,
     output: gives<ClusterSummary[]>(),

@@ -1,20 +1,17 @@
-/**
- * A database is named by a URL, which may have a password. That is kept apart: the rest is shown, and stands in the file
- * that describes a cluster.
- */
+/** Separates the password from a database URL. The URL without it is displayed and stored in the cluster definition. */
 
 export interface DatabaseUrl {
   url: string;
-  /** As it stood in the URL, with its escapes. */
+  /** Still percent-encoded, as it appeared in the URL. */
   password: string | undefined;
 }
 
-/** null: it is none like postgres://user:password@host:5432/database. */
+/** Returns null unless the text has the form postgres://user:password@host:5432/database. */
 export function parseDatabaseUrl(text: string): DatabaseUrl | null {
   const trimmed = text.trim();
   if (!/^postgres(?:ql)?:\/\//i.test(trimmed) || !URL.canParse(trimmed)) return null;
   const url = new URL(trimmed);
-  // One of a socket has no place for a password but this.
+  // A Unix socket URL can carry its password only as a query parameter.
   const password = url.password || url.searchParams.get('password') || undefined;
   url.password = '';
   if (url.searchParams.has('password')) url.searchParams.delete('password');

@@ -1,11 +1,11 @@
-/** Clusters of etcd inside Kubernetes: where a kubeconfig leads, and what there is. */
+/** Calls that discover etcd clusters inside Kubernetes. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import type { SecretFile } from './secret-file.ts';
 
-/** Where in Kubernetes the members are; a profile has no more of the kubeconfig than this. */
+/** Selects a Kubernetes cluster. A profile stores nothing else from the kubeconfig. */
 const place = {
-  /** Absent: what KUBECONFIG names, or ~/.kube/config. */
+  /** Defaults to KUBECONFIG, or else ~/.kube/config. */
   kubeconfig: z.string().trim().min(1).max(4_096).optional(),
   context: z.string().min(1).max(512),
 };
@@ -14,13 +14,13 @@ const namespace = z.string().regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/);
 const pods = {
   ...place,
   namespace,
-  /** That all members have, as kubectl's --selector takes them. A pod's own name may change. */
+  /** The labels that all members share, in the syntax of kubectl's --selector. Pod names can change. */
   labels: z.string().max(2_048),
 };
 export const viaKubernetes = z.object({ kind: z.literal('kubernetes'), ...pods }).strict();
-/** A certificate or a key beside the members. It is read for each connection, and never kept. */
+/** A certificate or key in a Secret of the members' namespace. It is read for each connection and never stored. */
 export const secretFile = z.object({
-  /** Of the Secret. */
+  /** The name of the Secret. */
   name: z.string().regex(/^[a-z0-9.-]{1,253}$/),
   key: z.string().regex(/^[\w.-]{1,253}$/),
 });
@@ -32,13 +32,13 @@ export const KUBERNETES_CALLS = {
     output: gives<KubeContexts>(),
     effect: 'app',
   },
-  /** Whatever speaks etcd there, as far as the user may look. */
+  /** Finds etcd clusters in the namespaces that the user may read. */
   'kubernetes.find': {
     input: z.object({ ...place, namespace: namespace.optional() }).strict(),
     output: gives<FoundInKubernetes>(),
     effect: 'app',
   },
-  /** Where a client of that etcd finds what it needs to be let in, and whether the user gets that far. */
+  /** Finds the client credentials of an etcd cluster, and reports missing Kubernetes permissions. */
   'kubernetes.credentials': {
     input: z.object(pods).strict(),
     output: gives<KubeCredentials>(),
@@ -50,21 +50,21 @@ export interface KubeContexts {
   /** The files that were read. */
   files: string[];
   names: string[];
-  /** The one that kubectl takes; null if it would have to be told. */
+  /** The current context; null if none is set. */
   current: string | null;
 }
 
 export interface FoundInKubernetes {
   clusters: KubeEtcd[];
-  /** Those that were looked into; null: all. */
+  /** The namespaces that were searched; null for all. */
   namespaces: string[] | null;
-  /** What stood in the way of seeing more. */
+  /** The missing permission that limited the search. */
   refused: KubeRefusal | null;
 }
 
 export interface KubeRefusal {
   message: string;
-  /** The objects that would allow it, for kubectl apply. */
+  /** A manifest for kubectl apply that grants the permission. */
   manifest: string;
 }
 
@@ -73,12 +73,12 @@ export interface KubeCredentials {
   cert: SecretFile | null;
   key: SecretFile | null;
   login: { user: string; password: SecretFile } | null;
-  /** They lie on a node, where Kubernetes shows them to nobody. The command prints them all. */
+  /** Set if the credentials are files on a node, which the Kubernetes API does not expose. The command prints them. */
   onNode: { node: string; command: string[] } | null;
   refused: KubeRefusal | null;
 }
 
-/** Who runs it there, by its labels and images. */
+/** What deployed the cluster, judging by its labels and images. */
 export type KubeEtcdKind =
   | 'controlPlane'
   | 'vcluster'
@@ -88,13 +88,13 @@ export type KubeEtcdKind =
   | 'chart'
   | 'other';
 
-/** One cluster of etcd: the pods of a namespace that share labels. */
+/** One etcd cluster: the pods of a namespace that share labels. */
 export interface KubeEtcd {
   kind: KubeEtcdKind;
   namespace: string;
   labels: string;
   pods: { name: string; node: string; isReady: boolean }[];
-  /** As the members call themselves. */
+  /** The client URLs that the members advertise. */
   endpoints: string[];
   isSecure: boolean;
 }

@@ -1,24 +1,24 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
-import { autoCompaction } from '../storage/storage.ts';
+import { autoCompaction } from '../storage/auto-compaction.ts';
 import type { ClusterSummary } from './summary.ts';
 
-/** How a cluster on this machine is made. */
+/** Calls that create and configure local clusters. */
 
 export const clusterName = z.string().trim().min(1).max(64);
 
 const databaseUrl = z.string().trim().min(1).max(4_096);
 
-/** What its nodes run: ours, or an etcd of this machine, which takes the same flags; or ours, with the keys in a database. */
+/** What the nodes run: the bundled node, an installed etcd binary, or the bundled node on a SQL database. */
 const engine = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('bundled') }).strict(),
   z.object({ kind: z.literal('binary'), path: z.string().trim().min(1).max(4_096) }).strict(),
-  /** Like postgres://user:password@host:5432/database; the password is kept with the others. */
+  /** For example postgres://user:password@host:5432/database. The password is stored with the other secrets. */
   z.object({ kind: z.literal('database'), url: databaseUrl }).strict(),
 ]);
 
-/** Heartbeats and election time-outs for one machine, as etcd has them, and as the Raft paper does. */
+/** Heartbeat and election timeouts: tuned for one machine, etcd's defaults, or those of the Raft paper. */
 export const TIMING_PRESETS = ['local', 'etcd', 'paper'] as const;
 export type TimingPreset = (typeof TIMING_PRESETS)[number];
 
@@ -27,23 +27,23 @@ export const localClusterInput = z
     name: clusterName,
     nodes: z.union([z.literal(1), z.literal(3), z.literal(5), z.literal(7)]),
     basePort: z.number().int().min(1024).max(65_000).optional(),
-    /** Absent: the bundled node, unless the app was started with another. */
+    /** Defaults to the bundled node, unless the app was started with another engine. */
     engine: engine.optional(),
-    /** Absent: local. */
+    /** Defaults to local. */
     timing: z.enum(TIMING_PRESETS).optional(),
     quotaBytes: z.number().int().positive().optional(),
     autoCompaction: autoCompaction.optional(),
-    /** Bundled nodes alone: it serves nobody before all of its first members have joined. */
+    /** Bundled nodes only: serve no clients until all initial members have joined. */
     strictCapability: z.boolean().optional(),
-    /** Bundled nodes alone: they serve the API of etcd 2, too. */
+    /** Bundled nodes only: also serve the etcd v2 API. */
     v2Api: z.boolean().optional(),
-    /** TLS for clients and members, with certificates of the cluster's own; absent: no. */
+    /** Enables TLS for clients and peers, with certificates generated for the cluster. Off by default. */
     secure: z.boolean().optional(),
-    /** It goes with its data when it is stopped or the app closes. */
+    /** A temporary cluster, which is deleted with its data when it stops or the app quits. */
     throwAway: z.boolean().optional(),
-    /** A snapshot on this machine that it begins with; an absolute path. */
+    /** The absolute path of a snapshot to restore. */
     restoreFrom: z.string().min(1).max(4_096).optional(),
-    /** Answers Conflict to a snapshot without a checksum, so that the person can be asked. */
+    /** Rejects a snapshot without a checksum with Conflict, so that the user can be asked first. */
     checkedOnly: z.boolean().optional(),
     start: z.boolean().default(true),
   })
@@ -55,44 +55,49 @@ export const LOCAL_CLUSTER_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** Another of the same settings, on other ports; with its data it begins as this one is now. */
+  /** Creates a cluster with the same settings on other ports. `withData` also copies the current data. */
   'clusters.clone': {
     input: inCluster({ name: clusterName, withData: z.boolean() }),
     output: gives<ClusterSummary>(),
     effect: 'read',
+    needs: 'processes',
   },
   /**
-   * TLS with an authority of its own, and access control with the user root. All nodes are restarted at once, and programs
-   * without a certificate are refused from then on.
+   * Enables TLS with a generated CA, and authentication with the user root. All nodes restart together, and clients
+   * without a certificate are rejected afterwards.
    */
   'clusters.secure': {
     input: inCluster({}),
     output: gives<ClusterSummary>(),
     effect: 'destroy',
+    needs: 'processes',
   },
-  /** The way back: whoever reaches it may do everything. Users and roles are kept. */
+  /** Disables TLS and authentication, so that every client has full access. Users and roles are kept. */
   'clusters.unsecure': {
     input: inCluster({}),
     output: gives<ClusterSummary>(),
     effect: 'destroy',
+    needs: 'processes',
   },
-  /** The nodes of a cluster on a database go on with this one, or as another user; all are restarted at once. */
+  /** Switches a cluster on a database to another URL. One node tries the URL first, then the others restart. */
   'clusters.setDatabase': {
     input: inCluster({ url: databaseUrl }),
     output: gives<ClusterSummary>(),
     effect: 'destroy',
+    needs: 'processes',
   },
-  /** Who is connected to its nodes, without the app itself. */
+  /** Lists the processes that are connected to the cluster's nodes, except the app itself. */
   'clusters.programs': {
     input: inCluster({}),
-    /** null: this system does not tell. */
+    /** null if the operating system does not provide the list. */
     output: gives<ConnectedProgram[] | null>(),
     effect: 'read',
+    needs: 'processes',
   },
-  /** Asks the binary for its version; without a path, the etcd on PATH. */
+  /** Reads the version of an etcd binary. The default is the etcd on PATH. */
   'engines.look': {
     input: z.object({ path: z.string().trim().min(1).max(4_096).optional() }).strict(),
-    /** null: there is none on PATH. */
+    /** null if there is no etcd on PATH. */
     output: gives<EtcdBinary | null>(),
     effect: 'app',
   },
@@ -104,9 +109,9 @@ export interface EtcdBinary {
 }
 
 export interface ConnectedProgram {
-  /** null: another user's, or one elsewhere. */
+  /** null for a process of another user or on another machine. */
   pid: number | null;
-  /** Empty where it is not known. */
+  /** Empty if unknown. */
   name: string;
   connections: number;
 }

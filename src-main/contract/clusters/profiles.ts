@@ -4,10 +4,11 @@ import { clusterId, inCluster, none } from '../fields.ts';
 import { readAddress } from './address.ts';
 import { secretFile, viaKubernetes } from './kubernetes.ts';
 import { clusterName } from './local.ts';
-import type { SecretFile } from './secret-file.ts';
-import type { ClusterSummary } from './summary.ts';
+import type { ClusterSummary, TlsFacts } from './summary.ts';
 
-/** How a remote cluster is reached: its endpoints, TLS, and who signs in. */
+export type { PemView } from './summary.ts';
+
+/** Calls on the connection settings of remote clusters: endpoints, TLS, login and tunnel. */
 
 export const MAX_PEM_CHARS = 256 * 1024;
 export const MAX_ENDPOINTS = 32;
@@ -16,16 +17,19 @@ export const MAX_PROFILES_CHARS = 1024 * 1024;
 const endpoint = z
   .string()
   .trim()
-  .refine((text) => readAddress(text) !== null, 'host:port, optionally with http:// or https://');
+  .refine(
+    (text) => readAddress(text) !== null,
+    'expected host:port, optionally with http:// or https://',
+  );
 const endpoints = z.array(endpoint).min(1).max(MAX_ENDPOINTS);
 
 const pem = z.string().max(MAX_PEM_CHARS);
 const pemInput = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('file'), path: z.string().trim().min(1).max(4_096) }).strict(),
   z.object({ kind: z.literal('pem'), pem }).strict(),
-  /** Of Kubernetes, beside the members. */
+  /** A Kubernetes Secret in the members' namespace. */
   secretFile.extend({ kind: z.literal('secret') }).strict(),
-  /** What was pasted before and is kept in main. */
+  /** Reuses the pasted text that the main process has stored. */
   z.object({ kind: z.literal('kept') }).strict(),
 ]);
 const tls = z
@@ -33,7 +37,7 @@ const tls = z
     ca: pemInput.optional(),
     cert: pemInput.optional(),
     key: pemInput.optional(),
-    /** Of the key, or of a PKCS#12 file. Absent: the one that is kept. */
+    /** The passphrase of the key or PKCS#12 file. Defaults to the stored one. */
     passphrase: z.string().max(1_024).optional(),
     serverName: z
       .string()
@@ -46,7 +50,7 @@ const tls = z
 const user = z
   .object({
     name: z.string().min(1).max(256),
-    /** Absent: the one that is kept. In Kubernetes it may be secret:NAME/KEY. */
+    /** Defaults to the stored password. With Kubernetes it may be secret:NAME/KEY. */
     password: z.string().max(1_024).optional(),
   })
   .strict();
@@ -56,9 +60,9 @@ const hostName = z
   .trim()
   .regex(/^[A-Za-z0-9_][A-Za-z0-9._-]{0,252}$/);
 
-/** How members are reached whose addresses lead nowhere from here. */
+/** The tunnel to members that are not routable from this machine. */
 const via = z.discriminatedUnion('kind', [
-  /** http:// or socks5://, a user and a password in it if it wants them. */
+  /** An http:// or socks5:// URL, optionally with a user and password. */
   z.object({ kind: z.literal('proxy'), url: z.string().trim().min(1).max(1_024) }).strict(),
   /** A host of ~/.ssh/config, user@host or ssh://user@host:port. */
   z
@@ -73,30 +77,30 @@ const via = z.discriminatedUnion('kind', [
   viaKubernetes,
 ]);
 
-/** etcd hangs up on whoever asks more often whether it is still there. */
+/** etcd closes connections that send keepalive pings more often than this. */
 export const MIN_KEEP_ALIVE_SECONDS = 5;
 export const MAX_KEEP_ALIVE_SECONDS = 3_600;
 export const MAX_TIMEOUT_SECONDS = 120;
 
 const access = {
   endpoints,
-  /** The cluster that the addresses are known to belong to, in hex. Absent: it is learned from them. */
+  /** The expected cluster ID in hex. If absent, it is read from the endpoints. */
   etcdClusterId: z
     .string()
     .regex(/^[0-9a-f]{1,16}$/)
     .optional(),
   tls: tls.optional(),
   user: user.optional(),
-  /** Absent: directly, or by the proxy that this machine's environment names. */
+  /** If absent, connects directly or through the proxy in the environment variables. */
   via: via.optional(),
-  /** How often a connection in use is checked for being alive. Absent: 10. */
+  /** The keepalive interval of a connection in use. Defaults to 10. */
   keepAliveSeconds: z
     .number()
     .int()
     .min(MIN_KEEP_ALIVE_SECONDS)
     .max(MAX_KEEP_ALIVE_SECONDS)
     .optional(),
-  /** How long a call may take; what waits shorter or longer is scaled alike. Absent: 5. */
+  /** The request timeout. Other timeouts are scaled in proportion. Defaults to 5. */
   timeoutSeconds: z.number().int().min(1).max(MAX_TIMEOUT_SECONDS).optional(),
 };
 
@@ -106,13 +110,13 @@ export const PROFILE_CALLS = {
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** With the secrets that are kept of `clusterId`, where the input says so. */
+  /** Tests each endpoint. Secrets that the input omits are taken from the connection `clusterId`. */
   'clusters.testEndpoints': {
     input: z.object({ ...access, clusterId: clusterId.optional() }).strict(),
     output: gives<EndpointTest[]>(),
     effect: 'app',
   },
-  /** The addresses that a domain's DNS names as those of an etcd. Throws NotFound, Unavailable. */
+  /** Looks up the etcd endpoints in a domain's SRV records. Throws NotFound, Unavailable. */
   'clusters.discover': {
     input: z.object({ domain: hostName, name: hostName.optional() }).strict(),
     output: gives<{ endpoints: string[] }>(),
@@ -123,19 +127,19 @@ export const PROFILE_CALLS = {
     output: gives<ProfileView>(),
     effect: 'app',
   },
-  /** Replaces all of it; what is kept and not named is deleted. */
+  /** Replaces the entire profile. Stored secrets that it no longer uses are deleted. */
   'profiles.edit': {
     input: inCluster({ name: clusterName, ...access }),
     output: gives<ClusterSummary>(),
     effect: 'app',
   },
-  /** All of them as a file, without passwords and without what was pasted. */
+  /** Exports all profiles as a file, without passwords or pasted certificates and keys. */
   'profiles.export': {
     input: none,
     output: gives<{ text: string; count: number }>(),
     effect: 'app',
   },
-  /** Adds those of a file; one whose name is taken gets another. */
+  /** Adds the profiles in a file. A name that is taken gets a number. */
   'profiles.import': {
     input: z.object({ text: z.string().max(MAX_PROFILES_CHARS) }).strict(),
     output: gives<ImportedProfiles>(),
@@ -148,40 +152,27 @@ export type AccessInput = Omit<ProfileInput, 'name'>;
 export type PemInput = z.infer<typeof pemInput>;
 export type Via = z.infer<typeof via>;
 
-/** A file's path, or that something pasted is kept. The text itself never comes back. */
-export type PemView =
-  | { kind: 'file'; path: string }
-  | ({ kind: 'secret' } & SecretFile)
-  | { kind: 'kept' };
-
 export interface ProfileView {
   name: string;
   endpoints: string[];
-  tls: {
-    ca: PemView | null;
-    cert: PemView | null;
-    key: PemView | null;
-    /** One is kept, and never comes back. */
-    hasPassphrase: boolean;
-    serverName: string | null;
-    skipVerify: boolean;
-  } | null;
+  /** `hasPassphrase`: a passphrase is stored. It is never returned. */
+  tls: (TlsFacts & { hasPassphrase: boolean }) | null;
   user: string | null;
-  /** It is known, and never comes back. */
+  /** A password is stored. It is never returned. */
   hasPassword: boolean;
-  /** Without the password of a proxy. */
+  /** Excludes the proxy password. */
   via: Via | null;
-  /** null: as it always is. */
+  /** null for the default. */
   keepAliveSeconds: number | null;
   timeoutSeconds: number | null;
-  /** Where passwords and pasted certificates are kept. */
+  /** The file that stores passwords and pasted certificates. */
   secretsFile: string;
 }
 
-/** Why an endpoint cannot be used; the page says of each what to do. */
+/** Why an endpoint cannot be used. The UI has advice for each value. */
 export type EndpointProblem =
   | 'access'
-  /** The tunnel or the proxy, before any member was reached. */
+  /** The tunnel or proxy failed before any member was reached. */
   | 'way'
   | 'dns'
   | 'refused'
@@ -198,9 +189,9 @@ export type EndpointProblem =
   | 'certificateRefused'
   | 'authRequired'
   | 'authFailed'
-  /** No failure: a user was given to a cluster without authentication. */
+  /** A warning only: a user was entered, but authentication is disabled. */
   | 'authOff'
-  /** No failure: etcd takes the client certificate's name as the user, who may not read all. */
+  /** A warning only: etcd uses the client certificate's name as the user, who cannot read all keys. */
   | 'certificateUser'
   /** The addresses of the list belong to different clusters. */
   | 'mixedClusters'
@@ -214,13 +205,13 @@ export interface EndpointTest {
   version: string | null;
   latencyMs: number | null;
   problem: EndpointProblem | null;
-  /** What was said there, in the words of the server or the system. */
+  /** The error message, often from the server or the operating system. */
   error: string | null;
   hint: string | null;
 }
 
 export interface ImportedProfiles {
   names: string[];
-  /** Those whose password or pasted texts have to be typed in again. */
+  /** The profiles whose password or pasted certificates must be entered again. */
   incomplete: string[];
 }

@@ -1,7 +1,10 @@
 import { ROOT } from '../users/rights.ts';
 import type { ClientCertificates, Reach } from './summary.ts';
 
-/** What a program needs to be this user of a local cluster. One of its certificates names root; others log in. */
+/**
+ * Returns the client settings for a user of a local cluster. Root has a certificate; other users log in with a
+ * password.
+ */
 export function reachAs(
   certificates: ClientCertificates | undefined,
   user: string | undefined,

@@ -1,13 +1,13 @@
-/** A file in a Secret of Kubernetes, as people write it where a path, a text or a password may stand: secret:NAME/KEY. */
+/** A file in a Kubernetes Secret. Users write secret:NAME/KEY in place of a path, PEM text or password. */
 export interface SecretFile {
-  /** Of the Secret. */
+  /** The name of the Secret. */
   name: string;
   key: string;
 }
 
 const WRITTEN = /^secret:([a-z0-9.-]{1,253})\/([\w.-]{1,253})$/;
 
-/** null: the text is something else. */
+/** Returns null unless the text has the form secret:NAME/KEY. */
 export function readSecretFile(text: string): SecretFile | null {
   const [, name, key] = WRITTEN.exec(text.trim()) ?? [];
   return name === undefined || key === undefined ? null : { name, key };

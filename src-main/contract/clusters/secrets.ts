@@ -1,15 +1,15 @@
-/** Passwords and pasted keys: what becomes of them when the app ends. */
+/** Calls that control how passwords and pasted keys are stored. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 
-/** By the system's keychain, in a file that a passphrase locks, or nowhere. */
+/** In the system keychain, in a file encrypted with a passphrase, or only in memory. */
 export const KEEPINGS = ['keychain', 'passphrase', 'memory'] as const;
 export type Keeping = (typeof KEEPINGS)[number];
 
 const passphrase = z.string().min(1).max(1_024);
 
 export const SECRET_CALLS = {
-  /** From now on. What is locked and cannot be opened is lost then, and has to be said so. */
+  /** Changes the storage method. Secrets that are still locked are lost, so `forgetsLocked` must confirm that. */
   'secrets.keep': {
     input: z
       .object({
@@ -21,7 +21,7 @@ export const SECRET_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'app',
   },
-  /** Throws Unauthenticated for another passphrase than the one that locked them. */
+  /** Throws Unauthenticated if the passphrase is wrong. */
   'secrets.unlock': {
     input: z.object({ passphrase }).strict(),
     output: gives<Record<string, never>>(),
@@ -30,7 +30,7 @@ export const SECRET_CALLS = {
 } as const satisfies Calls;
 
 export const SECRET_STREAMS = {
-  /** At once and after each change. */
+  /** Sends the state immediately and after every change. */
   'secrets.follow': {
     /** passive: does not check the keychain, which may prompt the user. The state may then be `unchecked`. */
     input: z.object({ passive: z.boolean().default(false) }).strict(),
@@ -41,10 +41,12 @@ export const SECRET_STREAMS = {
 
 export interface SecretsState {
   keeping: Keeping;
-  /** They wait for their passphrase, or for the desktop app if a keychain has them. */
+  /** The secrets need their passphrase or, if they are in a keychain, the desktop app. */
   isLocked: boolean;
-  /** An earlier version stored some unencrypted or with a fixed key. They stay so until the user chooses. */
+  /**
+   * An earlier version stored some secrets unencrypted or with a fixed key, and the user has not chosen a method yet.
+   */
   areOpen: boolean;
-  /** unprotected: this Linux has no keyring, and what Electron does instead protects nothing. */
+  /** unprotected: this Linux system has no keyring, and Electron's fallback uses a publicly known key. */
   keychain: 'ready' | 'unprotected' | 'none' | 'unchecked';
 }

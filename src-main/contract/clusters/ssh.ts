@@ -1,16 +1,16 @@
-/** Hosts that clusters are reached through, and what ssh asks on the way. */
+/** Calls for SSH tunnels: known hosts, and the prompts of ssh. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { none } from '../fields.ts';
 
 export const SSH_CALLS = {
-  /** The names in ~/.ssh/config. */
+  /** Lists the hosts in ~/.ssh/config. */
   'ssh.hosts': {
     input: none,
     output: gives<string[]>(),
     effect: 'app',
   },
-  /** null gives the login up. */
+  /** Responds to a prompt. null cancels the login. */
   'ssh.answer': {
     input: z.object({ id: z.string().max(64), text: z.string().max(4_096).nullable() }).strict(),
     output: gives<Record<string, never>>(),
@@ -19,7 +19,7 @@ export const SSH_CALLS = {
 } as const satisfies Calls;
 
 export const SSH_STREAMS = {
-  /** Those that wait for an answer, at once and after each change. */
+  /** Sends the pending prompts immediately and after every change. */
   'ssh.questions': {
     input: none,
     output: gives<SshQuestion[]>(),
@@ -29,10 +29,10 @@ export const SSH_STREAMS = {
 
 export interface SshQuestion {
   id: string;
-  /** Whom the user wanted to reach. */
+  /** The SSH host that is being connected to. */
   host: string;
-  /** ssh's own words. */
+  /** The prompt as ssh printed it. */
   text: string;
-  /** A password, a passphrase or a code. */
+  /** The response is a password, passphrase or one-time code. */
   isSecret: boolean;
 }

@@ -1,6 +1,6 @@
 import type { ContractError } from '../errors.ts';
-import type { ClusterColor } from './looks.ts';
-import type { ProfileView } from './profiles.ts';
+import type { ClusterColor } from './colors.ts';
+import type { SecretFile } from './secret-file.ts';
 
 export type ClusterKind = 'local' | 'remote';
 
@@ -8,52 +8,64 @@ export type ClusterHealth =
   | 'healthy'
   | 'degraded'
   | 'noQuorum'
-  /** Its nodes answer, and the database that has their keys does not. */
+  /** The nodes are reachable, but their database is not. */
   | 'noDatabase'
   | 'stopped'
   | 'unreachable'
   | 'starting';
 
-/** How programs get in as this app does, without any password. */
+/** The settings, without passwords, with which another client can connect as this app does. */
 export interface Reach {
   endpoints: string[];
-  /** Absent: what the addresses say is all. */
+  /** Absent if no TLS settings are needed beyond the URL scheme. */
   tls?: TlsFacts | undefined;
-  /** Absent: nobody, or whom the certificate names. */
+  /** Absent if there is no login, or the client certificate identifies the user. */
   user?: string | undefined;
-  /** Absent: the addresses can be reached as they are. */
-  via?: NonNullable<ProfileView['via']>['kind'] | undefined;
+  /** The type of tunnel; absent for a direct connection. */
+  via?: 'proxy' | 'ssh' | 'kubernetes' | undefined;
 }
 
-export type TlsFacts = Omit<NonNullable<ProfileView['tls']>, 'hasPassphrase'>;
+/** Where a certificate or key comes from. Pasted text is never returned. */
+export type PemView =
+  | { kind: 'file'; path: string }
+  | ({ kind: 'secret' } & SecretFile)
+  | { kind: 'kept' };
 
-/** What a cluster is by decision of the user, apart from how it does. */
+export interface TlsFacts {
+  ca: PemView | null;
+  cert: PemView | null;
+  key: PemView | null;
+  serverName: string | null;
+  skipVerify: boolean;
+}
+
+/** The configuration of a cluster, as opposed to its observed state. */
 export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   name: string;
-  /** What its nodes run; null for a remote one. */
+  /** What the nodes run; null for a remote cluster. */
   engine: 'bundled' | 'binary' | 'database' | null;
-  /** Where its nodes keep the keys, without a password; local clusters alone. */
+  /** The URL of the nodes' database, without the password; local clusters only. */
   databaseUrl?: string | undefined;
-  /** It goes with its data when it is stopped or the app closes. */
+  /** A temporary cluster, which is deleted with its data when it stops or the app quits. */
   throwAway: boolean;
-  /** Marked so by the user: whatever changes it is refused. */
+  /** Set by the user: every change is rejected. */
   readOnly: boolean;
-  /** Marked so by the user: whatever destroys something wants the cluster's name with it. */
+  /** Set by the user: destructive calls require the cluster's name as confirmation. */
   guarded: boolean;
-  /** How it is told apart in the list; null: no colour, and in no group. */
+  /** The colour and group in the cluster list; null for none. */
   color: ClusterColor | null;
   group: string | null;
-  /** What its clients need, where it has TLS of its own; local clusters only. */
+  /** The client certificates, if TLS is enabled; local clusters only. */
   certificates?: ClientCertificates | undefined;
-  /** While TLS and access control are being switched on or off; local clusters only. */
+  /** Set while TLS and authentication are being enabled or disabled; local clusters only. */
   securing?: 'on' | 'off' | undefined;
-  /** Why it did not start with the app, until it is started or stopped; local clusters only. */
+  /** Why the cluster failed to start with the app. Cleared by the next start or stop; local clusters only. */
   startFailure?: ContractError | undefined;
-  /** The ID, in hex, of the etcd cluster that it belongs to, once a member has responded; remote clusters only. */
+  /** The etcd cluster ID in hex, once a member has responded; remote clusters only. */
   etcdClusterId?: string | undefined;
   /** Set from a restore or re-creation of the cluster until the user dismisses the notice; remote clusters only. */
   replacement?: ClusterReplacement | undefined;
-  /** Why one of its addresses is not used, while a member of another cluster responds there. */
+  /** Set while one of the addresses is not used because a member of another cluster responds there. */
   wrongCluster?: ContractError | undefined;
 }
 
@@ -65,11 +77,11 @@ export interface ClusterReplacement {
 
 /** PEM files on this machine. */
 export interface ClientCertificates {
-  /** Whom to trust. */
+  /** The CA certificate. */
   ca: string;
-  /** A certificate of the user root, together with its key. */
+  /** The certificate and key of the user root. */
   client: string;
-  /** Likewise, of nobody: for programs that log in. */
+  /** A certificate and key without a user, for clients that log in with a password. */
   program: string;
 }
 
@@ -77,28 +89,28 @@ export interface ClusterSummary extends ClusterTraits, Reach {
   id: string;
   kind: ClusterKind;
   /**
-   * Where its nodes keep their keys: all of them in one database, without a leader or a quorum. Absent where each member
-   * has its own, or nobody has told yet.
+   * Set if all nodes share one SQL database, and so have no leader or quorum. Absent for Raft clusters, and until the
+   * member list is known.
    */
   store?: 'database' | undefined;
   nodeCount: number;
-  /** Members that answer this app. */
+  /** The number of members that respond to this app. */
   upCount: number;
-  /** Members that nothing leads to from here: they may be well. */
+  /** The number of members that are not routable from this machine. They may be healthy. */
   unseenCount: number;
-  /** False while nobody told who the members are, as behind a gRPC proxy: there may be others. */
+  /** False without a member list, as behind a gRPC proxy. More members may exist. */
   isMemberListKnown: boolean;
   /** True if the connection accepts any server certificate. Show this wherever the name is shown. */
   skipsTlsVerification: boolean;
   health: ClusterHealth;
   /** Set if no leader is known although no member reports its loss, as when requests time out. */
   isLeaderUnknown?: boolean;
-  /** Alarms in force, e.g. NOSPACE. */
+  /** Active alarms, such as NOSPACE. */
   alarms: string[];
-  /** Whom the app logs in as there, if the cluster refuses the password that is known, or none is. */
+  /** The user that the app logs in as, if the password is missing or was rejected. */
   refusedUser?: string | undefined;
-  /** The pasted key or certificate that connections need waits to be unlocked, or was not kept. */
+  /** Set if a required pasted key or certificate is locked or was not stored. */
   missingKey?: 'locked' | 'lost' | undefined;
-  /** The last time that one of its nodes ended without being asked; local clusters only. */
+  /** The most recent unexpected exit of a node; local clusters only. */
   lastCrash?: { node: string; atMs: number } | undefined;
 }

@@ -1,11 +1,11 @@
-/** What the nodes tell that keep their keys in one database. */
+/** Statistics of nodes that store their keys in a SQL database. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 import type { MemberReach, NodeRole } from '../overview/overview.ts';
 
 export const DATABASE_CALLS = {
-  /** What the nodes did since a moment, for as long as a view looked. */
+  /** Returns the samples since a given time. Samples are collected only while the cluster is monitored. */
   'database.samples': {
     input: inCluster({ afterMs: z.number().nonnegative() }),
     output: gives<DatabaseSample[]>(),
@@ -14,7 +14,7 @@ export const DATABASE_CALLS = {
 } as const satisfies Calls;
 
 export const DATABASE_STREAMS = {
-  /** About every two seconds. */
+  /** Sends the view about every two seconds. */
   'database.follow': {
     input: inCluster({}),
     output: gives<DatabaseView>(),
@@ -22,55 +22,55 @@ export const DATABASE_STREAMS = {
   },
 } as const satisfies Calls;
 
-/** What a node wrote in a span of time. */
+/** The writes of one node during one sample. */
 export interface DatabaseWork {
   commits: number;
-  /** Keys put or deleted by them. */
+  /** The number of keys put or deleted. */
   changes: number;
-  /** Commits that were done again, since another node was first. */
+  /** Commits that were retried because another node committed first. */
   lostRaces: number;
-  /** Of all commits together. */
+  /** The total duration of all commits. */
   commitMs: number;
-  /** The part of it in which other nodes were writing. */
+  /** The part of `commitMs` spent waiting for other nodes. */
   waitMs: number;
 }
 
 export interface DatabaseSample {
   atMs: number;
-  /** How long the span was that ended then. */
+  /** The length of the interval that ended at `atMs`. */
   forMs: number;
-  /** By the name of the node; those that told nothing are missing. */
+  /** Keyed by node name. Nodes that reported nothing are omitted. */
   work: Record<string, DatabaseWork>;
 }
 
 export interface DatabaseNodeView {
   name: string;
-  /** Of a node of this app, by which it can be removed; null for others, and for one that never answered. */
+  /** The ID by which a local node can be removed; null for other nodes, and for a node that has never responded. */
   ownId: string | null;
   clientUrl: string;
   role: NodeRole;
   reach: MemberReach;
   error: string | null;
-  /** Since its start; null where it shows no metrics to this app. */
+  /** Counted since the node started; null if its metrics are unavailable. */
   lostRaces: number | null;
-  /** `waiting`: statements for which none was free. */
+  /** The connection pool. `waiting` counts statements that are waiting for a connection. */
   connections: { busy: number; idle: number; waiting: number } | null;
 }
 
-/** As the database estimates it. */
+/** The database's own estimates for one table. */
 export interface DatabaseTable {
   name: string;
-  /** With its indexes. */
+  /** Includes indexes. */
   bytes: number;
-  /** null: it has forgotten, as after a crash. */
+  /** null if the database has lost its statistics, as after a crash. */
   rows: number | null;
-  /** Replaced or deleted, and still there until the database vacuums. */
+  /** Replaced or deleted rows that have not been vacuumed yet. */
   deadRows: number;
 }
 
 export interface DatabaseView {
   nodes: DatabaseNodeView[];
-  /** Largest first; empty while no node has told them. */
+  /** Largest first. Empty until a node has reported them. */
   tables: DatabaseTable[];
   revision: number | null;
   oldestRevision: number | null;

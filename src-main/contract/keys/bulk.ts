@@ -1,23 +1,23 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { hexId, inCluster, keyBytes, revision } from '../fields.ts';
+import { hexId, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
 
-/** Keys that are named one by one; more are named by their prefix. */
+/** The maximum number of individually listed keys. Larger sets are given by prefix. */
 export const MAX_BULK_KEYS = 1_000;
-/** Folders that are marked at once, and what is taken out of them. */
+/** The maximum number of ranges in one selection. A folder with excluded keys becomes several ranges. */
 export const MAX_BULK_RANGES = 100;
-/** Keys that a check and an outcome tell by name; all are counted. */
+/** The number of example keys in a check or result. The counts include all keys. */
 export const MAX_BULK_SAMPLE = 8;
 
-const key = keyBytes.refine((k) => k.length > 0, 'a key has at least one byte');
+const key = nonEmptyKey;
 
-/** All keys below a prefix; with `rangeEnd` those of a half-open range that begins with it. */
+/** All keys with a prefix or, with `rangeEnd`, the half-open range that starts at `prefix`. */
 const range = { prefix: keyBytes, rangeEnd: keyBytes.optional() };
 
 export const bulkScope = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('keys'), keys: z.array(key).min(1).max(MAX_BULK_KEYS) }).strict(),
   z.object({ kind: z.literal('prefix'), ...range }).strict(),
-  /** Folders, or what is left of them, and keys beside them. */
+  /** A selection of folders, partial folders and individual keys. */
   z
     .object({
       kind: z.literal('several'),
@@ -27,7 +27,7 @@ export const bulkScope = z.discriminatedUnion('kind', [
     .strict(),
 ]);
 
-/** `from` must begin every key; it is replaced by `to`. */
+/** Every key must start with `from`, which is replaced by `to`. */
 const renaming = { from: keyBytes, to: keyBytes, replace: z.boolean() };
 
 const action = z.discriminatedUnion('kind', [
@@ -36,7 +36,7 @@ const action = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('copy'), ...renaming }).strict(),
   /** Each key keeps its lease. */
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
-  /** null: they are taken off their leases. */
+  /** null detaches the keys from their leases. */
   z.object({ kind: z.literal('lease'), lease: hexId.nullable() }).strict(),
 ]);
 
@@ -46,74 +46,73 @@ export type BulkAction = z.output<typeof action>;
 
 export const bulkId = z.string().regex(/^b[0-9]{1,9}$/);
 
-/** It goes on when the stream is closed, which otherwise ends it between two transactions. */
+/** Keeps the operation running after the stream closes. Otherwise closing cancels it between two transactions. */
 export const stays = z.boolean().default(false);
 
 export const KEY_BULK_CALLS = {
-  /** Ends a running operation between two transactions. */
+  /** Cancels a running operation between two transactions. */
   'keys.bulkCancel': {
     input: inCluster({ id: bulkId }),
     output: gives<Record<string, never>>(),
-    // The way out must stay open.
+    // Cancelling must also work on a read-only or guarded cluster.
     effect: 'app',
   },
 } as const satisfies Calls;
 
 export const KEY_BULK_STREAMS = {
-  /** What an operation would do. Changes nothing; closing it cancels. */
+  /** Previews an operation without changing anything. Closing the stream cancels it. */
   'keys.bulkCheck': {
     input: inCluster({ scope: bulkScope, action }),
     output: gives<BulkCheck>(),
     effect: 'read',
   },
   /**
-   * Does it as it was checked: a key that has changed since is left alone. Closing it ends it between
-   * two transactions, unless it stays.
+   * Runs the operation as previewed at `revision`, and skips keys that have changed since. Closing the stream cancels
+   * it between two transactions, unless `stays` is set.
    */
   'keys.bulkRun': {
     input: inCluster({
       scope: bulkScope,
       action,
-      revision: revision.refine((r) => r > 0, 'a revision'),
+      revision: revision.refine((r) => r > 0, 'expected a revision above 0'),
       stays,
     }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
+    needs: 'write',
   },
-  /**
-   * Puts back what an operation changed, wherever nothing else has changed it since. Where it ended
-   * early, the same again goes on with what is left.
-   */
+  /** Undoes an operation, and skips keys that have changed since. Calling it again resumes an interrupted undo. */
   'keys.bulkUndo': {
     input: inCluster({ id: bulkId, stays }),
     output: gives<BulkProgress>(),
     effect: 'write',
+    needs: 'write',
   },
 } as const satisfies Calls;
 
 export interface BulkSample {
   key: Uint8Array;
-  /** Where it goes; null: nowhere else. */
+  /** The destination of a copy or move; otherwise null. */
   target: Uint8Array | null;
-  /** There is a key at its target already. */
+  /** The target key already exists. */
   exists: boolean;
 }
 
 export interface BulkCheck {
-  /** Keys looked at, of so many. */
+  /** The number of keys checked so far, out of `total`. */
   looked: number;
   total: number;
-  /** The operation is to be run as of this. */
+  /** The revision to pass to `keys.bulkRun`. */
   revision: number;
-  /** Keys that will be changed; of a move, keys that move. */
+  /** The number of keys that will change. A moved key counts once. */
   changes: number;
-  /** Of these, whose target exists and is replaced. */
+  /** How many of those changes overwrite an existing target. */
   replaces: number;
-  /** Keys left alone because there is a key at their target. */
+  /** Keys that are skipped because their target exists. */
   occupied: number;
-  /** Keys left alone because they are as asked for already. */
+  /** Keys that are skipped because they are already in the requested state. */
   same: number;
-  /** Keys that are on a lease now. */
+  /** Keys that currently have a lease. */
   onLease: number;
   sample: BulkSample[];
   isDone: boolean;
@@ -122,26 +121,26 @@ export interface BulkCheck {
 export interface BulkLeftAlone {
   key: Uint8Array;
   expectModRevision: number;
-  /** 0: it does not exist. */
+  /** 0 if the key does not exist. */
   modRevision: number;
 }
 
 export interface BulkProgress {
   id: string;
-  /** Keys changed: a key that moved counts at both places. */
+  /** The number of changed keys. A moved key counts twice, for its source and its target. */
   changed: number;
-  /** Keys that were not as they had been checked; nothing was done to them. */
+  /** Keys that were skipped because they changed after the preview. */
   conflicts: number;
   conflictSample: BulkLeftAlone[];
   transactions: number;
-  /** Of the last transaction; 0: there was none. */
+  /** The revision of the last transaction; 0 if there was none. */
   revision: number;
   ended: 'done' | 'cancelled' | 'failed' | null;
-  /** Keys of a transaction whose answer was lost, and nobody could tell since: an undoing looks. */
+  /** Keys in a transaction whose response was lost and whose outcome is still unknown. An undo checks them. */
   uncertain: number;
   canUndo: boolean;
-  /** Of an undoing: keys that stay away because their lease has ended. */
+  /** For an undo: keys that were not restored because their lease has expired. */
   leaseEnded: number;
-  /** Of an undoing that has ended: keys not put back yet. Undoing the same operation again goes on. */
+  /** For an undo that has stopped: keys that are not restored yet. Undoing the operation again resumes it. */
   left?: number;
 }

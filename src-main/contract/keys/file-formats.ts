@@ -1,24 +1,26 @@
-/** Files of keys; apart from the contract, so that a command line knows them without checking any input. */
+/**
+ * Import and export formats. They are separate from the schemas, so that the command line can list them without zod.
+ */
 
 export const EXPORT_FORMATS = ['jsonl', 'yaml', 'csv', 'env'] as const;
 export type ExportFormat = (typeof EXPORT_FORMATS)[number];
 
-/** What a file is taken for. */
+/** The formats that an import recognizes. */
 export const IMPORT_FORMATS = [
-  /** Objects with texts, such as an export has. */
+  /** JSON objects with text fields, as Raftdeck exports them. */
   'jsonl',
-  /** Objects with base64, as etcdctl writes them, and others that keep to etcd's API. */
+  /** JSON objects with base64 fields, as etcdctl and other etcd clients write them. */
   'etcdctl',
-  /** Each key, and its value on the next line: etcdctl without -w json. */
+  /** Alternating key and value lines, as etcdctl prints them without -w json. */
   'lines',
   'consul',
-  /** Nested objects, whose names are keys. */
+  /** Nested objects whose property paths become keys. */
   'json',
-  /** Nested names, or a list as an export has it. */
+  /** Nested mappings, or a list as Raftdeck exports it. */
   'yaml',
   /** ConfigMaps and Secrets. */
   'kubernetes',
-  /** A table with a row that names the columns, and one without. */
+  /** CSV with a header row, and CSV without one. */
   ...(['csv', 'rows'] as const),
   'env',
   'properties',

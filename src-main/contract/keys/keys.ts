@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { bytes, hexId, inCluster, keyBytes, revision } from '../fields.ts';
+import { bytes, hexId, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
 import type { KeyDetail, KeyHistoryPage, KeyPage } from './rows.ts';
 import { MAX_PUT_BYTES } from './size.ts';
 
@@ -8,23 +8,23 @@ export const MAX_PAGE_ROWS = 5_000;
 /** Each version of a key costs a request to the cluster. */
 export const MAX_HISTORY_PAGE = 100;
 
-/** Half-open [key, rangeEnd); no rangeEnd is the one key, a rangeEnd of one zero byte is to the end of the key space. */
+/** The half-open range [key, rangeEnd). Without rangeEnd it is one key; a single zero byte means no upper bound. */
 const range = { key: keyBytes, rangeEnd: keyBytes.optional() };
 
 export const KEY_CALLS = {
   'keys.list': {
     input: inCluster({
-      /** What all keys begin with; with `rangeEnd` the first key of a half-open range. */
+      /** The key prefix or, with `rangeEnd`, the start of a half-open range. */
       prefix: keyBytes,
       rangeEnd: keyBytes.optional(),
       /** Resume after this key. */
       after: keyBytes.optional(),
-      /** Pass over so many keys first. They are counted by the server, not sent. */
+      /** Skips this many keys first. The server counts them without sending them. */
       skip: z.number().int().nonnegative().default(0),
       limit: z.number().int().min(1).max(MAX_PAGE_ROWS),
-      /** 0 or absent: now. */
+      /** 0 or absent for the current revision. */
       revision: revision.optional(),
-      /** The first page need not wait until all keys are counted: `count` may then be null. */
+      /** Lets the first page return before all keys are counted, in which case `count` is null. */
       mayCountLater: z.boolean().optional(),
     }),
     output: gives<KeyPage>(),
@@ -42,64 +42,70 @@ export const KEY_CALLS = {
   },
   'keys.put': {
     input: inCluster({
-      key: keyBytes.refine((k) => k.length > 0, 'a key has at least one byte'),
+      key: nonEmptyKey,
       value: bytes(MAX_PUT_BYTES),
-      /** null detaches; absent keeps the lease it has. */
+      /** null detaches the lease. If absent, the key keeps its lease. */
       lease: hexId.nullable().optional(),
-      /** Compare-and-swap: 0 demands that the key does not exist. Absent overwrites. */
+      /** Compare-and-swap on this revision; 0 requires that the key does not exist. If absent, the put overwrites. */
       expectModRevision: revision.optional(),
       /**
-       * With a revision that is not 0, the value that was read there: after the cluster was restored
-       * another one may have the same revision by chance.
+       * The value read at `expectModRevision`. It is compared too, because after a restore a different value can have
+       * the same revision.
        */
       expectValue: bytes(MAX_PUT_BYTES).optional(),
     }),
     output: gives<{ revision: number }>(),
     effect: 'write',
+    needs: 'write',
   },
-  /** For somebody who has none yet. Adds nothing where one of them exists. */
+  /** Adds sample keys for a new user. Adds nothing if any of them exists. */
   'keys.addSamples': {
     input: inCluster({}),
     output: gives<{ added: number }>(),
     effect: 'write',
+    needs: 'write',
   },
   'keys.delete': {
     input: inCluster({
       keys: z.array(keyBytes).min(1).max(1_000),
-      /** For a single key: only if it is still at this revision. */
+      /** For a single key: delete it only if it is still at this revision. */
       expectModRevision: revision.optional(),
     }),
     output: gives<{ deleted: number; revision: number }>(),
     effect: 'destroy',
+    needs: 'write',
   },
   'keys.deleteRange': {
     input: inCluster(range),
     output: gives<{ deleted: number; revision: number }>(),
     effect: 'destroy',
+    needs: 'write',
   },
-  /** Versions of a key, newest first, below `before` or from now. */
+  /** Lists the versions of a key, newest first, starting below `before` or at the current revision. */
   'keys.history': {
     input: inCluster({
-      key: keyBytes.refine((k) => k.length > 0, 'a key has at least one byte'),
+      key: nonEmptyKey,
       before: revision.optional(),
       limit: z.number().int().min(1).max(MAX_HISTORY_PAGE),
     }),
     output: gives<KeyHistoryPage>(),
     effect: 'read',
+    needs: 'history',
   },
-  /** Revisions at which a key was deleted: the server replays its history for it. */
+  /** Lists the revisions at which a key was deleted, by replaying its history from the server. */
   'keys.deletions': {
     input: inCluster({
-      key: keyBytes.refine((k) => k.length > 0, 'a key has at least one byte'),
+      key: nonEmptyKey,
     }),
     output: gives<{
       /** Newest first. */
       revisions: number[];
-      /** What came before this is not known; 0: nothing was compacted. */
+      /** Earlier deletions are unknown; 0 if nothing was compacted. */
       compactedAt: number;
-      /** False: older ones may be missing. There were too many, or the search took too long. */
+      /** False if older deletions may be missing, because there were too many or the search timed out. */
       isComplete: boolean;
     }>(),
     effect: 'read',
+    needs: 'history',
   },
 } as const satisfies Calls;

@@ -3,27 +3,30 @@ import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
 import type { KeyRow } from './rows.ts';
 
-/** Entries of one page of a level. */
+/** The maximum number of entries in one page. */
 export const MAX_LEVEL_ENTRIES = 1_000;
 export const MAX_SEPARATOR_BYTES = 16;
 export const MAX_COUNTED_FOLDERS = 64;
 
 export const KEY_LEVEL_CALLS = {
-  /** The key space as a tree: keys and folders right below a prefix. */
+  /** Lists one level of the key tree: the keys and folders directly below a prefix. */
   'keys.level': {
     input: inCluster({
       prefix: keyBytes,
-      separator: bytes(MAX_SEPARATOR_BYTES).refine((b) => b.length > 0, 'a separator has a byte'),
-      /** `next` of the page before, or the first key if that is known. */
+      separator: bytes(MAX_SEPARATOR_BYTES).refine(
+        (b) => b.length > 0,
+        'the separator must not be empty',
+      ),
+      /** `next` from the previous page, or the first key if it is known. */
       from: keyBytes.optional(),
       limit: z.number().int().min(1).max(MAX_LEVEL_ENTRIES),
-      /** 0 or absent: now. */
+      /** 0 or absent for the current revision. */
       revision: revision.optional(),
     }),
     output: gives<KeyLevel>(),
     effect: 'read',
   },
-  /** How many keys there are below each of some prefixes, at one revision. */
+  /** Counts the keys below each prefix, all at one revision. */
   'keys.countFolders': {
     input: inCluster({
       prefixes: z.array(keyBytes).min(1).max(MAX_COUNTED_FOLDERS),
@@ -35,8 +38,8 @@ export const KEY_LEVEL_CALLS = {
 } as const satisfies Calls;
 
 /**
- * A folder is a prefix that ends with the separator and that at least one key has. `first` is the
- * first of its keys: given as `from`, it spares the server a count of them all.
+ * A folder is a prefix that ends with the separator and has at least one key. Passing its `first` key as `from` saves
+ * the server from counting all of its keys.
  */
 export type KeyLevelEntry =
   | { kind: 'key'; row: KeyRow }
@@ -44,8 +47,8 @@ export type KeyLevelEntry =
 
 export interface KeyLevel {
   entries: KeyLevelEntry[];
-  /** Revision the page was read at: pass it on to page consistently. */
+  /** The revision at which the page was read. Pass it on for consistent paging. */
   revision: number;
-  /** Where the next page begins; null at the end. A page may be short of its limit, even empty. */
+  /** The start of the next page; null after the last one. A page may be shorter than the limit, or even empty. */
   next: Uint8Array | null;
 }

@@ -1,13 +1,13 @@
-/** Operations on many keys as things of their own: on disk until they are put away. */
+/** Calls on recorded bulk operations, which stay on disk until the user dismisses them. */
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 import { type BulkAction, type BulkLeftAlone, type BulkProgress, bulkId, stays } from './bulk.ts';
 
-/** Ended operations that are kept for each cluster, the newest ones. */
+/** The number of finished operations that are kept per cluster. */
 export const MAX_OPERATIONS_KEPT = 10;
 
 export const KEY_OPERATION_CALLS = {
-  /** Takes an operation off the list, with all that it takes to undo it. FailedPrecondition while it runs. */
+  /** Deletes an operation and its undo data. Throws FailedPrecondition while it is running. */
   'keys.putAway': {
     input: inCluster({ id: bulkId }),
     output: gives<Record<string, never>>(),
@@ -16,15 +16,16 @@ export const KEY_OPERATION_CALLS = {
 } as const satisfies Calls;
 
 export const KEY_OPERATION_STREAMS = {
-  /** All that there are, the newest first: at once, and whenever one of them comes further. */
+  /** Sends all operations, newest first, immediately and whenever one makes progress. */
   'keys.operations': { input: inCluster({}), output: gives<KeyOperation[]>(), effect: 'app' },
-  /** Does the rest of one that was cancelled or cut off, an undoing as well. */
+  /** Resumes a cancelled or interrupted operation or undo. */
   'keys.goOn': {
     input: inCluster({ id: bulkId, stays }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
+    needs: 'write',
   },
-  /** Every key that it left alone, in pages. */
+  /** Lists the keys that an operation skipped, in pages. */
   'keys.leftAlone': {
     input: inCluster({ id: bulkId }),
     output: gives<LeftKey[]>(),
@@ -34,30 +35,35 @@ export const KEY_OPERATION_STREAMS = {
 
 export interface KeyOperation {
   id: string;
-  /** unreadable: its journal is damaged or from a later version. `error` has the cause; it can only be removed. */
+  /**
+   * unreadable: the journal is corrupt or from a later version. `error` has the cause, and it can only be dismissed.
+   */
   kind: BulkAction['kind'] | 'import' | 'undo' | 'unreadable';
-  /** null: an import or an undoing. */
+  /** null for an import or an undo. */
   action: BulkAction | null;
-  /** What it is about: folders and keys, the first ones of so many. */
+  /** The first few of the `placeCount` folders and keys that the operation covers. */
   places: { key: Uint8Array; isPrefix: boolean }[];
   placeCount: number;
-  /** Of an undoing: the operation that is put back. */
+  /** For an undo: the operation that it reverts. */
   undoes: string | null;
   startedAtMs: number;
-  /** Keys that it has come past, of so many. */
+  /** The number of keys processed so far, out of `total`. */
   looked: number;
   total: number;
   progress: BulkProgress;
-  /** 2 of a move and of its undoing: each key is changed at both places. */
+  /** 2 for a move and its undo, which change both the source and the target. */
   writesPerKey: 1 | 2;
   isRunning: boolean;
-  /** It was ended early: by somebody, by an error, or with the app. */
+  /** The operation can be resumed: it was cancelled, failed, or was interrupted when the app quit. */
   canGoOn: boolean;
-  /** What ended it, if that was an error. */
+  /** The error that stopped the operation, if any. */
   error: string | null;
 }
 
 export interface LeftKey extends BulkLeftAlone {
-  /** changed: by somebody else since. leaseEnded: it would be gone by now. tooLarge: for the cluster. */
+  /**
+   * changed: another client modified the key. leaseEnded: its lease has expired. tooLarge: the cluster rejects its
+   * size.
+   */
   why: 'changed' | 'leaseEnded' | 'tooLarge';
 }

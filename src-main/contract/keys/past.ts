@@ -2,16 +2,17 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes } from '../fields.ts';
 
 export const KEY_PAST_CALLS = {
-  /** How far back the history can be read: of keys with this prefix, or of any for who may read all. */
+  /** Returns the range of readable revisions. A user who cannot read all keys passes a readable `prefix`. */
   'keys.bounds': {
     input: inCluster({ prefix: keyBytes.optional() }),
     output: gives<HistoryBounds>(),
     effect: 'read',
+    needs: 'history',
   },
 } as const satisfies Calls;
 
 export interface HistoryBounds {
-  /** The oldest revision that can be read, but 0 where nothing was compacted. */
+  /** The oldest readable revision; 0 if nothing was compacted. */
   compactedAt: number;
   newest: number;
 }

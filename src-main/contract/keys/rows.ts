@@ -4,15 +4,15 @@ export interface KeyRow {
   modRevision: number;
   version: number;
   lease: string | null;
-  /** Bytes, where the listing carried values; null for keys-only listings. */
+  /** The size of the value; null in a keys-only listing. */
   valueBytes: number | null;
 }
 
 export interface KeyPage {
   rows: KeyRow[];
-  /** Keys that match at `revision`; null on pages after the first, or where it may come later. */
+  /** The number of matching keys at `revision`; null after the first page, or if `mayCountLater` deferred it. */
   count: number | null;
-  /** Revision the page was read at: pass it on to page consistently. */
+  /** The revision at which the page was read. Pass it on for consistent paging. */
   revision: number;
   /** Pass as `after` for the next page; null at the end. */
   next: Uint8Array | null;
@@ -23,7 +23,7 @@ export interface KeyDetail extends KeyRow {
   valueBytes: number;
   /** Seconds left on its lease, if any. */
   leaseTtl: number | null;
-  /** Revision of the store as this was read. */
+  /** The store's revision at the time of the read. */
   revision: number;
 }
 
@@ -39,8 +39,11 @@ export interface KeyHistoryPage {
   /** Newest first. */
   versions: KeyVersion[];
   /**
-   * Why it ends here: there is more; the last one is the first version since the key was created;
-   * the key is not there at the revision asked for; older revisions are compacted.
+   * Why the page ends.
+   * - more: there is another page.
+   * - created: the last version is the one that created the key.
+   * - absent: the key does not exist at the requested revision.
+   * - compacted: older revisions have been compacted.
    */
   end: 'more' | 'created' | 'absent' | 'compacted';
   /** Pass as `before` for the next page; null if there is none. */

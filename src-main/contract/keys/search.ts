@@ -3,29 +3,28 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, revision } from '../fields.ts';
 import type { KeyRow } from './rows.ts';
 
-/** Keys that a search tells at most. */
+/** The maximum number of results. */
 export const MAX_SEARCH_HITS = 5_000;
 /** Longest text or pattern, in UTF-16 units. */
 export const MAX_SEARCH_CHARS = 4_096;
 
 export const KEY_SEARCH_STREAMS = {
-  /**
-   * Looks through the keys below a prefix, page by page, and ends when all are looked at; closing
-   * it cancels.
-   */
+  /** Searches the keys below a prefix, page by page. Closing the stream cancels the search. */
   'keys.search': {
     input: inCluster({
-      /** With `rangeEnd` the first key of a half-open range, else what all keys begin with. */
+      /** The key prefix or, with `rangeEnd`, the start of a half-open range. */
       prefix: keyBytes,
       rangeEnd: keyBytes.optional(),
       mode: z.enum(['contains', 'regex']),
       text: z.string().min(1).max(MAX_SEARCH_CHARS),
       foldCase: z.boolean().default(false),
-      /** Values are read and searched as well: slower by their size. */
+      /** Also searches values, which takes time in proportion to their size. */
       inValues: z.boolean().default(false),
-      /** Keys that begin with the text come before all others, and at once. */
+      /** Returns keys that start with the text first, without waiting for the full scan. */
       beginsFirst: z.boolean().default(false),
-      /** Absent: the newest. A search as of a revision fails when that is compacted meanwhile. */
+      /**
+       * Defaults to the current revision. With an explicit revision, the search fails if that is compacted meanwhile.
+       */
       revision: revision.optional(),
     }),
     output: gives<SearchProgress>(),
@@ -33,7 +32,7 @@ export const KEY_SEARCH_STREAMS = {
   },
 } as const satisfies Calls;
 
-/** A match, and what stands around it. */
+/** A match with its surrounding text. */
 export interface TextMatch {
   before: string;
   match: string;
@@ -42,23 +41,23 @@ export interface TextMatch {
 
 export interface SearchHit {
   row: KeyRow;
-  /** null: only its value matches. */
+  /** null if only the value matches. */
   inKey: TextMatch | null;
-  /** null: its value does not match, or was not looked at because the key does. */
+  /** null if the value does not match, or was not searched because the key matches. */
   inValue: TextMatch | null;
 }
 
 export interface SearchProgress {
-  /** Found since the last item, in the order of keys; see `beginsFirst`. */
+  /** The results since the previous item, in key order; see `beginsFirst`. */
   hits: SearchHit[];
-  /** Keys looked at. */
+  /** The number of keys searched so far. */
   looked: number;
-  /** Keys there are below the prefix. */
+  /** The number of keys below the prefix. */
   total: number;
   revision: number;
-  /** A compaction meanwhile: what was found is of more than one revision. */
+  /** A compaction happened during the search, so the results come from more than one revision. */
   isMixed: boolean;
-  /** There are more hits than are told; the search has ended. */
+  /** The search stopped at MAX_SEARCH_HITS, and there are more matches. */
   isCapped: boolean;
   isDone: boolean;
 }

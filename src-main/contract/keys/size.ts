@@ -1,5 +1,5 @@
 /**
- * The largest value that crosses from the page. What a cluster takes is for its members to say: 1.5 MiB
- * for a request unless --max-request-bytes allows more.
+ * The largest value that the UI can send. The cluster has its own limit: 1.5 MiB per request, unless
+ * --max-request-bytes raises it.
  */
 export const MAX_PUT_BYTES = 16 * 1024 * 1024;

@@ -4,20 +4,23 @@ import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
 import { type BulkProgress, bulkScope, stays } from './bulk.ts';
 import { EXPORT_FORMATS, IMPORT_FORMATS, type ImportFormat } from './file-formats.ts';
 
-/** One piece of a file on its way to main. */
+/** The maximum size of one uploaded chunk. */
 export const MAX_IMPORT_CHUNK_BYTES = 1024 * 1024;
-/** Faults that are told one by one; all are counted. */
+/** The number of parse errors that are listed. The count includes all of them. */
 export const MAX_IMPORT_SAMPLE = 8;
-/** Keys that are told one by one: those with another value than the file has, to choose for each, and new ones. */
+/**
+ * The number of keys that a preview lists: new keys, and keys with a different value, which the user can choose
+ * individually.
+ */
 export const MAX_IMPORT_CHOICES = 200;
-/** Bytes of each value that a sample shows. */
+/** The number of bytes shown of each value in a preview. */
 export const IMPORT_SAMPLE_BYTES = 64;
 
 const exportFormat = z.enum(EXPORT_FORMATS);
 const importFormat = z.enum(IMPORT_FORMATS);
 
 const importId = z.string().regex(/^i[0-9]{1,9}$/);
-/** Keys that exist already are changed, or left alone. */
+/** Whether existing keys are overwritten or skipped. */
 const overwrite = z.boolean();
 
 export const KEY_TRANSFER_CALLS = {
@@ -43,38 +46,42 @@ export const KEY_TRANSFER_CALLS = {
 } as const satisfies Calls;
 
 export const KEY_TRANSFER_STREAMS = {
-  /** Keys as of one revision, as a file; closing it cancels. */
+  /** Exports keys at one revision as a file. Closing the stream cancels it. */
   'keys.export': {
     input: inCluster({ scope: bulkScope, format: exportFormat, revision: revision.optional() }),
     output: gives<ExportItem>(),
     effect: 'read',
   },
-  /** What the file would change, read like this from now on. Changes nothing. */
+  /** Previews an import without changing anything. The format and prefix also apply to the following run. */
   'keys.importCheck': {
     input: inCluster({
       id: importId,
       overwrite,
       format: importFormat.optional(),
-      /** Is put before each key. */
+      /** Prepended to each key. */
       prefix: keyBytes.optional(),
     }),
     output: gives<ImportCheck>(),
     effect: 'read',
   },
-  /** Writes it as it was checked at a revision; closing it ends it between two transactions. */
+  /**
+   * Imports the file as previewed at `revision`. Closing the stream cancels it between two transactions, unless `stays`
+   * is set.
+   */
   'keys.importRun': {
     input: inCluster({
       id: importId,
       overwrite,
-      /** Keys that exist and for which the other choice holds. */
+      /** Existing keys for which `overwrite` is inverted. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
       revision,
-      /** Writes the rest of a file with faults; without it, nothing of one. */
+      /** Skips entries with errors. Otherwise a file with errors is not imported at all. */
       skipFaults: z.boolean().default(false),
       stays,
     }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
+    needs: 'write',
   },
 } as const satisfies Calls;
 
@@ -92,43 +99,45 @@ export interface ImportFault {
 export interface ImportSample {
   key: Uint8Array;
   what: 'add' | 'change' | 'conflict';
-  /** Beginnings of the value there is, null if there is none, and of that in the file. */
+  /** The start of the current value (null if there is none), and of the value in the file. */
   present: Uint8Array | null;
   value: Uint8Array;
 }
 
 export interface ImportedFile {
-  /** null: it cannot be read as text, so that nothing tells. */
+  /** null if the file is not text, so that its format cannot be detected. */
   format: ImportFormat | null;
-  /** It may be any of these, which come to other keys: one has to be chosen. Empty: there is no doubt. */
+  /**
+   * The possible formats, if they yield different keys and the user must choose. Empty if the format is unambiguous.
+   */
   choices: ImportFormat[];
   encoding: 'utf-8' | 'utf-16';
-  /** It was compressed. */
+  /** The file is compressed. */
   isPacked: boolean;
-  /** Columns of a table that are neither keys nor values. */
+  /** Ignored columns, which hold neither keys nor values. */
   leftOut: string[];
 }
 
 export interface ImportCheck {
-  /** null: it is still being read. */
+  /** null while the file is still being read. */
   file: ImportedFile | null;
-  /** Of its bytes, from 0 to 1. */
+  /** The fraction of the file that has been read, from 0 to 1. */
   read: number;
   looked: number;
   total: number;
   revision: number;
   adds: number;
-  /** Keys that exist and get the value of the file. */
+  /** Existing keys that will get the file's value. */
   changes: number;
   /**
-   * Of those that exist with another value, keys that were written after the file was, as far as it
-   * says: whoever changed them does not know the file, and the file does not know them.
+   * Existing keys with a different value that were modified after the file was exported, if the file records that.
+   * Importing them would overwrite a newer change.
    */
   conflicts: number;
   same: number;
-  /** Keys that exist and are left alone. */
+  /** Existing keys that are skipped. */
   kept: number;
-  /** Conflicts first, then others that exist with another value, then a few new ones. */
+  /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
   faults: ImportFault[];
   faultCount: number;

@@ -1,29 +1,30 @@
 import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes } from '../fields.ts';
 
-/** Deleted keys that are told at most, the newest deletions first. */
+/** The maximum number of deleted keys returned, most recently deleted first. */
 export const MAX_TRASH = 500;
 
 export const KEY_TRASH_CALLS = {
-  /** Keys below a prefix that were deleted and are not there now: the server replays its history. */
+  /** Lists the deleted keys below a prefix that do not exist now, by replaying history from the server. */
   'keys.trash': {
     input: inCluster({ prefix: keyBytes }),
     output: gives<KeyTrash>(),
     effect: 'read',
+    needs: 'history',
   },
 } as const satisfies Calls;
 
 export interface DeletedKey {
   key: Uint8Array;
-  /** The revision of the deletion; its last value is that of the revision before. */
+  /** The revision of the deletion. The key's last value is at the previous revision. */
   deletedRevision: number;
 }
 
 export interface KeyTrash {
   /** Newest deletion first. */
   keys: DeletedKey[];
-  /** Deletions before this are not known; 0: nothing was compacted. */
+  /** Earlier deletions are unknown; 0 if nothing was compacted. */
   compactedAt: number;
-  /** False: older ones may be missing. There are more, or the search took too long. */
+  /** False if older deletions may be missing, because there were too many or the search timed out. */
   isComplete: boolean;
 }

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { bytes, hexId, inCluster, keyBytes, revision } from '../fields.ts';
+import { bytes, hexId, inCluster, nonEmptyKey, revision } from '../fields.ts';
 import { MAX_PUT_BYTES } from './size.ts';
 
-/** etcd's --max-txn-ops is 128 by default; the server refuses what is more for it. */
+/** The server enforces its own limit, --max-txn-ops, which is 128 by default. */
 export const MAX_TXN_ITEMS = 1_024;
-/** Of a read within a transaction so many keys are shown; all are counted. */
+/** The number of keys returned for each read in a transaction. The count includes all keys. */
 export const MAX_TXN_ROWS = 100;
-/** Of a value within a transaction's result so much is shown. */
+/** The number of bytes returned of each value. */
 export const MAX_TXN_SHOWN_BYTES = 1_024;
 
-const key = keyBytes.refine((k) => k.length > 0, 'a key has at least one byte');
+const key = nonEmptyKey;
 
 const comparison = z
   .object({
@@ -22,7 +22,7 @@ const comparison = z
   })
   .strict()
   .refine(({ target, value }) => (typeof value === 'number') !== (target === 'value'), {
-    message: 'a value is compared with bytes, all else with a number',
+    message: 'the target "value" takes bytes, and all other targets take a number',
   });
 
 const operation = z.discriminatedUnion('kind', [
@@ -32,7 +32,7 @@ const operation = z.discriminatedUnion('kind', [
       key,
       value: bytes(MAX_PUT_BYTES),
       lease: hexId.optional(),
-      /** Keeps the lease that the key has; it must exist. */
+      /** Keeps the key's current lease. The key must exist. */
       ignoreLease: z.boolean().optional(),
     })
     .strict(),
@@ -42,7 +42,7 @@ const operation = z.discriminatedUnion('kind', [
 const operations = z.array(operation).max(MAX_TXN_ITEMS);
 
 export const KEY_TXN_CALLS = {
-  /** One transaction: if all comparisons hold, `success`, else `failure`. */
+  /** Runs one transaction: `success` if all comparisons are true, otherwise `failure`. */
   'keys.txn': {
     input: inCluster({
       compare: z.array(comparison).max(MAX_TXN_ITEMS),
@@ -50,20 +50,21 @@ export const KEY_TXN_CALLS = {
       failure: operations,
     }),
     output: gives<TxnOutcome>(),
-    // It may delete.
+    // A transaction can delete keys.
     effect: 'destroy',
+    needs: 'transactions',
   },
 } as const satisfies Calls;
 
 export interface TxnRow {
   key: Uint8Array;
   modRevision: number;
-  /** The first MAX_TXN_SHOWN_BYTES of it. */
+  /** Truncated to MAX_TXN_SHOWN_BYTES. */
   value: Uint8Array;
   valueBytes: number;
 }
 
-/** What one operation of the branch that was taken did, in their order. */
+/** The result of one operation in the branch that ran. */
 export type TxnResult =
   | { kind: 'put' }
   | { kind: 'delete'; deleted: number }
@@ -71,7 +72,7 @@ export type TxnResult =
 
 export interface TxnOutcome {
   succeeded: boolean;
-  /** Of the store after it. */
+  /** The store's revision after the transaction. */
   revision: number;
   results: TxnResult[];
 }

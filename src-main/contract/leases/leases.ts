@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster } from '../fields.ts';
 
-/** Leases that one look may name: more than any window shows at once. */
+/** The maximum number of leases in one `leases.look`. It exceeds what any window can show. */
 export const MAX_LOOKED_AT = 200;
-/** Reading the time left of more leases than these takes seconds: a call for each. */
+/** Reading the TTL takes one request per lease, so more leases than this take seconds. */
 export const MANY_LEASES = 2_000;
 
 export const LEASE_CALLS = {
@@ -15,86 +15,97 @@ export const LEASE_CALLS = {
     }),
     output: gives<{ id: string; ttl: number }>(),
     effect: 'write',
+    needs: 'leases',
   },
   'leases.revoke': {
     input: inCluster({ ids: z.array(hexId).min(1).max(1_000) }),
     output: gives<{ revoked: number }>(),
     effect: 'destroy',
+    needs: 'leases',
   },
-  /** One renewal now. */
+  /** Renews a lease once. */
   'leases.renew': {
     input: inCluster({ id: hexId }),
     output: gives<{ ttl: number }>(),
     effect: 'write',
+    needs: 'leases',
   },
-  /** Keep alive from this app, until switched off or the app ends. */
+  /** Keeps a lease alive until that is disabled or the app quits. */
   'leases.keepAlive': {
     input: inCluster({ id: hexId, on: z.boolean() }),
     output: gives<{ on: boolean }>(),
     effect: 'write',
+    needs: 'leases',
   },
   'leases.keys': {
     input: inCluster({ id: hexId }),
     output: gives<{ ttl: number; grantedTtl: number; keys: Uint8Array[] }>(),
     effect: 'read',
+    needs: 'leases',
   },
-  /** How long it lasts still, without its keys. */
+  /** Returns the remaining TTL, without the keys. */
   'leases.ttl': {
     input: inCluster({ id: hexId }),
-    /** Seconds; null: the lease has ended. */
+    /** In seconds; null if the lease has expired or was revoked. */
     output: gives<{ ttl: number; grantedTtl: number } | null>(),
     effect: 'read',
+    needs: 'leases',
   },
 
-  /** Some to choose from, the newest first, each with a key or two to know it by. */
+  /** Lists some leases for a picker, newest first, each with a few keys that identify it. */
   'leases.choices': {
     input: inCluster({}),
     output: gives<{ leases: LeaseChoice[]; total: number }>(),
     effect: 'read',
+    needs: 'leases',
   },
 
-  /** Reads these anew, keys included; what changed comes with `leases.follow`. */
+  /** Reads these leases again, including their keys. The changes arrive through `leases.follow`. */
   'leases.look': {
     input: inCluster({ ids: z.array(hexId).min(1).max(MAX_LOOKED_AT) }),
-    /** How many of them were read; the others are not listed, or were read a moment ago. */
+    /** The number of leases read. The others are not listed, or were read very recently. */
     output: gives<{ read: number }>(),
     effect: 'read',
+    needs: 'leases',
   },
 } as const satisfies Calls;
 
 export const LEASE_STREAMS = {
   /**
-   * All leases at once by their ids, then what changes; what is known of each, as it is read. `seen`: where leases are
-   * many, only those are read that `leases.look` names.
+   * Sends the IDs of all leases, then the changes, and the details of each lease as they are read. With `seen`, a
+   * cluster with many leases has details read only for those passed to `leases.look`.
    */
   'leases.follow': {
     input: inCluster({ read: z.enum(['all', 'seen']).default('all') }),
     output: gives<LeaseChange>(),
     effect: 'read',
+    needs: 'leases',
   },
-  /** How many there are, every few seconds. */
+  /** Sends the number of leases every few seconds. */
   'leases.count': {
     input: inCluster({}),
     output: gives<{ total: number }>(),
     effect: 'read',
+    needs: 'leases',
   },
-  /** Finds out which keys every lease has, and ends; the rows come with `leases.follow`. */
+  /** Counts the keys of every lease, then ends. The rows arrive through `leases.follow`. */
   'leases.orphans': {
     input: inCluster({}),
     output: gives<OrphanCheck>(),
     effect: 'read',
+    needs: 'leases',
   },
 } as const satisfies Calls;
 
 export interface LeaseRow {
   id: string;
-  /** Seconds left when this was sent, with fractions; -1 once it is gone. */
+  /** The remaining seconds, with fractions, when this row was sent; -1 once the lease is gone. */
   ttl: number;
   grantedTtl: number;
-  /** null: its keys were not read. */
+  /** null if the keys were not read. */
   keyCount: number | null;
   firstKey: Uint8Array | null;
-  /** This app sends keep-alives for it. */
+  /** This app keeps the lease alive. */
   keepAlive: boolean;
 }
 
@@ -102,31 +113,31 @@ export interface LeaseChoice {
   id: string;
   /** Seconds left. */
   ttl: number;
-  /** null: this user may not read them. */
+  /** null if the user has no permission to read the keys. */
   keyCount: number | null;
-  /** The first of them. */
+  /** The first few keys. */
   keys: Uint8Array[];
 }
 
 export interface LeaseChange {
-  /** `added` is all there is: what came before this holds no more. */
+  /** `added` is the complete list, and replaces all earlier items. */
   reset: boolean;
-  /** Ids with a space between: ten thousand short strings would take long to decode. */
+  /** Space-separated IDs, because ten thousand short strings are slow to decode. */
   added: string;
   /** Expired or revoked. */
   removed: string[];
-  /** Of leases that were added, now or before. */
+  /** Details of leases that were added in this item or an earlier one. */
   rows: LeaseRow[];
-  /** All leases in the cluster; those that are listed may be fewer. */
+  /** The number of leases in the cluster, which may exceed the number listed. */
   total: number;
 }
 
 export interface OrphanCheck {
   checked: number;
   total: number;
-  /** Leases without keys among those. */
+  /** The number of checked leases that have no keys. */
   orphans: number;
   isDone: boolean;
-  /** All keys are looked at first, where that is quicker than to ask for those of each lease. */
+  /** The progress of a scan of all keys, which is used when it is faster than querying each lease. */
   keys?: { looked: number; total: number };
 }

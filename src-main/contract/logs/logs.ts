@@ -3,7 +3,7 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, nodeName } from '../fields.ts';
 
 export const LOG_CALLS = {
-  /** The newest lines of a node before one, oldest first; fewer where its log file begins. */
+  /** Returns a node's lines just before `beforeSeq`, oldest first. There are fewer at the start of its log file. */
   'logs.older': {
     input: inCluster({
       node: nodeName,
@@ -12,20 +12,22 @@ export const LOG_CALLS = {
     }),
     output: gives<LogLine[]>(),
     effect: 'read',
+    needs: 'processes',
   },
 } as const satisfies Calls;
 
 export const LOG_STREAMS = {
-  /** The last `tail` lines of each node, then what is written. */
+  /** Sends the last `tail` lines of each node, then new lines as they are written. */
   'logs.follow': {
     input: inCluster({ tail: z.number().int().min(0).max(5_000).default(500) }),
     output: gives<LogLine[]>(),
     effect: 'read',
+    needs: 'processes',
   },
 } as const satisfies Calls;
 
 export interface LogLine {
-  /** Grows by one per line and node; where older lines are left out, the first one tells how many. */
+  /** The line's sequence number within its node. The first number shows how many older lines were omitted. */
   seq: number;
   node: string;
   atMs: number | null;

@@ -1,4 +1,4 @@
-/** Who belongs to a cluster, and how that is changed. */
+/** Calls that list and change the members of a cluster. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
@@ -17,7 +17,7 @@ const peerUrls = z
   )
   .min(1)
   .max(MAX_URLS);
-/** The person has read what the change breaks and wants it all the same. */
+/** The user has seen the risk of the change and confirmed it. */
 const insist = z.boolean().default(false);
 
 export const MEMBER_CALLS = {
@@ -26,7 +26,7 @@ export const MEMBER_CALLS = {
     output: gives<MemberTable>(),
     effect: 'read',
   },
-  /** As a learner. A local cluster chooses ports itself and starts the process: no peer URLs. */
+  /** Adds a learner. A local cluster takes no peer URLs, because it chooses the ports and starts the process itself. */
   'members.add': {
     input: inCluster({ peerUrls: peerUrls.optional(), insist }),
     output: gives<{ id: string; name: string | null }>(),
@@ -37,14 +37,14 @@ export const MEMBER_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'write',
   },
-  /** Remote clusters only: a local node's ports are its definition's. */
+  /** Remote clusters only, because the ports of a local node are fixed by its definition. */
   'members.update': {
     input: inCluster({ id: hexId, peerUrls, insist }),
     output: gives<Record<string, never>>(),
-    // With wrong URLs it is cut off.
+    // Wrong URLs disconnect the member.
     effect: 'destroy',
   },
-  /** `deleteData` of a local node: its folder goes too. */
+  /** `deleteData` also deletes a local node's data folder. */
   'members.remove': {
     input: inCluster({ id: hexId, insist, deleteData: z.boolean().default(false) }),
     output: gives<Record<string, never>>(),
@@ -59,13 +59,13 @@ export const MEMBER_CALLS = {
 
 export interface MemberRow {
   id: string;
-  /** Empty until it has started for the first time; else unique, even where members share a name. */
+  /** Empty until the member has started once. Otherwise unique, even if members share a name. */
   name: string;
   role: NodeRole;
   isLearner: boolean;
-  /** It answers. */
+  /** The member responds. */
   isUp: boolean;
-  /** Nothing leads to it from here: it may be well. */
+  /** The member is not routable from this machine, and may be healthy. */
   isUnseen?: boolean;
   peerUrls: string[];
   clientUrls: string[];
@@ -74,32 +74,35 @@ export interface MemberRow {
   raftLag: number | null;
   dbSizeBytes: number | null;
   error: string | null;
-  /** Local clusters: the node that runs it. */
+  /** Local clusters only: the node that runs this member. */
   node: string | null;
 }
 
 export interface MemberTable {
   members: MemberRow[];
   leaderId: string | null;
-  /** --initial-cluster-token is not told by a remote cluster; local ones know theirs. */
+  /** The --initial-cluster-token of a local cluster. Remote clusters do not report it. */
   token: string | null;
-  /** Local nodes whose change was cut short and is being settled. */
+  /** Local nodes whose membership change was interrupted and is being completed or rolled back. */
   unsettled: string[];
-  /** Why the change under way takes its time. */
+  /** What the current change is waiting for. */
   waiting: MemberWait | null;
-  /** Only those that have answered: a gRPC proxy does not tell who the members are. */
+  /** The list has only the members that responded, because a gRPC proxy provides no member list. */
   isPartial?: boolean;
-  /** In this etcd new peer URLs spoil a learner for good; it must be removed and added anew. */
+  /** In this etcd version a learner with changed peer URLs cannot be promoted. It must be removed and added again. */
   isLearnerUrlFixed?: boolean;
-  /** What a promotion may bring on in this etcd, where there is a learner. */
+  /** The risks of promoting a learner in this etcd version. Set only if there is a learner. */
   promotionRisks?: PromotionRisk[];
 }
 
-/** upgrade: 3.6 does not start, unless the newest 3.5 ran before; crash: servers end by it. */
+/** upgrade: etcd 3.6 will not start unless the latest 3.5 has run first. crash: the promotion can crash servers. */
 export type PromotionRisk = 'upgrade' | 'crash';
 
 /**
- * peers: etcd takes no change before its voters have been connected for a while; learner: it has
- * not caught up; cluster: nobody takes requests; outcome: it is not known whether it was done.
+ * What a membership change is waiting for.
+ * - peers: etcd rejects changes until its voters have been connected for a while.
+ * - learner: the learner has not caught up.
+ * - cluster: no member accepts requests.
+ * - outcome: it is unknown whether the change was applied.
  */
 export type MemberWait = 'peers' | 'learner' | 'cluster' | 'outcome';

@@ -1,8 +1,7 @@
 /**
- * What a change of members does to the quorum. Apart from the calls, since the page works with it
- * too and may not load what compiles code at run time.
+ * Computes how a membership change affects the quorum. It is separate from the calls because the renderer uses it and
+ * cannot load zod.
  */
-import type { MemberRow } from './members.ts';
 
 export type MemberAction = 'add' | 'promote' | 'update' | 'remove';
 
@@ -10,15 +9,15 @@ export interface Quorum {
   voters: number;
   /** Voters that must agree. */
   quorum: number;
-  /** Voters that count: they answer and follow the leader. */
+  /** Voters that respond and follow the leader. */
   up: number;
-  /** Voters that nothing leads to from here. They are taken for well, and nothing is promised. */
+  /** Voters that are not routable from this machine. They are assumed to be healthy. */
   unseen: number;
-  /** Voters that may still fail before nothing can be written; below zero: nothing can now. */
+  /** How many more voters can fail before writes stop. Negative if writes have already stopped. */
   spare: number;
 }
 
-/** noQuorum: nothing could be written. noSpare: the next failure would stop it. */
+/** noQuorum: writes would stop. noSpare: the next failure would stop writes. */
 export type QuorumRisk = 'none' | 'noSpare' | 'noQuorum' | 'lastVoter';
 
 export interface QuorumEffect {
@@ -27,9 +26,14 @@ export interface QuorumEffect {
   risk: QuorumRisk;
 }
 
-type Voter = Pick<MemberRow, 'isLearner' | 'isUp'> & { isUnseen?: boolean | undefined };
+/** The fields of a MemberRow that the quorum depends on. */
+interface Voter {
+  isLearner: boolean;
+  isUp: boolean;
+  isUnseen?: boolean | undefined;
+}
 
-/** The one count of who may still fail, for every view. */
+/** Counts the voters and the fault tolerance. All views use this function, so that they agree. */
 export function quorumOf(members: readonly Voter[]): Quorum {
   const voters = members.filter((member) => !member.isLearner);
   const quorum = Math.floor(voters.length / 2) + 1;
@@ -39,11 +43,11 @@ export function quorumOf(members: readonly Voter[]): Quorum {
 }
 
 /**
- * What a change does to the quorum (a majority of the voters; learners do not count). A member that
- * gets new peer URLs counts as down until it listens there.
+ * Returns the quorum before and after a change. A quorum is a majority of the voters; learners do not count. A member
+ * that gets new peer URLs counts as down, because it does not listen on them yet.
  */
 export function quorumEffect(
-  members: readonly (Voter & Pick<MemberRow, 'id'>)[],
+  members: readonly (Voter & { id: string })[],
   action: MemberAction,
   id: string | null,
 ): QuorumEffect {
@@ -61,6 +65,6 @@ export function quorumEffect(
 function riskOf(before: Quorum, after: Quorum): QuorumRisk {
   if (after.voters === 0) return 'lastVoter';
   if (after.spare < 0) return 'noQuorum';
-  // A cluster that could bear a failure and no longer can.
+  // The cluster could tolerate a failure before the change, but not after it.
   return after.spare === 0 && before.spare > 0 ? 'noSpare' : 'none';
 }

@@ -1,11 +1,11 @@
-/** One run of an experiment, as it happens. */
+/** The stream of a running experiment. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId } from '../fields.ts';
 import { type NoteText, noteId } from './notes.ts';
 
-/** Who makes a call. Members of a cluster go by their own names. */
+/** The client that makes a request. Cluster members appear under their own names. */
 export type ExperimentActor =
   | 'a'
   | 'b'
@@ -16,15 +16,15 @@ export type ExperimentActor =
   | 'observer'
   | { node: string };
 
-/** For the places in a text that are named in braces. */
+/** Values for the `{name}` placeholders in a text. */
 export type ExperimentParams = Record<string, string | number>;
 
-/** Times are milliseconds since the run began. */
+/** Times are in milliseconds since the start of the run. */
 export type ExperimentItem =
   | { kind: 'begin'; cluster: string; prefix: string }
-  /** What its result holds for: an etcd of this version; null: the app's own node. */
+  /** The server that the result applies to: this etcd version, or null for the bundled node. */
   | { kind: 'server'; etcd: string | null }
-  /** What is going on, in between. */
+  /** Commentary between the requests. */
   | { kind: 'say'; text: NoteText; params: ExperimentParams; atMs: number }
   | {
       kind: 'sent';
@@ -36,9 +36,9 @@ export type ExperimentItem =
     }
   | { kind: 'answer'; call: number; ok: boolean; response: string; atMs: number }
   | { kind: 'event'; who: ExperimentActor; text: string; atMs: number }
-  /** What was looked at in the end. A claim was seen to hold when all of an experiment's checks did. */
+  /** One assertion. A claim is confirmed if all checks of its experiment pass. */
   | { kind: 'check'; text: NoteText; params: ExperimentParams; held: boolean }
-  /** What was removed again; `left` keys are still there, or null if `error` prevented the cleanup. */
+  /** What the cleanup removed. `left` counts the remaining keys, and is null if `error` prevented the cleanup. */
   | {
       kind: 'cleanup';
       keys: number;
@@ -51,8 +51,8 @@ export type ExperimentItem =
 
 export const EXPERIMENT_STREAMS = {
   /**
-   * Runs an experiment, ends with it, and removes all that it made. On the local cluster that is
-   * named; those that have a cluster of their own need none.
+   * Runs an experiment on the given local cluster, then removes everything that it created. Experiments that start
+   * their own cluster need no `clusterId`.
    */
   'notes.try': {
     input: z.strictObject({ clusterId: clusterId.optional(), experiment: noteId }),

@@ -1,4 +1,4 @@
-/** The notes that compare etcd, ZooKeeper and Consul, and what a person writes beside them. */
+/** Calls for the comparison of etcd, ZooKeeper and Consul, and for the user's own notes on it. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
@@ -13,36 +13,36 @@ export interface NoteText {
   zh: string;
 }
 
-/** Where a claim was read. */
+/** The source of a claim. */
 export interface NoteSource {
   title: string;
   url: string;
-  /** The heading below which it stands there. */
+  /** The heading of the relevant section. */
   section: string;
 }
 
-/** What one system does, with at least one source. */
+/** A statement about one system, with at least one source. */
 export interface NoteClaim extends NoteText {
   sources: NoteSource[];
-  /** Shows on a local cluster that it is so; beside etcd alone. */
+  /** An experiment that demonstrates the claim on a local cluster; etcd claims only. */
   tryIt?: NoteExperiment;
-  /** Why nothing that is run would show it; beside etcd alone, in place of an experiment. */
+  /** Why no experiment can demonstrate the claim; etcd claims only. */
   noTry?: NoteText;
 }
 
 export interface NoteExperiment {
   id: string;
-  /** What it asks. */
+  /** The question that the experiment tests. */
   about: NoteText;
-  /** It starts a cluster of its own, since it would disturb one that is in use. */
+  /** The experiment starts its own cluster, because it would disrupt one that is in use. */
   isAlone: boolean;
 }
 
 export interface NoteRow {
-  /** Unique in its topic; a person's own note hangs on it, so it must not change. */
+  /** Unique within its topic. It must not change, because the user's notes refer to it. */
   id: string;
   label: NoteText;
-  /** What people type who look for it, where its texts say it otherwise. */
+  /** Additional search terms that the row's text does not contain. */
   words?: NoteText | undefined;
   etcd: NoteClaim;
   zookeeper: NoteClaim;
@@ -56,7 +56,7 @@ export interface NoteTopic {
   rows: NoteRow[];
 }
 
-/** A person's own note beside one row. */
+/** The user's note on one row. */
 export interface OwnNote {
   topicId: string;
   rowId: string;
@@ -64,7 +64,7 @@ export interface OwnNote {
   updatedAtMs: number;
 }
 
-/** Characters of one own note. */
+/** The maximum length of a user's note. */
 export const MAX_OWN_NOTE_CHARS = 4_000;
 export const noteId = z.string().regex(/^[a-z0-9-]{1,64}$/);
 
@@ -79,7 +79,7 @@ export const NOTE_CALLS = {
     output: gives<OwnNote[]>(),
     effect: 'app',
   },
-  /** Replaces the note beside a row; an empty text removes it. Answers all of them. */
+  /** Replaces the note on a row, or deletes it if the text is empty. Returns all notes. */
   'notes.setOwn': {
     input: z.strictObject({
       topicId: noteId,

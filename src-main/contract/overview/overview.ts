@@ -12,7 +12,7 @@ export type NodeProcessState =
   | 'crashed'
   | 'backoff';
 
-/** Nodes on a database all do the same: one is 'serving', or 'waiting' while the database does not answer it. */
+/** A node on a database is 'serving', or 'waiting' while it cannot reach the database. */
 export type NodeRole =
   | 'leader'
   | 'follower'
@@ -24,19 +24,22 @@ export type NodeRole =
   | 'unknown';
 
 /**
- * What the app can see of a member. 'refuses': it lives, but tells this user nothing of itself;
- * 'silent': it should answer here, and does not; 'unseen': nothing leads to it from here.
+ * Whether the app can reach a member.
+ * - answers: it responds to Status.
+ * - refuses: it is running, but rejects Status from this user.
+ * - silent: it should respond at a known address, but does not.
+ * - unseen: it is not routable from this machine.
  */
 export type MemberReach = 'answers' | 'refuses' | 'silent' | 'unseen';
 
 export interface NodeView {
-  /** Unique in its cluster, even where members share a name. */
+  /** Unique within the cluster, even if members share a name. */
   name: string;
   /** Member id in hex, once known. */
   memberId: string | null;
   role: NodeRole;
   reach: MemberReach;
-  /** Where it answers; empty if it does not answer anywhere. */
+  /** The address at which the member responds; empty if there is none. */
   clientUrl: string;
   peerUrl: string | null;
   term: number | null;
@@ -47,9 +50,9 @@ export interface NodeView {
   version: string | null;
   /** Round trip of the last Status call. */
   latencyMs: number | null;
-  /** Why it does not answer, in one line. */
+  /** Why the member is unreachable, in one line. */
   error: string | null;
-  /** What the node itself reports as wrong, e.g. "NOSPACE". */
+  /** The problems that the node itself reports, such as "NOSPACE". */
   warnings: string[];
   /** Set while a defragmentation that this app started is running on the member. */
   isDefragmenting?: boolean;
@@ -60,12 +63,12 @@ export interface NodeView {
     startedAtMs: number | null;
     restarts: number;
     nextRestartAtMs: number | null;
-    /** How it ended last, e.g. "killed by SIGKILL", "exited with code 1: …". */
+    /** How the process last exited, such as "killed by SIGKILL" or "exited with code 1: …". */
     lastExit: string | null;
   } | null;
 }
 
-/** What happened in a cluster as the app saw it: leader changes, starts, crashes, compactions. */
+/** An event that the app observed in a cluster, such as a leader change, start, crash or compaction. */
 export interface ClusterEvent {
   id: number;
   atMs: number;
@@ -89,14 +92,14 @@ export interface ClusterEvent {
     | 'removed'
     | 'reachable'
     | 'unreachable';
-  /** English one-liner; the renderer may word it by kind and detail instead. */
+  /** One line in English. The renderer may build its own text from `kind` and `detail` instead. */
   text: string;
   /**
-   * A 'leader' event has `term` and at most one duration: `noLeaderMs` (the observed time without a
-   * leader), `withinMs` (an upper bound for that time) or `electedWithinMs` (the election was not
-   * observed, and took place at most this long before `atMs`). `unseen` marks a leader that was found
-   * in office, and `replaced` one whose cluster was restored or re-created.
-   * A 'noLeader' event with `unconfirmed` is the report of its node alone.
+   * A 'leader' event has `term` and at most one duration: `noLeaderMs` (the observed time without a leader), `withinMs`
+   * (an upper bound for that time) or `electedWithinMs` (the election was not observed, and took place at most this
+   * long before `atMs`). `unseen` marks a leader that was already leading when monitoring started, and `replaced` one
+   * whose cluster was restored or re-created.
+   * A 'noLeader' event with `unconfirmed` was reported only by its `node`.
    */
   detail: Record<string, string | number>;
 }
@@ -108,14 +111,14 @@ export interface ClusterOverview {
   revision: number | null;
   leader: string | null;
   term: number | null;
-  /** When it was first seen to lead; of nodes on a database, when that was first seen to answer. */
+  /** When the leader was first observed. For nodes on a database, when the database was first reachable. */
   leaderSinceMs: number | null;
-  /** Somebody looked when it won; otherwise it may have led for longer than is known. */
+  /** The election was observed. Otherwise the leader may have been elected earlier. */
   isLeaderSinceExact: boolean;
   /** Set while the cluster does not serve this app. It may have a leader: see `isLeaderUnknown`. */
   noLeaderSinceMs: number | null;
   quorum: number;
-  /** The voters and how many of them a quorum can count on now. Of nodes on a database one is enough. */
+  /** The voters, and how many of them count towards the quorum. On a database, one node is enough. */
   voting: Quorum;
   nodes: NodeView[];
   /** Newest first, bounded. */
@@ -124,7 +127,7 @@ export interface ClusterOverview {
 }
 
 export const OVERVIEW_STREAMS = {
-  /** The whole overview, at once, after every change of a node and about once a second. */
+  /** Sends the complete overview immediately, after every change of a node, and every one to two seconds. */
   'cluster.overview': {
     input: inCluster({}),
     output: gives<ClusterOverview>(),

@@ -1,7 +1,7 @@
-/** Apart from the calls, since the page works with it too and may not load what compiles code at run time. */
+/** Separate from overview.ts because the renderer uses it and cannot load zod. */
 import type { ClusterOverview } from './overview.ts';
 
-/** Somebody leads, or the database answers: reads and writes are done. */
+/** Returns whether the cluster serves reads and writes: it has a leader, or its database is reachable. */
 export function isServed({ cluster, leader, leaderSinceMs }: ClusterOverview): boolean {
   return cluster.store === 'database' ? leaderSinceMs !== null : leader !== null;
 }

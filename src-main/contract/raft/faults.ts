@@ -1,4 +1,4 @@
-/** What can be made wrong with a local cluster on purpose. */
+/** Calls that inject network and disk faults into a cluster. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
@@ -22,7 +22,7 @@ const diskFault = z
   .default({ syncDelayMs: 0, error: 'none' });
 
 export const FAULT_CALLS = {
-  /** Replaces what is wrong on purpose with these members; the others keep theirs. */
+  /** Replaces the injected faults of these members. Other members keep theirs. */
   'faults.set': {
     input: inCluster({
       nodes: z
@@ -31,17 +31,17 @@ export const FAULT_CALLS = {
         )
         .min(1)
         .max(64),
-      /** All of it ends by itself after so long; absent: not by itself. */
+      /** The faults are cleared automatically after this time. If absent, they stay until healed. */
       durationMs: z.number().int().min(1).max(3_600_000).optional(),
     }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
-  /** Nothing is wrong with any member any more; those that are paused go on. */
+  /** Clears all injected faults and resumes paused members. */
   'faults.heal': {
     input: inCluster({}),
     output: gives<Record<string, never>>(),
-    // The way out must stay open.
+    // Healing must also work on a read-only or guarded cluster.
     effect: 'app',
   },
 } as const satisfies Calls;

@@ -1,51 +1,53 @@
-/** What the Raft view is shown. */
+/** The data of the Raft view. */
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 import type { MemberReach, NodeProcessState, NodeRole } from '../overview/overview.ts';
 
 /** How a leader sees one other member (Raft thesis, 10.2.1; the states are those of etcd's progress). */
 export interface FollowerView {
-  /** Name, or the id in hex where it has none yet. */
+  /** The member's name, or its ID in hex if it has no name yet. */
   name: string;
   memberId: string;
   match: number;
   next: number;
   state: 'probe' | 'replicate' | 'snapshot';
-  /** Appends under way. */
+  /** The number of unacknowledged append messages. */
   inflight: number;
   recentActive: boolean;
   learner: boolean;
-  /** The newest heartbeat's, there and back; null if none was measured. */
+  /** The round-trip time of the latest heartbeat; null if none was measured. */
   roundTripMs: number | null;
 }
 
-/** What is wrong with a member on purpose. Links by the name of the member at the other end. */
+/** The faults injected into a member. Each link is named after the member at its other end. */
 export interface FaultsView {
   links: {
     peer: string;
     cutOutgoing: boolean;
     cutIncoming: boolean;
     delayMs: number;
-    /** Of a thousand messages so many are lost. */
+    /** The number of messages dropped per thousand. */
     lossPerMille: number;
   }[];
   disk: { syncDelayMs: number; error: 'none' | 'full' | 'broken' };
-  /** When all of it ends by itself; null: not by itself. */
+  /** When the faults are cleared automatically; null if they are not. */
   endsAtMs: number | null;
 }
 
 export interface RaftMemberView {
   name: string;
   memberId: string | null;
-  /** Our nodes tell all of it; etcd's Status tells role, term and indexes; null: it does not answer. */
+  /**
+   * inspect: a bundled node reports all fields. status: etcd reports only role, term and indexes. null: no response.
+   */
   source: 'inspect' | 'status' | null;
   reach: MemberReach;
-  /** Why it does not answer. */
+  /** Why the member is unreachable. */
   error: string | null;
   process: NodeProcessState | null;
   role: NodeRole;
   term: number | null;
-  /** Whom it voted for in this term, by name; null for nobody, or not told. */
+  /** The name of the member that it voted for in this term; null if it has not voted or does not report it. */
   vote: string | null;
   leader: string | null;
   commit: number | null;
@@ -53,41 +55,41 @@ export interface RaftMemberView {
   firstIndex: number | null;
   lastIndex: number | null;
   lastTerm: number | null;
-  /** Of a follower: time since it heard its leader, and when it would ask for an election. */
+  /** For a follower: the time since it last heard from the leader, and its election timeout. */
   election: { elapsedMs: number; deadlineMs: number } | null;
   log: RaftLogView | null;
   /** A snapshot is replacing its state. */
   installing: boolean;
-  /** Of the leader. */
+  /** Only the leader reports followers. */
   followers: FollowerView[];
-  /** null: it cannot be disturbed. */
+  /** null if the member does not support fault injection. */
   faults: FaultsView | null;
-  /** Of an etcd that is none of ours, where it serves /metrics to us. */
+  /** For an etcd member whose /metrics the app can read. */
   metrics: RaftMetricsView | null;
 }
 
 export interface RaftLogView {
   walBytes: number;
   walSegments: number;
-  /** Newest entry that is gone from the log: the state stands for all up to it. */
+  /** The index of the last entry that has been compacted from the log. */
   compactedIndex: number;
-  /** Up to which entry a snapshot replaced the state since the start; 0: none did. */
+  /** The last index of the snapshot installed since the member started; 0 if there was none. */
   snapshotIndex: number;
 }
 
-/** What Status does not tell; null for what the member does not count. */
+/** Metrics that Status does not include. A field is null if the member does not export it. */
 export interface RaftMetricsView {
   leaderChanges: number | null;
   pendingProposals: number | null;
   failedProposals: number | null;
   slowApplies: number | null;
-  /** Mean of the log's syncs of the last seconds. */
+  /** The mean WAL fsync time over the last few seconds. */
   walSyncMs: number | null;
-  /** To the other members, mean of the last seconds. */
+  /** The mean round-trip time to each other member over the last few seconds. */
   roundTrips: { name: string; ms: number }[];
 }
 
-/** What happened to one member: its Raft by its own account, its process and its answers as the app saw them. */
+/** An event of one member. Raft events come from the member; process and reachability events from the app. */
 export interface RaftEventView {
   id: string;
   atMs: number;
@@ -111,10 +113,10 @@ export interface RaftEventView {
     | 'reachable';
   term: number;
   role: 'follower' | 'preCandidate' | 'candidate' | 'leader';
-  /** The leader, or the member that a snapshot went to; null for nobody. */
+  /** The leader, or the recipient of a snapshot; null if neither applies. */
   member: string | null;
   index: number;
-  /** Of a won election: how long there was no leader before, as the overview tells it. */
+  /** For a won election: the preceding time without a leader, as in the overview. */
   noLeaderMs?: number;
   /** For a won election: an upper bound for the time without a leader, if that was not measured. */
   withinMs?: number;
@@ -135,15 +137,15 @@ export interface RaftView {
   quorum: number;
   /** Newest first, bounded. */
   events: RaftEventView[];
-  /** Heartbeat and least election time-out, where a member tells. */
+  /** The heartbeat interval and minimum election timeout, if a member reports them. */
   timing: { heartbeatMs: number; electionMs: number } | null;
-  /** Some member can be disturbed on purpose. */
+  /** At least one member supports fault injection. */
   faultLab: boolean;
   atMs: number;
 }
 
 export const RAFT_STREAMS = {
-  /** Raft of every member, about twice a second. */
+  /** Sends the Raft state of every member about twice a second. */
   'raft.follow': {
     input: inCluster({}),
     output: gives<RaftView>(),

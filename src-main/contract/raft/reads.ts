@@ -1,12 +1,12 @@
-/** One key as each member reads it, in both ways. */
+/** Compares serializable and linearizable reads of one key on each member. */
 import { type Calls, gives } from '../define.ts';
-import { inCluster, keyBytes } from '../fields.ts';
+import { inCluster, nonEmptyKey } from '../fields.ts';
 
 export const READS_STREAMS = {
-  /** One key, read from every member in both ways, about twice a second. */
+  /** Reads the key from every member in both modes, about twice a second. */
   'consistency.follow': {
     input: inCluster({
-      key: keyBytes.refine((k) => k.length > 0, 'a key has at least one byte'),
+      key: nonEmptyKey,
     }),
     output: gives<ConsistencyView>(),
     effect: 'read',
@@ -15,10 +15,10 @@ export const READS_STREAMS = {
 
 /** One read of one member, serializable or linearizable. */
 export interface ReadView {
-  /** null: there is no such key. */
+  /** null if the key does not exist. */
   value: Uint8Array | null;
   modRevision: number;
-  /** The member's revision when it answered. */
+  /** The member's revision at the time of the read. */
   revision: number;
   tookMs: number;
 }
@@ -26,7 +26,7 @@ export interface ReadView {
 export interface ConsistencyView {
   members: {
     name: string;
-    /** null: nothing was heard yet. */
+    /** null until the first response. */
     serializable: ReadView | { error: string } | null;
     linearizable: ReadView | { error: string } | null;
   }[];

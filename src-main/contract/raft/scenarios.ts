@@ -1,4 +1,4 @@
-/** Scenarios of the fault lab, as they cross to the views. */
+/** Calls that list and play fault-injection scenarios. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, none } from '../fields.ts';
@@ -12,12 +12,12 @@ export interface ScenarioInfo {
   id: string;
   title: LocalText;
   summary: LocalText;
-  /** Least number of members. */
+  /** The minimum number of members. */
   members: number;
   steps: {
-    /** What is done, and why. `{name}` is filled from the progress's words. */
+    /** Explains the step. `{name}` placeholders are filled from `ScenarioProgress.words`. */
     say: LocalText;
-    /** What is waited for. */
+    /** The condition that the step waits for. */
     lookFor: LocalText | null;
   }[];
 }
@@ -26,12 +26,12 @@ export type ScenarioStepState = 'waiting' | 'doing' | 'watching' | 'seen' | 'mis
 
 export interface ScenarioProgress {
   id: string;
-  /** healing: what was done to the members is taken back, and the keys are removed. */
+  /** healing: the injected faults are being cleared and the scenario's keys deleted. */
   state: 'playing' | 'healing' | 'done' | 'failed';
-  /** What the texts name: members by their part, and what was found. */
+  /** Values for the placeholders in the texts: member names by their role in the scenario, and results. */
   words: Record<string, string>;
   steps: { state: ScenarioStepState; tookMs: number | null }[];
-  /** Why it failed, or could not be put right. */
+  /** Why the scenario or its cleanup failed. */
   error: string | null;
 }
 
@@ -44,11 +44,11 @@ export const SCENARIO_CALLS = {
 } as const satisfies Calls;
 
 export const SCENARIO_STREAMS = {
-  /** Plays it on a local cluster until it is done, or the stream is closed. */
+  /** Plays a scenario on a local cluster until it finishes or the stream is closed. */
   'scenarios.play': {
     input: inCluster({
       scenario: z.string().max(64),
-      /** Rest after each step, so that people can follow. */
+      /** The pause after each step, so that the user can follow. */
       pauseMs: z.number().int().min(0).max(10_000).default(0),
     }),
     output: gives<ScenarioProgress>(),

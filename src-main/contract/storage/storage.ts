@@ -1,87 +1,85 @@
-/** Where the space of a cluster goes, and its upkeep by hand. */
+/** Calls for storage usage and maintenance. */
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster, keyBytes, nodeName, revision } from '../fields.ts';
 import type { NodeRole } from '../overview/overview.ts';
+import { autoCompaction } from './auto-compaction.ts';
 import type { ClusterSample, StorageView } from './view.ts';
 
-/** etcd's pair of flags: versions are kept for a time ("12h"), or the newest revisions ("1000"). */
-export const autoCompaction = z.discriminatedUnion('mode', [
-  z.strictObject({
-    mode: z.literal('periodic'),
-    retention: z.string().regex(/^[1-9]\d{0,5}[smh]$/, 'a duration such as 30m or 1h'),
-  }),
-  z.strictObject({
-    mode: z.literal('revision'),
-    retention: z.string().regex(/^[1-9]\d{0,11}$/, 'a number of revisions'),
-  }),
-]);
+export type { AutoCompaction } from './auto-compaction.ts';
 
 export const STORAGE_CALLS = {
-  /** What compacting to a revision would remove, counted by the cluster. */
+  /** Estimates what compacting to a revision would remove. */
   'storage.compactionEffect': {
     input: inCluster({ revision: revision.min(1) }),
     output: gives<CompactionEffect>(),
     effect: 'read',
+    needs: 'maintenance',
   },
-  /** Which revision was current when, as far as the app looked. */
+  /** Returns the observed revisions with their times. They are recorded only while the cluster is monitored. */
   'storage.timeline': {
     input: inCluster({}),
     output: gives<RevisionAt[]>(),
     effect: 'read',
   },
-  /** What was seen of the cluster since a moment, for as long as the app looked. */
+  /** Returns the samples since a given time. Samples are collected only while the cluster is monitored. */
   'storage.samples': {
     input: inCluster({ afterMs: z.number().nonnegative() }),
     output: gives<ClusterSample[]>(),
     effect: 'read',
   },
-  /** The sum over the history up to one revision, from every member. */
+  /** Compares every member's hash of the history up to one revision. */
   'storage.hashes': {
     input: inCluster({}),
     output: gives<HashComparison>(),
     effect: 'read',
+    needs: 'maintenance',
   },
-  /** Of a local cluster: its nodes are restarted with it, one after the other. Null: off. */
+  /** Changes auto-compaction on a local cluster with a rolling restart. null disables it. */
   'storage.setAutoCompaction': {
     input: inCluster({ setting: autoCompaction.nullable() }),
     output: gives<Record<string, never>>(),
-    // History goes from then on, and each node is away for a moment.
+    // History is deleted from then on, and each node is briefly unavailable.
     effect: 'destroy',
+    needs: 'processes',
   },
   'storage.compact': {
     input: inCluster({ revision: revision.min(1), physical: z.boolean() }),
     output: gives<{ revision: number }>(),
     effect: 'destroy',
+    needs: 'maintenance',
   },
   'storage.defragment': {
     input: inCluster({ node: nodeName }),
     output: gives<{ beforeBytes: number; afterBytes: number }>(),
-    // The member serves nobody meanwhile.
+    // The member serves no requests while it is defragmented.
     effect: 'destroy',
+    needs: 'maintenance',
   },
   'storage.disarm': {
     input: inCluster({ memberId: hexId, type: z.enum(['NOSPACE', 'CORRUPT']) }),
     output: gives<Record<string, never>>(),
     effect: 'write',
+    needs: 'maintenance',
   },
 } as const satisfies Calls;
 
 export const STORAGE_STREAMS = {
-  /** Reads the keys below a prefix page by page, and ends when all are read; closing it cancels. */
+  /** Scans the keys below a prefix, page by page, for their size. Closing the stream cancels the scan. */
   'storage.space': {
     input: inCluster({ prefix: keyBytes }),
     output: gives<SpaceReport>(),
     effect: 'read',
   },
-  /** A snapshot of one member; closing it cancels. */
+  /** Downloads a snapshot from one member. Closing the stream cancels it. */
   'storage.snapshot': {
     input: inCluster({ node: z.string().min(1).max(128).optional() }),
     output: gives<SnapshotItem>(),
     effect: 'read',
+    needs: 'maintenance',
   },
-  /** About every two seconds. */
+  /** Sends the view about every two seconds. */
   'storage.follow': {
     input: inCluster({}),
     output: gives<StorageView>(),
@@ -90,23 +88,10 @@ export const STORAGE_STREAMS = {
 } as const satisfies Calls;
 
 export interface CompactionEffect {
-  /** Keys that exist at the revision: one version of each stays. */
+  /** The number of keys that exist at the revision. One version of each is kept. */
   keysKept: number;
-  /**
-   * Versions and deletions that go. Exact where each revision changed one key; a transaction that
-   * changed several makes it more.
-   */
+  /** A lower bound for the number of versions and tombstones removed. It is exact if each revision changed one key. */
   versionsRemovedAtLeast: number;
-}
-
-export type AutoCompaction = z.infer<typeof autoCompaction>;
-
-export interface AutoCompactionView {
-  setting: AutoCompaction | null;
-  /** Nodes that still run with what was set before, in the order in which they are restarted. */
-  waiting: string[];
-  /** Nobody restarts them any more: the app ended meanwhile, or one did not come back. */
-  isCut: boolean;
 }
 
 export interface RevisionAt {
@@ -115,10 +100,10 @@ export interface RevisionAt {
 }
 
 export interface HashComparison {
-  /** The newest revision that every member had, apart from those that hold nothing. */
+  /** The latest revision that all members have, ignoring empty members. */
   revision: number;
   members: MemberHash[];
-  /** differ: some two members that can be compared disagree; unknown: fewer than two can be. */
+  /** differ: two comparable members disagree. unknown: fewer than two members are comparable. */
   verdict: 'equal' | 'differ' | 'unknown';
 }
 
@@ -127,37 +112,37 @@ export interface MemberHash {
   role: NodeRole;
   clientUrl: string;
   hash: number | null;
-  /** Sums can be compared where this is equal: what was compacted is not in them. */
+  /** Hashes are comparable only if this is equal, because they exclude compacted history. */
   compactRevision: number | null;
   error: string | null;
-  /** Why there is no hash where nothing failed. */
+  /** Why there is no hash although nothing failed. */
   missing?: 'notStarted' | 'notReached' | 'learner' | 'empty';
 }
 
-/** Keys that share the next part of their path, or one key that ends there. */
+/** The keys that share the next path segment, or a single key that ends at this level. */
 export interface SpaceGroup {
-  /** The prefix up to and with the slash, or the whole key. */
+  /** The prefix including the slash, or the complete key. */
   key: Uint8Array;
   isFolder: boolean;
   keys: number;
-  /** Of keys and values, newest versions alone. */
+  /** The size of the keys and their current values. */
   bytes: number;
-  /** How often these keys were written since they were created. */
+  /** The number of writes to these keys since they were created. */
   writes: number;
 }
 
 export interface SpaceReport {
-  /** Most bytes first, bounded. */
+  /** Largest first, limited in number. */
   groups: SpaceGroup[];
-  /** What the list has no room for. */
+  /** The totals of the groups that are not listed. */
   others: { groups: number; keys: number; bytes: number; writes: number };
   keys: number;
   bytes: number;
   writes: number;
-  /** Keys there are below the prefix: how far the scan is. */
+  /** The number of keys below the prefix, for showing progress. */
   totalKeys: number;
   revision: number;
-  /** The history was compacted meanwhile: later pages are of a newer revision. */
+  /** A compaction happened during the scan, so later pages come from a newer revision. */
   isMixed: boolean;
   isDone: boolean;
 }
@@ -168,8 +153,8 @@ export type SnapshotItem =
   | {
       kind: 'done';
       totalBytes: number;
-      /** Of the database without the digest behind it, in hex. */
+      /** The hash of the database without its trailing checksum, in hex. */
       sha256: string;
-      /** It is the digest that stands behind the database. */
+      /** `sha256` matches the trailing checksum. */
       isVerified: boolean;
     };

@@ -1,5 +1,5 @@
 import type { NodeRole } from '../overview/overview.ts';
-import type { AutoCompactionView } from './storage.ts';
+import type { AutoCompactionView } from './auto-compaction.ts';
 
 export interface StorageMember {
   name: string;
@@ -7,42 +7,42 @@ export interface StorageMember {
   role: NodeRole;
   dbSizeBytes: number;
   dbSizeInUseBytes: number;
-  /** The app takes a snapshot of it, so that it cannot be defragmented now. */
+  /** The app is taking a snapshot of this member, so it cannot be defragmented now. */
   isCopied?: boolean;
 }
 
-/** What a cluster was like at one moment, by its fullest and its slowest member. */
+/** One sample of a cluster: the size of its largest member and the latency of its slowest. */
 export interface ClusterSample {
   atMs: number;
   dbSizeBytes: number;
   inUseBytes: number;
   revision: number;
-  /** null for the first one: its connections were being made. */
+  /** null for the first sample, which includes connection setup. */
   latencyMs: number | null;
 }
 
 export interface StorageView {
-  /** Its nodes keep nothing: all sizes are those of one database, and there is neither a quota nor a file to defragment. */
+  /** Set for nodes on a SQL database. All sizes are that database's, and there is no quota or defragmentation. */
   store?: 'database' | undefined;
   members: StorageMember[];
-  /** null where the cluster does not tell (a remote etcd without readable metrics). */
+  /** null if the cluster does not report it, as with a remote etcd whose metrics are unavailable. */
   quotaBytes: number | null;
   revision: number;
-  /** Highest compacted revision as far as known. */
+  /** The highest revision known to be compacted. */
   compactRevision: number | null;
   keyCount: number | null;
-  /** null for a remote cluster, whose flags nobody tells. */
+  /** null for a remote cluster, whose flags are unknown. */
   autoCompaction: AutoCompactionView | null;
   alarms: { memberId: string; name: string; type: 'NOSPACE' | 'CORRUPT' }[];
-  /** Since the app looks at the cluster, oldest first, bounded. */
+  /** The samples since monitoring started, oldest first, limited in number. */
   samples: ClusterSample[];
-  /** `why` where nothing failed: of its process, of the user's rights, or of the way there. */
+  /** `why` is set if no request failed, and the cause is the process state, permissions or routing. */
   unreachable: {
     name: string;
     error: string;
     why?: 'stopped' | 'paused' | 'starting' | 'notStarted' | 'refuses' | 'unseen';
   }[];
-  /** Members of this etcd end if the disk has no room for a second copy of their database. */
+  /** This etcd version crashes if the disk has no space for a second copy of the database during defragmentation. */
   defragNeedsRoom?: boolean;
   atMs: number;
 }

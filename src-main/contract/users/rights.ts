@@ -1,6 +1,6 @@
-/** What a role may allow with some keys; apart from the calls, since the page needs it at run time. */
+/** Permission types. They are separate from the calls because the renderer needs them at run time. */
 export const RIGHTS = ['read', 'write', 'both'] as const;
 export type Right = (typeof RIGHTS)[number];
 
-/** The user and the role that may do everything. */
+/** The name of the superuser and of its role. */
 export const ROOT = 'root';

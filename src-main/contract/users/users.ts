@@ -1,10 +1,10 @@
-/** Who may do what in a cluster: etcd's users, roles and permissions. */
+/** Calls on etcd's users, roles and permissions. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, MAX_KEY_BYTES } from '../fields.ts';
 import { RIGHTS } from './rights.ts';
 
-/** etcd sets no limit; bcrypt looks at no more than 72 bytes of a password. */
+/** etcd limits neither length, but bcrypt uses only the first 72 bytes of a password. */
 const name = z.string().min(1).max(256);
 const password = z.string().min(1).max(72);
 const names = z.array(name).max(1_000);
@@ -12,8 +12,8 @@ const names = z.array(name).max(1_000);
 const permission = z
   .object({
     right: z.enum(RIGHTS),
-    key: bytes(MAX_KEY_BYTES).refine((key) => key.length > 0, 'a key has a byte'),
-    /** Empty: the one key. A zero byte: all keys from there on. */
+    key: bytes(MAX_KEY_BYTES).refine((key) => key.length > 0, 'the key must not be empty'),
+    /** Empty for a single key. A single zero byte means no upper bound. */
     rangeEnd: bytes(MAX_KEY_BYTES),
   })
   .strict();
@@ -28,40 +28,49 @@ export const USER_CALLS = {
     input: inCluster({}),
     output: gives<UserTable>(),
     effect: 'read',
+    needs: 'users',
   },
-  /** The app itself goes on as this user. Throws Unauthenticated, and then goes on as before. */
+  /** Logs the app in as this user. Throws Unauthenticated, and then keeps the previous login. */
   'users.logIn': {
     input: inCluster({ name, password }),
     output: gives<Record<string, never>>(),
     effect: 'app',
+    needs: 'users',
   },
-  /** Without a password, by the app's certificate: in local clusters with certificates of their own. */
+  /** Switches to root by using the app's client certificate. Only for local clusters with generated certificates. */
   'users.goOnAsRoot': {
     input: inCluster({}),
     output: gives<Record<string, never>>(),
     effect: 'app',
+    needs: 'users',
   },
-  /** A certificate in the name of a user, who then needs no password: in the same clusters. */
+  /**
+   * Issues a client certificate for a user, who then needs no password. Only for local clusters with generated
+   * certificates.
+   */
   'users.certificate': {
     input: inCluster({ name }),
-    /** A PEM file on this machine, with its key. */
+    /** The path of a PEM file with the certificate and its key. */
     output: gives<{ path: string }>(),
     effect: 'app',
+    needs: 'users',
   },
-  /** Without a password somebody is known by the name in a client certificate alone. */
+  /** A user without a password can authenticate only with a client certificate. */
   'users.add': {
     input: inCluster({ name, password: password.nullable(), roles: names }),
     output: gives<Record<string, never>>(),
     effect: 'write',
+    needs: 'users',
   },
   /**
-   * With access control on, it throws FailedPrecondition for a user who was created without a password. With access
-   * control off, it creates the user again with the password and the same roles.
+   * With authentication enabled, throws FailedPrecondition for a user who was created without a password. With
+   * authentication disabled, creates the user again with the password and the same roles.
    */
   'users.setPassword': {
     input: inCluster({ name, password }),
     output: gives<Record<string, never>>(),
     effect: 'write',
+    needs: 'users',
   },
   /**
    * Gives the user exactly these roles. With `seen`, the roles that the caller last read, only the difference is
@@ -71,11 +80,13 @@ export const USER_CALLS = {
     input: inCluster({ name, roles: names, seen: names.optional() }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'users',
   },
   'users.remove': {
     input: inCluster({ name }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'users',
   },
   /**
    * Creates the role if necessary and gives it exactly these permissions. With `seen`, the permissions that the caller
@@ -90,35 +101,39 @@ export const USER_CALLS = {
     }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'users',
   },
   'users.removeRole': {
     input: inCluster({ name }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'users',
   },
   /**
-   * Sets root's password, switches access control on, and logs the app in as root. With `expectOff` it throws Conflict
-   * if access control is already on.
+   * Sets root's password, enables authentication and logs the app in as root. With `expectOff`, throws Conflict if
+   * authentication is already enabled.
    */
   'users.enable': {
     input: inCluster({ password, expectOff: z.boolean().optional() }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'users',
   },
-  /** Everybody may do everything again; users and roles stay. */
+  /** Disables authentication, so that every client has full access. Users and roles are kept. */
   'users.disable': {
     input: inCluster({}),
     output: gives<Record<string, never>>(),
     effect: 'destroy',
+    needs: 'users',
   },
 } as const satisfies Calls;
 
 export interface UserTable {
-  /** Access control is on. */
+  /** Authentication is enabled. */
   enabled: boolean;
-  /** Whom the app has logged in as; null: nobody, or whom a certificate names. */
+  /** The logged-in user; null if there is no login, or a client certificate identifies the user. */
   me: string | null;
-  /** Only root sees the others. */
+  /** The table is incomplete, because only root can list other users. */
   isPartial: boolean;
   users: { name: string; roles: string[] }[];
   roles: { name: string; permissions: Permission[] }[];

@@ -1,14 +1,13 @@
 /**
- * Events of a watch as one run of bytes. A thousand events a frame as objects cost a renderer more
- * time to decode than it has; packed they cost one copy, and only those that are looked at become
- * objects. The layout, all little-endian:
+ * Packs watch events into one byte array. Decoding a thousand event objects per frame is too slow for the renderer; a
+ * packed batch costs one copy, and only the events that are displayed become objects. The layout is little-endian:
  *
  *     u32 number of events
  *     per event 64 bytes:
- *       0 u8 flags   4 u32 where its bytes begin   8 u32 key   12 u32 value   16 u32 previous value
+ *       0 u8 flags   4 u32 data offset   8 u32 key length   12 u32 value length   16 u32 previous value length
  *       24 f64 mod revision   32 f64 create revision   40 f64 version   48 u64 lease
  *       56 f64 received at, Unix milliseconds
- *     then key, value and previous value of each event, one after the other
+ *     then the key, value and previous value of each event, in order
  */
 import type { WatchEventView } from './watch.ts';
 
@@ -18,7 +17,7 @@ const IS_DELETE = 1;
 const HAS_VALUE = 2;
 const HAS_PREVIOUS = 4;
 
-/** Bytes that an event adds to a batch. */
+/** Returns the number of bytes that an event adds to a batch. */
 export function packedBytes(event: WatchEventView): number {
   return HEADER_BYTES + dataBytes(event);
 }
@@ -61,13 +60,13 @@ function packHeader(view: DataView, at: number, event: WatchEventView, dataAt: n
   view.setFloat64(at + 56, event.receivedAtMs, true);
 }
 
-/** Reads a batch in place: what it hands out are views into its bytes, not copies. */
+/** Reads a batch in place. Keys and values are views into its bytes, not copies. */
 export class EventBatch {
   readonly length: number;
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
 
-  /** Throws a RangeError if the bytes are no batch. */
+  /** Throws a RangeError if the bytes are not a valid batch. */
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -75,7 +74,7 @@ export class EventBatch {
     this.#check();
   }
 
-  /** Size in memory: what was packed of it. */
+  /** The packed size of the batch. */
   get byteLength(): number {
     return this.#bytes.byteLength;
   }
@@ -97,7 +96,7 @@ export class EventBatch {
     return this.#bytes.subarray(at, at + this.#keyBytes(index));
   }
 
-  /** null: it was deleted. */
+  /** Returns null for a deletion. */
   value(index: number): Uint8Array | null {
     if ((this.#flags(index) & HAS_VALUE) === 0) return null;
     const at = this.#dataAt(index) + this.#keyBytes(index);
@@ -146,13 +145,13 @@ export class EventBatch {
     return this.#view.getUint32(this.#header(index) + 12, true);
   }
 
-  /** Once, where it comes in: from here on every index is good. */
+  /** Validates all offsets once, so that the accessors need no checks. */
   #check(): void {
     let at = this.#header(this.length);
-    if (at > this.#bytes.length) throw new RangeError('the headers of a batch are cut off');
+    if (at > this.#bytes.length) throw new RangeError('the batch headers are truncated');
     for (let index = 0; index < this.length; index++) {
       if (this.#dataAt(index) !== at)
-        throw new RangeError(`event ${index} of a batch is displaced`);
+        throw new RangeError(`event ${index} of the batch has a wrong offset`);
       const previousBytes = this.#view.getUint32(this.#header(index) + 16, true);
       at += this.#keyBytes(index) + this.#valueBytes(index) + previousBytes;
     }

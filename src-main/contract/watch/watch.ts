@@ -7,16 +7,17 @@ export const WATCH_STREAMS = {
     input: inCluster({
       key: keyBytes,
       rangeEnd: keyBytes.optional(),
-      /** 0 or absent: from now. */
+      /** 0 or absent to start at the current revision. */
       startRevision: revision.optional(),
       prevValue: z.boolean().default(true),
-      /** Absent: both. The server leaves the others out. */
+      /** Has the server send only this event type. If absent, both are sent. */
       only: z.enum(['put', 'delete']).optional(),
-      /** Events come as `batch` instead of `events`, several arrivals in one. */
+      /** Sends `batch` items, which combine several responses, instead of `events`. */
       packed: z.boolean().default(false),
     }),
     output: gives<WatchItem>(),
     effect: 'read',
+    needs: 'watch',
   },
 } as const satisfies Calls;
 
@@ -35,11 +36,11 @@ export interface WatchEventView {
 export type WatchItem =
   | { kind: 'opened'; revision: number; node: string }
   | { kind: 'events'; events: WatchEventView[] }
-  /** The same, packed (watch-batch.ts), if the watch was opened so. */
+  /** Packed events (see batch.ts), if the watch was opened with `packed`. */
   | { kind: 'batch'; count: number; bytes: Uint8Array }
-  /** The stream broke and is being resumed at `nextRevision`: nothing is lost unless `compacted` follows. */
+  /** The stream was interrupted and resumes at `nextRevision`. No events are lost unless `compacted` follows. */
   | { kind: 'reconnecting'; nextRevision: number; error: string }
   | { kind: 'compacted'; compactRevision: number }
-  /** The store was restored to an older state, or is another one; the watch goes on after this revision. */
+  /** The store was restored to an older state or replaced. The watch continues after this revision. */
   | { kind: 'replaced'; revision: number }
   | { kind: 'failed'; error: string };

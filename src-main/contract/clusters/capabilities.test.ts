@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { type Capability, type ConnectionType, can, capabilitiesOf } from './capabilities.ts';
+
+const ETCD_API = ['write', 'history', 'transactions', 'watch', 'leases', 'users', 'maintenance'];
+
+test.each<[ConnectionType, Capability[]]>([
+  [{ kind: 'local', engine: 'bundled' }, ['processes', 'members', 'raft', 'faults']],
+  [{ kind: 'local', engine: 'binary' }, ['processes', 'members', 'raft']],
+  [{ kind: 'local', engine: 'database' }, ['processes', 'database']],
+  [{ kind: 'remote', engine: null }, ['members', 'raft']],
+  [{ kind: 'remote', engine: null, store: 'database' }, ['database']],
+])('%o has the etcd API and %o', (connection, extra) => {
+  expect(new Set(capabilitiesOf(connection))).toEqual(new Set([...ETCD_API, ...extra]));
+  expect(can(connection, 'raft')).toBe(extra.includes('raft'));
+});

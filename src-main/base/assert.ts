@@ -1,4 +1,4 @@
-/** Thrown when an invariant of ours does not hold: a defect, never bad input. */
+/** Thrown when an invariant is violated. It indicates a bug, never bad input. */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }

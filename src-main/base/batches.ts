@@ -1,19 +1,19 @@
-/** Cuts a list into parts of at most so many bytes. What is larger by itself has a part of its own. */
+/** Splits a list into batches of at most `maxBytes`. A larger item gets its own batch. */
 export function batches<T>(
   list: readonly T[],
-  bytesOf: (one: T) => number,
+  bytesOf: (item: T) => number,
   maxBytes: number,
 ): T[][] {
   const parts: T[][] = [];
-  let room = 0;
-  for (const one of list) {
-    const bytes = bytesOf(one);
-    if (parts.length === 0 || bytes > room) {
+  let freeBytes = 0;
+  for (const item of list) {
+    const bytes = bytesOf(item);
+    if (parts.length === 0 || bytes > freeBytes) {
       parts.push([]);
-      room = maxBytes;
+      freeBytes = maxBytes;
     }
-    parts.at(-1)?.push(one);
-    room -= bytes;
+    parts.at(-1)?.push(item);
+    freeBytes -= bytes;
   }
   return parts;
 }

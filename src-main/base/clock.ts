@@ -1,8 +1,8 @@
-/** What the code may know of time. Only drivers own a real one; the simulator passes its own. */
+/** The source of time and timers. It is injected, so that tests and the simulator can control time. */
 export interface Clock {
-  /** Monotonic, milliseconds. */
+  /** Returns monotonic time in milliseconds. */
   nowMs(): number;
-  /** Calls back once after `delayMs`; the result cancels it. */
+  /** Calls back once after `delayMs`. Returns a function that cancels the timer. */
   setTimer(delayMs: number, callback: () => void): () => void;
 }
 
@@ -14,7 +14,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** Whether it does, well or not, within that time. */
+/** Returns whether a promise resolves or rejects within `ms`. */
 export function settlesWithin(
   ms: number,
   action: Promise<unknown>,
@@ -28,4 +28,8 @@ export function settlesWithin(
     };
     action.then(end, end);
   });
+}
+
+export function sleep(ms: number, clock: Clock): Promise<void> {
+  return new Promise((resolve) => clock.setTimer(ms, resolve));
 }

@@ -1,7 +1,7 @@
 /** Castagnoli's polynomial, bits reversed. */
 const POLYNOMIAL = 0x82f63b78;
 
-/** Eight tables: the i-th advances a byte over i zero bytes, so that eight bytes go at a time. */
+/** Tables for slicing-by-8. Table i advances a byte over i zero bytes. */
 const TABLES: readonly Uint32Array[] = makeTables();
 
 function makeTables(): Uint32Array[] {
@@ -20,8 +20,8 @@ function makeTables(): Uint32Array[] {
 }
 
 /**
- * CRC-32C, as etcd hashes its state by. (node:zlib has the CRC-32 of another polynomial.) `previous`
- * is what the bytes before gave.
+ * Computes CRC-32C, which etcd uses to hash its state; node:zlib has only CRC-32. `previous` is the checksum of the
+ * preceding bytes.
  */
 export function crc32c(bytes: Uint8Array, previous = 0): number {
   const [t0, t1, t2, t3, t4, t5, t6, t7] = TABLES as [

@@ -3,7 +3,7 @@ export interface Disposable {
   dispose(): void;
 }
 
-/** Disposes what it collected, last first. */
+/** Collects disposables and disposes of them in reverse order. */
 export class DisposableStore implements Disposable {
   #items: Disposable[] = [];
   #disposed = false;

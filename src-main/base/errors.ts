@@ -43,3 +43,9 @@ export class StacklessError extends Error {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
+
+/** Returns the code of a system error, such as ENOENT, or undefined for any other value. */
+export function systemErrorCode(error: unknown): string | undefined {
+  const hasCode = error instanceof Error && 'code' in error;
+  return hasCode && typeof error.code === 'string' ? error.code : undefined;
+}

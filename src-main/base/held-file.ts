@@ -1,13 +1,11 @@
-/**
- * On Windows a file that a virus scanner or an indexer has open can be neither moved nor replaced; a moment later it can.
- */
+/** On Windows a file cannot be renamed or replaced while a virus scanner or indexer briefly has it open. */
 const HELD_CODES: readonly unknown[] = ['EPERM', 'EACCES', 'EBUSY'];
 const PAUSE_MS = 20;
 const GIVE_UP_MS = 5_000;
-/** Nothing else is done meanwhile. */
+/** Shorter, because the synchronous retry blocks the event loop. */
 const GIVE_UP_SYNC_MS = 100;
 
-/** Does it again while the file is held. */
+/** Retries a file operation while another process has the file open. */
 export async function onceFree<T>(
   act: () => Promise<T>,
   platform: NodeJS.Platform = process.platform,
@@ -35,7 +33,7 @@ export function onceFreeSync<T>(act: () => T, platform: NodeJS.Platform = proces
   }
 }
 
-/** Elsewhere these codes are answers that stay the same. */
+/** On other systems these errors are permanent. */
 function isHeld(error: unknown, platform: NodeJS.Platform): boolean {
   return platform === 'win32' && HELD_CODES.includes((error as { code?: unknown } | null)?.code);
 }

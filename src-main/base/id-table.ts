@@ -3,14 +3,14 @@ import { assert } from './assert.ts';
 const FIRST_SLOTS = 16;
 
 /**
- * Values by whole numbers, for what comes and goes with each request.
+ * A hash table with integer keys, for entries that are added and removed with each request.
  *
- * A `Map` makes a new table each time it has seen as many changes as it has room, and the old table points to the new one
- * and to what it held then. Once one of them has become old, the collector of young objects takes the whole chain for
- * alive: most of what was ever in the map is copied twice and waits for a full collection. This table is written in place.
+ * A `Map` under constant churn keeps allocating new backing tables, and each old table points to its successor and its
+ * former entries. Once one table reaches the old generation, minor GCs treat the entire chain as live, so most entries
+ * are copied twice and survive until a full GC. This table is updated in place.
  */
 export class IdTable<Value extends object> {
-  /** Of the value in the same slot; left as it was where there is none. */
+  /** The ID of the value in the same slot. It is stale in an empty slot. */
   #ids: number[] = new Array<number>(FIRST_SLOTS).fill(0);
   #values: (Value | undefined)[] = new Array<Value | undefined>(FIRST_SLOTS).fill(undefined);
   #size = 0;
@@ -41,7 +41,7 @@ export class IdTable<Value extends object> {
     let gap = this.#slotOf(id);
     if (values[gap] === undefined) return false;
     this.#size--;
-    // Whoever stands behind a gap, but belongs before or into it, would not be found any more.
+    // Shift later entries of the probe sequence into the gap, or lookups would stop before reaching them.
     for (let slot = (gap + 1) % slots; values[slot] !== undefined; slot = (slot + 1) % slots) {
       const home = (this.#ids[slot] as number) % slots;
       if ((slot - home + slots) % slots < (slot - gap + slots) % slots) continue;
@@ -58,12 +58,12 @@ export class IdTable<Value extends object> {
     this.#size = 0;
   }
 
-  /** All at the moment of the call, those with low ids mostly first. */
+  /** Returns a copy of all values, roughly in order of their IDs. */
   values(): Value[] {
     return this.#values.filter((value) => value !== undefined);
   }
 
-  /** Where the id is, or where it would go. Ids that follow each other have slots that do. */
+  /** Returns the slot that has this ID, or the slot where it belongs. Consecutive IDs get consecutive slots. */
   #slotOf(id: number): number {
     const slots = this.#values.length;
     let slot = id % slots;

@@ -1,4 +1,4 @@
-/** What the code may say. One JSON line each; `fields` are named, never formatted into the message. */
+/** A structured logger. Pass variable data in `fields` instead of formatting it into the message. */
 export interface Logger {
   debug(message: string, fields?: Record<string, unknown>): void;
   info(message: string, fields?: Record<string, unknown>): void;

@@ -4,7 +4,7 @@ export interface Random {
   below(bound: number): number;
 }
 
-/** splitmix32: small, fast, good enough for time-outs and tests; never for secrets. */
+/** splitmix32, which is good enough for timeouts and tests. Never use it for secrets. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   return {

@@ -1,8 +1,8 @@
-/** Runs actions one after the other, in the order of their coming. One that fails holds up nobody. */
+/** Runs asynchronous actions one at a time, in order of arrival. A failed action does not block later actions. */
 export class Sequencer {
   #last: Promise<unknown> = Promise.resolve();
 
-  /** Resolves once all that have come so far are through. */
+  /** Resolves when all actions that are queued so far have finished. */
   get idle(): Promise<unknown> {
     return this.#last;
   }

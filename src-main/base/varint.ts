@@ -1,4 +1,4 @@
-/** Protobuf's varints for numbers up to 2^53, for codecs that are written by hand because they run for every request. */
+/** Protobuf varints for numbers up to 2^53, for the hand-written codecs on the request path. */
 
 /** How many bytes `writeVarint` needs. */
 export function varintBytes(value: number): number {
@@ -7,7 +7,7 @@ export function varintBytes(value: number): number {
   return bytes;
 }
 
-/** Answers where the next field starts. */
+/** Writes a varint and returns the offset after it. */
 export function writeVarint(target: Uint8Array, value: number, start: number): number {
   let at = start;
   let rest = value;
@@ -22,11 +22,11 @@ export function writeVarint(target: Uint8Array, value: number, start: number): n
 export function varint64Bytes(high32: number, low32: number): number {
   const high = high32 >>> 0;
   if (high === 0) return varintBytes(low32 >>> 0);
-  // Four whole groups of seven bits, and one that takes four of its bits from the low half.
+  // The low half fills four groups of seven bits and four bits of the fifth group.
   return high < 8 ? 5 : 5 + varintBytes(high >>> 3);
 }
 
-/** The same for 64 bits in two halves, as ids have them. */
+/** Like `writeVarint`, for a 64-bit ID that is given in two halves. */
 export function writeVarint64(
   target: Uint8Array,
   high32: number,

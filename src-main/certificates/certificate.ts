@@ -1,33 +1,41 @@
+/**
+ * Issues X.509 certificates. Product code loads this module with `import()`, so that a process without TLS never loads
+ * the ASN.1 library. Signing uses node:crypto, because the generator of `@peculiar/x509` is asynchronous and a node
+ * reloads its certificates synchronously while it accepts a connection.
+ */
 import {
   createHash,
+  createPrivateKey,
   createPublicKey,
   generateKeyPairSync,
   type KeyObject,
   randomBytes,
   sign,
+  X509Certificate,
 } from 'node:crypto';
 import { isIP } from 'node:net';
-import { der, oid, sequence, Tag, time } from './der.ts';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import * as x509 from '@peculiar/asn1-x509';
 
 const DAY_MS = 86_400_000;
-const ECDSA_WITH_SHA256 = sequence(oid('1.2.840.10045.4.3.2'));
-export const AUTHORITY_KEY_ID = '2.5.29.35';
+const ORGANIZATION = '2.5.4.10';
+const COMMON_NAME = '2.5.4.3';
+export const ECDSA_WITH_SHA256 = new x509.AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' });
 
-/** Who signs certificates. */
 export interface Issuer {
-  readonly name: Buffer;
+  readonly name: x509.Name;
   readonly key: KeyObject;
 }
 
-export interface CertificateWish {
+export interface CertificateOptions {
   readonly commonName?: string;
-  /** Names and addresses that it is for. */
+  /** The host names and IP addresses that the certificate is valid for. */
   readonly hosts?: readonly string[];
   readonly from?: Date;
   readonly days: number;
-  /** It may sign others. */
+  /** Whether the certificate may sign other certificates. */
   readonly isAuthority?: boolean;
-  /** Itself if absent. */
+  /** The certificate is self-signed if this is absent. */
   readonly issuer?: Issuer;
 }
 
@@ -37,102 +45,122 @@ export interface MadeCertificate extends Issuer {
   readonly keyPem: string;
 }
 
-/** A new key, and a certificate for it (RFC 5280) that serves and connects. */
-export function makeCertificate(wish: CertificateWish): MadeCertificate {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-  const from = wish.from ?? new Date();
-  const name = nameOf(wish.commonName);
-  const issuer = wish.issuer ?? { name, key: privateKey };
-  // Positive, and not empty.
+/** Creates a key and its certificate (RFC 5280). A leaf certificate is valid for both servers and clients. */
+export function makeCertificate(options: CertificateOptions): MadeCertificate {
+  const { privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+  const { from = new Date(), days } = options;
+  const name = nameOf(options.commonName);
+  const issuer = options.issuer ?? { name, key };
+  // A serial number must be positive and have no leading zero byte.
   const serial = randomBytes(16);
   serial[0] = ((serial[0] as number) & 0x3f) | 0x40;
-  const spki = publicKey.export({ type: 'spki', format: 'der' });
-  const signed = sequence(
-    der(0xa0, der(Tag.INTEGER, Buffer.of(2))),
-    der(Tag.INTEGER, serial),
-    ECDSA_WITH_SHA256,
-    issuer.name,
-    sequence(time(from), time(new Date(from.getTime() + wish.days * DAY_MS))),
-    name,
-    spki,
-    der(0xa3, sequence(...extensions(wish, privateKey, issuer.key))),
-  );
+  const tbsCertificate = new x509.TBSCertificate({
+    version: x509.Version.v3,
+    serialNumber: Uint8Array.from(serial).buffer,
+    signature: ECDSA_WITH_SHA256,
+    issuer: issuer.name,
+    validity: new x509.Validity({
+      notBefore: from,
+      notAfter: new Date(from.getTime() + days * DAY_MS),
+    }),
+    subject: name,
+    subjectPublicKeyInfo: AsnConvert.parse(publicKeyInfo(key), x509.SubjectPublicKeyInfo),
+    extensions: new x509.Extensions(extensions(options, key, issuer.key)),
+  });
+  const certificate = new x509.Certificate({
+    tbsCertificate,
+    signatureAlgorithm: ECDSA_WITH_SHA256,
+    signatureValue: signatureOf(tbsCertificate, issuer),
+  });
   return {
     name,
-    key: privateKey,
+    key,
     serial,
-    certPem: pem('CERTIFICATE', signedBy(issuer, signed)),
-    keyPem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    certPem: new X509Certificate(Buffer.from(AsnConvert.serialize(certificate))).toString(),
+    keyPem: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
   };
 }
 
-/** What is signed, how, and the signature: the frame of certificates and of revocation lists. */
-export function signedBy(issuer: Issuer, content: Buffer): Buffer {
-  const signature = sign('sha256', content, issuer.key);
-  return sequence(content, ECDSA_WITH_SHA256, der(Tag.BIT_STRING, Buffer.of(0), signature));
+/** Signs the content of a certificate or of a revocation list. */
+export function signatureOf(
+  content: x509.TBSCertificate | x509.TBSCertList,
+  issuer: Issuer,
+): ArrayBuffer {
+  return Uint8Array.from(sign('sha256', Buffer.from(AsnConvert.serialize(content)), issuer.key))
+    .buffer;
 }
 
-export function pem(label: string, bytes: Buffer): string {
-  const lines = bytes.toString('base64').match(/.{1,64}/g) ?? [];
-  return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
+/** Reads a CA from PEM text. Throws unless the text has both its certificate and its key. */
+export function issuerFrom(pem: string): Issuer {
+  return { name: contentOf(new X509Certificate(pem)).subject, key: createPrivateKey(pem) };
 }
 
-function nameOf(commonName: string | undefined): Buffer {
-  const part = (type: string, text: string) =>
-    der(Tag.SET, sequence(oid(type), der(Tag.UTF8_STRING, Buffer.from(text))));
-  const organization = part('2.5.4.10', 'Raftdeck');
-  return commonName === undefined
-    ? sequence(organization)
-    : sequence(organization, part('2.5.4.3', commonName));
+export function hasAuthorityKeyId(certificate: X509Certificate): boolean {
+  const { extensions = [] } = contentOf(certificate);
+  return extensions.some(({ extnID }) => extnID === x509.id_ce_authorityKeyIdentifier);
+}
+
+function contentOf({ raw }: X509Certificate): x509.TBSCertificate {
+  return AsnConvert.parse(raw, x509.Certificate).tbsCertificate;
+}
+
+function nameOf(commonName: string | undefined): x509.Name {
+  const part = (type: string, utf8String: string) =>
+    new x509.RelativeDistinguishedName([
+      new x509.AttributeTypeAndValue({ type, value: new x509.AttributeValue({ utf8String }) }),
+    ]);
+  const parts = [part(ORGANIZATION, 'Raftdeck')];
+  if (commonName !== undefined) parts.push(part(COMMON_NAME, commonName));
+  return new x509.Name(parts);
 }
 
 function extensions(
-  { hosts = [], isAuthority = false }: CertificateWish,
+  { hosts = [], isAuthority = false }: CertificateOptions,
   key: KeyObject,
   issuerKey: KeyObject,
-): Buffer[] {
-  const extension = (id: string, value: Buffer, critical = false) =>
-    sequence(
-      oid(id),
-      ...(critical ? [der(Tag.BOOLEAN, Buffer.of(0xff))] : []),
-      der(Tag.OCTET_STRING, value),
-    );
-  const yes = der(Tag.BOOLEAN, Buffer.of(0xff));
-  // keyCertSign and cRLSign, or digitalSignature.
-  const usage = isAuthority ? Buffer.of(1, 0x06) : Buffer.of(7, 0x80);
+): x509.Extension[] {
+  const extension = (extnID: string, value: object, critical = false) =>
+    new x509.Extension({
+      extnID,
+      critical,
+      extnValue: new OctetString(AsnConvert.serialize(value)),
+    });
+  const { keyCertSign, cRLSign, digitalSignature } = x509.KeyUsageFlags;
+  const usage = new x509.KeyUsage(isAuthority ? keyCertSign | cRLSign : digitalSignature);
+  const keyIdentifier = new x509.KeyIdentifier(keyIdOf(issuerKey));
   const list = [
-    extension('2.5.29.19', isAuthority ? sequence(yes) : sequence(), true),
-    extension('2.5.29.15', der(Tag.BIT_STRING, usage), true),
-    extension('2.5.29.14', der(Tag.OCTET_STRING, keyIdOf(key))),
-    // Strict verifiers, such as Python 3.13, reject a certificate without it.
-    extension(AUTHORITY_KEY_ID, sequence(der(0x80, keyIdOf(issuerKey)))),
+    extension(x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA: isAuthority }), true),
+    extension(x509.id_ce_keyUsage, usage, true),
+    extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyIdOf(key))),
+    // Strict verifiers, such as Python 3.13, reject a certificate without this extension.
+    extension(
+      x509.id_ce_authorityKeyIdentifier,
+      new x509.AuthorityKeyIdentifier({ keyIdentifier }),
+    ),
   ];
   if (!isAuthority) {
-    // serverAuth, clientAuth
-    const purposes = sequence(oid('1.3.6.1.5.5.7.3.1'), oid('1.3.6.1.5.5.7.3.2'));
-    list.push(extension('2.5.29.37', purposes));
+    const purposes = new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth]);
+    list.push(extension(x509.id_ce_extKeyUsage, purposes));
   }
-  if (hosts.length > 0) list.push(extension('2.5.29.17', sequence(...hosts.map(generalName))));
+  if (hosts.length > 0) {
+    const names = new x509.SubjectAlternativeName(hosts.map(generalName));
+    list.push(extension(x509.id_ce_subjectAltName, names));
+  }
   return list;
+}
+
+function publicKeyInfo(privateKey: KeyObject): Buffer {
+  return createPublicKey(privateKey).export({ type: 'spki', format: 'der' });
 }
 
 /** Existing authorities have this subject key identifier, so the formula must not change. */
 function keyIdOf(privateKey: KeyObject): Buffer {
-  const spki = createPublicKey(privateKey).export({ type: 'spki', format: 'der' });
-  return createHash('sha1').update(spki).digest();
+  return createHash('sha1').update(publicKeyInfo(privateKey)).digest();
 }
 
-function generalName(host: string): Buffer {
-  return isIP(host) === 0 ? der(0x82, Buffer.from(host)) : der(0x87, addressBytes(host));
-}
-
-function addressBytes(address: string): Buffer {
-  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number));
-  // URL writes an IPv6 address in its shortest form, with hexadecimal groups only.
-  const [head = '', tail] = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
-  const groups = (text: string) => (text === '' ? [] : text.split(':'));
-  const [before, after] = [groups(head), groups(tail ?? '')];
-  const zeros = Array<string>(8 - before.length - after.length).fill('0');
-  const hex = [...before, ...zeros, ...after].map((group) => group.padStart(4, '0')).join('');
-  return Buffer.from(hex, 'hex');
+function generalName(host: string): x509.GeneralName {
+  if (isIP(host) === 0) return new x509.GeneralName({ dNSName: host });
+  // URL rewrites an IPv6 address such as ::ffff:1.2.3.4 with hexadecimal groups only.
+  const iPAddress = isIP(host) === 4 ? host : new URL(`http://[${host}]`).hostname.slice(1, -1);
+  return new x509.GeneralName({ iPAddress });
 }

@@ -7,6 +7,7 @@ import { keysMessage } from './keys.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
 import { supervisorMessage } from './supervisor.ts';
+import { tunnelMessage } from './tunnels.ts';
 
 /** Every message that the main process can report, by id. */
 export const TEMPLATES: Readonly<Record<string, Templates>> = {
@@ -18,4 +19,5 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...remoteMessage.templates,
   ...rendererMessage.templates,
   ...supervisorMessage.templates,
+  ...tunnelMessage.templates,
 };

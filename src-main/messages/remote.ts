@@ -1,4 +1,305 @@
-// Messages about the etcd client and its tunnels.
+// Messages of the etcd client.
 import { defineMessages } from '../base/message.ts';
 
-export const remoteMessage = defineMessages('remote', {});
+export const remoteMessage = defineMessages('remote', {
+  // Errors from etcd
+  compacted: { en: 'this revision has been compacted', zh: '该修订版本已被压缩' },
+  compactedHint: { en: 'Read the current revision instead.', zh: '请改为读取当前修订版本。' },
+  futureRevision: { en: 'this revision does not exist yet', zh: '该修订版本尚不存在' },
+  noSpace: {
+    en: 'the database has reached its quota: the cluster rejects writes',
+    zh: '数据库已达到配额：集群拒绝写入',
+  },
+  noSpaceHint: {
+    en: 'In the Storage view: compact, defragment each member, then disarm the NOSPACE alarm.',
+    zh: '请在“存储”视图中压缩历史、对每个成员进行碎片整理，然后解除 NOSPACE 告警。',
+  },
+  responseTooLarge: {
+    en: 'the response from {endpoint} is too large: {details}',
+    zh: '{endpoint} 的响应过大：{details}',
+  },
+  requestTooLarge: {
+    en: 'the request exceeds the maximum message size',
+    zh: '请求超过了消息大小上限',
+  },
+  sizeLimit: {
+    en: 'the message exceeds a size limit: {details}',
+    zh: '消息超过了大小限制：{details}',
+  },
+  sizeLimitHint: {
+    en: 'etcd accepts requests of up to 1.5 MiB unless --max-request-bytes is set.',
+    zh: '除非设置了 --max-request-bytes，etcd 最多接受 1.5 MiB 的请求。',
+  },
+  learner: {
+    en: '{endpoint} is a learner and does not support {method}',
+    zh: '{endpoint} 是学习者，不支持 {method}',
+  },
+  learnerHint: { en: 'Add the endpoint of a voting member.', zh: '请添加一个投票成员的端点。' },
+  starting: { en: '{endpoint} is still starting', zh: '{endpoint} 仍在启动' },
+  proposalDropped: {
+    en: '{endpoint} is temporarily not accepting writes',
+    zh: '{endpoint} 暂时不接受写入',
+  },
+  noLeader: { en: 'no leader', zh: '没有领导者' },
+  noLeaderHint: {
+    en: 'More than half of the members must be running and able to reach each other.',
+    zh: '必须有超过半数的成员在运行且能互相通信。',
+  },
+  serverTimeoutHint: {
+    en: 'The cluster may have lost its quorum or be electing a leader.',
+    zh: '集群可能已失去法定人数，或正在选举领导者。',
+  },
+  overloaded: {
+    en: '{endpoint} is overloaded: too many requests',
+    zh: '{endpoint} 已过载：请求过多',
+  },
+  corrupt: {
+    en: 'the cluster rejected the request because its members have different data',
+    zh: '各成员的数据不一致，集群拒绝了该请求',
+  },
+  corruptHint: {
+    en: 'Compare the members in the Storage view.',
+    zh: '请在“存储”视图中比较各成员。',
+  },
+  rootRequired: {
+    en: 'the root user and its root role cannot be removed while authentication is enabled',
+    zh: '启用身份认证时，不能移除 root 用户及其 root 角色',
+  },
+  wrongPassword: {
+    en: 'the cluster rejected this user name or password',
+    zh: '集群拒绝了该用户名或密码',
+  },
+  wrongPasswordHint: {
+    en: 'Check the user name and password. You can log in as another user under Users and roles.',
+    zh: '请检查用户名和密码。可以在“用户与角色”中以其他用户身份登录。',
+  },
+  loginRequiredHint: {
+    en: 'This cluster requires a user name and password. Log in under Users and roles.',
+    zh: '此集群需要用户名和密码。请在“用户与角色”中登录。',
+  },
+  permissionDenied: {
+    en: 'permission denied: this user has no role that allows it',
+    zh: '权限不足：该用户没有允许此操作的角色',
+  },
+  permissionDeniedHint: {
+    en: 'The root user can grant permissions under Users and roles. Membership changes, snapshots and compaction require root.',
+    zh: 'root 用户可以在“用户与角色”中授予权限。成员变更、快照和压缩需要 root 权限。',
+  },
+  noReason: { en: 'the server gave no reason', zh: '服务器未说明原因' },
+
+  // Connections
+  invalidEndpoint: {
+    en: '"{text}" is not an endpoint: use host:port, optionally with http:// or https://',
+    zh: '“{text}”不是有效的端点：请使用 主机:端口，可加 http:// 或 https://',
+  },
+  connectionRefused: {
+    en: 'cannot connect to {endpoint}: connection refused',
+    zh: '无法连接到 {endpoint}：连接被拒绝',
+  },
+  connectionRefusedHint: {
+    en: 'Check that the node is running and that the host and port are correct.',
+    zh: '请确认节点正在运行，且主机和端口正确。',
+  },
+  unresolved: { en: 'cannot resolve the address of {endpoint}', zh: '无法解析 {endpoint} 的地址' },
+  unresolvedHint: {
+    en: "Check the host name and this machine's DNS settings.",
+    zh: '请检查主机名和本机的 DNS 设置。',
+  },
+  tlsFailed: {
+    en: 'the TLS connection to {endpoint} failed: {details}',
+    zh: '与 {endpoint} 的 TLS 连接失败：{details}',
+  },
+  tlsFailedHint: {
+    en: 'Check whether this endpoint uses http:// or https://.',
+    zh: '请确认该端点使用的是 http:// 还是 https://。',
+  },
+  unreachable: { en: 'cannot reach {endpoint}: {details}', zh: '无法访问 {endpoint}：{details}' },
+  unreachableHint: {
+    en: 'Check the network between this machine and the endpoint.',
+    zh: '请检查本机与该端点之间的网络。',
+  },
+  cannotConnect: {
+    en: 'cannot connect to {endpoint}: {details}',
+    zh: '无法连接到 {endpoint}：{details}',
+  },
+  cannotConnectHint: {
+    en: 'Check that the node is running, and that the host, port and scheme (http:// or https://) are correct.',
+    zh: '请确认节点正在运行，且主机、端口和协议（http:// 或 https://）正确。',
+  },
+  connectionLost: { en: 'the connection to {endpoint} was lost', zh: '与 {endpoint} 的连接已断开' },
+  connectionLostHint: { en: 'The node may have stopped.', zh: '节点可能已停止。' },
+  timeout: {
+    en: '{endpoint} did not respond to {method} in time',
+    zh: '{endpoint} 未能及时响应 {method}',
+  },
+  timeoutHint: {
+    en: 'The node may be paused, overloaded or unreachable.',
+    zh: '节点可能已暂停、过载或无法访问。',
+  },
+  notResponding: { en: '{endpoint} is not responding', zh: '{endpoint} 没有响应' },
+  timedOut: { en: 'timed out', zh: '已超时' },
+  cancelled: { en: '{method} was cancelled', zh: '{method} 已取消' },
+  unsupported: { en: '{endpoint} does not support {method}', zh: '{endpoint} 不支持 {method}' },
+  unsupportedHint: {
+    en: 'Check that this is an etcd v3 endpoint, version 3.4 or later.',
+    zh: '请确认这是 etcd v3 端点，且版本为 3.4 或更高。',
+  },
+  noEndpoint: { en: 'no endpoint is available', zh: '没有可用的端点' },
+  closed: { en: 'the connection was closed', zh: '连接已关闭' },
+  streamEnded: { en: 'the server closed the stream', zh: '服务器关闭了流' },
+  noSrvRecords: {
+    en: '{domain} has no DNS SRV records for etcd',
+    zh: '{domain} 没有 etcd 的 DNS SRV 记录',
+  },
+  noSrvRecordsHint: {
+    en: 'One of these records is required: {names}.',
+    zh: '需要以下记录之一：{names}。',
+  },
+  dnsFailed: { en: 'the DNS lookup failed: {cause}', zh: 'DNS 查询失败：{cause}' },
+
+  // Cluster identity
+  otherCluster: {
+    en: '{address} belongs to another cluster (ID {id}), so Raftdeck does not use it',
+    zh: '{address} 属于另一个集群（ID {id}），因此 Raftdeck 不使用该地址',
+  },
+  otherClusterLocalHint: {
+    en: 'Stop the server that listens on this port, then start the node.',
+    zh: '请先停止占用该端口的服务器，再启动节点。',
+  },
+  otherClusterHint: {
+    en: 'Remove this address from the connection. If the cluster was restored or re-created, start all its members or remove the addresses that no longer respond.',
+    zh: '请从连接中移除该地址。如果集群已恢复或重建，请启动其所有成员，或移除不再响应的地址。',
+  },
+  differentClusters: {
+    en: '{first} and {second} belong to different clusters',
+    zh: '{first} 和 {second} 属于不同的集群',
+  },
+  differentClustersHint: {
+    en: 'Keep the addresses of one cluster, and use a separate connection for the other.',
+    zh: '请只保留一个集群的地址，并为另一个集群单独创建连接。',
+  },
+  clusterReplaced: {
+    en: 'the cluster was restored or re-created during this operation',
+    zh: '操作期间集群已被恢复或重建',
+  },
+  clusterReplacedHint: {
+    en: 'Check the data in the new cluster, then start the operation again.',
+    zh: '请检查新集群中的数据，然后重新开始操作。',
+  },
+
+  // Unknown outcomes
+  writeApplied: { en: '{cause}; the write was applied', zh: '{cause}；写入已生效' },
+  writeMaybeApplied: {
+    en: '{cause}; the write may or may not have been applied',
+    zh: '{cause}；无法确定写入是否已生效',
+  },
+  writeAppliedHint: {
+    en: 'Check the current state before you retry.',
+    zh: '重试前请先检查当前状态。',
+  },
+  compactionOngoing: {
+    en: 'the compaction is still running on {endpoint}',
+    zh: '{endpoint} 上的压缩仍在进行',
+  },
+  defragmentationOngoing: {
+    en: 'the defragmentation is still running on {endpoint}',
+    zh: '{endpoint} 上的碎片整理仍在进行',
+  },
+  ongoingHint: {
+    en: 'Do not start it again. Check later whether it has finished.',
+    zh: '请勿重复启动，稍后再检查是否已完成。',
+  },
+
+  // Leases and watches
+  leaseGone: { en: 'this lease has expired or was revoked', zh: '该租约已过期或已被撤销' },
+  renewalTimeout: { en: 'the lease renewal timed out', zh: '续约超时' },
+  tooManyLeases: {
+    en: 'cannot keep more than {count} leases alive',
+    zh: '最多只能为 {count} 个租约自动续约',
+  },
+  watchTimeout: {
+    en: '{endpoint} did not open the watch in time',
+    zh: '{endpoint} 未能及时建立监听',
+  },
+  watchCancelled: { en: 'the server cancelled the watch', zh: '服务器取消了监听' },
+
+  // Certificates. The parameter `step` is one of the first four names.
+  caCertificate: { en: 'CA certificate', zh: 'CA 证书' },
+  clientCertificate: { en: 'client certificate', zh: '客户端证书' },
+  clientKey: { en: 'client key', zh: '客户端私钥' },
+  password: { en: 'password', zh: '密码' },
+  editConnectionHint: { en: 'Edit the connection of this cluster.', zh: '请编辑此集群的连接。' },
+  caIsKey: {
+    en: 'the CA certificate contains a key instead of a certificate',
+    zh: '提供的 CA 证书是私钥，而不是证书',
+  },
+  caIsKeyHint: {
+    en: "Provide the certificate of the CA that signed the server's certificate.",
+    zh: '请提供签发服务器证书的 CA 的证书。',
+  },
+  keyWithoutCertificate: {
+    en: 'there is a client key but no client certificate',
+    zh: '提供了客户端私钥，但缺少客户端证书',
+  },
+  certificateWithoutKey: {
+    en: 'there is a client certificate but no client key',
+    zh: '提供了客户端证书，但缺少客户端私钥',
+  },
+  provideBothHint: {
+    en: 'Provide both the certificate and its key.',
+    zh: '请同时提供证书及其私钥。',
+  },
+  keyMismatch: {
+    en: 'the client key does not match the client certificate of {subject}',
+    zh: '客户端私钥与 {subject} 的客户端证书不匹配',
+  },
+  keyMismatchHint: {
+    en: 'Provide the key that the certificate was issued for.',
+    zh: '请提供与该证书对应的私钥。',
+  },
+  keyEncrypted: { en: 'the client key requires a passphrase', zh: '客户端私钥需要口令' },
+  wrongPassphrase: { en: 'the passphrase of the client key is wrong', zh: '客户端私钥的口令错误' },
+  passphraseHint: { en: 'Enter the correct passphrase.', zh: '请输入正确的口令。' },
+  invalidKeyHint: {
+    en: 'Use a complete PEM file with the line "-----BEGIN PRIVATE KEY-----".',
+    zh: '请使用包含“-----BEGIN PRIVATE KEY-----”行的完整 PEM 文件。',
+  },
+  invalidCertificate: { en: 'the {step} is not a valid certificate', zh: '{step}不是有效的证书' },
+  invalidChain: {
+    en: 'cannot read the {step}: certificate {number} of {count} is damaged',
+    zh: '无法读取{step}：共 {count} 个证书，第 {number} 个已损坏',
+  },
+  invalidCertificateHint: {
+    en: 'Use a complete PEM file with the line "-----BEGIN CERTIFICATE-----", or a DER file.',
+    zh: '请使用包含“-----BEGIN CERTIFICATE-----”行的完整 PEM 文件，或 DER 文件。',
+  },
+  pkcs12Passphrase: {
+    en: 'the passphrase of the client certificate (PKCS#12) is wrong or missing',
+    zh: '客户端证书（PKCS#12）的口令错误或缺失',
+  },
+  pkcs12Legacy: {
+    en: 'the client certificate (PKCS#12) uses a legacy encryption that is not supported',
+    zh: '客户端证书（PKCS#12）使用了不受支持的旧式加密',
+  },
+  pkcs12LegacyHint: {
+    en: 'Convert it with: openssl pkcs12 -legacy -in old.p12 -nodes -out client.pem',
+    zh: '请用以下命令转换：openssl pkcs12 -legacy -in old.p12 -nodes -out client.pem',
+  },
+  pkcs12Hint: {
+    en: 'Use a PEM file with the line "-----BEGIN CERTIFICATE-----", or a PKCS#12 file.',
+    zh: '请使用包含“-----BEGIN CERTIFICATE-----”行的 PEM 文件，或 PKCS#12 文件。',
+  },
+  pastedLocked: { en: 'the pasted {step} is locked', zh: '粘贴的{step}已锁定' },
+  pastedLockedHint: { en: 'Unlock it in the settings.', zh: '请在设置中解锁。' },
+  pastedLost: {
+    en: 'the pasted {step} is no longer stored: paste it again',
+    zh: '粘贴的{step}已不再保存：请重新粘贴',
+  },
+  notInSecret: { en: 'the {step} is not in the Secret {name}', zh: 'Secret {name} 中没有{step}' },
+  fileTooLarge: { en: 'the file is too large ({size} bytes)', zh: '文件过大（{size} 字节）' },
+  unreadable: { en: 'cannot read the {step}: {cause}', zh: '无法读取{step}：{cause}' },
+  unreadableHint: {
+    en: "Check the path and the file's permissions.",
+    zh: '请检查路径和文件权限。',
+  },
+});

@@ -1,12 +1,13 @@
-import { closeSync, fstatSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
+import { rotateLog } from '../base/fs/log-rotation.ts';
 import { onceFreeSync } from '../base/held-file.ts';
 
-/** Bytes after which a log file is rotated, and how many old ones are kept beside it. */
+/** The size at which a log file is rotated, and the number of old files to keep. */
 export const LOG_FILE_BYTES = 8 * 1024 * 1024;
 export const LOG_FILES_KEPT = 3;
 
 /**
- * A pino destination that writes whole lines to a file and rotates it: `x.log`, `x.log.1` (newest) to `x.log.3`. It is
+ * A pino destination that writes complete lines to a file and rotates it: `x.log`, `x.log.1` (newest) to `x.log.3`. It is
  * synchronous, so that the last line before a crash is written. A full disk loses log lines but does not stop the node.
  */
 export class RotatingLogFile {
@@ -40,18 +41,12 @@ export class RotatingLogFile {
 
   #rotate(): void {
     closeSync(this.#fd);
-    rmSync(`${this.#path}.${this.#kept}`, { force: true });
-    for (let i = this.#kept - 1; i >= 1; i--) this.#move(`${this.#path}.${i}`, i + 1);
-    this.#move(this.#path, 1);
+    try {
+      onceFreeSync(() => rotateLog(this.#path, this.#kept));
+    } catch {
+      // The file keeps growing, and the next write retries the rotation.
+    }
     this.#fd = openSync(this.#path, 'a');
     this.#size = fstatSync(this.#fd).size;
-  }
-
-  #move(from: string, to: number): void {
-    try {
-      onceFreeSync(() => renameSync(from, `${this.#path}.${to}`));
-    } catch {
-      // It does not exist yet.
-    }
   }
 }

@@ -1,42 +1,45 @@
+import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
 import { TokenKeeper } from './auth-token.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback } from './endpoint.ts';
-import { Gate } from './gate.ts';
+import { PortForwarder } from './port-forwarder.ts';
 import { environmentProxy } from './proxy-env.ts';
 import { ProxyWay } from './proxy-way.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls-material.ts';
 import type { Way } from './way.ts';
 
-/** How a cluster lets somebody in. */
+/** The route, TLS settings and credentials for one cluster. */
 export interface AccessSettings {
   tls?: TlsSettings | undefined;
   user?: { name: string; password: string | (() => string) } | undefined;
-  /** Absent: the members' addresses lead there from here. */
+  /** Absent if the members are directly reachable. */
   way?: Way | undefined;
   keepAliveMs?: number | undefined;
-  /** For a call of no particular length. */
+  /** The default timeout of a call. */
   timeoutMs?: number | undefined;
 }
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
-/** clientv3's own is none; etcd accepts a ping every 5 s. */
+/** clientv3 sends no pings by default. etcd accepts one every 5 s. */
 const DEFAULT_KEEP_ALIVE_MS = 10_000;
 const NO_SETTINGS: TlsSettings = { skipVerify: false };
 
-/** What all connections to one cluster share: the way there, its TLS settings and the user's token. */
+/** The state that all connections to one cluster share: the tunnel, TLS settings, auth token and clock. */
 export class Access implements Disposable {
   /** Shared by all connections that use this access. If null, each connection identifies the cluster on its own. */
   identity: ClusterIdentity | null = null;
+  readonly clock: Clock;
   #settings: AccessSettings = {};
   #tokens: TokenKeeper | null = null;
-  /** To all members, where the user gave a way. */
-  #gate: Gate | null = null;
-  /** By their URL: proxies of this machine's environment. */
-  readonly #proxies = new Map<string, Gate>();
+  /** Forwards to every member if the user configured a tunnel. */
+  #forwarder: PortForwarder | null = null;
+  /** Forwarders for the proxies that environment variables name, by proxy URL. */
+  readonly #proxies = new Map<string, PortForwarder>();
   #tls: { stamp: string; material: TlsMaterial } | null = null;
 
-  constructor(settings: AccessSettings = {}) {
+  constructor(settings: AccessSettings = {}, clock: Clock = systemClock) {
+    this.clock = clock;
     this.replace(settings);
   }
 
@@ -44,41 +47,42 @@ export class Access implements Disposable {
     return this.#tokens;
   }
 
-  /** null: this member is reached by its own address. */
-  gateTo(endpoint: Endpoint): Gate | null {
-    // A proxy for the outside world knows nothing of this machine's loopback.
-    if (this.#gate !== null || isLoopback(endpoint)) return this.#gate;
+  /** Returns the forwarder for an endpoint, or null if the endpoint is dialled directly. */
+  gateTo(endpoint: Endpoint): PortForwarder | null {
+    // A proxy from the environment cannot reach this machine's loopback interface.
+    if (this.#forwarder !== null || isLoopback(endpoint)) return this.#forwarder;
     const proxy = environmentProxy(endpoint.address);
     if (proxy === null) return null;
     const known = this.#proxies.get(proxy.url);
     if (known !== undefined) return known;
-    const gate = new Gate(new ProxyWay(proxy.url, proxy.variable));
-    this.#proxies.set(proxy.url, gate);
-    return gate;
+    const forwarder = new PortForwarder(new ProxyWay(proxy.url, proxy.variable));
+    this.#proxies.set(proxy.url, forwarder);
+    return forwarder;
   }
 
   get keepAliveMs(): number {
     return this.#settings.keepAliveMs ?? DEFAULT_KEEP_ALIVE_MS;
   }
 
-  /** What every time-out is multiplied with: a slow link is slow for all calls. */
-  get patience(): number {
+  /** The factor that scales every timeout, because a slow link slows all calls. */
+  get timeoutFactor(): number {
     return (this.#settings.timeoutMs ?? DEFAULT_TIMEOUT_MS) / DEFAULT_TIMEOUT_MS;
   }
 
-  /** For connections that are made from now on. */
+  /** Replaces the settings for future connections. */
   replace(settings: AccessSettings): void {
     this.dispose();
     this.#settings = settings;
     const { user, way } = settings;
-    this.#tokens = user === undefined ? null : new TokenKeeper(user.name, user.password);
-    this.#gate = way === undefined ? null : new Gate(way);
+    this.#tokens =
+      user === undefined ? null : new TokenKeeper(user.name, user.password, this.clock);
+    this.#forwarder = way === undefined ? null : new PortForwarder(way);
     this.#tls = null;
   }
 
-  /** What there is to wait for before a connection is made; undefined: nothing. */
-  prepare(isOfNoUse = false): Promise<void> | undefined {
-    return this.#settings.way?.prepare?.(isOfNoUse);
+  /** Lets the tunnel fetch what a connection needs. Returns undefined if there is nothing to wait for. */
+  prepare(wasUnusable = false): Promise<void> | undefined {
+    return this.#settings.way?.prepare?.(wasUnusable);
   }
 
   /** Changes when the certificates are renewed. */
@@ -86,7 +90,7 @@ export class Access implements Disposable {
     return tlsStamp(this.#settings.tls ?? NO_SETTINGS);
   }
 
-  /** What became of something pasted without which there is no connection; null: all is at hand. */
+  /** Reports why a pasted certificate or key is unavailable, or null if all of them are available. */
   get missing(): 'locked' | 'lost' | null {
     const { ca, cert, key } = this.#settings.tls ?? NO_SETTINGS;
     const lost = [ca, cert, key].flatMap((source) => (source?.kind === 'lost' ? source : []));
@@ -94,7 +98,7 @@ export class Access implements Disposable {
     return lost.every(({ isLocked }) => isLocked()) ? 'locked' : 'lost';
   }
 
-  /** As the files are now. Throws FailedPrecondition. */
+  /** Returns the TLS material, reloading it if its files have changed. Throws FailedPrecondition. */
   tls(): TlsMaterial {
     const stamp = this.tlsStamp;
     if (this.#tls?.stamp !== stamp) {
@@ -104,8 +108,8 @@ export class Access implements Disposable {
   }
 
   dispose(): void {
-    this.#gate?.dispose();
-    for (const gate of this.#proxies.values()) gate.dispose();
+    this.#forwarder?.dispose();
+    for (const forwarder of this.#proxies.values()) forwarder.dispose();
     this.#proxies.clear();
   }
 }

@@ -1,50 +1,54 @@
+import { type Clock, systemClock } from '../base/clock.ts';
 import { CodedError } from '../base/errors.ts';
 import { RemoteError } from './errors.ts';
 
-/** After a refusal nobody asks again for so long, and longer each time: etcd hashes each password it is shown. */
-const REFUSAL_HOLDS_MS = 5_000;
-const MAX_REFUSAL_HOLDS_MS = 60_000;
+/** The pause after a rejected login. It doubles with each rejection, because etcd hashes every password it receives. */
+const LOGIN_BACKOFF_MS = 5_000;
+const MAX_LOGIN_BACKOFF_MS = 60_000;
 /**
- * How old a token may be, by what it is for. etcd forgets simple tokens after five minutes without use, or after
- * whatever --auth-token-ttl says. A call is just repeated then, and a watch is opened again; a download is not.
+ * The maximum token age for each purpose. etcd expires a simple token after five idle minutes (--auth-token-ttl). A
+ * call can then be retried and a watch reopened, but a download cannot.
  */
 const MAX_AGE_MS = { call: Number.POSITIVE_INFINITY, watch: 60_000, download: 0 };
-/** Words of etcd's that mean: sign in again. */
+/** etcd's errors that require a new login. */
 const STALE =
   /invalid auth token|user name is empty|revision of auth store is old|revision.*is old/;
 
-/** Signs in and gives the token; null where the cluster has no authentication switched on. */
+/** Logs in and returns the token, or null if authentication is disabled. */
 export type SignIn = () => Promise<string | null>;
 
 /**
- * The token of one user at one cluster, for all its connections: asked for when it is needed, asked
- * for again when etcd no longer takes it. It stands in memory alone.
+ * Caches one user's token in memory for all connections to a cluster. It logs in on demand, and again when etcd rejects
+ * the token.
  */
 export class TokenKeeper {
   readonly user: string;
   readonly #password: string | (() => string);
+  readonly #clock: Clock;
   #token: { text: string | null; atMs: number } | null = null;
   #signingIn: Promise<string | null> | null = null;
-  #refusal: { error: unknown; atMs: number; holdsMs: number } | null = null;
+  #refusal: { error: unknown; atMs: number; backoffMs: number } | null = null;
 
-  /** A password may be one that is known only when it is needed. */
-  constructor(user: string, password: string | (() => string)) {
+  /** The password may be a function if it is not available until the first login. */
+  constructor(user: string, password: string | (() => string), clock: Clock = systemClock) {
+    this.#clock = clock;
     this.user = user;
     this.#password = password;
   }
 
-  /** For the request that signs in, and for nothing else. */
+  /** Returns the credentials. Use them only for the Authenticate request. */
   credentials(): { name: string; password: string } {
     const password = this.#password;
     return { name: this.user, password: typeof password === 'string' ? password : password() };
   }
 
-  /** Throws what signing in threw. */
+  /** Returns a token, logging in if necessary. Throws the error of a failed login. */
   async token(signIn: SignIn, purpose: keyof typeof MAX_AGE_MS): Promise<string | null> {
     const known = this.#token;
-    if (known !== null && performance.now() - known.atMs <= MAX_AGE_MS[purpose]) return known.text;
+    if (known !== null && this.#clock.nowMs() - known.atMs <= MAX_AGE_MS[purpose])
+      return known.text;
     const refusal = this.#refusal;
-    if (refusal !== null && performance.now() - refusal.atMs < refusal.holdsMs) {
+    if (refusal !== null && this.#clock.nowMs() - refusal.atMs < refusal.backoffMs) {
       throw refusal.error;
     }
     const isShared = this.#signingIn !== null;
@@ -58,17 +62,17 @@ export class TokenKeeper {
     }
   }
 
-  /** The password is not, or no longer, the user's. */
+  /** Whether the cluster rejected the password at the last login. */
   get isRefused(): boolean {
     return this.#refusal !== null;
   }
 
-  /** The token of now; null where nobody signed in, or there is no authentication. */
+  /** Returns the cached token, or null before the first login or if authentication is disabled. */
   known(): string | null {
     return this.#token?.text ?? null;
   }
 
-  /** Says that `token` was not taken; a newer one stays. */
+  /** Discards a rejected token, unless a newer token has already replaced it. */
   drop(token: string | null): void {
     if (this.#token?.text === token) this.#token = null;
   }
@@ -76,17 +80,17 @@ export class TokenKeeper {
   async #renew(signIn: SignIn): Promise<string | null> {
     try {
       const text = await signIn();
-      this.#token = { text, atMs: performance.now() };
+      this.#token = { text, atMs: this.#clock.nowMs() };
       this.#refusal = null;
       return text;
     } catch (error) {
-      // A member that cannot be reached has refused nobody.
+      // Only a rejected password delays the next login. An unreachable member does not.
       if (error instanceof CodedError && error.code === 'Unauthenticated') {
-        const holdsMs = Math.min(
-          MAX_REFUSAL_HOLDS_MS,
-          2 * (this.#refusal?.holdsMs ?? REFUSAL_HOLDS_MS / 2),
+        const backoffMs = Math.min(
+          MAX_LOGIN_BACKOFF_MS,
+          2 * (this.#refusal?.backoffMs ?? LOGIN_BACKOFF_MS / 2),
         );
-        this.#refusal = { error, atMs: performance.now(), holdsMs };
+        this.#refusal = { error, atMs: this.#clock.nowMs(), backoffMs };
       }
       throw error;
     } finally {
@@ -99,12 +103,12 @@ export function isLearnerRefusal(error: unknown): boolean {
   return error instanceof RemoteError && error.code === 'FailedPrecondition' && error.elsewhere;
 }
 
-/** Whether a call failed only because its token is of yesterday; etcd then did nothing. */
+/** Returns whether a call failed only because its token expired. etcd has not executed such a call. */
 export function isStaleToken(error: RemoteError | { details: string }): boolean {
   return STALE.test('details' in error ? error.details : error.message);
 }
 
-/** The same of a watch, which may hide it (see watchHidesStaleToken). */
+/** Like `isStaleToken` for a watch, whose cancel reason may hide the cause (see watchHidesStaleToken). */
 export function mayBeStaleToken(cancelReason: string): boolean {
   return /permission denied/.test(cancelReason) || STALE.test(cancelReason);
 }

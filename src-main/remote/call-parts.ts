@@ -1,4 +1,5 @@
-/** Parts of a call to one endpoint: its metadata, its time, and how it failed. */
+/** Types and helpers for a call to one endpoint: its limits, metadata and errors. */
+
 import {
   type ClientUnaryCall,
   status as GrpcStatus,
@@ -6,76 +7,74 @@ import {
   type ServiceError,
   type StatusObject,
 } from '@grpc/grpc-js';
-import { CodedError, errorMessage } from '../base/errors.ts';
+import type { Clock } from '../base/clock.ts';
+import { CodedError, errorMessage, errorText } from '../base/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
+import type { Endpoint } from './endpoint.ts';
 import { type CallContext, isServiceError, RemoteError } from './errors.ts';
 
-/** The member is not to blame: what the way there has to say helps more. */
-export function wayFailed(
+/** The key of the token in a call's metadata (rpctypes.TokenFieldNameGRPC). */
+export const TOKEN_KEY = 'token';
+/** How long to wait for a member that may be hung if other members can be tried. */
+export const FAIL_OVER_MS = 1_500;
+
+/** A generated method of src-main/proto/etcd/rpc.ts, without the parts that only servers need. */
+export interface Method<Request, Response> {
+  readonly path: string;
+  readonly requestSerialize: (value: Request) => Buffer;
+  readonly responseDeserialize: (value: Buffer) => Response;
+}
+
+export interface CallLimits {
+  timeoutMs: number;
+  signal?: AbortSignal;
+  /** Called when the call has been sent. */
+  onCall?: (call: ClientUnaryCall) => void;
+  /** Fails immediately with NoLeader if the member has no leader, instead of timing out. */
+  requireLeader?: boolean;
+  /** Whether other members can be tried, which shortens the wait for a hung member. */
+  hasOthers?: boolean;
+  /** Fails without sending the call if the cluster no longer has this ID. */
+  clusterId?: bigint | undefined;
+}
+
+/** Reports the tunnel's error, which is more useful than gRPC's error about the local socket. */
+export function tunnelFailed(
   { code, outcome, endpoint }: Pick<RemoteError, 'code' | 'outcome' | 'endpoint'>,
   cause: unknown,
 ): RemoteError {
-  const hint = cause instanceof CodedError ? cause.hint : undefined;
-  const said = hint === undefined ? {} : { hint };
-  return new RemoteError({ code, outcome, elsewhere: true, endpoint }, errorMessage(cause), {
+  const hint = cause instanceof CodedError ? cause.hintText : undefined;
+  return new RemoteError({ code, outcome, elsewhere: true, endpoint }, errorText(cause), {
     cause,
-    ...said,
+    hint,
   });
 }
 
-/** Without a leader nobody can log in, and a member can still say that it has none to whoever did not. */
-export async function soonOrNull(
-  login: Promise<string | null>,
-  timeoutMs: number,
-): Promise<string | null> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<null>((resolve) => {
-    timer = setTimeout(() => resolve(null), timeoutMs);
-  });
-  try {
-    return await Promise.race([login, late]);
-  } catch (error) {
-    if (error instanceof RemoteError && ['NoLeader', 'Timeout'].includes(error.code)) return null;
-    throw error;
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** Only a question or a login failed, which came before: what was to be sent can go to another member. */
+/** Marks a call as unsent because a probe or login before it failed, so that it can go to another member. */
 export function notSent(cause: RemoteError): RemoteError {
-  const { code, elsewhere, endpoint, hint } = cause;
-  const message = code === 'Timeout' ? `${endpoint} does not answer` : cause.message;
-  const rule = { code, outcome: 'unsent', elsewhere, endpoint } as const;
-  return new RemoteError(rule, message, { cause, ...(hint === undefined ? {} : { hint }) });
+  const { code, elsewhere, endpoint, hintText: hint } = cause;
+  const message = code === 'Timeout' ? remoteMessage('notResponding', { endpoint }) : cause.text;
+  return new RemoteError({ code, outcome: 'unsent', elsewhere, endpoint }, message, {
+    cause,
+    hint,
+  });
 }
 
-/** Cancelled before it began: of a write it is certain that it did not happen. */
+/** Returns the error for a call that was cancelled before it was sent. */
 export function neverSent({ endpoint, method }: CallContext): RemoteError {
   const rule = { code: 'Cancelled', outcome: 'unsent', elsewhere: false, endpoint } as const;
-  return new RemoteError(rule, `${method} was cancelled`);
+  return new RemoteError(rule, remoteMessage('cancelled', { method }));
 }
 
-/** Ends the call if no answer has begun by then; tells whether it did. */
-export function untilItBegins(call: ClientUnaryCall, timeoutMs: number): () => boolean {
-  let isLate = false;
-  const timer = setTimeout(() => {
-    isLate = true;
-    call.cancel();
-  }, timeoutMs);
-  for (const event of ['metadata', 'status']) call.once(event, () => clearTimeout(timer));
-  return () => isLate;
+export function timeLeft<T extends { timeoutMs: number }>(
+  limits: T,
+  deadline: number,
+  clock: Clock,
+): T {
+  return { ...limits, timeoutMs: Math.max(1, deadline - clock.nowMs()) };
 }
 
-export function asLate(error: ServiceError): ServiceError {
-  const late = { code: GrpcStatus.DEADLINE_EXCEEDED, details: 'no answer in time' };
-  return Object.assign(error, late);
-}
-
-export function timeLeft<T extends { timeoutMs: number }>(limits: T, deadline: number): T {
-  return { ...limits, timeoutMs: Math.max(1, deadline - performance.now()) };
-}
-
-/** How a stream ends that could not begin. */
+/** Returns the final status of a stream that could not start. */
 export function asStatus(error: unknown): StatusObject & { cause: unknown } {
   const cause = error instanceof Error && isServiceError(error.cause) ? error.cause : null;
   const { code, details }: Pick<ServiceError, 'code' | 'details'> = cause ?? {
@@ -83,6 +82,10 @@ export function asStatus(error: unknown): StatusObject & { cause: unknown } {
     details: errorMessage(error),
   };
   return { code, details, metadata: new Metadata(), cause: error };
+}
+
+export function contextOf({ address }: Endpoint, method: { path: string }): CallContext {
+  return { endpoint: address, method: methodName(method) };
 }
 
 export function methodName(method: { path: string }): string {

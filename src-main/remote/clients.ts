@@ -1,6 +1,6 @@
 /**
- * A typed grpc-js client for each service that is called by its name. The generated code has none, so that a node,
- * which needs the codecs alone, does not load grpc-js at its start.
+ * Typed grpc-js clients. The generated code has none, so that a node, which needs only the codecs, does not load
+ * grpc-js at startup.
  */
 import {
   type CallOptions,
@@ -36,7 +36,7 @@ interface Method<Request, Response> {
   responseDeserialize(bytes: Buffer): Response;
 }
 
-/** `response` is there if `error` is not. */
+/** `response` is defined if `error` is null. */
 type UnaryCallback<Response> = (error: ServiceError | null, response: Response) => void;
 
 interface UnaryCall<Request, Response> {
@@ -82,7 +82,7 @@ type ClientClass<Service> = new (
 ) => ClientOf<Service>;
 
 function clientOf<Service extends ServiceDefinition>(service: Service): ClientClass<Service> {
-  // grpc-js makes the methods from the definition; its own types do not follow it.
+  // grpc-js creates the methods from the definition, but its types do not describe them.
   const made: unknown = makeGenericClientConstructor(service, '');
   return made as ClientClass<Service>;
 }
@@ -103,7 +103,7 @@ export const LockClient = clientOf(LockService);
 export type LockClient = ClientOf<LockService>;
 export const HealthClient = clientOf(HealthService);
 export type HealthClient = ClientOf<HealthService>;
-/** Of our own nodes alone. */
+/** Only Raftdeck's nodes implement the following services. */
 export const InspectClient = clientOf(InspectService);
 export type InspectClient = ClientOf<InspectService>;
 export const FaultLabClient = clientOf(FaultLabService);

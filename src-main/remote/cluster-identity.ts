@@ -2,7 +2,10 @@
  * Decides which cluster a connection belongs to. Every network connection reports the cluster ID at its other end
  * here before a call is sent on it.
  */
+
 import { idToHex } from '../base/bytes.ts';
+import { type Clock, systemClock } from '../base/clock.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import { parseEndpoint } from './endpoint.ts';
 import { WrongClusterError } from './errors.ts';
 
@@ -34,11 +37,13 @@ export interface IdentityOptions {
   clusterId?: bigint | undefined;
   /** Called when the ID is first learned, and when the cluster has been replaced. */
   onChange?: (clusterId: bigint, previous: bigint | undefined) => void;
+  clock?: Clock;
 }
 
 export class ClusterIdentity {
   readonly witnesses = new Set<Witness>();
   readonly #options: IdentityOptions;
+  readonly #clock: Clock;
   readonly #rejections = new Map<string, { error: WrongClusterError; atMs: number }>();
   #clusterId: bigint | undefined;
   /** Shared by concurrent connections, so that one change is surveyed and reported once. */
@@ -48,6 +53,7 @@ export class ClusterIdentity {
 
   constructor(options: IdentityOptions) {
     this.#options = options;
+    this.#clock = options.clock ?? systemClock;
     this.#clusterId = options.clusterId;
   }
 
@@ -59,7 +65,7 @@ export class ClusterIdentity {
   /** The reason why one of the connection's own addresses is currently not used, if there is one. */
   get rejection(): WrongClusterError | undefined {
     const recent = this.#options.addresses().flatMap((url) => this.#rejections.get(url) ?? []);
-    return recent.find(({ atMs }) => performance.now() - atMs < REJECTION_SHOWN_MS)?.error;
+    return recent.find(({ atMs }) => this.#clock.nowMs() - atMs < REJECTION_SHOWN_MS)?.error;
   }
 
   /** Starts again from this ID, after the user has changed the addresses or the route. */
@@ -77,7 +83,7 @@ export class ClusterIdentity {
     if (generation !== this.#generation) throw this.#foreign(url, clusterId);
     // A concurrent decision may have adopted this ID in the meantime.
     if (error !== null && clusterId !== this.#clusterId) {
-      this.#rejections.set(url, { error, atMs: performance.now() });
+      this.#rejections.set(url, { error, atMs: this.#clock.nowMs() });
       throw error;
     }
     this.#rejections.delete(url);
@@ -129,10 +135,10 @@ export class ClusterIdentity {
 
   #foreign(url: string, clusterId: bigint): WrongClusterError {
     const { address } = parseEndpoint(url);
-    const message = `${address} belongs to another cluster (ID ${idToHex(clusterId)}), so Raftdeck does not use it`;
+    const message = remoteMessage('otherCluster', { address, id: idToHex(clusterId) });
     const hint = this.#options.isLocal
-      ? 'Stop the server that listens on this port, then start the node.'
-      : 'Remove this address from the connection. If the cluster was restored or re-created, start all its members or remove the addresses that no longer respond.';
+      ? remoteMessage('otherClusterLocalHint')
+      : remoteMessage('otherClusterHint');
     return new WrongClusterError(address, message, hint);
   }
 }

@@ -161,7 +161,7 @@ describe('EtcdConnection', () => {
     const connection = connect([(await kvServer()).endpoint]);
     connection.dispose();
     for (const ask of ['put', 'range'] as const) {
-      const closed = { code: 'Cancelled', message: 'the connection is closed' };
+      const closed = { code: 'Cancelled', message: 'the connection was closed' };
       await expect(connection[ask]({ key })).rejects.toMatchObject(closed);
     }
   });
@@ -306,7 +306,7 @@ describe('EtcdConnection', () => {
     const { endpoint } = await kvServer();
     await expect(connect([endpoint]).memberList()).rejects.toMatchObject({
       code: 'Unsupported',
-      message: `${endpoint} does not offer MemberList`,
+      message: `${endpoint} does not support MemberList`,
     });
   });
 
@@ -573,7 +573,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     }
     await expect(connect([learner.clientUrl]).put({ key })).rejects.toMatchObject({
       outcome: 'unsent',
-      message: expect.stringMatching(/ is a learner, which takes no Put$/),
+      message: expect.stringMatching(/ is a learner and does not support Put$/),
     });
   });
 

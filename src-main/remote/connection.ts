@@ -38,21 +38,27 @@ import {
   InspectService,
   type RaftResponse,
 } from '../proto/raftdeck/inspect.ts';
-import { isFutureRevision, isGivenUp, RemoteError, stillGoingOn } from './errors.ts';
+import {
+  isAbandoned,
+  isFutureRevision,
+  type Maintenance,
+  RemoteError,
+  stillRunning,
+} from './errors.ts';
 import type { EtcdFact } from './etcd-facts.ts';
 import { type CallOptions, FailOver, type Route } from './fail-over.ts';
 import { MemberVersions } from './member-versions.ts';
 import { RANGE } from './range-response.ts';
 import { isReadOnly, namesKeys, readTxn } from './read-txn.ts';
 
-/** Compaction waits for the disk with `physical`, and a defragmentation rewrites the whole file. */
+/** A physical compaction waits for the disk, and a defragmentation rewrites the entire database file. */
 const MAINTENANCE_TIMEOUT_MS = 120_000;
 
-/** A cluster, through any of its endpoints: etcd's calls, and those that our own nodes have besides. */
+/** A client for one cluster. It offers etcd's calls and the additional calls of Raftdeck's nodes. */
 export class EtcdConnection extends FailOver {
-  readonly #versions = new MemberVersions(this);
+  readonly #versions = new MemberVersions(this, this.clock);
 
-  /** Whether a member that a call may reach behaves so; true where nobody tells a version. */
+  /** Returns whether any member may have this version-specific behaviour. Returns true if no version is known. */
   async mayBe(fact: EtcdFact): Promise<boolean> {
     this.assertOpen();
     return this.#versions.mayBe(fact, this.endpoints);
@@ -86,12 +92,12 @@ export class EtcdConnection extends FailOver {
     return this.write(KVService.deleteRange, full, options);
   }
 
-  /** One that only reads is made of ranges, which can be cancelled and asked of anybody. */
+  /** Runs a transaction. A read-only transaction is emulated with ranges, which are safe to cancel and to retry. */
   async txn(request: Partial<TxnRequest>, options: CallOptions = {}): Promise<TxnResponse> {
     const full = { ...TxnRequest.create(), ...request };
     if (!isReadOnly(full)) return this.write(KVService.txn, full, options);
     if (!namesKeys(full)) {
-      // Anybody may ask for a lease that cannot be, and hears the revision.
+      // Querying lease 0 needs no permission and returns the revision.
       const { header } = await this.leaseTimeToLive(0n, false, options);
       return { ...TxnResponse.create(), header, succeeded: true };
     }
@@ -103,9 +109,9 @@ export class EtcdConnection extends FailOver {
     const full = { ...CompactionRequest.create(), ...request };
     const limits = { timeoutMs: MAINTENANCE_TIMEOUT_MS, ...options };
     const call = this.write(KVService.compact, full, limits);
-    // After so long the cluster has agreed on it, or etcd would have said that it did not.
-    const isTaken = full.physical && limits.timeoutMs >= MAINTENANCE_TIMEOUT_MS;
-    return isTaken ? upkeep(call, 'the compaction') : call;
+    // After this long the compaction has been committed, or etcd would have reported a timeout.
+    const isCommitted = full.physical && limits.timeoutMs >= MAINTENANCE_TIMEOUT_MS;
+    return isCommitted ? maintenance(call, 'compactionOngoing') : call;
   }
 
   leaseGrant(request: LeaseGrantRequest, options?: CallOptions): Promise<LeaseGrantResponse> {
@@ -136,8 +142,8 @@ export class EtcdConnection extends FailOver {
   }
 
   /**
-   * As the cluster has it after all that was committed before the call: a linearizable read of the
-   * same endpoint comes first, since etcd before 3.5 answers MemberList from its own state.
+   * Returns an up-to-date member list. A linearizable read on the same endpoint comes first, because etcd before 3.5
+   * serves MemberList from its local state.
    */
   async memberListAt(endpoint: string, options: CallOptions = {}): Promise<MemberListResponse> {
     const key = Buffer.from([0]);
@@ -162,12 +168,12 @@ export class EtcdConnection extends FailOver {
     await this.write(ClusterService.memberPromote, { ID }, options);
   }
 
-  /** Of the leader's endpoint and no other: nobody else can give the leadership away. */
+  /** Transfers leadership. `endpoint` must be the current leader. */
   async moveLeader(endpoint: string, targetID: bigint, options: CallOptions = {}): Promise<void> {
     await this.at(endpoint, MaintenanceService.moveLeader, { targetID }, options);
   }
 
-  /** Alarms in force. */
+  /** Lists the active alarms. */
   alarms(options?: CallOptions): Promise<AlarmResponse> {
     return this.read(MaintenanceService.alarm, AlarmRequest.create(), options);
   }
@@ -177,20 +183,22 @@ export class EtcdConnection extends FailOver {
     return this.write(MaintenanceService.alarm, full, options);
   }
 
-  /** Of this endpoint and no other. */
+  /** Returns the status of one member. */
   status(endpoint: string, options: CallOptions = {}): Promise<StatusResponse> {
     return this.at(endpoint, MaintenanceService.status, StatusRequest.create(), options);
   }
 
-  /** Of this endpoint and no other; it serves nothing meanwhile, and ends it whoever waits. */
+  /**
+   * Defragments one member. The member serves no requests meanwhile, and continues even if the caller stops waiting.
+   */
   async defragment(endpoint: string, options: CallOptions = {}): Promise<void> {
     const limits = { timeoutMs: MAINTENANCE_TIMEOUT_MS, ...options };
     const { defragment } = MaintenanceService;
     const call = this.at(endpoint, defragment, DefragmentRequest.create(), limits);
-    await upkeep(call, 'the defragmentation');
+    await maintenance(call, 'defragmentationOngoing');
   }
 
-  /** As this member answers it, with or without a leader. */
+  /** Reads from one member, even if it has no leader. */
   rangeAt(
     endpoint: string,
     request: Partial<RangeRequest>,
@@ -199,7 +207,7 @@ export class EtcdConnection extends FailOver {
     return this.at(endpoint, RANGE, { ...RangeRequest.create(), ...request }, options);
   }
 
-  /** Through this member and no other. */
+  /** Writes through one member, without failover. */
   putAt(
     endpoint: string,
     request: Partial<PutRequest>,
@@ -208,13 +216,13 @@ export class EtcdConnection extends FailOver {
     return this.at(endpoint, KVService.put, { ...PutRequest.create(), ...request }, options);
   }
 
-  /** The sum over the history up to `revision` as this endpoint has it; 0 is all of it. */
+  /** Returns one member's hash of the history up to `revision`, or of all history if `revision` is 0. */
   hashKv(endpoint: string, revision: number, options: CallOptions = {}): Promise<HashKVResponse> {
     const limits = { timeoutMs: MAINTENANCE_TIMEOUT_MS, ...options };
     return this.at(endpoint, MaintenanceService.hashKv, { revision }, limits);
   }
 
-  /** Raft as this member sees it; Unsupported by anything but our own nodes. */
+  /** Returns one member's Raft state. Throws Unsupported unless the member is a Raftdeck node. */
   inspectRaft(
     endpoint: string,
     afterEvent: number,
@@ -223,7 +231,7 @@ export class EtcdConnection extends FailOver {
     return this.at(endpoint, InspectService.raft, { afterEvent }, options);
   }
 
-  /** What is wrong with this member on purpose; Unsupported where nothing can be. */
+  /** Returns the faults that are injected into a member. Throws Unsupported if the member has no fault injection. */
   faults(endpoint: string, options: CallOptions = {}): Promise<FaultSet> {
     return this.at(endpoint, FaultLabService.get, FaultGetRequest.create(), options);
   }
@@ -232,7 +240,10 @@ export class EtcdConnection extends FailOver {
     return this.at(endpoint, FaultLabService.set, faults, options);
   }
 
-  /** A serializable one waits for nobody, so that a member that is behind may not have its revision. */
+  /**
+   * A lagging member may lack the revision of a serializable read. The read then tries other members, and finally
+   * becomes linearizable.
+   */
   async #range(request: RangeRequest, options: CallOptions, route: Route): Promise<RangeResponse> {
     const again = (error: RemoteError) =>
       error.elsewhere || (request.serializable && isFutureRevision(error));
@@ -249,11 +260,11 @@ export class EtcdConnection extends FailOver {
   }
 }
 
-/** Says of upkeep that nobody waits for any longer that it goes on: etcd does not stop it for that. */
-async function upkeep<T>(call: Promise<T>, what: string): Promise<T> {
+/** Reports a timeout as "still running", because etcd continues maintenance after its client gives up. */
+async function maintenance<T>(call: Promise<T>, what: Maintenance): Promise<T> {
   try {
     return await call;
   } catch (error) {
-    throw error instanceof RemoteError && isGivenUp(error) ? stillGoingOn(error, what) : error;
+    throw error instanceof RemoteError && isAbandoned(error) ? stillRunning(error, what) : error;
   }
 }

@@ -1,19 +1,21 @@
-/** Members that a domain names in its DNS, as `etcdctl --discovery-srv` finds them. */
+/** Finds members through DNS SRV records, like `etcdctl --discovery-srv`. */
+
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
 
 export type LookUp = (name: string) => Promise<SrvRecord[]>;
 
-/** With TLS first: where a cluster has both, nobody's password crosses the network in the clear. */
+/** TLS comes first, so that no password is sent in plain text to a cluster that offers both. */
 const SERVICES = [
   { service: 'etcd-client-ssl', scheme: 'https' },
   { service: 'etcd-client', scheme: 'http' },
 ] as const;
 const NO_RECORDS = new Set<unknown>(['ENOTFOUND', 'ENODATA']);
 
-/** `name`: of one among several clusters of the domain. Throws NotFound, Unavailable. */
+/** Returns the client URLs of a domain. `name` selects one of several clusters. Throws NotFound or Unavailable. */
 export async function discover(
   domain: string,
   name = '',
@@ -26,9 +28,9 @@ export async function discover(
     if (records.length === 0) continue;
     return inOrder.map((record) => `${scheme}://${record.name.replace(/\.$/, '')}:${record.port}`);
   }
-  const wanted = SERVICES.map(({ service }) => `_${service}${ending}._tcp`).join(' or ');
-  throw new CodedError<ContractErrorCode>('NotFound', `the DNS of ${domain} names no etcd`, {
-    hint: `It has no records ${wanted}.`,
+  const names = SERVICES.map(({ service }) => `_${service}${ending}._tcp`).join(', ');
+  throw new CodedError<ContractErrorCode>('NotFound', remoteMessage('noSrvRecords', { domain }), {
+    hint: remoteMessage('noSrvRecordsHint', { names }),
   });
 }
 
@@ -39,7 +41,7 @@ async function recordsOf(name: string, lookUp: LookUp): Promise<SrvRecord[]> {
     if (error instanceof Error && 'code' in error && NO_RECORDS.has(error.code)) return [];
     throw new CodedError<ContractErrorCode>(
       'Unavailable',
-      `the DNS does not answer: ${errorMessage(error)}`,
+      remoteMessage('dnsFailed', { cause: errorMessage(error) }),
     );
   }
 }

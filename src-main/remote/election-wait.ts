@@ -1,43 +1,45 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { type Clock, sleep } from '../base/clock.ts';
 import { RemoteError } from './errors.ts';
 
-/** Twice etcd's election time-out, which a split vote may take, and a little more. */
+/** Slightly more than twice etcd's election timeout, which allows for a split vote. */
 export const ELECTION_WAIT_MS = 2_500;
-const ASK_AGAIN_MS = 100;
+const RETRY_MS = 100;
 
 /**
- * Lets calls wait for an election, which would fail for a leader that is there a moment later. The time counts from the
- * first refusal since the last answer: a cluster that has lost its quorum keeps its user waiting only once.
+ * Retries calls during an election. The wait starts at the first NoLeader error after a success, so a cluster that has
+ * lost its quorum delays only the first calls.
  */
 export class ElectionWait {
   readonly #waitMs: number;
-  /** By performance.now(); null since the last answer. */
+  readonly #clock: Clock;
+  /** The time of the first NoLeader error since the last success. */
   #refusedAtMs: number | null = null;
 
-  constructor(waitMs: number) {
+  constructor(waitMs: number, clock: Clock) {
+    this.#clock = clock;
     this.#waitMs = waitMs;
   }
 
-  /** @param deadline of the call, by performance.now() */
+  /** Runs `call`, retrying while there is no leader. `deadline` is the call's deadline on the injected clock. */
   async around<T>(
     call: (isRepeated: boolean) => Promise<T>,
     deadline: number,
     mayRepeat: (error: RemoteError) => boolean,
   ): Promise<T> {
-    // A write that is sent with little time left would end with an unknown outcome.
-    const halfTime = (performance.now() + deadline) / 2;
+    // Retries stop at half time, because a write with little time left would end with an unknown outcome.
+    const halfTime = (this.#clock.nowMs() + deadline) / 2;
     for (let isRepeated = false; ; isRepeated = true) {
       try {
-        const answer = await call(isRepeated);
+        const response = await call(isRepeated);
         this.#refusedAtMs = null;
-        return answer;
+        return response;
       } catch (error) {
         if (!(error instanceof RemoteError && error.code === 'NoLeader')) throw error;
-        this.#refusedAtMs ??= performance.now();
+        this.#refusedAtMs ??= this.#clock.nowMs();
         const untilMs = Math.min(this.#refusedAtMs + this.#waitMs, halfTime);
-        if (!mayRepeat(error) || performance.now() + ASK_AGAIN_MS > untilMs) throw error;
+        if (!mayRepeat(error) || this.#clock.nowMs() + RETRY_MS > untilMs) throw error;
       }
-      await sleep(ASK_AGAIN_MS);
+      await sleep(RETRY_MS, this.#clock);
     }
   }
 }

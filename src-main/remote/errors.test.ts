@@ -175,7 +175,7 @@ describe('toRemoteError', () => {
   it('names the endpoint and asks whether the node runs when a connection is refused', () => {
     const error = toRemoteError(serviceError(GrpcStatus.UNAVAILABLE, REFUSED), context);
     expect(error.message).toBe('cannot connect to 10.0.0.1:2379: connection refused');
-    expect(error.hint).toContain('Is the node running');
+    expect(error.hint).toContain('Check that the node is running');
   });
 
   it('points to the Storage view when the quota is reached', () => {

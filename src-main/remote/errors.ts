@@ -1,26 +1,28 @@
 /**
- * The one table from what etcd and grpc-js report to the codes that the renderer knows.
- * etcd's texts are those of api/v3rpc/rpctypes/error.go, the same from 3.4 to 3.7; only their codes differ.
+ * Maps the errors of etcd and grpc-js to contract errors. etcd's texts come from api/v3rpc/rpctypes/error.go. They are
+ * the same from 3.4 to 3.7, although their status codes differ.
  */
+
 import { status as GrpcStatus, type ServiceError } from '@grpc/grpc-js';
-import { CodedError, errorMessage } from '../base/errors.ts';
+import { CodedError, errorText } from '../base/errors.ts';
 import type { Text } from '../base/message.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
 
-/** Whether the server can have acted on the request that failed. */
+/** Whether the server may have executed a failed request. */
 export type Outcome =
-  /** It was never sent, or refused before it was looked at: safe to send elsewhere. */
+  /** The request was not sent, or was rejected before processing. It is safe to send it to another member. */
   | 'unsent'
-  /** The server answered that it did not do it. */
+  /** The server responded that it did not execute the request. */
   | 'refused'
-  /** No answer came, or one that leaves it open: a write may have happened, or may still. */
+  /** There was no conclusive response. A write may have been applied, or may still be applied. */
   | 'unknown';
 
-/** What is known of a request all the same whose outcome counts as unknown. */
+/** Additional knowledge about a request whose outcome counts as unknown. */
 export type Aftermath =
-  /** It was done, and only the answer did not get here. */
+  /** The request was executed, but its response was lost. */
   | 'applied'
-  /** The server is still at it: it takes longer than anybody waited. */
+  /** The server is still executing the request. */
   | 'ongoing';
 
 export interface CallContext {
@@ -34,7 +36,7 @@ export interface CallContext {
 export class RemoteError extends CodedError<ContractErrorCode> {
   readonly outcome: Outcome;
   readonly endpoint: string;
-  /** Another endpoint may well answer. */
+  /** Whether another endpoint may succeed. */
   readonly elsewhere: boolean;
   readonly aftermath: Aftermath | undefined;
 
@@ -65,99 +67,100 @@ export class WrongClusterError extends RemoteError {
 }
 
 interface Rule {
-  /** gRPC status; absent matches any. */
+  /** The gRPC status to match. If absent, any status matches. */
   status?: GrpcStatus;
-  /** What the details must contain; absent matches any. */
+  /** The pattern for the error's details. If absent, any details match. */
   details?: RegExp;
   code: ContractErrorCode;
   outcome: Outcome;
   aftermath?: Aftermath;
   elsewhere?: boolean;
-  /** Absent: the server's own words. */
-  message?: (context: CallContext, details: string) => string;
-  hint?: string;
+  /** If absent, the server's text is used. */ message?: (
+    context: CallContext,
+    details: string,
+  ) => Text;
+  hint?: Text;
 }
 
-const NODE_RUNNING = 'Is the node running, and are host and port right?';
-const TLS_HINT = 'Check whether this endpoint is http:// or https://.';
 const FUTURE_REVISION = /required revision is a future revision/;
 const UNSENT = /^(No connection established|Name resolution failed|Stream refused by server)/;
 
-/** First match wins. */
+/** The first matching rule applies. */
 const RULES: readonly Rule[] = [
-  // Words of etcd.
+  // Errors from etcd.
   {
     details: /required revision has been compacted/,
     code: 'Compacted',
     outcome: 'refused',
-    message: () => 'this revision has been compacted away',
-    hint: 'Read the current revision instead.',
+    message: () => remoteMessage('compacted'),
+    hint: remoteMessage('compactedHint'),
   },
   {
     details: FUTURE_REVISION,
     code: 'InvalidArgument',
     outcome: 'refused',
-    message: () => 'this revision does not exist yet',
+    message: () => remoteMessage('futureRevision'),
   },
   {
     details: /database space exceeded/,
     code: 'NoSpace',
     outcome: 'refused',
-    message: () => 'the database has reached its quota: the cluster refuses writes',
-    hint: 'In the Storage view: compact, defragment each member, then disarm the NOSPACE alarm.',
+    message: () => remoteMessage('noSpace'),
+    hint: remoteMessage('noSpaceHint'),
   },
   {
-    // grpc-js says so of an answer; a server that says it of a request begins with "grpc: received".
+    // grpc-js reports this for a response. A server's error about a request starts with "grpc: received".
     details: /^Received message (larger than max|after decompression)/,
     code: 'TooLarge',
     outcome: 'unknown',
     aftermath: 'applied',
-    message: ({ endpoint }, details) => `the answer of ${endpoint} is too large: ${details}`,
+    message: ({ endpoint }, details) => remoteMessage('responseTooLarge', { endpoint, details }),
   },
   {
     details: /^Attempted to send message with a size larger/,
     code: 'TooLarge',
     outcome: 'unsent',
-    message: () => 'the message is larger than any server takes',
+    message: () => remoteMessage('requestTooLarge'),
   },
   {
     details: /request is too large|larger than max|message length too large/i,
     code: 'TooLarge',
     outcome: 'refused',
-    message: (_, details) => `the message exceeds a size limit: ${details}`,
-    hint: 'etcd takes requests of up to 1.5 MiB unless --max-request-bytes says otherwise.',
+    message: (_, details) => remoteMessage('sizeLimit', { details }),
+    hint: remoteMessage('sizeLimitHint'),
   },
   {
     details: /not supported for learner/,
     code: 'FailedPrecondition',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint, method }) => `${endpoint} is a learner, which takes no ${method}`,
-    hint: 'Add the endpoint of a member that votes.',
+    message: ({ endpoint, method }) => remoteMessage('learner', { endpoint, method }),
+    hint: remoteMessage('learnerHint'),
   },
   {
     details: /etcdserver: not capable/,
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }) => `${endpoint} is still starting`,
+    message: ({ endpoint }) => remoteMessage('starting', { endpoint }),
   },
   {
-    // The leader is being replaced, or has too much to do.
+    // Leadership is being transferred, or the leader is overloaded.
     details: /raft proposal dropped/,
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }) => `${endpoint} takes no changes at the moment`,
+    message: ({ endpoint }) => remoteMessage('proposalDropped', { endpoint }),
   },
-  // Of a lease to be kept alive: this member is not the leader any more.
+  // A lease renewal reached a member that is no longer the leader.
   { details: /not a primary lessor/, code: 'NoLeader', outcome: 'unsent', elsewhere: true },
   {
     details: /etcdserver: no leader/,
     code: 'NoLeader',
     outcome: 'unsent',
     elsewhere: true,
-    hint: 'More than half of the members must run and reach each other.',
+    message: () => remoteMessage('noLeader'),
+    hint: remoteMessage('noLeaderHint'),
   },
   { details: /etcdserver: not leader/, code: 'NoLeader', outcome: 'unsent', elsewhere: true },
   { details: /etcdserver: leader changed/, code: 'NoLeader', outcome: 'unknown', elsewhere: true },
@@ -167,24 +170,24 @@ const RULES: readonly Rule[] = [
     outcome: 'unknown',
     elsewhere: true,
     message: ({ endpoint }, details) => `${endpoint}: ${plain(details)}`,
-    hint: 'The cluster may have lost its quorum or be electing a leader.',
+    hint: remoteMessage('serverTimeoutHint'),
   },
   {
-    // This member lags, which others need not.
+    // This member is behind in applying entries, but others may not be.
     details: /etcdserver: too many requests/,
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }) => `${endpoint} is overloaded: too many requests`,
+    message: ({ endpoint }) => remoteMessage('overloaded', { endpoint }),
   },
   {
-    // Said before anything is proposed.
+    // etcd reports this before it proposes anything.
     details: /etcdserver: unhealthy cluster/,
     code: 'Unavailable',
     outcome: 'refused',
   },
   {
-    // Comes as UNKNOWN from all versions, and is no less a refusal.
+    // All versions report this rejection with the status UNKNOWN.
     details: /not enough started members/,
     code: 'FailedPrecondition',
     outcome: 'refused',
@@ -193,8 +196,8 @@ const RULES: readonly Rule[] = [
     details: /etcdserver: corrupt cluster/,
     code: 'FailedPrecondition',
     outcome: 'refused',
-    message: () => 'the members have different data: the cluster refuses this',
-    hint: 'The Storage view compares the members.',
+    message: () => remoteMessage('corrupt'),
+    hint: remoteMessage('corruptHint'),
   },
   { details: /requested lease not found/, code: 'NotFound', outcome: 'refused' },
   { details: /lease already exists/, code: 'AlreadyExists', outcome: 'refused' },
@@ -203,38 +206,38 @@ const RULES: readonly Rule[] = [
     details: /invalid auth management/,
     code: 'FailedPrecondition',
     outcome: 'refused',
-    message: () => 'user root and its role root stay while access control is on',
+    message: () => remoteMessage('rootRequired'),
   },
   {
     details: /authentication failed, invalid user/,
     code: 'Unauthenticated',
     outcome: 'refused',
-    message: () => 'the cluster refused this user name or password',
-    hint: 'Check both. Users and roles is where this app logs in as somebody else.',
+    message: () => remoteMessage('wrongPassword'),
+    hint: remoteMessage('wrongPasswordHint'),
   },
   {
     details: /user name is empty|authentication failed|invalid auth token|auth.*not enabled/,
     code: 'Unauthenticated',
     outcome: 'refused',
-    hint: 'This cluster wants a user name and a password: the app logs in under Users and roles.',
+    hint: remoteMessage('loginRequiredHint'),
   },
   {
-    // "auth:" where etcd passes its own error on as it is, as it does for Defragment.
+    // The prefix is "auth:" if etcd passes its internal error through, as it does for Defragment.
     details: /(etcdserver|auth): permission denied/,
     code: 'PermissionDenied',
     outcome: 'refused',
-    message: () => 'permission denied: this user has no role that allows it',
-    hint: 'Root gives roles more rights under Users and roles. Members, snapshots and compaction are for root alone.',
+    message: () => remoteMessage('permissionDenied'),
+    hint: remoteMessage('permissionDeniedHint'),
   },
-  // Words of the transport.
+  // Errors from the transport.
   {
     status: GrpcStatus.UNAVAILABLE,
     details: /ECONNREFUSED/,
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }) => `cannot connect to ${endpoint}: connection refused`,
-    hint: NODE_RUNNING,
+    message: ({ endpoint }) => remoteMessage('connectionRefused', { endpoint }),
+    hint: remoteMessage('connectionRefusedHint'),
   },
   {
     status: GrpcStatus.UNAVAILABLE,
@@ -242,8 +245,8 @@ const RULES: readonly Rule[] = [
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }) => `cannot find the address of ${endpoint}`,
-    hint: 'Check the host name and the DNS of this machine.',
+    message: ({ endpoint }) => remoteMessage('unresolved', { endpoint }),
+    hint: remoteMessage('unresolvedHint'),
   },
   {
     status: GrpcStatus.UNAVAILABLE,
@@ -251,8 +254,9 @@ const RULES: readonly Rule[] = [
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }, details) => `no TLS connection to ${endpoint}: ${lastError(details)}`,
-    hint: TLS_HINT,
+    message: ({ endpoint }, details) =>
+      remoteMessage('tlsFailed', { endpoint, details: lastError(details) }),
+    hint: remoteMessage('tlsFailedHint'),
   },
   {
     status: GrpcStatus.UNAVAILABLE,
@@ -260,8 +264,9 @@ const RULES: readonly Rule[] = [
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }, details) => `cannot reach ${endpoint}: ${lastError(details)}`,
-    hint: 'Check the network between this machine and the endpoint.',
+    message: ({ endpoint }, details) =>
+      remoteMessage('unreachable', { endpoint, details: lastError(details) }),
+    hint: remoteMessage('unreachableHint'),
   },
   {
     status: GrpcStatus.UNAVAILABLE,
@@ -269,8 +274,9 @@ const RULES: readonly Rule[] = [
     code: 'Unavailable',
     outcome: 'unsent',
     elsewhere: true,
-    message: ({ endpoint }, details) => `cannot connect to ${endpoint}: ${lastError(details)}`,
-    hint: `${NODE_RUNNING} ${TLS_HINT}`,
+    message: ({ endpoint }, details) =>
+      remoteMessage('cannotConnect', { endpoint, details: lastError(details) }),
+    hint: remoteMessage('cannotConnectHint'),
   },
   {
     status: GrpcStatus.UNAVAILABLE,
@@ -278,30 +284,30 @@ const RULES: readonly Rule[] = [
     code: 'Unavailable',
     outcome: 'unknown',
     elsewhere: true,
-    message: ({ endpoint }) => `the connection to ${endpoint} broke`,
-    hint: 'The node may have stopped.',
+    message: ({ endpoint }) => remoteMessage('connectionLost', { endpoint }),
+    hint: remoteMessage('connectionLostHint'),
   },
-  // Statuses.
+  // Fallbacks by status code.
   {
     status: GrpcStatus.DEADLINE_EXCEEDED,
     code: 'Timeout',
     outcome: 'unknown',
     elsewhere: true,
-    message: ({ endpoint, method }) => `${endpoint} did not answer ${method} in time`,
-    hint: 'The node may be paused, overloaded or cut off.',
+    message: ({ endpoint, method }) => remoteMessage('timeout', { endpoint, method }),
+    hint: remoteMessage('timeoutHint'),
   },
   {
     status: GrpcStatus.CANCELLED,
     code: 'Cancelled',
     outcome: 'unknown',
-    message: ({ method }) => `${method} was cancelled`,
+    message: ({ method }) => remoteMessage('cancelled', { method }),
   },
   {
     status: GrpcStatus.UNIMPLEMENTED,
     code: 'Unsupported',
     outcome: 'refused',
-    message: ({ endpoint, method }) => `${endpoint} does not offer ${method}`,
-    hint: 'Is it an etcd v3 endpoint, of version 3.4 or later?',
+    message: ({ endpoint, method }) => remoteMessage('unsupported', { endpoint, method }),
+    hint: remoteMessage('unsupportedHint'),
   },
   { status: GrpcStatus.UNAVAILABLE, code: 'Unavailable', outcome: 'unknown', elsewhere: true },
   { status: GrpcStatus.INVALID_ARGUMENT, code: 'InvalidArgument', outcome: 'refused' },
@@ -319,14 +325,14 @@ export function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'code' in error && 'details' in error && 'metadata' in error;
 }
 
-/** Whatever a call threw, as an error of ours. */
+/** Converts any error of a call to a RemoteError. */
 export function toRemoteError(error: unknown, context: CallContext): RemoteError {
   if (error instanceof RemoteError) return error;
   // A stream that could not start carries the reason in its status; see asStatus.
   if (isServiceError(error) && error.cause instanceof RemoteError) return error.cause;
   if (!isServiceError(error)) {
     const rule = { code: 'Internal', outcome: 'unknown', elsewhere: false } as const;
-    return new RemoteError({ ...rule, endpoint: context.endpoint }, errorMessage(error), {
+    return new RemoteError({ ...rule, endpoint: context.endpoint }, errorText(error), {
       cause: error,
     });
   }
@@ -334,7 +340,8 @@ export function toRemoteError(error: unknown, context: CallContext): RemoteError
   const rule = RULES.find(
     (r) => (r.status ?? status) === status && (r.details?.test(details) ?? true),
   ) as Rule;
-  // grpc-js names the server that it waited for; a server that answers so itself had the request.
+  // grpc-js includes remote_addr if it had a connection. A deadline error from the server itself means that the request
+  // arrived.
   const waiting = /^Deadline exceeded after (?!.*remote_addr=)/s.test(details);
   const outcome = waiting || UNSENT.test(details) ? 'unsent' : rule.outcome;
   const message = rule.message?.(context, details) ?? plain(details);
@@ -348,61 +355,63 @@ export function toRemoteError(error: unknown, context: CallContext): RemoteError
   );
 }
 
-/** The failure of an operation with several calls whose cluster was replaced between two of them. */
+/** Returns the error for an operation whose cluster was replaced between two of its calls. */
 export function clusterReplaced(endpoint = ''): RemoteError {
   const rule = { code: 'FailedPrecondition', outcome: 'unsent', elsewhere: false } as const;
-  const message = 'the cluster was restored or re-created during this operation';
-  const hint = 'Check the data in the new cluster, then start the operation again.';
+  const message = remoteMessage('clusterReplaced');
+  const hint = remoteMessage('clusterReplacedHint');
   return new RemoteError({ ...rule, endpoint }, message, { hint });
 }
 
-/** A read at a revision that the member does not have, or not yet. */
+/** Returns whether a read asked for a revision that the member does not have yet. */
 export function isFutureRevision(error: unknown): boolean {
   const cause = error instanceof RemoteError ? error.cause : null;
   return isServiceError(cause) && FUTURE_REVISION.test(cause.details);
 }
 
-/** Whether we stopped waiting for a server that had the request and never answered it. */
-export function isGivenUp({ outcome, cause }: RemoteError): boolean {
-  if (cause instanceof RemoteError) return isGivenUp(cause);
+/** Returns whether the client stopped waiting for a request that it had sent. */
+export function isAbandoned({ outcome, cause }: RemoteError): boolean {
+  if (cause instanceof RemoteError) return isAbandoned(cause);
   const { DEADLINE_EXCEEDED, CANCELLED } = GrpcStatus;
   const isOurs = isServiceError(cause) && [DEADLINE_EXCEEDED, CANCELLED].includes(cause.code);
   return outcome === 'unknown' && isOurs;
 }
 
-/** A write whose response revealed that a proxy had passed it to another cluster. */
-export function appliedElsewhere({ endpoint, message }: RemoteError): RemoteError {
+/** Returns the error for a write whose response revealed that a proxy had passed it to another cluster. */
+export function appliedElsewhere({ endpoint, text }: RemoteError): RemoteError {
   const rule = { code: 'FailedPrecondition', outcome: 'unknown', elsewhere: true } as const;
-  return new RemoteError({ ...rule, endpoint, aftermath: 'applied' }, message);
+  return new RemoteError({ ...rule, endpoint, aftermath: 'applied' }, text);
 }
 
-/** A write that has or may have happened: says so, so that nobody repeats it blindly. */
+/** Adds a warning that the write was or may have been applied, so that the user does not retry it blindly. */
 export function withUnknownOutcome(error: RemoteError): RemoteError {
   const { code, endpoint, aftermath } = error;
   const isApplied = aftermath === 'applied';
   return new RemoteError(
     { code, outcome: 'unknown', elsewhere: false, endpoint, aftermath },
-    `${error.message}; the write ${isApplied ? 'was' : 'may or may not have been'} applied`,
-    { cause: error, hint: 'Look at the current state before you repeat it.' },
+    remoteMessage(isApplied ? 'writeApplied' : 'writeMaybeApplied', { cause: error.text }),
+    { cause: error, hint: remoteMessage('writeAppliedHint') },
   );
 }
 
-/** Upkeep that nobody waits for any longer; a server does not stop it for that. */
-export function stillGoingOn(error: RemoteError, what: string): RemoteError {
+export type Maintenance =
+  | 'compactionOngoing'
+  | 'defragmentationOngoing'; /** Returns the error for maintenance that the server continues after the client has stopped waiting. */
+export function stillRunning(error: RemoteError, what: Maintenance): RemoteError {
   const { code, endpoint } = error;
   return new RemoteError(
     { code, outcome: 'unknown', elsewhere: false, endpoint, aftermath: 'ongoing' },
-    `${endpoint} is not done yet and goes on with ${what}`,
-    { cause: error, hint: 'Do not start it again: look later whether it is done.' },
+    remoteMessage(what, { endpoint }),
+    { cause: error, hint: remoteMessage('ongoingHint') },
   );
 }
 
-function plain(details: string): string {
+function plain(details: string): Text {
   const text = details.replace(/^(etcdserver|auth): /, '').trim();
-  return text === '' ? 'the server gave no reason' : text;
+  return text === '' ? remoteMessage('noReason') : text;
 }
 
-/** grpc-js hides the reason at the end of a long sentence. */
+/** Extracts the cause, which grpc-js puts at the end of a long message. */
 function lastError(details: string): string {
   const reason = /Last error: (?:Error: )?([^\n]*?)(?:\. Resolution note:.*)?$/s.exec(details)?.[1];
   // grpc-js adds the time of the failure.
@@ -410,7 +419,7 @@ function lastError(details: string): string {
   return timeless.slice(0, 200).replace(/\.\s*$/, '');
 }
 
-/** The server takes no transaction as large as this one, and did nothing. */
+/** Returns whether the server rejected a transaction for its size or number of operations, without executing it. */
 export function isOverLimit(error: unknown): error is RemoteError {
   if (!(error instanceof RemoteError) || error.outcome === 'unknown') return false;
   return error.code === 'TooLarge' || /too many operations/.test(error.message);

@@ -1,92 +1,95 @@
 /**
- * What differs between the versions of etcd, and what we do about it. The one place where versions
- * are compared: whoever talks to a cluster asks `EtcdConnection.mayBe`.
+ * Lists the differences between etcd versions and their workarounds. Versions are compared only here; other code calls
+ * `EtcdConnection.mayBe`.
  */
 
-/** Both ends belong to it; null: up to the newest. */
+/** An inclusive range. A null upper bound includes all later versions. */
 export type VersionRange = readonly [from: string, to: string | null];
 
 interface Fact {
-  /** True of these versions. */
-  is: string;
+  behaviour: string;
   versions: readonly VersionRange[];
-  weDo: string;
+  workaround: string;
 }
 
 export const ETCD_FACTS = {
   tellsTooLittle: {
-    is: 'Status says nothing of learners, of what is applied or of errors.',
+    behaviour: 'Status does not report learners, the applied index or errors.',
     versions: [['0.0.0', '3.3.99']],
-    weDo: 'Say in the connection test that it is too old.',
+    workaround: 'The connection test reports that the version is too old.',
   },
-  readOnlyTxnEndsServer: {
-    is: 'A transaction that only reads ends the server if it is cancelled, times out or fails.',
+  readOnlyTxnCrashesServer: {
+    behaviour: 'The server crashes if a read-only transaction is cancelled, times out or fails.',
     versions: [['3.5.0', '3.5.6']],
-    weDo: 'Never send one, to any version: its reads go one by one at one revision.',
+    workaround:
+      'With every version, the reads are sent as ranges at one revision. Only an empty transaction, which reads nothing, is sent to identify the cluster behind grpc-proxy.',
   },
   keysOnlyWithoutLease: {
-    is: 'A range with keys_only says of every key that it has no lease.',
+    behaviour: 'A range with keys_only reports no lease for any key.',
     versions: [['3.7.0', null]],
-    weDo: 'Ask for the keys sorted by value: then it tells the lease, and still sends no value.',
+    workaround: 'Sorting by value makes the server report leases, still without sending values.',
   },
   statusForRootOnly: {
-    is: 'With authentication on, Status is refused to everybody but root.',
+    behaviour: 'With authentication enabled, only root may call Status.',
     versions: [
       ['3.4.42', '3.4.45'],
       ['3.5.28', '3.5.31'],
       ['3.6.0', '3.6.11'],
     ],
-    weDo: 'Take the refusal for the answer of a living member.',
+    workaround: 'A permission error counts as a response from a live member.',
   },
   watchHidesStaleToken: {
-    is: 'A watch whose token has run out is refused with "permission denied".',
+    behaviour: 'A watch with an expired token is rejected with "permission denied".',
     versions: [
       ['3.4.0', '3.4.21'],
       ['3.5.0', '3.5.5'],
     ],
-    weDo: 'Sign in again once after that refusal, whatever the version.',
+    workaround: 'With every version, the client logs in again once after that error.',
   },
   learnerUpdateMakesVoter: {
-    is: 'New peer URLs turn a learner into what looks like a voter, and it can never be promoted.',
+    behaviour: 'A learner whose peer URLs change looks like a voter and can never be promoted.',
     versions: [
       ['3.4.0', '3.5.30'],
       ['3.6.0', '3.6.11'],
     ],
-    weDo: 'Refuse the change, and say why.',
+    workaround: 'The change is rejected with an explanation.',
   },
   promotionIsForgotten: {
-    is: 'Promoted learners are learners again in 3.6, which does not start where there are two.',
+    behaviour:
+      'Promoted learners become learners again in 3.6, which fails to start with two learners.',
     versions: [['3.5.1', '3.5.19']],
-    weDo: 'Say at the promotion that the newest 3.5 has to come first: it stores what was lost.',
+    workaround:
+      'A promotion warns the user to upgrade to the latest 3.5 first, which persists the promotion.',
   },
   promotionEndsServer: {
-    is: 'A promotion can end servers that read it again from their log.',
+    behaviour: 'A server can crash when it replays a promotion from its log.',
     versions: [['3.6.0', '3.6.0']],
-    weDo: 'Say so before it is done.',
+    workaround: 'The user is warned before the promotion.',
   },
   defragmentNeedsRoom: {
-    is: 'Defragment ends the server where the disk has no room for a second copy of the database.',
+    behaviour:
+      'Defragment crashes the server if the disk has no space for a second copy of the database.',
     versions: [
       ['3.4.0', '3.4.34'],
       ['3.5.0', '3.5.16'],
     ],
-    weDo: 'Say before it begins how much room it takes, and what happens without.',
+    workaround: 'The user is shown the required space and the risk beforehand.',
   },
-  alarmQuestionSpoilsLog: {
-    is: 'After a question for the alarms, which goes through the log, a member may never start again.',
+  alarmListCorruptsLog: {
+    behaviour: 'Listing alarms goes through the log, and can leave a member unable to restart.',
     versions: [['3.5.0', '3.5.4']],
-    weDo: 'Take them from Status, whatever the version.',
+    workaround: 'With every version, alarms are read from Status.',
   },
-  quotaToldAsZero: {
-    is: 'Status tells a quota of 0 where the default one holds.',
+  quotaReportedAsZero: {
+    behaviour: 'Status reports a quota of 0 if the default quota applies.',
     versions: [['3.6.0', '3.6.5']],
-    weDo: 'Take 0 for "not told", as from older ones, and ask the metrics.',
+    workaround: 'As with older versions, 0 means unknown and the quota is read from the metrics.',
   },
 } satisfies Record<string, Fact>;
 
 export type EtcdFact = keyof typeof ETCD_FACTS;
 
-/** Whether a fact holds for some version of these. */
+/** Returns whether a fact applies to any of these versions. */
 export function holdsFor(fact: EtcdFact, possible: readonly VersionRange[]): boolean {
   const ranges: readonly VersionRange[] = ETCD_FACTS[fact].versions;
   return ranges.some((range) => possible.some((other) => overlap(range, other)));

@@ -1,6 +1,8 @@
+import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import { KVService, RangeRequest, type ResponseHeader } from '../proto/etcd/rpc.ts';
 import { type Access, DEFAULT_TIMEOUT_MS } from './access.ts';
 import { methodName } from './call-parts.ts';
@@ -12,43 +14,43 @@ import { RemoteError, toRemoteError, WrongClusterError, withUnknownOutcome } fro
 import { surveyAddresses } from './survey.ts';
 
 export interface ConnectionOptions {
-  /** For one call with all its attempts. */
+  /** The timeout of one call, including all its attempts. */
   timeoutMs?: number;
   /** How long a read waits for one endpoint while there are others to try. */
   attemptTimeoutMs?: number;
-  /** How long calls wait for a leader where no member knows one; not at all if absent. */
+  /** How long calls wait for a leader to be elected. The default is 0. */
   electionWaitMs?: number;
-  /** Plain text or Node's authorities, and nobody, if absent. */
+  /** The default has no tunnel and no credentials, and trusts Node's CAs. */
   access?: Access;
-  /** Called with the revision that an answer tells; members that lag tell older ones. */
+  /** Called with the revision of each response. A lagging member reports an older revision. */
   onRevision?: (revision: number) => void;
 }
 
 export interface CallOptions {
   timeoutMs?: number;
   signal?: AbortSignal;
-  /** A member that has no leader refuses instead of answering; true unless told otherwise. */
+  /** Whether a member without a leader must reject the call. The default is true. */
   requireLeader?: boolean;
   /** Fails without sending the call if the cluster no longer has this ID. */
   clusterId?: bigint;
 }
 
 const DEFAULT_ATTEMPT_TIMEOUT_MS = 1_500;
-/** Endpoints one call tries at most. */
+/** The maximum number of endpoints that one call tries. */
 const MAX_ATTEMPTS = 5;
-/** While others answer, one that failed is asked this often whether it is back. */
-const LOOK_AGAIN_MS = 3_000;
+/** How often a failed endpoint is probed while other endpoints are healthy. */
+const PROBE_INTERVAL_MS = 3_000;
 
 interface Slot {
   channel: EndpointChannel;
-  /** performance.now() of the last failure; null since the last answer. */
+  /** The time of the last failure, or null if the last call succeeded. */
   failedAtMs: number | null;
 }
 
-/** Where calls that belong together go: first to the member that answered the last one. */
+/** The endpoint order for related calls. The member that last responded comes first. */
 export interface Route {
   channels: EndpointChannel[];
-  /** By performance.now(), for all of them. */
+  /** The deadline for all of the calls, on the injected clock. */
   deadline: number;
 }
 
@@ -56,18 +58,19 @@ interface Plan {
   options: CallOptions;
   route: Route;
   attemptTimeoutMs: number;
-  /** Whether to ask the next member after this failure. */
+  /** Returns whether to try the next member after this error. */
   again: (error: RemoteError) => boolean;
 }
 
 const isElsewhere = (error: RemoteError): boolean => error.elsewhere;
 
 /**
- * Which endpoint a call goes to. Calls go round robin over those that answer. A read that fails is sent
- * to the next endpoint; a write only if it certainly was not processed. A write whose answer was lost
- * fails with a message that says so. Failures are RemoteError.
+ * Chooses the endpoint for each call, round robin among the healthy endpoints. A failed read is retried on the next
+ * endpoint, and a write only if it certainly was not processed. If the response to a write is lost, the error says so.
+ * Calls fail with RemoteError.
  */
 export class FailOver implements Disposable {
+  readonly clock: Clock;
   readonly #options: ConnectionOptions;
   readonly #election: ElectionWait;
   readonly #identity: ClusterIdentity;
@@ -75,14 +78,16 @@ export class FailOver implements Disposable {
   #next = 0;
   #disposed = false;
 
-  /** Throws InvalidArgument for what is no endpoint. */
+  /** Throws InvalidArgument for an invalid endpoint. */
   constructor(endpoints: readonly string[], options: ConnectionOptions = {}) {
     this.#options = options;
-    this.#election = new ElectionWait(options.electionWaitMs ?? 0);
+    this.clock = options.access?.clock ?? systemClock;
+    this.#election = new ElectionWait(options.electionWaitMs ?? 0, this.clock);
     this.#identity =
       options.access?.identity ??
       new ClusterIdentity({
         addresses: () => this.endpoints,
+        clock: this.clock,
         survey: (urls) => surveyAddresses(urls, options.access),
       });
     this.setEndpoints(endpoints);
@@ -92,7 +97,7 @@ export class FailOver implements Disposable {
     return [...this.#slots.keys()];
   }
 
-  /** Keeps the connections to endpoints that stay. */
+  /** Replaces the endpoints, keeping the connections of those that remain. */
   setEndpoints(endpoints: readonly string[]): void {
     const kept = new Map<string, Slot>();
     for (const text of endpoints) {
@@ -103,7 +108,10 @@ export class FailOver implements Disposable {
     this.#slots = kept;
   }
 
-  /** Makes new connections, to which watches move: the access was replaced, or the old ones may be dead. */
+  /**
+   * Replaces all connections and moves watches to the new ones. Use it if the access has changed or the connections may
+   * be dead.
+   */
   reconnect(endpoints: readonly string[]): void {
     const old = [...this.#slots.values()];
     this.#slots = new Map();
@@ -111,34 +119,37 @@ export class FailOver implements Disposable {
     for (const { channel } of old) channel.cut();
   }
 
-  /** Connects to these endpoints beforehand, as far as they are among ours. */
+  /** Connects to these endpoints in advance. Unknown URLs are ignored. */
   connect(urls: readonly string[]): void {
     if (this.#disposed) return;
     for (const url of urls) this.#slots.get(url)?.channel.connect();
   }
 
-  /** Endpoints in the order in which a new call or stream should try them: those that failed last. */
+  /** Returns the endpoints in the order in which a new call or stream should try them, with failed endpoints last. */
   candidates(): EndpointChannel[] {
     this.assertOpen();
     const slots = [...this.#slots.values()];
     const start = this.#next++ % Math.max(1, slots.length);
-    const turned = [...slots.slice(start), ...slots.slice(0, start)];
-    const good = turned.filter(({ failedAtMs }) => failedAtMs === null);
-    const bad = turned
+    const rotated = [...slots.slice(start), ...slots.slice(0, start)];
+    const good = rotated.filter(({ failedAtMs }) => failedAtMs === null);
+    const bad = rotated
       .filter(({ failedAtMs }) => failedAtMs !== null)
       .sort((a, b) => (a.failedAtMs ?? 0) - (b.failedAtMs ?? 0));
-    if (good.length > 0) for (const slot of bad) this.#lookAgain(slot);
+    if (good.length > 0) for (const slot of bad) this.#probe(slot);
     return [...good, ...bad].map((slot) => slot.channel);
   }
 
-  /** Beside the calls: one that hangs would keep whoever waits for an answer. */
-  #lookAgain(slot: Slot): void {
-    const now = performance.now();
-    if (now - (slot.failedAtMs ?? now) < LOOK_AGAIN_MS) return;
+  /** Probes a failed endpoint in the background, so that a hung member delays no call. */
+  #probe(slot: Slot): void {
+    const now = this.clock.nowMs();
+    if (now - (slot.failedAtMs ?? now) < PROBE_INTERVAL_MS) return;
     slot.failedAtMs = now;
     const { channel } = slot;
     const request = { ...RangeRequest.create(), key: Buffer.from([0]), limit: 1, countOnly: true };
-    const limits = { timeoutMs: DEFAULT_ATTEMPT_TIMEOUT_MS * this.#patience, requireLeader: true };
+    const limits = {
+      timeoutMs: DEFAULT_ATTEMPT_TIMEOUT_MS * this.#timeoutFactor,
+      requireLeader: true,
+    };
     const context = { endpoint: channel.endpoint.address, method: 'Range' };
     channel.unary(KVService.range, request, limits).then(
       () => this.report(channel, true),
@@ -146,13 +157,13 @@ export class FailOver implements Disposable {
     );
   }
 
-  /** What a stream learned of an endpoint, so that the next call knows it too. */
-  report(channel: EndpointChannel, answered: boolean): void {
+  /** Records whether an endpoint responded, which affects the order for later calls. */
+  report(channel: EndpointChannel, responded: boolean): void {
     const slot = this.#slots.get(channel.endpoint.url);
-    if (slot?.channel === channel) slot.failedAtMs = answered ? null : performance.now();
+    if (slot?.channel === channel) slot.failedAtMs = responded ? null : this.clock.nowMs();
   }
 
-  /** A connection of its own for a long answer; whoever asked for it disposes of it. */
+  /** Opens a separate connection for a long response. The caller must dispose of it. */
   openChannel(endpoint: string): EndpointChannel {
     this.assertOpen();
     return this.#newSlot(parseEndpoint(endpoint).url).channel;
@@ -164,16 +175,16 @@ export class FailOver implements Disposable {
     this.#slots.clear();
   }
 
-  get #patience(): number {
-    return this.#options.access?.patience ?? 1;
+  get #timeoutFactor(): number {
+    return this.#options.access?.timeoutFactor ?? 1;
   }
 
   #timeoutMs({ timeoutMs }: CallOptions): number {
-    return (timeoutMs ?? this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS) * this.#patience;
+    return (timeoutMs ?? this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS) * this.#timeoutFactor;
   }
 
   protected route(options: CallOptions): Route {
-    const deadline = performance.now() + this.#timeoutMs(options);
+    const deadline = this.clock.nowMs() + this.#timeoutMs(options);
     return { deadline, channels: this.candidates() };
   }
 
@@ -191,7 +202,7 @@ export class FailOver implements Disposable {
     this.assertOpen();
     const { url } = parseEndpoint(endpoint);
     const known = this.#slots.get(url);
-    // A member that is not among our endpoints: a connection for this one call.
+    // An endpoint outside the list gets a temporary connection.
     const channel = known?.channel ?? this.#newSlot(url).channel;
     try {
       const response = await channel.unary(method, request, {
@@ -202,7 +213,7 @@ export class FailOver implements Disposable {
       return response;
     } catch (error) {
       const failure = toRemoteError(error, { endpoint, method: methodName(method) });
-      // NoLeader and the like are no fault of the connection, but other endpoints may fare better.
+      // The connection works after an error such as NoLeader, but other endpoints should still be preferred.
       if (failure.elsewhere) this.report(channel, false);
       throw failure;
     } finally {
@@ -220,7 +231,7 @@ export class FailOver implements Disposable {
     }: Partial<Pick<Plan, 'route' | 'again'>> = {},
   ): Promise<Response> {
     const { attemptTimeoutMs: wantedMs = DEFAULT_ATTEMPT_TIMEOUT_MS } = this.#options;
-    const attemptTimeoutMs = wantedMs * this.#patience;
+    const attemptTimeoutMs = wantedMs * this.#timeoutFactor;
     return this.#call(method, request, { options, route, attemptTimeoutMs, again });
   }
 
@@ -234,8 +245,7 @@ export class FailOver implements Disposable {
       return await this.#call(method, request, {
         options,
         route: this.route(options),
-        // No deadline shorter than the call's own: it would turn a slow success into an unknown
-        // outcome.
+        // A shorter deadline per attempt would turn a slow success into an unknown outcome.
         attemptTimeoutMs: Number.POSITIVE_INFINITY,
         again,
       });
@@ -269,7 +279,7 @@ export class FailOver implements Disposable {
     const channels = await this.#connectedFirst(route.channels.slice(0, MAX_ATTEMPTS));
     let first: RemoteError | undefined;
     for (const [i, channel] of channels.entries()) {
-      const leftMs = route.deadline - performance.now();
+      const leftMs = route.deadline - this.clock.nowMs();
       if (leftMs <= 0) break;
       const isLast = i === channels.length - 1;
       const limits = {
@@ -296,13 +306,13 @@ export class FailOver implements Disposable {
         if (!plan.again(failure)) throw failure;
       }
     }
-    throw first ?? new CodedError<ContractErrorCode>('Unavailable', 'no endpoint to call');
+    throw first ?? new CodedError<ContractErrorCode>('Unavailable', remoteMessage('noEndpoint'));
   }
 
-  /** A member that hangs takes no connection, and so keeps nobody waiting who can reach another one. */
+  /** Puts connected channels first, so that a hung member does not delay a call that another member can serve. */
   async #connectedFirst(channels: EndpointChannel[]): Promise<EndpointChannel[]> {
     if (channels.length < 2 || channels[0]?.isReady) return channels;
-    const timeoutMs = DEFAULT_ATTEMPT_TIMEOUT_MS * this.#patience;
+    const timeoutMs = DEFAULT_ATTEMPT_TIMEOUT_MS * this.#timeoutFactor;
     const isReady = async (channel: EndpointChannel) => {
       if (await channel.ready(timeoutMs)) return;
       this.report(channel, false);
@@ -316,16 +326,16 @@ export class FailOver implements Disposable {
   protected assertOpen(): void {
     if (!this.#disposed) return;
     const rule = { code: 'Cancelled', outcome: 'unsent', elsewhere: false, endpoint: '' } as const;
-    throw new RemoteError(rule, 'the connection is closed');
+    throw new RemoteError(rule, remoteMessage('closed'));
   }
 }
 
-/** Of several failures the one that says most about the cluster is told. */
+/** If several endpoints fail, the error with the highest weight is reported, because it explains the most. */
 const WEIGHTS: Partial<Record<ContractErrorCode, number>> = {
   NoLeader: 3,
-  // A member that is there waited for a majority in vain.
+  // A reachable member timed out waiting for a quorum.
   Timeout: 2,
-  // A learner takes no such call.
+  // A learner does not support the call.
   FailedPrecondition: 0,
 };
 /** An address of another cluster explains more than one that refuses the connection. */

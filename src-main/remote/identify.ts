@@ -1,5 +1,7 @@
 /** Reads the cluster ID of a server without sending it any credentials. */
+
 import type { Client } from '@grpc/grpc-js';
+import type { Clock } from '../base/clock.ts';
 import {
   ResponseHeader,
   WatchCreateRequest,
@@ -17,8 +19,9 @@ export interface IdentifyOptions {
   status: () => Promise<WithHeader>;
   /** Sends an anonymous transaction without operations on `client`. */
   emptyTxn: () => Promise<WithHeader>;
-  /** By performance.now(). */
+  /** The deadline on `clock`. */
   deadline: number;
+  clock: Clock;
   /** host:port, for errors. */
   endpoint: string;
 }
@@ -29,9 +32,9 @@ export interface IdentifyOptions {
  * RemoteError with the outcome "unsent".
  */
 export async function identify(options: IdentifyOptions): Promise<ResponseHeader> {
-  const { client, status, emptyTxn, deadline, endpoint } = options;
+  const { client, status, emptyTxn, deadline, clock, endpoint } = options;
   // A gRPC proxy hides the header of a rejected watch, but passes on an empty transaction, which needs no permission.
-  for (const request of [status, () => rejectedWatch(client, deadline), emptyTxn]) {
+  for (const request of [status, () => rejectedWatch(client, deadline - clock.nowMs()), emptyTxn]) {
     try {
       const { header } = await request();
       if (header?.clusterId || request === status) return header ?? ResponseHeader.create();
@@ -53,7 +56,7 @@ function needsLogin({ code }: RemoteError): boolean {
  * With auth enabled, recent etcd versions reject anonymous calls with a bare status. A watch is the exception: it is
  * rejected inside its stream, with a full header, even without a quorum.
  */
-function rejectedWatch(client: Client, deadline: number): Promise<WithHeader> {
+function rejectedWatch(client: Client, timeoutMs: number): Promise<WithHeader> {
   const { path, requestSerialize, responseDeserialize } = WatchService.watch;
   return new Promise((resolve, reject) => {
     const stream = client.makeBidiStreamRequest(
@@ -61,7 +64,7 @@ function rejectedWatch(client: Client, deadline: number): Promise<WithHeader> {
       requestSerialize,
       responseDeserialize,
       leaderMetadata(false),
-      { deadline: Date.now() + deadline - performance.now() },
+      { deadline: Date.now() + timeoutMs },
     );
     stream.on('data', (response: WatchResponse) => {
       resolve(response);

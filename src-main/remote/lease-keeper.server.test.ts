@@ -113,7 +113,7 @@ describe('LeaseKeeper', () => {
     const connection = new EtcdConnection([await closedEndpoint()]);
     const keeper = new LeaseKeeper(connection, () => {});
     for (let i = 1; i <= MAX_KEPT_LEASES; i++) keeper.add(BigInt(i));
-    expect(() => keeper.add(0n)).toThrow(/are kept alive already/);
+    expect(() => keeper.add(0n)).toThrow(/cannot keep more than 1000 leases alive/);
     keeper.dispose();
     connection.dispose();
   });

@@ -3,6 +3,7 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import {
   type LeaseKeepAliveRequest,
   type LeaseKeepAliveResponse,
@@ -13,24 +14,24 @@ import { toRemoteError } from './errors.ts';
 
 type KeepAliveStream = ClientDuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
 
-/** Renewed after a third of its life, as etcd's own client does: two more attempts fit in. */
+/** Like etcd's client, the keeper renews after a third of the TTL, which leaves time for two retries. */
 const RENEWALS_PER_TTL = 3;
 const MIN_INTERVAL_MS = 250;
-/** An unanswered renewal is repeated on a new stream. */
-const ANSWER_TIMEOUT_MS = 1_500;
+/** A renewal without a response is retried on a new stream after this long. */
+const RESPONSE_TIMEOUT_MS = 1_500;
 const RETRY_MS = 300;
-/** Leases kept alive at once. */
+/** The maximum number of leases that are kept alive. */
 export const MAX_KEPT_LEASES = 1_000;
 
 interface Kept {
   nextAtMs: number;
-  /** When the last unanswered request went out. */
+  /** The time of the pending request, or null if there is none. */
   waitingSinceMs: number | null;
 }
 
 /**
- * Renews one lease once: seconds left afterwards. Throws NotFound if it is gone. The last endpoint is
- * asked twice: etcd's gRPC proxy leaves a renewal unanswered that comes right after another's end.
+ * Renews a lease once and returns its remaining seconds. Throws NotFound if the lease is gone. The last endpoint is
+ * tried twice, because etcd's gRPC proxy ignores a renewal that directly follows the end of another.
  */
 export async function renewOnce(
   connection: EtcdConnection,
@@ -38,19 +39,24 @@ export async function renewOnce(
   timeoutMs = 5_000,
 ): Promise<number> {
   const channels = connection.candidates();
-  let last: unknown = new CodedError<ContractErrorCode>('Unavailable', 'no endpoint to call');
+  let last: unknown = new CodedError<ContractErrorCode>('Unavailable', remoteMessage('noEndpoint'));
   const attempts = [...channels, ...channels.slice(-1)];
   for (const [i, channel] of attempts.entries()) {
     const context = { endpoint: channel.endpoint.address, method: 'LeaseKeepAlive' };
     const stream = channel.duplex(LeaseService.leaseKeepAlive, { requireLeader: true });
     const isLast = i === attempts.length - 1;
     try {
-      const { TTL } = await answer(stream, id, isLast ? timeoutMs : ANSWER_TIMEOUT_MS);
+      const { TTL } = await renew(
+        stream,
+        id,
+        isLast ? timeoutMs : RESPONSE_TIMEOUT_MS,
+        connection.clock,
+      );
       if (TTL > 0) return TTL;
-      throw new CodedError<ContractErrorCode>('NotFound', 'this lease has expired or is revoked');
+      throw new CodedError<ContractErrorCode>('NotFound', remoteMessage('leaseGone'));
     } catch (error) {
       if (error instanceof CodedError && error.code === 'NotFound') throw error;
-      // Renewing twice does no harm, whatever became of this one.
+      // A renewal is idempotent, so it is safe to retry after any outcome.
       connection.report(channel, false);
       last = error instanceof CodedError ? error : toRemoteError(error, context);
     } finally {
@@ -60,23 +66,23 @@ export async function renewOnce(
   throw last;
 }
 
-function answer(stream: KeepAliveStream, id: bigint, timeoutMs: number) {
+function renew(stream: KeepAliveStream, id: bigint, timeoutMs: number, clock: Clock) {
   return new Promise<LeaseKeepAliveResponse>((resolve, reject) => {
     const late = () =>
-      reject(new CodedError<ContractErrorCode>('Timeout', 'the renewal was not answered in time'));
-    const timer = setTimeout(late, timeoutMs);
+      reject(new CodedError<ContractErrorCode>('Timeout', remoteMessage('renewalTimeout')));
+    const cancelTimer = clock.setTimer(timeoutMs, late);
     const settle = (end: () => void) => {
-      clearTimeout(timer);
+      cancelTimer();
       end();
     };
     stream.on('data', (response: LeaseKeepAliveResponse) => settle(() => resolve(response)));
     stream.on('error', (error) => settle(() => reject(error)));
-    stream.on('end', () => settle(() => reject(new Error('the server ended the stream'))));
+    stream.on('end', () => settle(() => reject(new Error(String(remoteMessage('streamEnded'))))));
     stream.write({ ID: id });
   });
 }
 
-/** Keeps leases alive over one stream until told otherwise, or until they are gone. */
+/** Keeps leases alive over one stream until they are removed, expire or are revoked. */
 export class LeaseKeeper implements Disposable {
   readonly #connection: EtcdConnection;
   readonly #onGone: (id: bigint) => void;
@@ -100,13 +106,13 @@ export class LeaseKeeper implements Disposable {
     return this.#kept.has(id);
   }
 
-  /** Throws FailedPrecondition when too many are kept already. */
+  /** Starts renewing a lease. Throws FailedPrecondition at the limit of MAX_KEPT_LEASES. */
   add(id: bigint): void {
     if (this.#kept.has(id)) return;
     if (this.#kept.size >= MAX_KEPT_LEASES) {
       throw new CodedError<ContractErrorCode>(
         'FailedPrecondition',
-        `${MAX_KEPT_LEASES} leases are kept alive already`,
+        remoteMessage('tooManyLeases', { count: MAX_KEPT_LEASES }),
       );
     }
     this.#kept.set(id, { nextAtMs: this.#clock.nowMs(), waitingSinceMs: null });
@@ -133,7 +139,7 @@ export class LeaseKeeper implements Disposable {
     let nextAtMs = Number.POSITIVE_INFINITY;
     for (const kept of this.#kept.values()) {
       const dueAtMs =
-        kept.waitingSinceMs === null ? kept.nextAtMs : kept.waitingSinceMs + ANSWER_TIMEOUT_MS;
+        kept.waitingSinceMs === null ? kept.nextAtMs : kept.waitingSinceMs + RESPONSE_TIMEOUT_MS;
       nextAtMs = Math.min(nextAtMs, dueAtMs);
     }
     const delayMs = Math.max(0, nextAtMs - this.#clock.nowMs());
@@ -143,7 +149,7 @@ export class LeaseKeeper implements Disposable {
   #renewDue(): void {
     const now = this.#clock.nowMs();
     const lost = [...this.#kept.values()].some(
-      (kept) => kept.waitingSinceMs !== null && now - kept.waitingSinceMs >= ANSWER_TIMEOUT_MS,
+      (kept) => kept.waitingSinceMs !== null && now - kept.waitingSinceMs >= RESPONSE_TIMEOUT_MS,
     );
     if (lost) this.#restart(0);
     const stream = this.#stream ?? this.#open();
@@ -168,13 +174,13 @@ export class LeaseKeeper implements Disposable {
       this.#restart(RETRY_MS);
       this.#schedule();
     };
-    stream.on('data', (response: LeaseKeepAliveResponse) => this.#onAnswer(response));
+    stream.on('data', (response: LeaseKeepAliveResponse) => this.#onResponse(response));
     stream.on('error', broken);
     stream.on('end', broken);
     return stream;
   }
 
-  #onAnswer(response: LeaseKeepAliveResponse): void {
+  #onResponse(response: LeaseKeepAliveResponse): void {
     const kept = this.#kept.get(response.ID);
     if (kept === undefined) return;
     if (response.TTL <= 0) {
@@ -188,7 +194,7 @@ export class LeaseKeeper implements Disposable {
     this.#schedule();
   }
 
-  /** What was asked and not answered is asked anew, on a new stream. */
+  /** Drops the stream and schedules the pending renewals for a new one. */
   #restart(delayMs: number): void {
     this.#drop();
     const now = this.#clock.nowMs();

@@ -1,18 +1,18 @@
 /**
- * Many single keys at once, as bulk operations and imports look them up: one range over all of them tells the same as a
- * range for each, which takes ten times as long.
+ * Combines many single-key reads, as bulk operations and imports send them, into one range. That is about ten times as
+ * fast.
  */
 import { compareBytes, successor } from '../base/bytes.ts';
 import { RangeRequest, RangeResponse } from '../proto/etcd/rpc.ts';
 
-/** Fewer are as quick one by one. */
+/** Combining fewer reads gains nothing. */
 const MIN_KEYS = 8;
-/** Names that come with what is looked up without its value, which is still quicker than a few calls. */
+/** The limit for a keys-only range. Reading this many unrelated key names is still faster than a few more calls. */
 const MAX_NAMES = 2_000;
 
 /**
- * The range over all keys that these ask for; null if they are no look-ups, or out of order: etcd walks through all keys
- * between the first and the last, which scattered ones would have it do again and again.
+ * Returns one range that covers all of these reads, or null unless they are similar single-key reads in key order. etcd
+ * scans every key between the first and the last, which would be repeated for each batch of scattered keys.
  */
 export function spanOf(ranges: readonly RangeRequest[]): RangeRequest | null {
   const [first, last] = [ranges[0], ranges.at(-1)];
@@ -25,14 +25,14 @@ export function spanOf(ranges: readonly RangeRequest[]): RangeRequest | null {
   );
   if (!areAlike) return null;
   const isShort = keysOnly || countOnly;
-  // Of values so many are enough where no other key lies between, and no more are read in vain.
+  // With values, the limit suffices if no other keys lie in between, and it bounds the wasted reads otherwise.
   const limit = isShort ? Math.max(MAX_NAMES, ranges.length) : ranges.length;
   const rangeEnd = successor(last.key);
   return { ...first, rangeEnd, limit, keysOnly: isShort, countOnly: false };
 }
 
-/** What the span tells of each look-up; undefined for those beyond its end. */
-export function answersOf(
+/** Splits the combined response into one response per read. Keys beyond the range's limit get undefined. */
+export function splitResponse(
   ranges: readonly RangeRequest[],
   { kvs, more }: RangeResponse,
 ): (RangeResponse | undefined)[] {
@@ -46,7 +46,7 @@ export function answersOf(
   });
 }
 
-/** All that it asks besides its key and who may answer. */
+/** Encodes a request without its key and consistency level, for comparison. */
 function shapeOf(range: RangeRequest): Buffer {
   const rest = { ...range, key: Buffer.alloc(0), serializable: false };
   return Buffer.from(RangeRequest.encode(rest).finish());

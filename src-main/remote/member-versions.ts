@@ -1,19 +1,20 @@
-/** Which versions of etcd answer at the addresses of one cluster. */
+/** Caches the etcd version of each endpoint of a cluster. */
+import type { Clock } from '../base/clock.ts';
 import { ETCD_RELEASE } from '../base/etcd-release.ts';
 import type { StatusResponse } from '../proto/etcd/rpc.ts';
 import { RemoteError } from './errors.ts';
 import { ETCD_FACTS, type EtcdFact, holdsFor, type VersionRange } from './etcd-facts.ts';
 
-/** For so long an answer stands by itself; a server may be replaced by a newer one at any time. */
+/** How long a version is cached. A server may be upgraded at any time. */
 const FRESH_MS = 10_000;
-/** And for so long while it is asked for anew, so that a member that hangs keeps nobody waiting. */
+/** How long a stale version is used during its refresh, so that a hung member delays no caller. */
 const USABLE_MS = 30_000;
 const TIMEOUT_MS = 1_500;
-/** What our own nodes answer to Status; 3.5.0 are those of the first release. */
+/** The versions that Raftdeck's nodes report. Its first release reported 3.5.0. */
 const OWN_RELEASES: ReadonlySet<string> = new Set(['3.5.0', ETCD_RELEASE]);
 const ANY: readonly VersionRange[] = [['0.0.0', null]];
 
-/** null: nobody answers there. */
+/** null if the endpoint is unreachable. */
 type Possible = readonly VersionRange[] | null;
 
 interface Known {
@@ -21,33 +22,34 @@ interface Known {
   possible: Promise<Possible>;
 }
 
-/** What it asks of one address. */
 export interface VersionSource {
   status(url: string, limits: { timeoutMs: number }): Promise<StatusResponse>;
-  /** Only our own nodes answer it. */
+  /** Only Raftdeck's nodes implement this call. */
   inspectRaft(url: string, afterEvent: number, limits: { timeoutMs: number }): Promise<unknown>;
 }
 
 export class MemberVersions {
   readonly #source: VersionSource;
+  readonly #clock: Clock;
   readonly #known = new Map<string, Known>();
 
-  constructor(source: VersionSource) {
+  constructor(source: VersionSource, clock: Clock) {
+    this.#clock = clock;
     this.#source = source;
   }
 
-  /** Whether somebody at these addresses may behave so; true where nobody tells a version. */
+  /** Returns whether a fact may apply to any of these endpoints. Returns true if no version is known. */
   async mayBe(fact: EtcdFact, urls: readonly string[]): Promise<boolean> {
     const all = await Promise.all(urls.map((url) => this.#at(url)));
-    const answered = all.filter((possible) => possible !== null);
-    return holdsFor(fact, answered.length === 0 ? ANY : answered.flat());
+    const reported = all.filter((possible) => possible !== null);
+    return holdsFor(fact, reported.length === 0 ? ANY : reported.flat());
   }
 
   #at(url: string): Promise<Possible> {
     const known = this.#known.get(url);
-    const ageMs = performance.now() - (known?.atMs ?? Number.NEGATIVE_INFINITY);
+    const ageMs = this.#clock.nowMs() - (known?.atMs ?? Number.NEGATIVE_INFINITY);
     if (known !== undefined && ageMs <= FRESH_MS) return known.possible;
-    const next = { atMs: performance.now(), possible: this.#ask(url) };
+    const next = { atMs: this.#clock.nowMs(), possible: this.#fetch(url) };
     if (known === undefined || ageMs > USABLE_MS) {
       this.#known.set(url, next);
       return next.possible;
@@ -57,7 +59,7 @@ export class MemberVersions {
     return known.possible;
   }
 
-  async #ask(url: string): Promise<Possible> {
+  async #fetch(url: string): Promise<Possible> {
     const limits = { timeoutMs: TIMEOUT_MS };
     try {
       const { version } = await this.#source.status(url, limits);

@@ -1,17 +1,17 @@
-/** Which proxy this machine's environment wants for an address; the rules are those of Go's programs, etcdctl's too. */
+/** Selects a proxy from environment variables, by the rules of Go programs such as etcdctl. */
 import { BlockList, isIP } from 'node:net';
 import { hostAndPort } from './endpoint.ts';
 
 export interface EnvironmentProxy {
   url: string;
-  /** Where it is set, for whoever has to mend it. */
+  /** The variable that sets the proxy, for error messages. */
   variable: string;
 }
 
 const VARIABLES = ['grpc_proxy', 'https_proxy', 'http_proxy', 'all_proxy'];
 const EXCEPTIONS = ['no_grpc_proxy', 'no_proxy'];
 
-/** null: none is set, or not for this host:port. */
+/** Returns the proxy for a host:port, or null if none applies. */
 export function environmentProxy(
   address: string,
   env: NodeJS.ProcessEnv = process.env,
@@ -62,7 +62,7 @@ function isInNetwork(host: string, rule: string): boolean {
   try {
     list.addSubnet(network, bits === undefined ? (family === 6 ? 128 : 32) : Number(bits), type);
   } catch {
-    // Not a network: nobody can be in it.
+    // An invalid network matches nothing.
     return false;
   }
   return list.check(host, type);

@@ -42,7 +42,9 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () 
     expect(await readThrough(proxy.url)).toBeGreaterThan(0);
     expect(proxy.asked).toContain(INSIDE);
     members.set('other.inside:2379', members.get(INSIDE) ?? 0);
-    await expect(readThrough(proxy.url, 'other.inside:2379')).rejects.toThrow(/no TLS connection/);
+    await expect(readThrough(proxy.url, 'other.inside:2379')).rejects.toThrow(
+      /TLS connection to .* failed/,
+    );
     proxy.close();
     proxy = await socksProxy(members);
     expect(await readThrough(proxy.url)).toBeGreaterThan(0);
@@ -60,7 +62,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () 
     const stranger = readThrough(url.replace('//', '//me:word@'), 'nobody.inside:2379');
     await expect(stranger).rejects.toThrow(/refused nobody.inside:2379: 403/);
     proxy.close();
-    await expect(readThrough(url)).rejects.toThrow(/is not reached: connect ECONNREFUSED/);
+    await expect(readThrough(url)).rejects.toThrow(/is unreachable: connect ECONNREFUSED/);
     proxy = await socksProxy(members);
     await expect(readThrough(proxy.url, 'nobody.inside:2379')).rejects.toThrow(
       /refused nobody.inside:2379/,

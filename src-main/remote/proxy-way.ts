@@ -1,27 +1,30 @@
-/** Through an HTTP proxy, by CONNECT, or a SOCKS one. */
+/** A tunnel through an HTTP CONNECT or SOCKS proxy. */
+
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { SocksClient, SocksClientError } from 'socks';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import type { Text } from '../base/message.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
+import { tunnelMessage } from '../messages/tunnels.ts';
 import type { Way } from './way.ts';
 
 const TIMEOUT_MS = 10_000;
 const SOCKS_PORT = 1080;
 const OK = 200;
 const AUTHENTICATION_REQUIRED = 407;
-const NO_PROXY = 'A proxy that the environment names is not used for the hosts in no_proxy.';
 
 export class ProxyWay implements Way {
   readonly #url: URL;
-  /** As people know it: its address, and where it was set. */
+  /** Identifies the proxy in messages: its address and where it was configured. */
   readonly #name: string;
 
   /** Throws InvalidArgument. */
   constructor(url: string, setIn: string) {
     this.#url = parseProxy(url);
-    this.#name = `the proxy ${this.#url.host} (${setIn})`;
+    this.#name = `${this.#url.host} (${setIn})`;
   }
 
   async open(host: string, port: number): Promise<Duplex> {
@@ -30,7 +33,7 @@ export class ProxyWay implements Way {
   }
 
   dispose(): void {
-    // Each connection belongs to whoever asked for it.
+    // Each connection is closed by its caller.
   }
 
   #connect(host: string, port: number): Promise<Duplex> {
@@ -61,9 +64,9 @@ export class ProxyWay implements Way {
       });
       request.once('response', (response) => {
         response.resume();
-        reject(this.#refused(where, response.statusCode ?? 0, 'it is no proxy'));
+        reject(this.#refused(where, response.statusCode ?? 0, response.statusMessage ?? ''));
       });
-      request.once('timeout', () => request.destroy(new Error('no answer in time')));
+      request.once('timeout', () => request.destroy(new Error(String(remoteMessage('timedOut')))));
       request.once('error', (error) => reject(this.#unreachable(error)));
       request.end();
     });
@@ -87,28 +90,41 @@ export class ProxyWay implements Way {
       });
       return socket;
     } catch (error) {
-      const isAnswer = error instanceof SocksClientError && /reject|auth/i.test(error.message);
-      throw isAnswer
-        ? failed(`${this.#name} refused ${host}:${port}: ${error.message}`)
+      const isRejection = error instanceof SocksClientError && /reject|auth/i.test(error.message);
+      throw isRejection
+        ? failed(
+            tunnelMessage('proxyRefused', {
+              proxy: this.#name,
+              address: `${host}:${port}`,
+              details: error.message,
+            }),
+          )
         : this.#unreachable(error);
     }
   }
 
-  #refused(where: string, status: number, said: string): CodedError {
+  #refused(where: string, status: number, statusText: string): CodedError {
     const hint =
       status === AUTHENTICATION_REQUIRED
-        ? 'It wants a user: http://user:password@host:port.'
-        : `Ask whoever runs it to allow the port. ${NO_PROXY}`;
-    return failed(`${this.#name} refused ${where}: ${status} ${said}`.trim(), hint);
+        ? tunnelMessage('proxyLoginHint')
+        : tunnelMessage('proxyRefusedHint');
+    const details = `${status} ${statusText}`.trim();
+    return failed(
+      tunnelMessage('proxyRefused', { proxy: this.#name, address: where, details }),
+      hint,
+    );
   }
 
   #unreachable(error: unknown): CodedError {
-    const hint = `Is it running? ${NO_PROXY}`;
-    return failed(`${this.#name} is not reached: ${errorMessage(error)}`, hint);
+    const message = tunnelMessage('proxyUnreachable', {
+      proxy: this.#name,
+      cause: errorMessage(error),
+    });
+    return failed(message, tunnelMessage('proxyUnreachableHint'));
   }
 }
 
-function failed(message: string, hint?: string): CodedError {
+function failed(message: Text, hint?: Text): CodedError {
   return new CodedError<ContractErrorCode>(
     'Unavailable',
     message,
@@ -122,7 +138,7 @@ function parseProxy(text: string): URL {
     return url;
   throw new CodedError<ContractErrorCode>(
     'InvalidArgument',
-    `"${text.replace(/\/\/.*@/, '//…@')}" is no proxy`,
-    { hint: 'Write http://host:port or socks5://host:port.' },
+    tunnelMessage('invalidProxy', { text: text.replace(/\/\/.*@/, '//…@') }),
+    { hint: tunnelMessage('invalidProxyHint') },
   );
 }

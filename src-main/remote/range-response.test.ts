@@ -44,10 +44,10 @@ describe('the answer to a range', () => {
     expect(decode(bytes).count).toBe(5);
   });
 
-  it('is refused where it is cut off', () => {
+  it('is rejected if it is truncated', () => {
     const bytes = Buffer.from(
       RangeResponse.encode(RangeResponse.fromPartial({ kvs: [kv('a')] })).finish(),
     );
-    expect(() => decode(bytes.subarray(0, -3))).toThrow(/cut off/);
+    expect(() => decode(bytes.subarray(0, -3))).toThrow(/truncated/);
   });
 });

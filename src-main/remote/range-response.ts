@@ -1,6 +1,6 @@
 /**
- * Decodes the answer to a range by hand, which takes a fraction of the time that generated code takes: whoever looks at all
- * keys of a large cluster spends most of it there. Keys and values are pieces of the answer, not copies.
+ * A hand-written RangeResponse decoder. The generated decoder is several times slower and dominates a scan of a large
+ * cluster. Keys and values are views into the response buffer, not copies.
  */
 import type { KeyValue } from '../proto/etcd/kv.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from '../proto/etcd/rpc.ts';
 import type { Method } from './channel.ts';
 
-/** Field number and wire type, as they stand before each field. */
+/** Protobuf tags, which combine the field number and the wire type. */
 const HEADER = 0x0a;
 const KVS = 0x12;
 const MORE = 0x18;
@@ -25,21 +25,24 @@ const LEASE = 0x30;
 
 const EMPTY = Buffer.alloc(0);
 
-const answers = new WeakMap<readonly KeyValue[], Buffer>();
+const buffers = new WeakMap<readonly KeyValue[], Buffer>();
 
-/** A range whose answer is decoded so. */
+/** The Range method with this decoder. */
 export const RANGE: Method<RangeRequest, RangeResponse> = {
   ...KVService.range,
   responseDeserialize: (bytes) => {
     const response = new Decoder(bytes).response();
-    answers.set(response.kvs, bytes);
+    buffers.set(response.kvs, bytes);
     return response;
   },
 };
 
-/** The bytes that these keys came in: what is in one of them is in there. Undefined if they are no whole answer. */
+/**
+ * Returns the buffer that these keys were decoded from, so that all of them can be searched in one pass. Returns
+ * undefined unless `kvs` is the list of a response.
+ */
 export function answerOf(kvs: readonly KeyValue[]): Buffer | undefined {
-  return answers.get(kvs);
+  return buffers.get(kvs);
 }
 
 class Decoder {
@@ -83,11 +86,11 @@ class Decoder {
     const length = this.#number();
     const from = this.#at;
     this.#at += length;
-    if (this.#at > this.#bytes.length) throw new RangeError('the answer is cut off');
+    if (this.#at > this.#bytes.length) throw new RangeError('the response is truncated');
     return this.#bytes.subarray(from, this.#at);
   }
 
-  /** Exact up to 2^53, as all revisions and counts are. */
+  /** Reads a varint. The result is exact up to 2^53, which covers all revisions and counts. */
   #number(): number {
     const bytes = this.#bytes;
     let byte = bytes[this.#at++] as number;
@@ -99,7 +102,7 @@ class Decoder {
     return value;
   }
 
-  /** Ids of leases use all 64 bits. */
+  /** Reads a 64-bit varint, which lease IDs need. */
   #long(): bigint {
     const bytes = this.#bytes;
     if (bytes[this.#at] === 0) {
@@ -114,12 +117,12 @@ class Decoder {
     }
   }
 
-  /** What a later version may add. */
+  /** Skips an unknown field. */
   #skip(tag: number): void {
     const type = tag & 7;
     if (type === 0) this.#long();
     else if (type === 2) this.#piece();
     else if (type === 1 || type === 5) this.#at += type === 1 ? 8 : 4;
-    else throw new RangeError(`the answer has a field of the unknown type ${type}`);
+    else throw new RangeError(`the response has a field with the unknown wire type ${type}`);
   }
 }

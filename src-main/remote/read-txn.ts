@@ -1,7 +1,6 @@
 /**
- * Transactions that only read, made of plain ranges. etcd can die of the real ones (see
- * readOnlyTxnEndsServer), so that none is sent, to any version. All ranges are read at one revision,
- * which makes the answer the one that the transaction would have got.
+ * Emulates read-only transactions with ranges, because real ones can crash etcd (see readOnlyTxnCrashesServer). All ranges
+ * read at one revision, so the response equals that of a real transaction.
  */
 import { compareBytes } from '../base/bytes.ts';
 import { KeyValue } from '../proto/etcd/kv.ts';
@@ -17,64 +16,64 @@ import {
   TxnResponse,
 } from '../proto/etcd/rpc.ts';
 import { isFutureRevision, RemoteError } from './errors.ts';
-import { answersOf, spanOf } from './look-ups.ts';
+import { spanOf, splitResponse } from './look-ups.ts';
 
 export type ReadRange = (request: RangeRequest) => Promise<RangeResponse>;
 
-/** Under way at once: all that a transaction usually has, in two goes. */
-const RANGES_AT_ONCE = 64;
-/** Compactions that may overtake one transaction. */
+/** The number of concurrent ranges. A transaction at etcd's default limit of 128 operations takes two rounds. */
+const MAX_CONCURRENT_RANGES = 64;
+/** A transaction is restarted if a compaction removes its revision. */
 const MAX_ATTEMPTS = 5;
 const NO_KEY = KeyValue.create();
 
-/** As etcd counts them: one with another transaction in it goes through the log, and is safe. */
+/** Uses etcd's definition: a transaction with a nested transaction goes through the log, and is therefore safe. */
 export function isReadOnly({ success, failure }: TxnRequest): boolean {
   return [...success, ...failure].every(({ request }) => request?.$case === 'requestRange');
 }
 
-/** Whether it names any key; without one there is nothing that a range could ask for. */
+/** Returns whether a transaction refers to any key. Without a key it cannot be emulated with ranges. */
 export function namesKeys({ compare, success, failure }: TxnRequest): boolean {
   return compare.length + success.length + failure.length > 0;
 }
 
-/** The answer to a transaction that only reads and names keys. Throws what `read` throws. */
+/** Executes a read-only transaction that refers to at least one key. Throws the errors of `read`. */
 export async function readTxn(txn: TxnRequest, read: ReadRange): Promise<TxnResponse> {
   for (let attempt = 1; ; attempt++) {
     const snapshot = new Snapshot(read);
     try {
-      return await answer(txn, snapshot);
+      return await execute(txn, snapshot);
     } catch (error) {
       if (!snapshot.isLost || attempt === MAX_ATTEMPTS) throw error;
     }
   }
 }
 
-async function answer(txn: TxnRequest, snapshot: Snapshot): Promise<TxnResponse> {
+async function execute(txn: TxnRequest, snapshot: Snapshot): Promise<TxnResponse> {
   const success = txn.success.map(rangeOf);
   const failure = txn.failure.map(rangeOf);
   const compared = txn.compare.map(comparedRange);
   const isStale = [...success, ...failure].every((range) => range.serializable);
   const first = compared[0] ?? success[0] ?? { ...(failure[0] as RangeRequest), countOnly: true };
-  // Without any range etcd looks at its own state alone; here it is the cluster's.
+  // For a transaction with only comparisons, etcd reads the member's local state. This read is linearizable instead.
   await snapshot.take(first, isStale && success.length + failure.length > 0);
   const found = await snapshot.readAll(compared);
   const succeeded = txn.compare.every((compare, i) => holds(compare, found[i]?.kvs ?? []));
-  const answers = await snapshot.readAll(succeeded ? success : failure);
+  const results = await snapshot.readAll(succeeded ? success : failure);
   const header = { ...ResponseHeader.create(), revision: snapshot.header.revision };
   return {
     ...TxnResponse.create(),
     header: snapshot.header,
     succeeded,
-    responses: answers.map((value) => ({
+    responses: results.map((value) => ({
       response: { $case: 'responseRange', value: { ...value, header } },
     })),
   };
 }
 
-/** The store at the revision of the first range that is read. */
+/** A view of the store at the revision of the first range. */
 class Snapshot {
   header: ResponseHeader = ResponseHeader.create();
-  /** It was compacted before all was read, or went with the member that had it. */
+  /** The revision was compacted during the reads, or no reachable member has it. */
   isLost = false;
   readonly #read: ReadRange;
   #hasFailed = false;
@@ -99,19 +98,19 @@ class Snapshot {
         responses[i] ??= await this.#range(ranges[i] as RangeRequest);
       }
     };
-    const workers = Math.min(RANGES_AT_ONCE, ranges.length);
+    const workers = Math.min(MAX_CONCURRENT_RANGES, ranges.length);
     await Promise.all(Array.from({ length: workers }, worker));
     return responses as RangeResponse[];
   }
 
-  /** What one range tells of them all. */
+  /** Tries to serve all ranges with one combined range. */
   async #lookUp(ranges: readonly RangeRequest[]): Promise<(RangeResponse | undefined)[]> {
     const span = spanOf(ranges);
     if (span === null) return [];
     try {
-      return answersOf(ranges, await this.#range(span));
+      return splitResponse(ranges, await this.#range(span));
     } catch (error) {
-      // Somebody may read these keys, but not what lies between, or it is too much at once.
+      // The user may lack permission for the keys in between, or the response may be too large.
       const isTooWide = ['PermissionDenied', 'TooLarge'].includes((error as RemoteError).code);
       if (!isTooWide) throw error;
       this.#hasFailed = false;
@@ -124,7 +123,7 @@ class Snapshot {
     const hasOwn = range.revision > 0;
     const revision = hasOwn ? range.revision : this.header.revision;
     try {
-      // Whoever has this revision has it for good: the members need not agree again.
+      // The data at a fixed revision never changes, so a serializable read is enough.
       return await this.#read({ ...range, revision, serializable: true });
     } catch (error) {
       this.#hasFailed = true;
@@ -144,15 +143,15 @@ function rangeOf({ request }: RequestOp): RangeRequest {
 
 function comparedRange({ key, rangeEnd, target }: Compare): RangeRequest {
   const { VALUE, LEASE } = Compare_CompareTarget;
-  // With keys alone some versions tell no lease.
+  // Some versions omit the lease from a keys-only response.
   const keysOnly = target !== VALUE && target !== LEASE;
   return { ...RangeRequest.create(), key, rangeEnd, keysOnly };
 }
 
-/** Of a range all keys must fulfil it. */
+/** A comparison on a range holds only if it holds for every key. */
 function holds(compare: Compare, kvs: readonly KeyValue[]): boolean {
   if (kvs.length > 0) return kvs.every((kv) => fulfils(compare, kv));
-  // A key that is not there has no value, not even an empty one, and 0 for everything else.
+  // A missing key has no value, not even an empty one. Its other fields are 0.
   return compare.target !== Compare_CompareTarget.VALUE && fulfils(compare, NO_KEY);
 }
 
@@ -164,7 +163,7 @@ function fulfils(compare: Compare, kv: KeyValue): boolean {
   return compare.result === GREATER ? order > 0 : order < 0;
 }
 
-/** Below 0 if the key has less than what it is compared with; that is 0 or empty unless it is named. */
+/** Returns a negative number if the key's field is less than the operand. The operand defaults to 0 or empty. */
 function orderOf({ target, targetUnion: wanted }: Compare, kv: KeyValue): number {
   const { VERSION, CREATE, MOD, VALUE } = Compare_CompareTarget;
   const against = (actual: number | bigint, name: string) => {

@@ -1,4 +1,6 @@
 /** Finds out which cluster each address of a list belongs to. */
+import type { Clock } from '../base/clock.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import type { ResponseHeader } from '../proto/etcd/rpc.ts';
 import { Access } from './access.ts';
 import { EndpointChannel } from './channel.ts';
@@ -19,24 +21,30 @@ export async function surveyAddresses(
   urls: readonly string[],
   access: Access = new Access(),
 ): Promise<Survey> {
-  const timeoutMs = TIMEOUT_MS * access.patience;
+  const timeoutMs = TIMEOUT_MS * access.timeoutFactor;
   const channels = urls.map((url) => new EndpointChannel(parseEndpoint(url), access));
   try {
-    const reports = await identifyAll(channels, timeoutMs);
+    const reports = await identifyAll(channels, timeoutMs, access.clock);
     const clusterIds = new Map(reports.map((r) => [r.channel.endpoint.url, r.header.clusterId]));
     const named = reports.filter(({ header }) => header.clusterId !== 0n);
     const pair =
       findPair(named, named, (a, b) => a.clusterId !== b.clusterId) ??
-      (await findTwins(named, timeoutMs));
+      (await findTwins(named, timeoutMs, access.clock));
     return { clusterIds, conflict: pair && conflictOf(...pair) };
   } finally {
     for (const channel of channels) channel.dispose();
   }
 }
 
-async function identifyAll(channels: EndpointChannel[], timeoutMs: number): Promise<Report[]> {
+async function identifyAll(
+  channels: EndpointChannel[],
+  timeoutMs: number,
+  clock: Clock,
+): Promise<Report[]> {
   // The signal also bounds what the call's timeout does not cover, such as an SSH login.
-  const signal = AbortSignal.timeout(timeoutMs);
+  const controller = new AbortController();
+  const { signal } = controller;
+  const cancelTimer = clock.setTimer(timeoutMs, () => controller.abort());
   const late = new Promise<Report[]>((resolve) => {
     signal.addEventListener('abort', () => resolve([]));
   });
@@ -47,20 +55,27 @@ async function identifyAll(channels: EndpointChannel[], timeoutMs: number): Prom
       return [];
     }
   });
-  return (await Promise.all(reports.map((report) => Promise.race([report, late])))).flat();
+  const results = await Promise.all(reports.map((report) => Promise.race([report, late])));
+  cancelTimer();
+  return results.flat();
 }
 
 /**
  * etcd derives its IDs from the peer URLs, so two servers started with default flags have the same cluster ID and
  * member ID. One member's revision never decreases, so a later report with a lower revision reveals a second server.
  */
-async function findTwins(reports: Report[], timeoutMs: number): Promise<[Report, Report] | null> {
+async function findTwins(
+  reports: Report[],
+  timeoutMs: number,
+  clock: Clock,
+): Promise<[Report, Report] | null> {
   const isSameMember = (a: ResponseHeader, b: ResponseHeader) => a.memberId === b.memberId;
   const doubles = reports.filter((report) => findPair([report], reports, isSameMember) !== null);
   if (doubles.length === 0) return null;
   const later = await identifyAll(
     doubles.map(({ channel }) => channel),
     timeoutMs,
+    clock,
   );
   return findPair(doubles, later, (a, b) => isSameMember(a, b) && a.revision > b.revision);
 }
@@ -80,7 +95,7 @@ function findPair(
 
 function conflictOf(a: Report, b: Report): WrongClusterError {
   const [first, second] = [a.channel.endpoint.address, b.channel.endpoint.address];
-  const message = `${first} and ${second} belong to different clusters`;
-  const hint = 'Keep the addresses of one cluster, and use a separate connection for the other.';
+  const message = remoteMessage('differentClusters', { first, second });
+  const hint = remoteMessage('differentClustersHint');
   return new WrongClusterError(second, message, hint);
 }

@@ -1,21 +1,24 @@
 import { isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
+import { type Clock, systemClock } from '../base/clock.ts';
 import type { TlsMaterial } from './tls-material.ts';
 
-/** gRPC's own limit for a connection. Without it a server that was cut off meanwhile would be waited for without end. */
+/** Equals gRPC's connect timeout. Without it, a handshake with a server that became unreachable would never end. */
 const HANDSHAKE_TIMEOUT_MS = 20_000;
 
 /**
- * TLS as grpc-js has it, but for an address in place of a name: its own asks the server for the
- * address by name, which TLS does not permit and of which Node warns.
+ * TLS credentials that support IP addresses. grpc-js's own credentials send the address as the SNI name, which TLS
+ * forbids and Node warns about.
  */
 export class TlsCredentials extends ChannelCredentials {
   readonly #options: ConnectionOptions;
+  readonly #clock: Clock;
 
-  /** `host` is whom the server's certificate must name. */
-  constructor({ context, skipVerify }: TlsMaterial, host: string) {
+  /** `host` is the name or address that the server's certificate must be valid for. */
+  constructor({ context, skipVerify }: TlsMaterial, host: string, clock: Clock = systemClock) {
     super();
+    this.#clock = clock;
     this.#options = {
       host,
       servername: isIP(host) === 0 ? host : '',
@@ -38,24 +41,24 @@ export class TlsCredentials extends ChannelCredentials {
     _options: unknown,
     callCredentials: CallCredentials = CallCredentials.createEmpty(),
   ): ReturnType<ChannelCredentials['_createSecureConnector']> {
-    const underWay = new Set<Socket>();
-    let isOver = false;
+    const pending = new Set<Socket>();
+    let isDestroyed = false;
     return {
       connect: async (socket) => {
-        underWay.add(socket);
-        if (isOver) socket.destroy();
+        pending.add(socket);
+        if (isDestroyed) socket.destroy();
         try {
           return { socket: await this.#secured(socket), secure: true };
         } finally {
-          underWay.delete(socket);
+          pending.delete(socket);
         }
       },
       waitForReady: () => Promise.resolve(),
       getCallCredentials: () => callCredentials,
-      // A server that hangs would keep this process from ending.
+      // A handshake with a hung server would otherwise keep this process from exiting.
       destroy: () => {
-        isOver = true;
-        for (const socket of underWay) socket.destroy();
+        isDestroyed = true;
+        for (const socket of pending) socket.destroy();
       },
     };
   }
@@ -63,14 +66,14 @@ export class TlsCredentials extends ChannelCredentials {
   #secured(socket: Socket): Promise<Socket> {
     return new Promise((resolve, reject) => {
       const fail = (error: Error) => {
-        clearTimeout(timer);
+        cancelTimer();
         socket.destroy();
         reject(error);
       };
-      const late = () => fail(new Error('the TLS handshake took too long'));
-      const timer = setTimeout(late, HANDSHAKE_TIMEOUT_MS);
+      const late = () => fail(new Error('the TLS handshake timed out'));
+      const cancelTimer = this.#clock.setTimer(HANDSHAKE_TIMEOUT_MS, late);
       const secured = connect({ ...this.#options, socket }, () => {
-        clearTimeout(timer);
+        cancelTimer();
         resolve(secured);
       });
       secured.on('error', fail);

@@ -93,11 +93,8 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
     const shorter = text([...lines.slice(0, 3), ...lines.slice(4)].join('\n'));
     const wrong: [Partial<TlsSettings>, string][] = [
       // Although the certificate's file has the right one, too.
-      [
-        { cert: text(`${key}\n${cert}`), key: file(other.key) },
-        'the client key does not belong to',
-      ],
-      [{ cert: pair.cert, key: locked }, 'the client key has a passphrase'],
+      [{ cert: text(`${key}\n${cert}`), key: file(other.key) }, 'the client key does not match'],
+      [{ cert: pair.cert, key: locked }, 'the client key requires a passphrase'],
       [
         { cert: pair.cert, key: locked, passphrase: 'no' },
         'the passphrase of the client key is wrong',
@@ -108,14 +105,14 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
       ],
       [
         { cert: pair.cert, key: file(other.key) },
-        'does not belong to the client certificate of CN=client',
+        'does not match the client certificate of CN=client',
       ],
-      [{ cert: pair.cert }, 'there is a client certificate and no client key'],
-      [{ key: pair.key }, 'there is a client key and no client certificate'],
-      [{ ca: pair.key }, 'what was given as the CA certificate is a key'],
-      [{ ca: shorter }, 'the CA certificate cannot be read'],
+      [{ cert: pair.cert }, 'there is a client certificate but no client key'],
+      [{ key: pair.key }, 'there is a client key but no client certificate'],
+      [{ ca: pair.key }, 'the CA certificate contains a key instead of a certificate'],
+      [{ ca: shorter }, 'the CA certificate is not a valid certificate'],
       [{ ca: text(`${cert}${shorter.pem}`) }, 'number 2 of 2 is damaged'],
-      [{ ca: file(join(dir, 'empty')) }, 'the CA certificate cannot be read'],
+      [{ ca: file(join(dir, 'empty')) }, 'the CA certificate is not a valid certificate'],
       [{ ca: file(join(dir, 'nothing')) }, 'cannot read the CA certificate: ENOENT'],
     ];
     for (const [settings, message] of wrong) expect(() => load(settings)).toThrow(message);

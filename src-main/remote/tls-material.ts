@@ -1,51 +1,54 @@
-/** What a connection with TLS needs, made of the files and texts that the user gave. */
+/** Builds a TLS context from the certificate files and pasted text of a connection. */
+
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorMessage } from '../base/errors.ts';
+import type { Message, Text } from '../base/message.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import { RemoteError } from './errors.ts';
 import { decoded, type PemBlock, pemBlocks } from './pem.ts';
 
-/** A certificate or a key: a file of this machine, or the text itself. */
+/** The source of a certificate or key. */
 export type PemSource =
   | { kind: 'file'; path: string }
   | { kind: 'pem'; pem: string }
-  /** It lies beside the members; undefined: it is not read yet, or not there. */
+  /** A Kubernetes Secret. `read` returns undefined if it is missing or has not been fetched yet. */
   | { kind: 'far'; name: string; read: () => Buffer | undefined }
-  /** It was pasted once, and is not at hand: it is still locked, or was not kept. */
+  /** Pasted text that is unavailable, because it is still locked or was not stored. */
   | { kind: 'lost'; isLocked: () => boolean };
 
 export interface TlsSettings {
-  /** Whom to trust; absent: the authorities that Node trusts. */
+  /** The trusted CAs. The default is Node's list. */
   ca?: PemSource | undefined;
-  /** May hold the key as well; a PKCS#12 file has both. */
+  /** May also contain the key, as a PKCS#12 file does. */
   cert?: PemSource | undefined;
   key?: PemSource | undefined;
-  /** Of the key, or of the PKCS#12 file. */
+  /** The passphrase of the key or of the PKCS#12 file. */
   passphrase?: string | undefined;
-  /** The name that the server's certificate must have, and that it is asked for (SNI). */
+  /** The name that is sent as SNI and that the server's certificate must be valid for. */
   serverName?: string | undefined;
   skipVerify: boolean;
 }
 
 export interface TlsMaterial {
   context: SecureContext;
-  /** Whom to trust was given, and not left to Node. */
+  /** Whether the user gave a CA. */
   hasAuthority: boolean;
-  /** There is a certificate for a server that asks for one. */
+  /** Whether a client certificate is available. */
   hasCertificate: boolean;
   serverName: string | null;
   skipVerify: boolean;
 }
 
 const MAX_BYTES = 1024 * 1024;
-const CA = 'CA certificate';
-const CERT = 'client certificate';
-const KEY = 'client key';
+const CA = remoteMessage('caCertificate');
+const CERT = remoteMessage('clientCertificate');
+const KEY = remoteMessage('clientKey');
 
-/** Nothing can be sent with these settings. */
-export function unusable(message: string, hint = 'Edit the connection of this cluster.') {
+/** Returns the error for settings that prevent any connection. */
+export function unusable(message: Text, hint: Text = remoteMessage('editConnectionHint')) {
   return new RemoteError(
     { code: 'FailedPrecondition', outcome: 'unsent', elsewhere: false, endpoint: '' },
     message,
@@ -53,7 +56,7 @@ export function unusable(message: string, hint = 'Edit the connection of this cl
   );
 }
 
-/** Throws FailedPrecondition with the file that is wrong, and what is wrong with it. */
+/** Loads the TLS settings. Throws FailedPrecondition, naming the invalid file and its problem. */
 export function loadTls(settings: TlsSettings): TlsMaterial {
   const { ca, serverName, skipVerify } = settings;
   const identity = readIdentity(settings);
@@ -61,7 +64,7 @@ export function loadTls(settings: TlsSettings): TlsMaterial {
     const context = createSecureContext({
       ...identity,
       ...(ca === undefined ? {} : { ca: readAuthorities(ca) }),
-      // Whoever trusts the issuing authority alone need not have the one above it.
+      // An intermediate CA can be trusted without its root.
       allowPartialTrustChain: true,
     });
     const hasCertificate = Object.keys(identity).length > 0;
@@ -73,7 +76,7 @@ export function loadTls(settings: TlsSettings): TlsMaterial {
   }
 }
 
-/** Changes with the files, so that renewed certificates are noticed. */
+/** Returns a fingerprint that changes with the files, so that renewed certificates are detected. */
 export function tlsStamp({ ca, cert, key }: TlsSettings): string {
   return [ca, cert, key]
     .map((source) => {
@@ -100,8 +103,7 @@ function readAuthorities(source: PemSource): string[] {
   if (found.length > 0)
     return found.map((block, index) => parse(block.text, index, found.length, CA));
   if (blocks.some(isKey)) {
-    const hint = 'Give the certificate of the authority that signed the server’s.';
-    throw unusable(`what was given as the ${CA} is a key`, hint);
+    throw unusable(remoteMessage('caIsKey'), remoteMessage('caIsKeyHint'));
   }
   return [parse(bytes, 0, 1, CA)];
 }
@@ -111,7 +113,7 @@ type Identity =
   | { cert: string; key: string }
   | { pfx: { buf: Buffer; passphrase: string }[] };
 
-/** The two sources are taken together, so that it does not matter which of them holds what. */
+/** Reads the client certificate and key. Either source may contain either part. */
 function readIdentity({ cert, key, passphrase }: TlsSettings): Identity {
   if (cert === undefined && key === undefined) return {};
   const bytes = cert === undefined ? null : readSource(cert, CERT);
@@ -121,20 +123,22 @@ function readIdentity({ cert, key, passphrase }: TlsSettings): Identity {
     if (der === null) return { pfx: [{ buf: bytes, passphrase: passphrase ?? '' }] };
     given.push({ label: 'CERTIFICATE', text: der });
   }
-  // A key that was given by itself is the one that is meant, whatever else the certificate's file holds.
+  // A separately given key takes precedence over a key in the certificate's file.
   const blocks = [...(key === undefined ? [] : pemBlocks(readSource(key, KEY))), ...given];
   const certificates = blocks.filter(isCertificate);
   const [keyBlock] = blocks.filter(isKey);
-  if (certificates.length === 0) throw unusable(`there is a ${KEY} and no ${CERT}`, 'Give both.');
-  if (keyBlock === undefined) throw unusable(`there is a ${CERT} and no ${KEY}`, 'Give both.');
+  if (certificates.length === 0)
+    throw unusable(remoteMessage('keyWithoutCertificate'), remoteMessage('provideBothHint'));
+  if (keyBlock === undefined)
+    throw unusable(remoteMessage('certificateWithoutKey'), remoteMessage('provideBothHint'));
   const chain = certificates.map(({ text }, i) => parse(text, i, certificates.length, CERT));
   const opened = openKey(keyBlock.text, passphrase);
   const own = chain.find((text) => new X509Certificate(text).checkPrivateKey(opened));
   if (own === undefined) {
     const { subject } = new X509Certificate(chain[0] ?? '');
     throw unusable(
-      `the ${KEY} does not belong to the ${CERT} of ${subject.replaceAll('\n', ', ')}`,
-      'Give the key that the certificate was made with.',
+      remoteMessage('keyMismatch', { subject: subject.replaceAll('\n', ', ') }),
+      remoteMessage('keyMismatchHint'),
     );
   }
   return {
@@ -148,26 +152,27 @@ function openKey(pem: string, passphrase: string | undefined): KeyObject {
     return createPrivateKey({ key: pem, ...(passphrase ? { passphrase } : {}) });
   } catch (error) {
     const isLocked = /ENCRYPTED/.test(pem);
-    if (isLocked && !passphrase) throw unusable(`the ${KEY} has a passphrase`, 'Give it.');
-    if (isLocked) throw unusable(`the passphrase of the ${KEY} is wrong`, 'Type it in again.');
+    if (isLocked && !passphrase)
+      throw unusable(remoteMessage('keyEncrypted'), remoteMessage('passphraseHint'));
+    if (isLocked) throw unusable(remoteMessage('wrongPassphrase'), remoteMessage('passphraseHint'));
     throw unusable(
-      `the ${KEY} cannot be read: ${errorMessage(error)}`,
-      'It is a PEM file with a line "-----BEGIN PRIVATE KEY-----". Is it whole?',
+      remoteMessage('unreadable', { step: KEY, cause: errorMessage(error) }),
+      remoteMessage('invalidKeyHint'),
     );
   }
 }
 
-function parse(certificate: string | Buffer, index: number, count: number, what: string): string {
+function parse(certificate: string | Buffer, index: number, count: number, what: Message): string {
   const pem = asPem(certificate);
   if (pem !== null) return pem;
-  const which = count === 1 ? '' : `: number ${index + 1} of ${count} is damaged`;
-  throw unusable(
-    `the ${what} cannot be read${which}`,
-    'It is a PEM file with a line "-----BEGIN CERTIFICATE-----", or a DER file. Is it whole?',
-  );
+  const message =
+    count === 1
+      ? remoteMessage('invalidCertificate', { step: what })
+      : remoteMessage('invalidChain', { step: what, number: index + 1, count });
+  throw unusable(message, remoteMessage('invalidCertificateHint'));
 }
 
-/** From PEM or DER, which is what Windows saves as .cer; null: it is no certificate. */
+/** Converts a PEM or DER certificate (a Windows .cer file) to PEM. Returns null for anything else. */
 function asPem(certificate: string | Buffer): string | null {
   try {
     return new X509Certificate(certificate).toString();
@@ -176,44 +181,42 @@ function asPem(certificate: string | Buffer): string | null {
   }
 }
 
-function pfxProblem(said: string): RemoteError {
-  if (/mac verify failure/i.test(said)) {
-    return unusable(`the passphrase of the ${CERT} (PKCS#12) is wrong or missing`, 'Type it in.');
+function pfxProblem(cause: string): RemoteError {
+  if (/mac verify failure/i.test(cause)) {
+    return unusable(remoteMessage('pkcs12Passphrase'), remoteMessage('passphraseHint'));
   }
-  if (/unsupported/i.test(said)) {
-    return unusable(
-      `the ${CERT} (PKCS#12) is encrypted in an old way that is no longer read`,
-      'This makes a new file of it: openssl pkcs12 -legacy -in old.p12 -nodes -out client.pem',
-    );
+  if (/unsupported/i.test(cause)) {
+    return unusable(remoteMessage('pkcs12Legacy'), remoteMessage('pkcs12LegacyHint'));
   }
-  return unusable(
-    `the ${CERT} cannot be read: ${said}`,
-    'It is a PEM file with a line "-----BEGIN CERTIFICATE-----", or PKCS#12.',
-  );
+  return unusable(remoteMessage('unreadable', { step: CERT, cause }), remoteMessage('pkcs12Hint'));
 }
 
-export function readSource(source: PemSource, what: string): Buffer {
+/** Reads a source. `name` describes its content in error messages. */ export function readSource(
+  source: PemSource,
+  name: Message | 'password',
+): Buffer {
+  const step = name === 'password' ? remoteMessage('password') : name;
   if (source.kind === 'lost') {
     if (source.isLocked()) {
-      throw unusable(`the ${what} that was pasted is locked`, 'Unlock it in the settings.');
+      throw unusable(remoteMessage('pastedLocked', { step }), remoteMessage('pastedLockedHint'));
     }
-    throw unusable(`the ${what} that was pasted is no longer kept: paste it again`);
+    throw unusable(remoteMessage('pastedLost', { step }));
   }
   if (source.kind === 'pem') return decoded(Buffer.from(source.pem));
   if (source.kind === 'far') {
     const text = source.read();
     if (text !== undefined) return text;
-    throw unusable(`the ${what} is not in the Secret ${source.name}`);
+    throw unusable(remoteMessage('notInSecret', { step, name: source.name }));
   }
   try {
     const path = expandHome(source.path);
     const { size } = statSync(path);
-    if (size > MAX_BYTES) throw new Error(`it has ${size} bytes`);
+    if (size > MAX_BYTES) throw new Error(String(remoteMessage('fileTooLarge', { size })));
     return decoded(readFileSync(path));
   } catch (error) {
     throw unusable(
-      `cannot read the ${what}: ${errorMessage(error)}`,
-      'Check the path, and who may read the file.',
+      remoteMessage('unreadable', { step, cause: errorMessage(error) }),
+      remoteMessage('unreadableHint'),
     );
   }
 }

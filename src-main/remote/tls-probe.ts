@@ -1,11 +1,14 @@
-/** A TLS handshake by hand: gRPC says that a connection failed, and seldom why. */
+/** Diagnoses TLS problems with a separate handshake, because gRPC rarely reports why a connection failed. */
+
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect, type PeerCertificate, type TLSSocket } from 'node:tls';
+import { type Clock, systemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import type { TlsMaterial } from './tls-material.ts';
 
-/** HTTP/2's preface and an empty SETTINGS frame: etcd looks at what is spoken before it answers. */
+/** The HTTP/2 preface and an empty SETTINGS frame. etcd detects the protocol before it responds. */
 const PREFACE = Buffer.concat([
   Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
@@ -15,24 +18,25 @@ const FRAME_TYPE_AT = 3;
 const SETTINGS_FRAME = 4;
 
 export interface TlsProbe {
-  /** The handshake came to an end: TLS is spoken there. */
+  /** Whether the handshake completed. */
   spoken: boolean;
-  /** Node's or OpenSSL's code for what is wrong with the certificate; null if nothing is. */
+  /** Node's or OpenSSL's code for a certificate error, or null if the certificate is valid. */
   verifyError: string | null;
-  /** What ended the connection before the server said anything over it; null if it spoke. */
+  /** The error that closed the connection before the server sent any data, or null if data arrived. */
   broken: { code: string | null; message: string } | null;
-  /** The names and the end of the server's certificate, and who signed it. */
+  /** The names, expiry date and issuer of the server's certificate. */
   names: string;
   validTo: string;
   issuer: string;
 }
 
-/** Never throws. Certificates are judged and not enforced. */
+/** Performs a handshake and reports certificate errors without enforcing them. Never throws. */
 export function probeTls(
   socket: Duplex,
   host: string,
   material: Pick<TlsMaterial, 'context' | 'serverName'> | null,
   timeoutMs: number,
+  clock: Clock = systemClock,
 ): Promise<TlsProbe> {
   const result: TlsProbe = {
     ...{ spoken: false, verifyError: null, broken: null },
@@ -42,11 +46,13 @@ export function probeTls(
   return new Promise((resolve) => {
     const end = (code: string | null, message: string) => {
       if (message !== '') result.broken ??= { code, message };
-      clearTimeout(timer);
+      cancelTimer();
       socket.destroy();
       resolve(result);
     };
-    const timer = setTimeout(() => end('ETIMEDOUT', 'no answer in time'), timeoutMs);
+    const cancelTimer = clock.setTimer(timeoutMs, () =>
+      end('ETIMEDOUT', String(remoteMessage('timedOut'))),
+    );
     let open: TLSSocket;
     try {
       open = connect({
@@ -63,30 +69,34 @@ export function probeTls(
     }
     open.once('secureConnect', () => {
       result.spoken = true;
-      // Typed as an Error, and a code in fact.
+      // The declared type is Error, but the value is a code.
       const { authorizationError } = open;
       if (!open.authorized) result.verifyError = String(authorizationError ?? 'unauthorized');
       Object.assign(result, describe(open.getPeerCertificate()));
       open.write(PREFACE);
     });
     open.once('data', () => end(null, ''));
-    // OpenSSL's reason alone: its whole message has the place in its source, too.
+    // OpenSSL's full message includes a source location, so only its reason is used.
     open.once('error', (error: NodeJS.ErrnoException & { reason?: string }) =>
       end(error.code ?? null, error.reason ?? error.message),
     );
-    open.once('close', () => end(null, 'the connection was closed'));
+    open.once('close', () => end(null, String(remoteMessage('closed'))));
   });
 }
 
-/** Whether HTTP/2 is spoken there without TLS. Nothing is asked, and no password shown. */
-export function speaksPlainly(socket: Duplex, timeoutMs: number): Promise<boolean> {
+/** Returns whether the server speaks HTTP/2 without TLS. It sends no request and no credentials. */
+export function speaksPlainly(
+  socket: Duplex,
+  timeoutMs: number,
+  clock: Clock = systemClock,
+): Promise<boolean> {
   return new Promise((resolve) => {
     const end = (isPlain: boolean) => {
-      clearTimeout(timer);
+      cancelTimer();
       socket.destroy();
       resolve(isPlain);
     };
-    const timer = setTimeout(() => end(false), timeoutMs);
+    const cancelTimer = clock.setTimer(timeoutMs, () => end(false));
     socket.once('data', (chunk: Buffer) => end(chunk[FRAME_TYPE_AT] === SETTINGS_FRAME));
     socket.once('error', () => end(false));
     socket.once('close', () => end(false));

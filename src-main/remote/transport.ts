@@ -5,12 +5,12 @@ import { type Endpoint, hostAndPort } from './endpoint.ts';
 import { TlsCredentials } from './tls-credentials.ts';
 
 const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** A restarted node is found again within half a second. */
+/** With these delays the client reconnects to a restarted node within half a second. */
 const INITIAL_BACKOFF_MS = 100;
 export const MAX_BACKOFF_MS = 500;
 /**
- * What one message may hold: a single value can be as large as a server's --max-request-bytes.
- * Listings are paged so that they stay below etcd clients' usual 4 MiB.
+ * The message size limit. A single value can be as large as a server's --max-request-bytes. Listings are paged to stay
+ * below the usual 4 MiB limit of etcd clients.
  */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
@@ -20,8 +20,7 @@ export class Transport {
   readonly tlsError: unknown;
   /** Identifies the certificate files that the client was created with. */
   readonly tlsStamp: string;
-  /** By performance.now(). */
-  readonly createdAtMs = performance.now();
+  readonly createdAtMs: number;
   /**
    * The cluster at the other end: undefined until it is checked, 0 if the server does not reveal it.
    * Once this is set the client no longer reconnects, because the next connection may reach another cluster.
@@ -31,36 +30,41 @@ export class Transport {
   isAdmitted = false;
 
   constructor(endpoint: Endpoint, access: Access) {
+    this.createdAtMs = access.clock.nowMs();
     let inner = credentials.createInsecure();
     this.tlsStamp = endpoint.secure ? access.tlsStamp : '';
     if (endpoint.secure) {
       try {
         const tls = access.tls();
         // Through a tunnel the certificate is still the member's own.
-        inner = new TlsCredentials(tls, tls.serverName ?? hostAndPort(endpoint.address).host);
+        inner = new TlsCredentials(
+          tls,
+          tls.serverName ?? hostAndPort(endpoint.address).host,
+          access.clock,
+        );
       } catch (error) {
         this.tlsError = error;
       }
     }
-    const gate = access.gateTo(endpoint);
+    const forwarder = access.gateTo(endpoint);
     this.client = new Client(
-      gate === null ? endpoint.address : `unix:${gate.path(endpoint.address)}`,
+      forwarder === null ? endpoint.address : `unix:${forwarder.path(endpoint.address)}`,
       new GuardedCredentials(inner, () => this.clusterId === undefined),
       {
         'grpc.keepalive_time_ms': access.keepAliveMs,
         'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
-        // etcd hangs up on pings while no call is open (clientv3's default, too).
+        // etcd closes a connection that sends pings without an open call. clientv3 has the same default.
         'grpc.keepalive_permit_without_calls': 0,
         'grpc.initial_reconnect_backoff_ms': INITIAL_BACKOFF_MS,
         'grpc.max_reconnect_backoff_ms': MAX_BACKOFF_MS,
         'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
         'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
-        // Sockets of its own, so that closing this client closes them.
+        // A private pool makes closing this client close its sockets.
         'grpc.use_local_subchannel_pool': 1,
         'grpc.service_config_disable_resolution': 1,
-        // Proxies are reached through a gate, which reports why a connection failed.
+        // Proxies are reached through a port forwarder, which reports why a connection failed.
         'grpc.enable_http_proxy': 0,
-        ...(gate === null ? {} : { 'grpc.default_authority': endpoint.address }),
+        ...(forwarder === null ? {} : { 'grpc.default_authority': endpoint.address }),
       },
     );
   }

@@ -1,6 +1,7 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
+import { remoteMessage } from '../messages/remote.ts';
 import type { Event } from '../proto/etcd/kv.ts';
 import {
   ResponseHeader,
@@ -17,26 +18,26 @@ import { type RemoteError, toRemoteError } from './errors.ts';
 
 export interface WatchOptions {
   key: Buffer;
-  /** As in etcd's RangeRequest; empty for the one key. */
+  /** As in etcd's RangeRequest. It is empty for a single key. */
   rangeEnd: Buffer;
-  /** 0: from now. */
+  /** 0 starts at the current revision. */
   startRevision: number;
   prevKv: boolean;
-  /** Absent: both. The server leaves the others out. */
+  /** A server-side filter for the event type. The default is both types. */
   only?: 'put' | 'delete' | undefined;
 }
 
 export type WatchReport =
-  /** The stream is there; events from `nextRevision` on follow. */
+  /** The stream is open. Events from `nextRevision` on follow. */
   | { kind: 'opened'; revision: number; nextRevision: number; endpoint: string }
-  /** In revision order, each exactly once. */
+  /** Events arrive in revision order, each exactly once. */
   | { kind: 'events'; events: Event[] }
   | { kind: 'reconnecting'; nextRevision: number; error: RemoteError }
-  /** Events before this revision are lost; the watch goes on from it. */
+  /** Events before this revision are lost. The watch resumes at this revision. */
   | { kind: 'compacted'; compactRevision: number }
   /**
-   * The store is older than the place to go on from, or another one: it was restored from a snapshot. The watch goes
-   * on after this revision, and what came before it is unknown.
+   * The cluster was restored or replaced: its ID differs, or its revision is behind the watch. The watch resumes after
+   * this revision, and earlier events are unknown.
    */
   | { kind: 'replaced'; revision: number }
   /** The watch has ended. */
@@ -44,32 +45,32 @@ export type WatchReport =
 
 const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 2_000;
-/** No answer to the create request for so long: the endpoint hangs, another may not. */
+/** If the create request takes this long, the endpoint is considered hung and another is tried. */
 const CREATE_TIMEOUT_MS = 3_000;
 
 /**
- * One watch that outlives its streams. It knows the last event that it handed on, so that after a
- * broken stream it goes on at the next one, at whichever endpoint answers.
+ * A watch that survives broken streams. It tracks the last delivered event, and resumes after it on any endpoint that
+ * responds.
  */
 export class WatchSubscription implements Disposable {
   readonly #connection: EtcdConnection;
   readonly #options: WatchOptions;
   readonly #onReport: (report: WatchReport) => void;
   readonly #clock: Clock;
-  /** Where to go on; 0 until the first stream told where "now" is. */
+  /** The revision to resume at. It is 0 until the first stream reports the current revision. */
   #nextRevision: number;
   /**
-   * Events of #nextRevision that were handed on already. Not 0 only between the fragments of a
-   * response, which may cut a revision in two.
+   * The number of events of #nextRevision that were already delivered. It is non-zero only between the fragments of a
+   * response, which may split a revision.
    */
   #deliveredOfNext = 0;
-  /** Events of #nextRevision that the resumed stream repeats and that are to be dropped. */
+  /** The number of events that the resumed stream repeats and that must be dropped. */
   #toSkip = 0;
   #stream: ClientDuplexStream<WatchRequest, WatchResponse> | null = null;
   #failures = 0;
-  /** The cluster's id; 0 until the first stream told it. */
+  /** The cluster ID, or 0 until the first stream reports it. */
   #clusterId = 0n;
-  /** Refused since the last stream that was opened. */
+  /** Whether a token was rejected since the last successful open. */
   #wasDenied = false;
   #paused = false;
   #closed = false;
@@ -89,7 +90,7 @@ export class WatchSubscription implements Disposable {
     this.#open();
   }
 
-  /** Stops reading from the socket: the server then holds the events back. */
+  /** Stops reading from the socket, so that flow control makes the server hold events back. */
   pause(): void {
     this.#paused = true;
     this.#stream?.pause();
@@ -111,7 +112,7 @@ export class WatchSubscription implements Disposable {
     try {
       channel = this.#connection.candidates()[0];
     } catch (error) {
-      // The connection is closed for good.
+      // The connection has been disposed.
       this.#fail(toRemoteError(error, { endpoint: '', method: 'Watch' }).message);
       return;
     }
@@ -127,7 +128,7 @@ export class WatchSubscription implements Disposable {
       if (this.#stream === stream) this.#onResponse(used, response);
     });
     stream.on('error', broken);
-    stream.on('end', () => broken(new Error('the server ended the stream')));
+    stream.on('end', () => broken(new Error(String(remoteMessage('streamEnded')))));
     const create = WatchCreateRequest.create();
     create.key = this.#options.key;
     create.rangeEnd = this.#options.rangeEnd;
@@ -137,9 +138,9 @@ export class WatchSubscription implements Disposable {
     create.fragment = true;
     create.filters = filtersFor(this.#options.only);
     stream.write({ requestUnion: { $case: 'createRequest', value: create } });
-    // Paused or not, the answer to this is awaited; see #onResponse.
+    // The create response is awaited even while the watch is paused.
     this.#setTimer(CREATE_TIMEOUT_MS, () =>
-      broken(new Error(`${used.endpoint.address} did not open the watch in time`)),
+      broken(new Error(String(remoteMessage('watchTimeout', { endpoint: used.endpoint.address })))),
     );
   }
 
@@ -148,18 +149,18 @@ export class WatchSubscription implements Disposable {
     if (canceled) this.#onCanceled(channel, response);
     else if (created) this.#onCreated(channel, header);
     else if (events.length > 0) this.#onEvents(events, response.fragment);
-    // A progress notice: everything up to this revision was sent.
+    // A progress notification means that all events up to this revision were sent.
     else this.#advance(header.revision + 1);
   }
 
   #onCreated(channel: EndpointChannel, { clusterId, revision }: ResponseHeader): void {
     this.#clearTimer();
     const known = this.#clusterId;
-    // A proxy may leave it out.
+    // A proxy may omit the cluster ID.
     this.#clusterId = clusterId || known;
     const isOther = known !== 0n && this.#clusterId !== known;
     if (isOther) this.#onReplaced(revision);
-    else if (revision + 1 < this.#nextRevision) this.#askRevision(channel, revision);
+    else if (revision + 1 < this.#nextRevision) this.#checkRevision(channel, revision);
     else this.#onOpened(channel, revision);
   }
 
@@ -179,10 +180,10 @@ export class WatchSubscription implements Disposable {
   }
 
   /**
-   * The member is older than the place to go on from: it lags, which passes, or the store was restored, and the watch
-   * would be silent until it is as old again.
+   * Handles a member whose revision is behind the watch. A linearizable read distinguishes temporary lag from a
+   * restored store, where the watch would stay silent until the revision caught up.
    */
-  #askRevision(channel: EndpointChannel, opened: number): void {
+  #checkRevision(channel: EndpointChannel, opened: number): void {
     const stream = this.#stream;
     stream?.pause();
     const request = { key: this.#options.key, limit: 1, countOnly: true };
@@ -220,7 +221,7 @@ export class WatchSubscription implements Disposable {
       this.#deliveredOfNext += 1;
       events.push(event);
     }
-    // Only the end of a whole response is known to be the end of a revision.
+    // Only the last fragment of a response is guaranteed to complete a revision.
     if (!isFragment && this.#deliveredOfNext > 0) this.#advance(this.#nextRevision + 1);
     if (events.length > 0) this.#onReport({ kind: 'events', events });
   }
@@ -242,7 +243,7 @@ export class WatchSubscription implements Disposable {
       return;
     }
     if (channel.signsIn && mayBeStaleToken(cancelReason) && !this.#wasDenied) {
-      // The channel has forgotten the token, and signs in again for the next stream.
+      // The channel has discarded the token, and logs in again for the next stream.
       this.#wasDenied = true;
       this.#dropStream();
       this.#open();
@@ -253,7 +254,7 @@ export class WatchSubscription implements Disposable {
       this.#onBroken(channel, new Error(cancelReason));
       return;
     }
-    this.#fail(cancelReason === '' ? 'the server cancelled the watch' : cancelReason);
+    this.#fail(cancelReason === '' ? String(remoteMessage('watchCancelled')) : cancelReason);
   }
 
   #onBroken(channel: EndpointChannel, cause: unknown): void {
@@ -261,15 +262,15 @@ export class WatchSubscription implements Disposable {
     this.#dropStream();
     if (this.#closed) return;
     this.#connection.report(channel, false);
-    const forGood = ['Unsupported', 'PermissionDenied', 'Unauthenticated', 'InvalidArgument'];
-    if (forGood.includes(error.code)) {
+    const permanent = ['Unsupported', 'PermissionDenied', 'Unauthenticated', 'InvalidArgument'];
+    if (permanent.includes(error.code)) {
       this.#fail(error.message);
       return;
     }
     this.#failures += 1;
     const isRefused = error.elsewhere && error.outcome === 'unsent';
     if (isRefused && this.#failures < this.#connection.endpoints.length) {
-      // A learner, for instance, which serves no watch: the next member may well do.
+      // The next member may succeed immediately, for example if this one is a learner.
       this.#open();
       return;
     }
@@ -288,7 +289,7 @@ export class WatchSubscription implements Disposable {
     const stream = this.#stream;
     this.#stream = null;
     if (stream === null) return;
-    // The cancellation comes back as an error that nobody needs.
+    // Cancelling emits an error, which is ignored.
     stream.removeAllListeners();
     stream.on('error', () => {});
     stream.cancel();

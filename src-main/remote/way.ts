@@ -1,13 +1,13 @@
 import type { Duplex } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
 
-/** How members are reached whose addresses lead nowhere from this machine: through a tunnel or a proxy. */
+/** Reaches members that are not routable from this machine, through SSH, a proxy or Kubernetes. */
 export interface Way extends Disposable {
-  /** Host and port are what the cluster's own network knows. Throws an error that says what to do. */
+  /** Connects to a host and port of the cluster's network. Throws an error with a hint. */
   open(host: string, port: number): Promise<Duplex>;
   /**
-   * Reads what connections need before they are made, such as certificates that lie beside the members; again where
-   * none can be made with what was read.
+   * Fetches what connections need in advance, such as certificates from Secrets. Pass true if the previous result was
+   * unusable.
    */
-  prepare?(isOfNoUse?: boolean): Promise<void>;
+  prepare?(wasUnusable?: boolean): Promise<void>;
 }

@@ -1,6 +1,6 @@
 /*
- * Loads a built program with what V8 compiled of it at an earlier start: a command or a node is then ready in two
- * thirds of the time. Node's own compile cache needs Node 22.
+ * Loads a built program with V8's code cache from an earlier start, which cuts the startup time of a command or node by
+ * a third. Node's built-in compile cache requires Node 22.
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,21 +9,20 @@ import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
-/** By then a program that goes on has compiled what it needs to start. */
+/** By this time a long-running program has compiled its startup code. */
 const SAVE_AFTER_MS = 2_000;
-const SUM_BYTES = 4;
+const CHECKSUM_BYTES = 4;
 
 const modules = new Map<string, { exports: unknown }>();
 const unsaved: (() => void)[] = [];
 
 /**
- * Like `require`, for a built CommonJS file and those that it names by their paths. The cache is the folder `cache`
- * beside theirs, which only those can write who could change the program as well.
- * Where it cannot be written, each start compiles anew.
+ * Like `require`, for a built CommonJS file and its relative imports. The cache is in the sibling folder `cache`, which
+ * is writable only by users who could also modify the program. If it cannot be written, every start compiles the code.
  */
 export function loadCached(file: string): unknown {
   const require = createRequire(file);
-  // The desktop app's files are in an archive, and signed.
+  // The desktop app's files are in a signed archive.
   if (process.versions.electron !== undefined) return require(file);
   let module = modules.get(file);
   if (module === undefined) {
@@ -39,7 +38,7 @@ export function loadCached(file: string): unknown {
 
 function compile(file: string): Script {
   const source = readFileSync(file);
-  // It differs with V8's version and flags.
+  // The tag depends on V8's version and flags.
   const tag = cachedDataVersionTag();
   const cache = join(file, '../../cache', `${basename(dirname(file))}-${basename(file)}-${tag}`);
   const cachedData = readCache(cache, source);
@@ -47,25 +46,25 @@ function compile(file: string): Script {
   const script = new Script(text, { filename: file, ...(cachedData && { cachedData }) });
   if (cachedData === undefined || script.cachedDataRejected === true) {
     saveLater(() => {
-      // A node on a database sets a flag: what is saved after that fits no start.
+      // A node on a database sets a V8 flag, and a cache that is saved afterwards would match no start.
       if (cachedDataVersionTag() === tag) writeCache(cache, source, script.createCachedData());
     });
   }
   return script;
 }
 
-/** V8 itself compares only the length of the source, and would run damaged code. */
-function sumOf(source: Buffer, code: Buffer): Buffer {
-  const sum = Buffer.alloc(SUM_BYTES);
-  sum.writeUInt32BE(crc32(code, crc32(source)));
-  return sum;
+/** V8 checks only the length of the source, and would run a corrupted cache. */
+function checksumOf(source: Buffer, code: Buffer): Buffer {
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32BE(crc32(code, crc32(source)));
+  return checksum;
 }
 
 function readCache(cache: string, source: Buffer): Buffer | undefined {
   try {
     const bytes = readFileSync(cache);
-    const code = bytes.subarray(0, -SUM_BYTES);
-    return sumOf(source, code).equals(bytes.subarray(-SUM_BYTES)) ? code : undefined;
+    const code = bytes.subarray(0, -CHECKSUM_BYTES);
+    return checksumOf(source, code).equals(bytes.subarray(-CHECKSUM_BYTES)) ? code : undefined;
   } catch {
     return undefined;
   }
@@ -76,13 +75,13 @@ function writeCache(cache: string, source: Buffer, code: Buffer): void {
   try {
     mkdirSync(dirname(cache), { recursive: true, mode: 0o755 });
     try {
-      writeFileSync(part, Buffer.concat([code, sumOf(source, code)]), { mode: 0o644 });
+      writeFileSync(part, Buffer.concat([code, checksumOf(source, code)]), { mode: 0o644 });
       renameSync(part, cache);
     } finally {
       rmSync(part, { force: true });
     }
   } catch {
-    // The program runs without it, only not as soon.
+    // Without a cache the program only starts more slowly.
   }
 }
 

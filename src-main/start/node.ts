@@ -1,4 +1,4 @@
-/** The node as a program: dist/main/node/main.js. */
+/** The entry point of the node process, built as dist/main/node/main.js. */
 import { join } from 'node:path';
 import type * as Main from '../node/main.ts';
 import { loadCached } from './code-cache.ts';

@@ -1,17 +1,18 @@
 import type { Clock } from '../base/clock.ts';
+import { isAlive } from '../base/fs/process-stat.ts';
 import type { ChildExit, ChildHandle } from './launcher.ts';
 import type { Orphan } from './pid-file.ts';
-import { isAlive, processInfo, signalIfAlive } from './process-info.ts';
+import { processInfo, signalIfAlive } from './process-info.ts';
 
-/** How often an adopted process is looked at: nobody but its parent is told of its end. */
+/** An adopted process must be polled, because only its parent is notified when it exits. */
 export const ADOPTED_POLL_MS = 200;
 /**
- * Linux tells for nothing whether it is still the same process. Others start a program for that: there its number must
- * do, but for one look of so many.
+ * On Linux, checking a process's start time is cheap. Other systems must run a program for it, so they check only the
+ * pid, and the start time once in this many polls.
  */
-const FULL_LOOK_EVERY = 150;
+const FULL_CHECK_EVERY = 150;
 
-/** A process that a former supervisor started. Its exit code cannot be known. */
+/** A process that an earlier supervisor started. Its exit code is unavailable. */
 export class AdoptedChild implements ChildHandle {
   readonly pid: number;
   readonly #startTime: string;
@@ -21,7 +22,7 @@ export class AdoptedChild implements ChildHandle {
   #exit: ChildExit | null = null;
   #cancelPoll: () => void = () => {};
   #released = false;
-  #looks = 0;
+  #polls = 0;
 
   constructor(
     orphan: Pick<Orphan, 'pid' | 'startTime'>,
@@ -48,7 +49,7 @@ export class AdoptedChild implements ChildHandle {
     this.#signal('SIGKILL');
   }
 
-  /** Stops looking; the process goes on. */
+  /** Stops polling. The process keeps running. */
   release(): void {
     this.#released = true;
     this.#cancelPoll();
@@ -60,7 +61,7 @@ export class AdoptedChild implements ChildHandle {
   }
 
   async #poll(): Promise<void> {
-    if (await this.#isThere()) {
+    if (await this.#isRunning()) {
       this.#schedule();
       return;
     }
@@ -69,14 +70,14 @@ export class AdoptedChild implements ChildHandle {
     for (const listener of this.#listeners.splice(0)) listener(this.#exit);
   }
 
-  async #isThere(): Promise<boolean> {
-    const isFull = this.#platform === 'linux' || ++this.#looks % FULL_LOOK_EVERY === 0;
+  async #isRunning(): Promise<boolean> {
+    const isFull = this.#platform === 'linux' || ++this.#polls % FULL_CHECK_EVERY === 0;
     return isFull ? this.#isSame() : isAlive(this.pid);
   }
 
   async #isSame(): Promise<boolean> {
     const info = await processInfo(this.pid, this.#platform);
-    // A program that failed has said nothing.
+    // If the start time cannot be read, the process is assumed to be the same.
     return info !== null && (info.startTime ?? this.#startTime) === this.#startTime;
   }
 
@@ -86,7 +87,8 @@ export class AdoptedChild implements ChildHandle {
       signalIfAlive(this.pid, signal);
       return;
     }
-    // The last full look may be long ago. Without the right to do it the process stays, which its supervisor tells.
+    // The pid may have been reused since the last full check. If signalling is not permitted, the process keeps running
+    // and its supervisor reports that.
     void this.#isSame()
       .then((isSame) => (isSame ? signalIfAlive(this.pid, signal) : undefined))
       .catch(() => {});

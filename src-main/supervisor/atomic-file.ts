@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { syncFolder } from '../base/fs/sync-folder.ts';
 import { onceFree } from '../base/held-file.ts';
-import { syncOpened } from '../base/sync-folder.ts';
 
 /**
- * Replaces `file` as a whole: after a crash at any point either the old or the new content is
- * there. The new content is on disk (file and folder synced) when this resolves.
+ * Replaces `file` atomically, so that a crash leaves either the old or the new content. The file and its folder are
+ * synced before this resolves.
  */
 export async function writeFileAtomic(file: string, data: string): Promise<void> {
   const temporary = temporaryName(file);
@@ -20,7 +20,7 @@ export async function writeFileAtomic(file: string, data: string): Promise<void>
   await syncFolder(dirname(file));
 }
 
-/** A name beside `file` that no other writer uses. */
+/** Returns a unique temporary name in the folder of `file`. */
 export function temporaryName(file: string): string {
   return join(dirname(file), `.${basename(file)}.${randomBytes(6).toString('hex')}.tmp`);
 }
@@ -36,15 +36,4 @@ export async function writeSynced(file: string, data: string): Promise<void> {
   }
 }
 
-/** Makes new and changed names in a folder durable; false where the file system has no way to. */
-export function syncFolder(dir: string): Promise<boolean> {
-  return syncOpened(() => open(dir, 'r'));
-}
-
-/** The code of a system error such as ENOENT, or undefined for anything else. */
-export function systemErrorCode(error: unknown): string | undefined {
-  if (error instanceof Error && 'code' in error && typeof error.code === 'string') {
-    return error.code;
-  }
-  return undefined;
-}
+export { systemErrorCode } from '../base/errors.ts';

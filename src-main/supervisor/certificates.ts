@@ -1,38 +1,35 @@
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  AUTHORITY_KEY_ID,
-  type CertificateWish,
-  makeCertificate,
-} from '../certificates/certificate.ts';
-import { oid } from '../certificates/der.ts';
-import { issuerFrom } from '../certificates/issuer.ts';
-import { systemErrorCode, writeFileAtomic } from './atomic-file.ts';
+import { systemErrorCode } from '../base/errors.ts';
+import type { CertificateOptions } from '../certificates/certificate.ts';
+import { writeFileAtomic } from './atomic-file.ts';
 import type { ClusterDefinition } from './definition.ts';
 import { LOOPBACK } from './layout.ts';
 
 const DAYS_PER_YEAR = 365;
 const AUTHORITY_YEARS = 30;
 const YEARS = 5;
-/** A certificate with less than this before it is made anew, for nodes run on without the app. */
+/** A certificate is renewed this long before it expires, because nodes may keep running without the app. */
 const RENEWED_BEFORE_MS = 366 * 24 * 3_600_000;
 
-/** A certificate and its key stand in one file, so that a crash leaves no half of a pair. */
+/** A certificate and its key share one file, so that a crash cannot leave a mismatched pair. */
 export interface CertificateFiles {
-  /** Whom to trust. */
+  /** The CA certificate. */
   ca: string;
-  /** The authority with its key. */
+  /** The CA certificate with its key. */
   authority: string;
-  /** What all nodes of the cluster show. */
+  /** The certificate of all nodes. */
   node: string;
-  /** For the app and for programs. With access control on they are the user root. */
+  /** A client certificate. With authentication enabled it identifies the root user. */
   client: string;
-  /** For programs that log in: it names nobody. */
+  /** A client certificate without a common name, for clients that log in with a password. */
   program: string;
-  /** Of the user root, where Raftdeck has made one up. */
+  /** The root password, if Raftdeck generated one. */
   password: string;
 }
+
+const loadX509 = () => import('../certificates/certificate.ts');
 
 const FOLDER = 'tls';
 const PASSWORD_BYTES = 18;
@@ -49,12 +46,12 @@ export function certificateFiles(clusterDir: string): CertificateFiles {
   };
 }
 
-/** Its nodes serve with TLS. */
+/** Returns whether the cluster's nodes use TLS. */
 export function isSecure({ nodes }: Pick<ClusterDefinition, 'nodes'>): boolean {
   return nodes.some(({ secure }) => secure === true);
 }
 
-/** Makes what is missing or near its end, by the cluster's own authority. Nodes that run take it by themselves. */
+/** Issues missing and expiring certificates from the cluster's own CA. Running nodes reload them automatically. */
 export async function prepareCertificates(
   definition: ClusterDefinition,
   clusterDir: string,
@@ -65,6 +62,7 @@ export async function prepareCertificates(
   let authority = await readText(files.authority);
   if (authority === null) {
     const commonName = `Raftdeck ${definition.id}`;
+    const { makeCertificate } = await loadX509();
     const made = makeCertificate({
       ...{ commonName, isAuthority: true, days: AUTHORITY_YEARS * DAYS_PER_YEAR },
     });
@@ -73,41 +71,50 @@ export async function prepareCertificates(
   }
   const ca = new X509Certificate(authority);
   if ((await readText(files.ca)) !== ca.toString()) await writeFileAtomic(files.ca, ca.toString());
-  const wishes = [
+  const subjects = [
     [files.node, { hosts: [LOOPBACK, '::1', 'localhost'] }],
     [files.client, { commonName: 'root' }],
     [files.program, {}],
   ] as const;
-  for (const [file, wish] of wishes) {
-    if (isGood(await readText(file), ca)) continue;
-    await writeFileAtomic(file, issue(authority, wish));
+  for (const [file, subject] of subjects) {
+    if (await isUsable(await readText(file), ca)) continue;
+    await writeFileAtomic(file, await issue(authority, subject));
   }
 }
 
-/** Of one user, who needs no password with it. Answers its file, which has the key as well. */
+/**
+ * Returns the file with a user's certificate and key, issuing it if necessary. The certificate replaces the password.
+ */
 export async function userCertificate(clusterDir: string, name: string): Promise<string> {
   const authority = await readFile(certificateFiles(clusterDir).authority, 'utf8');
   const file = join(clusterDir, FOLDER, userFile(name));
-  if (!isGood(await readText(file), new X509Certificate(authority))) {
-    await writeFileAtomic(file, issue(authority, { commonName: name }));
+  if (!(await isUsable(await readText(file), new X509Certificate(authority)))) {
+    await writeFileAtomic(file, await issue(authority, { commonName: name }));
   }
   return file;
 }
 
-/** Names of users may hold anything, and differ in what some file systems take for the same. */
+/**
+ * A user name may contain any character, and the hash separates names that a case-insensitive file system would
+ * confuse.
+ */
 function userFile(name: string): string {
   const readable = name.replace(/[^A-Za-z0-9_-]+/g, '_').slice(0, 40);
   const mark = createHash('sha256').update(name).digest('hex').slice(0, 8);
   return `user-${readable}-${mark}.pem`;
 }
 
-function issue(authority: string, wish: Pick<CertificateWish, 'commonName' | 'hosts'>): string {
+async function issue(
+  authority: string,
+  subject: Pick<CertificateOptions, 'commonName' | 'hosts'>,
+): Promise<string> {
+  const { issuerFrom, makeCertificate } = await loadX509();
   const days = YEARS * DAYS_PER_YEAR;
-  const { certPem, keyPem } = makeCertificate({ ...wish, days, issuer: issuerFrom(authority) });
+  const { certPem, keyPem } = makeCertificate({ ...subject, days, issuer: issuerFrom(authority) });
   return certPem + keyPem;
 }
 
-/** Made up the first time that it is asked for. */
+/** Returns the root password, which is generated on first use. */
 export async function rootPassword(clusterDir: string): Promise<string> {
   const file = certificateFiles(clusterDir).password;
   const known = await readText(file);
@@ -117,17 +124,16 @@ export async function rootPassword(clusterDir: string): Promise<string> {
   return password;
 }
 
-/** Of a cluster that has no use for them any more. */
 export function removeCertificates(clusterDir: string): Promise<void> {
   return rm(join(clusterDir, FOLDER), { recursive: true, force: true });
 }
 
-function isGood(pem: string | null, authority: X509Certificate): boolean {
+async function isUsable(pem: string | null, authority: X509Certificate): Promise<boolean> {
   if (pem === null) return false;
   const certificate = new X509Certificate(pem);
   const leftMs = Date.parse(certificate.validTo) - Date.now();
   // Earlier releases left this extension out.
-  const namesAuthorityKey = certificate.raw.includes(oid(AUTHORITY_KEY_ID));
+  const namesAuthorityKey = (await loadX509()).hasAuthorityKeyId(certificate);
   return leftMs > RENEWED_BEFORE_MS && namesAuthorityKey && certificate.checkIssued(authority);
 }
 

@@ -5,6 +5,7 @@ import { type Logger, silentLogger } from '../base/logger.ts';
 import { type Random, seededRandom } from '../base/prng.ts';
 import { Sequencer } from '../base/sequencer.ts';
 import { withPassword } from '../contract/clusters/database-url.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import { isSecure, prepareCertificates } from './certificates.ts';
 import {
   type ClusterDefinition,
@@ -28,29 +29,29 @@ import { DEFAULT_RESTART_LIMITS, type RestartLimits, RestartPolicy } from './res
 
 export interface ClusterSupervisorOptions {
   definition: ClusterDefinition;
-  /** Absolute. The caller holds the lock of the data folder that it lies in. */
+  /** An absolute path. The caller must hold the lock of the enclosing data folder. */
   clusterDir: string;
   launcher?: Launcher;
   /** JavaScript entry of the bundled node. */
   nodeEntry?: string;
   env?: NodeJS.ProcessEnv;
-  /** Of the database that its nodes keep their keys in; may throw where it is not known now. */
+  /** Returns the password of the cluster's database. It may throw if the password is unavailable. */
   databasePassword?: () => string | undefined;
-  /** What to do with nodes that a former supervisor left running. */
+  /** What to do with nodes that an earlier supervisor left running. */
   orphans?: OrphanPolicy;
-  /** Once it is aborted no node is started, whoever has asked for it. */
+  /** No node is started after this signal is aborted. */
   end?: AbortSignal;
   restartLimits?: RestartLimits;
   stopDeadlineMs?: number;
-  /** Follow the nodes' logs from the start; else they are read only to explain a crash. */
+  /** Whether to follow the nodes' logs continuously. Otherwise they are read only to explain a crash. */
   followLogs?: boolean;
   clock?: Clock;
   wallClockMs?: () => number;
   random?: Random;
   logger?: Logger;
-  /** The kind of network file system that a folder is on, if any. */
+  /** Returns the kind of network file system that a folder is on, if any. */
   networkFolder?: (dir: string) => Promise<string | null>;
-  /** Whether the disk that a folder is on has no room for a node. */
+  /** Returns whether a folder's disk has too little free space for a node. */
   isDiskFull?: (dir: string) => Promise<boolean>;
 }
 
@@ -60,8 +61,8 @@ export interface ClusterProcesses {
 }
 
 const NOTHING = Promise.resolve();
-/** The next node stops after this time also if the one before it still runs. */
-const STOP_TURN_MS = 1_000;
+/** The next node is stopped after this long, even if the previous node is still running. */
+const STOP_STAGGER_MS = 1_000;
 const DAY_MS = 24 * 3_600_000;
 
 interface Member {
@@ -69,7 +70,7 @@ interface Member {
   tail: LogTail;
 }
 
-/** The processes of one local cluster. */
+/** Supervises the processes of one local cluster. */
 export class ClusterSupervisor {
   #definition: ClusterDefinition;
   readonly clusterDir: string;
@@ -77,7 +78,7 @@ export class ClusterSupervisor {
   readonly #random: Random;
   readonly #members = new Map<string, Member>();
   readonly #changes = new Emitter<ClusterProcesses>();
-  readonly #portTurns = new Sequencer();
+  readonly #portLock = new Sequencer();
   #cancelRenewal = (): void => {};
 
   private constructor(options: ClusterSupervisorOptions) {
@@ -91,9 +92,9 @@ export class ClusterSupervisor {
     this.#renewLater();
   }
 
-  /** Finds what a former supervisor left running; starts nothing. */
+  /** Finds the processes that an earlier supervisor left running. It starts no node. */
   static async open(options: ClusterSupervisorOptions): Promise<ClusterSupervisor> {
-    // Whoever connects to its nodes wants them at once.
+    // Clients need the certificates immediately to connect to adopted nodes.
     await prepareCertificates(options.definition, options.clusterDir);
     const supervisor = new ClusterSupervisor(options);
     const policy = options.orphans ?? 'adopt';
@@ -115,44 +116,44 @@ export class ClusterSupervisor {
     return { definition: this.#definition, nodes };
   }
 
-  /** Called with every change of a node's process. */
+  /** Calls the listener whenever a node's process changes. */
   onChange(listener: (processes: ClusterProcesses) => void): Disposable {
     return this.#changes.on(listener);
   }
 
-  /** After a rename in the registry. Processes keep the flags they were started with. */
+  /** Updates the name after a rename in the registry. Running processes keep their flags. */
   setName(name: string): void {
     this.#definition = { ...this.#definition, name };
     this.#changes.emit(this.snapshot());
   }
 
-  /** Nodes that run with another auto-compaction than is set, since they were not restarted. */
+  /** Lists the nodes that need a restart to apply the auto-compaction setting. */
   outdated(): string[] {
     const names = [...this.#members].filter(([, { node }]) => node.isOutdated);
     return names.map(([name]) => name);
   }
 
-  /** Holds for each process that is started from now on. */
+  /** The setting applies to processes that are started later. */
   setAutoCompaction(autoCompaction: ClusterDefinition['autoCompaction']): Promise<void> {
     return this.#write({ ...this.#definition, autoCompaction });
   }
 
-  /** Holds for each process that is started from now on. */
+  /** The setting applies to processes that are started later. */
   setDatabase(url: string): Promise<void> {
     return this.#write({ ...this.#definition, engine: { kind: 'database', url } });
   }
 
-  /** What is under way with TLS and access control; undefined: nothing any more. */
+  /** Records that TLS and authentication are being enabled or disabled. undefined marks the change as complete. */
   setSecuring(securing: ClusterDefinition['securing']): Promise<void> {
     const { securing: _, ...rest } = this.#definition;
     return this.#write(securing === undefined ? rest : { ...rest, securing });
   }
 
-  /** Who uses TLS from now on; none of its nodes may run. */
+  /** Sets which connections use TLS. All nodes must be stopped. */
   async setSecure(who: 'all' | 'clients' | 'nobody'): Promise<void> {
     const running = this.snapshot().nodes.find(({ pid }) => pid !== null);
     if (running !== undefined) {
-      const message = `node ${running.name} was started again meanwhile`;
+      const message = supervisorMessage('restartedMeanwhile', { node: running.name });
       throw new CodedError<SupervisorErrorCode>('ClusterRunning', message);
     }
     const tls = {
@@ -177,8 +178,8 @@ export class ClusterSupervisor {
   }
 
   /**
-   * Once all nodes run, the snapshot that they began with is part of their state: its file may go,
-   * and the definition names it no longer.
+   * Removes the initial snapshot from the definition once all nodes run. They have imported it by then, so its file may
+   * be deleted.
    */
   async forgetSnapshot(): Promise<void> {
     await this.waitFor(({ nodes }) => nodes.every(({ state }) => state === 'running'));
@@ -187,13 +188,12 @@ export class ClusterSupervisor {
   }
 
   /**
-   * Writes down what the cluster's nodes are from now on, and has a supervisor for each: those that
-   * are new do not run yet. A node that is left out must have been stopped. What is on the disk
-   * holds: after a failure to write nothing has changed. Throws SupervisorEnds.
+   * Stores the list of nodes and creates a supervisor for each, without starting new nodes. A removed node must already
+   * be stopped. Nothing changes if the write fails. Throws SupervisorEnds.
    */
   async setNodes(nodes: NodeDefinition[]): Promise<void> {
     if (this.#options.end?.aborted === true) {
-      const message = 'the nodes of the cluster do not change any more: its supervisor ends';
+      const message = supervisorMessage('changeDuringShutdown');
       throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
     }
     const definition = checkDefinition({ ...this.#definition, nodes });
@@ -210,7 +210,7 @@ export class ClusterSupervisor {
     for (const node of nodes) {
       const known = this.#members.get(node.name);
       const isSame = before.get(node.name) === JSON.stringify(node);
-      // One that does not run yet gets the flags of its new definition; a process keeps its own.
+      // A stopped node gets the flags of its new definition. A running process keeps its flags.
       if (known !== undefined && (isSame || known.node.snapshot().state !== 'stopped')) continue;
       known?.node.dispose();
       known?.tail.dispose();
@@ -219,7 +219,7 @@ export class ClusterSupervisor {
     this.#changes.emit(this.snapshot());
   }
 
-  /** Stops a node and takes it off the definition; its data goes if asked, else is set aside. */
+  /** Stops a node and removes it from the definition. Its data is deleted or moved aside. */
   async removeNode(name: string, deleteData: boolean): Promise<void> {
     const { node } = this.#member(name);
     await node.stop();
@@ -228,30 +228,30 @@ export class ClusterSupervisor {
     await this.setNodes(this.#definition.nodes.filter((other) => other.name !== name));
   }
 
-  /** Starts what does not run, all at once: none is started if one port is taken (PortInUse). */
+  /** Starts all stopped nodes concurrently. If any port is in use, it starts none and throws PortInUse. */
   async start(): Promise<void> {
-    await this.#portTurns.take(() => {
+    await this.#portLock.take(() => {
       const isDown = (name: string) => this.#member(name).node.snapshot().pid === null;
       return checkPorts(
         this.#definition,
         this.#definition.nodes.filter((node) => isDown(node.name) && node.change !== 'adding'),
       );
     });
-    // What is only half added starts once the cluster says that it belongs to it.
+    // A node that is being added starts only after the cluster has confirmed its membership.
     const adding = this.#definition.nodes.filter((node) => node.change === 'adding');
     const names = new Set(adding.map((node) => node.name));
     await this.#each((node) => (names.has(node.snapshot().name) ? NOTHING : node.start()));
   }
 
   /**
-   * Stops all nodes, each with the deadline. In turn, since a leader that stops hands over first: to one that stops as
-   * well it would wait in vain, etcd for more than five seconds.
+   * Stops all nodes one after another, each with the deadline. A stopping leader first transfers leadership, and etcd
+   * waits more than five seconds if the target is stopping too.
    */
   stop(withinMs?: number): Promise<void> {
-    let turn = NOTHING;
+    let previous = NOTHING;
     return this.#each((node) => {
-      const stopped = turn.then(() => node.stop(withinMs));
-      turn = settlesWithin(STOP_TURN_MS, stopped, this.#options.clock).then(() => {});
+      const stopped = previous.then(() => node.stop(withinMs));
+      previous = settlesWithin(STOP_STAGGER_MS, stopped, this.#options.clock).then(() => {});
       return stopped;
     });
   }
@@ -273,7 +273,7 @@ export class ClusterSupervisor {
     return this.#member(name).node.stop();
   }
 
-  /** SIGKILL, as if the machine had died; the node stays down until it is started. */
+  /** Sends SIGKILL to simulate a machine failure. The node is not restarted automatically. */
   killNode(name: string): Promise<void> {
     return this.#member(name).node.kill();
   }
@@ -294,7 +294,7 @@ export class ClusterSupervisor {
     return this.#member(name).tail;
   }
 
-  /** Resolves once `isDone` holds for a snapshot; it is asked now and on every change. */
+  /** Resolves once `isDone` returns true. It is checked immediately and after every change. */
   waitFor(isDone: (processes: ClusterProcesses) => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       const subscription = this.onChange(check);
@@ -311,7 +311,7 @@ export class ClusterSupervisor {
     });
   }
 
-  /** Lets go: nodes that still run go on, and the next supervisor finds them. */
+  /** Stops supervising. Running nodes keep running, and the next supervisor finds them. */
   dispose(): void {
     this.#cancelRenewal();
     for (const { node, tail } of this.#members.values()) {
@@ -326,11 +326,11 @@ export class ClusterSupervisor {
     if (member !== undefined) return member;
     throw new CodedError<SupervisorErrorCode>(
       'NodeNotFound',
-      `cluster ${this.#definition.name} has no node ${name}`,
+      supervisorMessage('noSuchNode', { cluster: this.#definition.name, node: name }),
     );
   }
 
-  /** Nodes and whoever watches them may run for years without a start, which renews certificates, too. */
+  /** Checks the certificates daily, because a cluster may run for years without a restart. */
   #renewLater(): void {
     const { clock = systemClock, logger = silentLogger } = this.#options;
     this.#cancelRenewal();
@@ -368,10 +368,10 @@ export class ClusterSupervisor {
       end,
       prepare: async () => {
         await prepareCertificates(this.#definition, this.clusterDir);
-        // A crash may have cut it short.
+        // Resumes a restore that a crash interrupted.
         await restoreWithEtcd(this.#definition, this.clusterDir, end);
       },
-      inPortTurn: (action) => this.#portTurns.take(action),
+      withPortLock: (action) => this.#portLock.take(action),
       networkFolder: options.networkFolder ?? networkFolder,
       isDiskFull: options.isDiskFull ?? isDiskFull,
     });
@@ -385,14 +385,14 @@ export class ClusterSupervisor {
     return { ETCD_DATABASE_URL: withPassword({ url: engine.url, password }) };
   }
 
-  /** A database may be away for long, and its nodes come back with it. */
+  /** Nodes on a database are restarted indefinitely, because a database outage may last a long time. */
   get #restartLimits(): RestartLimits {
     const limits = this.#options.restartLimits ?? DEFAULT_RESTART_LIMITS;
     const isOnDatabase = this.#definition.engine.kind === 'database';
     return isOnDatabase ? { ...limits, maxQuickFailures: Number.POSITIVE_INFINITY } : limits;
   }
 
-  /** Every node gets its turn; the first failure is thrown once all are through. */
+  /** Runs an action on all nodes concurrently, and throws the first error after all have finished. */
   async #each(action: (node: NodeSupervisor) => Promise<void>): Promise<void> {
     const actions = [...this.#members.values()].map(({ node }) => action(node));
     for (const result of await Promise.allSettled(actions)) {

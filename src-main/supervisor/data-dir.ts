@@ -1,14 +1,16 @@
 /**
- * A data folder is ours if it holds `raftdeck.json`: {"raftdeck":1,"kind":"app"}. The kind tells
- * the app's folder (many clusters below clusters/) from one of `raftdeck up` (one cluster, directly
- * in it).
+ * A Raftdeck data folder contains `raftdeck.json`: {"raftdeck":1,"kind":"app"}. The kind distinguishes the app's
+ * folder, with many clusters in clusters/, from the folder of `raftdeck up`, which is itself one cluster.
  */
+
 import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { CodedError, errorMessage } from '../base/errors.ts';
-import { systemErrorCode, temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
+import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
+import type { Text } from '../base/message.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
+import { temporaryName, writeFileAtomic, writeSynced } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 
 export const MARKER_FILE = 'raftdeck.json';
@@ -18,7 +20,7 @@ export type DataDirKind = 'app' | 'up';
 
 const markerSchema = z.object({ raftdeck: z.number().int(), kind: z.enum(['app', 'up']) });
 
-/** RAFTDECK_DATA_DIR, or where this platform keeps the data of applications. */
+/** Returns RAFTDECK_DATA_DIR, or the platform's standard location for application data. */
 export function defaultDataDir(
   env: NodeJS.ProcessEnv = process.env,
   platform: NodeJS.Platform = process.platform,
@@ -30,14 +32,14 @@ export function defaultDataDir(
   if (platform === 'win32') {
     return join(LOCALAPPDATA || join(home, 'AppData', 'Local'), 'Raftdeck');
   }
-  // The XDG base directory specification: a relative path is to be ignored.
+  // The XDG base directory specification requires a relative path to be ignored.
   const dataHome = XDG_DATA_HOME?.startsWith('/') ? XDG_DATA_HOME : join(home, '.local', 'share');
   return join(dataHome, 'raftdeck');
 }
 
 /**
- * Makes sure that `dir` is a data folder of this kind, creating it if it is missing or empty.
- * Throws DataDirForeign or DataDirUnwritable and leaves everything as it was.
+ * Ensures that `dir` is a data folder of this kind, initializing it if it is missing or empty. Throws DataDirForeign or
+ * DataDirUnwritable without changing any file.
  */
 export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<void> {
   let names: string[];
@@ -55,8 +57,8 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
   if (names.length > 0) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
-      `${dir} is not a Raftdeck data folder: it is not empty and has no ${MARKER_FILE}`,
-      { hint: 'nothing was changed; choose an empty or new folder with --data-dir' },
+      supervisorMessage('notDataDir', { dir, marker: MARKER_FILE }),
+      { hint: supervisorMessage('notDataDirHint') },
     );
   }
   try {
@@ -67,7 +69,7 @@ export async function prepareDataDir(dir: string, kind: DataDirKind): Promise<vo
   }
 }
 
-/** Node's own recursive mkdir never returns where a parent refuses children, as /proc does. */
+/** Node's recursive mkdir never returns if a parent folder rejects new entries, as /proc does. */
 async function makeFolders(dir: string): Promise<void> {
   try {
     await mkdir(dir, { mode: 0o700 });
@@ -97,28 +99,27 @@ async function checkMarker(dir: string, kind: DataDirKind): Promise<void> {
   } catch (error) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
-      `${file} is not Raftdeck's: it cannot be read as a marker of a data folder`,
-      { cause: error, hint: 'nothing was changed; choose another folder with --data-dir' },
+      supervisorMessage('badMarker', { file }),
+      { cause: error, hint: supervisorMessage('notDataDirHint') },
     );
   }
   if (marker.raftdeck > MARKER_VERSION) {
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
-      `${dir} has layout ${marker.raftdeck}; this version of Raftdeck knows ${MARKER_VERSION}`,
-      { hint: 'open it with the newer Raftdeck that made it' },
+      supervisorMessage('newerLayout', { dir, found: marker.raftdeck, supported: MARKER_VERSION }),
+      { hint: supervisorMessage('upgradeHint') },
     );
   }
   if (marker.kind !== kind) {
-    const holds = { app: "the app's clusters", up: 'a cluster of "raftdeck up"' };
     throw new CodedError<SupervisorErrorCode>(
       'DataDirForeign',
-      `${dir} holds ${holds[marker.kind]}, not ${holds[kind]}`,
-      { hint: 'choose another folder with --data-dir' },
+      supervisorMessage(marker.kind === 'app' ? 'folderOfApp' : 'folderOfUp', { dir }),
+      { hint: supervisorMessage('otherFolderHint') },
     );
   }
 }
 
-/** A folder's mode says little to root and on network drives; writing says all. */
+/** Only a test write is conclusive, because permission bits mean little for root and on network drives. */
 async function checkWritable(dir: string): Promise<void> {
   const probe = temporaryName(join(dir, 'probe'));
   try {
@@ -130,17 +131,17 @@ async function checkWritable(dir: string): Promise<void> {
 }
 
 function unwritable(dir: string, cause: unknown): CodedError<SupervisorErrorCode> {
-  const reasons: Record<string, string> = {
-    EACCES: 'permission denied',
-    EPERM: 'permission denied',
-    EROFS: 'the file system is read-only',
-    ENOSPC: 'the disk is full',
-    ENOTDIR: 'a part of the path is a file',
-    ENOENT: 'it cannot be created there',
+  const reasons: Record<string, Text> = {
+    EACCES: supervisorMessage('accessDenied'),
+    EPERM: supervisorMessage('accessDenied'),
+    EROFS: supervisorMessage('readOnlyFileSystem'),
+    ENOSPC: supervisorMessage('diskFull'),
+    ENOTDIR: supervisorMessage('pathHasFile'),
+    ENOENT: supervisorMessage('cannotCreate'),
   };
   const why = reasons[systemErrorCode(cause) ?? ''] ?? errorMessage(cause);
-  return new CodedError('DataDirUnwritable', `cannot use ${dir} as data folder: ${why}`, {
+  return new CodedError('DataDirUnwritable', supervisorMessage('unwritable', { dir, cause: why }), {
     cause,
-    hint: 'choose a folder that you can write to with --data-dir',
+    hint: supervisorMessage('unwritableHint'),
   });
 }

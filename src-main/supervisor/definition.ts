@@ -1,5 +1,5 @@
 /**
- * A local cluster as it is written down: <clusterDir>/cluster.json, for example
+ * The stored definition of a local cluster, <clusterDir>/cluster.json:
  *
  *     { "schemaVersion": 1, "id": "dev", "name": "dev", "token": "dev-5f0c…",
  *       "engine": { "kind": "bundled" },
@@ -9,14 +9,17 @@
  *       "quotaBytes": 2147483648, "autoCompaction": null, "snapshotCount": 10000,
  *       "createdAt": "2026-11-22T10:00:00.000Z" }
  */
+
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
-import { CodedError, errorMessage } from '../base/errors.ts';
+import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
+import type { Text } from '../base/message.ts';
 import { type DatabaseUrl, parseDatabaseUrl } from '../contract/clusters/database-url.ts';
 import type { TimingPreset } from '../contract/clusters/local.ts';
-import { systemErrorCode, writeFileAtomic } from './atomic-file.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
+import { writeFileAtomic } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { MAX_NODES } from './limits.ts';
 
@@ -29,12 +32,12 @@ export const DEFAULT_SNAPSHOT_COUNT = 10_000;
 /** etcd's defaults, for links with real latency. */
 export const ETCD_TIMING: Timing = { heartbeatMs: 100, electionMs: 1_000 };
 /**
- * On one machine a round trip takes well under a millisecond, so a lost leader is replaced in well
- * under a second. etcd demands an election time-out of at least five heartbeats.
+ * On one machine a round trip takes well under a millisecond, so a failed leader can be replaced in under a second.
+ * etcd requires an election timeout of at least five heartbeats.
  */
 export const LOCAL_TIMING: Timing = { heartbeatMs: 50, electionMs: 300 };
 const MIN_ELECTION_HEARTBEATS = 5;
-/** By name. A follower waits between once and twice the election time-out: the paper's 150 to 300 ms. */
+/** A follower waits between one and two election timeouts, so "paper" gives the Raft paper's 150 to 300 ms. */
 export const TIMINGS: Readonly<Record<TimingPreset, Timing>> = {
   local: LOCAL_TIMING,
   etcd: ETCD_TIMING,
@@ -47,22 +50,22 @@ const nodeSchema = z.strictObject({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/),
   clientPort: port,
   peerPort: port,
-  /** Relative to the cluster's folder, so that the folder can be moved; never outside of it. */
+  /** A path inside the cluster's folder. It is relative, so that the folder can be moved. */
   dataDir: z
     .string()
     .min(1)
     .refine((path) => !isAbsolute(path) && !path.split(/[\\/]/).includes('..'), {
-      message: 'must lie inside the cluster folder',
+      message: 'must be inside the cluster folder',
     }),
-  /** It serves clients and members with TLS, by the certificates of the cluster's folder. */
+  /** Whether the node uses TLS for clients and peers, with the certificates in the cluster's folder. */
   secure: z.boolean().optional(),
-  /** With `secure`: members do not use TLS among themselves yet. */
+  /** With `secure`, peer connections do not use TLS yet. */
   plainPeers: z.boolean().optional(),
-  /** It came to a cluster that existed: --initial-cluster-state existing. */
+  /** Whether the node joined an existing cluster (--initial-cluster-state existing). */
   joins: z.boolean().optional(),
   /**
-   * A change of membership under way, written down before its first step. Whoever finds it after a
-   * crash asks the cluster whether the change happened, and ends or undoes it.
+   * A membership change in progress, stored before its first step. After a crash the app checks whether the cluster
+   * applied the change, and completes or reverts it.
    */
   change: z.enum(['adding', 'removing', 'removingWithData']).optional(),
 });
@@ -79,58 +82,58 @@ const timingSchema = z
 const engineSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('bundled') }),
   z.strictObject({ kind: z.literal('binary'), path: z.string().min(1) }),
-  /** Bundled nodes that keep their keys in this database. The URL has no password. */
+  /** Bundled nodes that store their keys in this database. The URL has no password. */
   z.strictObject({ kind: z.literal('database'), url: z.string().min(1) }),
 ]);
 
-/** Settings that an engine does not have, and why. */
-const UNFIT: Readonly<Record<z.infer<typeof engineSchema>['kind'], Record<string, string>>> = {
-  bundled: {},
-  binary: { strictCapability: 'only bundled nodes have it, etcd does not' },
-  database: {
-    strictCapability: 'nodes on a database do not wait for each other',
-    v2Api: 'nodes on a database do not serve the API of etcd 2',
-    throwAway: 'the keys stay in the database, so they cannot be thrown away',
-    restoreFrom:
-      'a node fills the database: raftdeck node --database-url URL --experimental-restore-from FILE',
-  },
-};
+/** The settings that each engine does not support, with the reason. */
+const UNSUPPORTED: Readonly<Record<z.infer<typeof engineSchema>['kind'], Record<string, string>>> =
+  {
+    bundled: {},
+    binary: { strictCapability: String(supervisorMessage('strictOnEtcd')) },
+    database: {
+      strictCapability: String(supervisorMessage('strictOnDatabase')),
+      v2Api: String(supervisorMessage('v2OnDatabase')),
+      throwAway: String(supervisorMessage('temporaryOnDatabase')),
+      restoreFrom: String(supervisorMessage('restoreOnDatabase')),
+    },
+  };
 
 export const clusterDefinitionSchema = z
   .strictObject({
     schemaVersion: z.literal(SCHEMA_VERSION),
     id: z.string().regex(/^[A-Za-z0-9_-]{1,64}$/),
     name: z.string().trim().min(1).max(64),
-    /** etcd's --initial-cluster-token: keeps members of two clusters apart. */
+    /** etcd's --initial-cluster-token, which keeps the members of two clusters apart. */
     token: z.string().min(1).max(128),
     engine: engineSchema,
     nodes: z.array(nodeSchema).min(1).max(MAX_NODES),
     timing: timingSchema,
     quotaBytes: z.number().int().positive(),
-    /** etcd's pair of flags, e.g. periodic and "1h", or revision and "1000"; null is off. */
+    /** etcd's two flags, such as periodic and "1h", or revision and "1000". null disables auto-compaction. */
     autoCompaction: z
       .strictObject({ mode: z.enum(['periodic', 'revision']), retention: z.string().min(1) })
       .nullable(),
     snapshotCount: z.number().int().positive(),
-    /** Of the bundled node alone; absent: no. */
+    /** Passes --strict-capability, which only bundled nodes support. */
     strictCapability: z.boolean().optional(),
-    /** Whether its nodes serve the API of etcd 2, which etcd has up to 3.5; absent: no. */
+    /** Whether the nodes serve the v2 API, which etcd has up to 3.5. */
     v2Api: z.boolean().optional(),
-    /** Of etcd alone; absent: no, since it lets every web page read and write. */
+    /** Applies only to an etcd binary. It is off by default, because it lets any web page read and write keys. */
     jsonGateway: z.boolean().optional(),
-    /** It is deleted when it is stopped or the app closes; absent: no. */
+    /** A temporary cluster is deleted when it is stopped or the app quits. */
     throwAway: z.boolean().optional(),
     /**
-     * TLS and access control are being switched on or off, written down before the first step of it. Whoever finds
-     * it after a crash goes on: each step can be done again.
+     * TLS and authentication are being enabled or disabled. This is stored before the first step. Every step is
+     * idempotent, so the app resumes the change after a crash.
      */
     securing: z.enum(['on', 'off']).optional(),
-    /** The snapshot that its nodes began with; they read it on their first start alone. */
+    /** The snapshot that the nodes import on their first start. */
     restoreFrom: z.string().refine(isAbsolute, 'must be absolute').optional(),
     createdAt: z.iso.datetime(),
   })
   .superRefine((definition, context) => {
-    for (const [name, message] of Object.entries(UNFIT[definition.engine.kind])) {
+    for (const [name, message] of Object.entries(UNSUPPORTED[definition.engine.kind])) {
       const isSet = Boolean(definition[name as keyof typeof definition]);
       if (isSet) context.addIssue({ code: 'custom', message, path: [name] });
     }
@@ -163,14 +166,14 @@ function reportDuplicates(
   });
 }
 
-/** With its password apart. Throws DefinitionInvalid. */
+/** Parses a database URL and separates its password. Throws DefinitionInvalid. */
 export function databaseOf(text: string): DatabaseUrl {
   const parsed = parseDatabaseUrl(text);
   if (parsed !== null) return parsed;
   throw new CodedError<SupervisorErrorCode>(
     'DefinitionInvalid',
-    'the address of a database is like postgres://user:password@host:5432/database',
-    { hint: 'In the password write # as %23, / as %2F, ? as %3F and % as %25.' },
+    supervisorMessage('invalidDatabaseUrl'),
+    { hint: supervisorMessage('invalidDatabaseUrlHint') },
   );
 }
 
@@ -187,19 +190,19 @@ export interface NewCluster {
   snapshotCount?: number;
   strictCapability?: boolean | undefined;
   v2Api?: boolean | undefined;
-  /** Its nodes use TLS; absent: no. */
+  /** Whether the nodes use TLS. */
   secure?: boolean;
   jsonGateway?: boolean;
   throwAway?: boolean;
-  /** Absolute. */
+  /** An absolute path. */
   restoreFrom?: string;
 }
 
-/** Composes and checks a new definition; nothing is written. Throws DefinitionInvalid. */
+/** Builds and validates a new definition without writing it. Throws DefinitionInvalid. */
 export function composeDefinition(options: NewCluster): ClusterDefinition {
   const isOnDatabase = options.engine?.kind === 'database';
   if (isOnDatabase && (options.timing ?? options.quotaBytes) !== undefined) {
-    const message = 'nodes on a database have no elections to time, and no quota';
+    const message = supervisorMessage('timingOnDatabase');
     throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
   }
   const nodes = Array.from({ length: options.nodes }, (_, i) => ({
@@ -229,19 +232,19 @@ export function composeDefinition(options: NewCluster): ClusterDefinition {
   });
 }
 
-/** Throws DefinitionInvalid with the first thing that is wrong. */
+/** Throws DefinitionInvalid with the first validation error. */
 export function checkDefinition(value: unknown): ClusterDefinition {
   const parsed = clusterDefinitionSchema.safeParse(value);
   if (parsed.success) return parsed.data;
   throw new CodedError<SupervisorErrorCode>(
     'DefinitionInvalid',
-    `invalid cluster definition: ${firstIssue(parsed.error)}`,
+    supervisorMessage('invalidDefinition', { cause: firstIssue(parsed.error) }),
   );
 }
 
 /**
- * Reads <clusterDir>/cluster.json; null where there is none. Throws DefinitionCorrupt or
- * DefinitionVersion naming the file. A file is never repaired or overwritten here.
+ * Reads <clusterDir>/cluster.json, or returns null if it does not exist. Throws DefinitionCorrupt or DefinitionVersion,
+ * and never repairs or overwrites the file.
  */
 export async function readDefinition(clusterDir: string): Promise<ClusterDefinition | null> {
   const file = join(clusterDir, DEFINITION_FILE);
@@ -256,14 +259,14 @@ export async function readDefinition(clusterDir: string): Promise<ClusterDefinit
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw corrupt(file, `not valid JSON (${errorMessage(error)})`, error);
+    throw corrupt(file, supervisorMessage('invalidJson', { details: errorMessage(error) }), error);
   }
   const version = schemaVersionOf(value);
   if (version !== null && version > SCHEMA_VERSION) {
     throw new CodedError<SupervisorErrorCode>(
       'DefinitionVersion',
-      `${file} has schema version ${version}; this version of Raftdeck reads ${SCHEMA_VERSION}`,
-      { hint: 'open it with the newer Raftdeck that wrote it' },
+      supervisorMessage('newerSchema', { file, found: version, supported: SCHEMA_VERSION }),
+      { hint: supervisorMessage('upgradeHint') },
     );
   }
   const parsed = clusterDefinitionSchema.safeParse(value);
@@ -282,16 +285,22 @@ function schemaVersionOf(value: unknown): number | null {
   return typeof value.schemaVersion === 'number' ? value.schemaVersion : null;
 }
 
-function corrupt(file: string, why: string, cause: unknown): CodedError<SupervisorErrorCode> {
-  return new CodedError('DefinitionCorrupt', `${file} is not a cluster definition: ${why}`, {
-    cause,
-    hint: 'it was left untouched: repair it, or move it away to start anew',
-  });
+function corrupt(file: string, why: Text, cause: unknown): CodedError<SupervisorErrorCode> {
+  return new CodedError(
+    'DefinitionCorrupt',
+    supervisorMessage('corruptDefinition', { file, cause: why }),
+    {
+      cause,
+      hint: supervisorMessage('corruptDefinitionHint'),
+    },
+  );
 }
 
-function firstIssue(error: z.ZodError): string {
+function firstIssue(error: z.ZodError): Text {
   const issue = error.issues[0];
   if (issue === undefined) return 'unknown problem';
   const path = issue.path.map(String).join('.');
-  return path === '' ? issue.message : `${path}: ${issue.message}`;
+  return path === ''
+    ? issue.message
+    : supervisorMessage('invalidField', { field: path, cause: issue.message });
 }

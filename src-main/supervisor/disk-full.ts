@@ -1,11 +1,14 @@
 import { statfs } from 'node:fs/promises';
 
 const MIB = 1024 * 1024;
-/** What a node needs to start; of small disks this share. Our own node refuses writes well before. */
+/**
+ * A node needs this much free space to start, or this share of a small disk. Raftdeck's node rejects writes much
+ * earlier.
+ */
 const MIN_BYTES = 16 * MIB;
 const MIN_SHARE = 0.05;
 
-/** Whether the disk that a folder is on has too little room for a node; false if nobody can tell. */
+/** Returns whether a folder's disk has too little free space for a node. Returns false if that is unknown. */
 export async function isDiskFull(dir: string): Promise<boolean> {
   try {
     const { bavail, blocks, bsize } = await statfs(dir);

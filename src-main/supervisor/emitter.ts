@@ -1,11 +1,11 @@
 import type { Disposable } from '../base/disposable.ts';
 
-/** Tells its listeners, in the order they came. */
+/** Notifies listeners in the order in which they subscribed. */
 export class Emitter<T> implements Disposable {
   readonly #listeners = new Set<(value: T) => void>();
 
   on(listener: (value: T) => void): Disposable {
-    // A wrapper of its own, so that one function may listen twice.
+    // The wrapper lets the same function subscribe twice.
     const entry = (value: T) => listener(value);
     this.#listeners.add(entry);
     return { dispose: () => void this.#listeners.delete(entry) };

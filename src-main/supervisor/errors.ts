@@ -1,10 +1,10 @@
-/** What can go wrong here, as codes of CodedError. Messages name the file, port, node or pid. */
+/** The codes of the supervisor's CodedErrors. Messages name the file, port, node or pid. */
 export type SupervisorErrorCode =
-  /** A cluster.json that cannot be read as one of ours; it is left as it is. */
+  /** A cluster.json is unreadable. The file is not modified. */
   | 'DefinitionCorrupt'
   /** A cluster.json written by a newer version. */
   | 'DefinitionVersion'
-  /** What was asked for is not a valid cluster: names, ports, timing. */
+  /** The requested names, ports or timing are invalid. */
   | 'DefinitionInvalid'
   | 'ClusterNotFound'
   | 'ClusterExists'
@@ -15,17 +15,17 @@ export type SupervisorErrorCode =
   | 'DataDirForeign'
   | 'DataDirUnwritable'
   | 'DataDirInUse'
-  /** By a command, which ends by itself. */
+  /** The folder is locked by a command that exits when its work is done. */
   | 'DataDirBusy'
-  /** By a process on another host, which nobody here can ask. */
+  /** The folder is locked by a process on another host, which cannot be checked. */
   | 'DataDirElsewhere'
   | 'PortInUse'
   | 'NoFreePorts'
-  /** What was named as etcd is none, or one that is too old. */
+  /** The given binary is not etcd, or is too old. */
   | 'EngineUnusable'
   | 'RestoreFailed'
   | 'SpawnFailed'
   | 'StopFailed'
-  /** The app closes: nothing is started any more. */
+  /** The app is shutting down, so nothing is started. */
   | 'SupervisorEnds'
   | 'Unsupported';

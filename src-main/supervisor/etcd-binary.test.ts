@@ -35,9 +35,9 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
   });
 
   it.each([
-    ['another program', 'echo "GNU tar 1.35"', 'is no etcd'],
+    ['another program', 'echo "GNU tar 1.35"', 'is not etcd'],
     ['one that is too old', 'echo "etcd Version: 3.3.25"', 'is etcd 3.3.25; 3.4 or newer'],
-    ['one that does not know the question', 'exit 3', 'is no etcd'],
+    ['one that does not know the question', 'exit 3', 'is not etcd'],
   ])('is not %s', async (_, says, message) => {
     const path = await script('a', says);
     await expect(lookAtEtcd(path)).rejects.toMatchObject({

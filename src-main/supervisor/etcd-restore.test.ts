@@ -30,13 +30,13 @@ describe('a restore that was cut short', () => {
     await mkdir(join(dir, 'nodes', 'n1', 'data'), { recursive: true });
     await expect(restore()).rejects.toMatchObject({
       code: 'RestoreFailed',
-      message: expect.stringContaining('only n1 got it. Remove the cluster'),
+      message: expect.stringContaining('only n1 received the data. Remove the cluster'),
     });
   });
 
   it('says what is missing to go on', async () => {
     const { dir, restore } = await begun();
-    await expect(restore()).rejects.toThrow('backup.db is gone. Put it back');
+    await expect(restore()).rejects.toThrow('backup.db is missing. Put the file back');
     await writeFile(join(dir, 'backup.db'), 'x');
     await expect(restore()).rejects.toThrow('etcdctl');
   });

@@ -1,28 +1,30 @@
-/** etcd does not begin with a snapshot by itself: etcdutl, or etcdctl before 3.6, lays out the data. */
+/** etcd cannot start from a snapshot file, so etcdutl, or etcdctl before 3.6, creates its data folders. */
+
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import { sizeOf } from '../base/fs/log-rotation.ts';
+import { syncFolder } from '../base/fs/sync-folder.ts';
 import { onceFree } from '../base/held-file.ts';
-import { syncFolder } from './atomic-file.ts';
+import type { Text } from '../base/message.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { nodePaths, peerUrl } from './layout.ts';
 import { initialMembers, nodeEnvironment } from './node-args.ts';
-import { sizeOf } from './rotate.ts';
 
 const TIMEOUT_MS = 300_000;
-/** A database is whole pages; what stands behind them is its checksum. */
+/** A database consists of complete pages. Any bytes after them are its checksum. */
 const PAGE_BYTES = 512;
-/** How the folder is called while nodes are missing in it. */
+/** The name prefix of the staging folder while it is incomplete. */
 const PART = 'restoring-';
 const SUFFIX = process.platform === 'win32' ? '.exe' : '';
 
 /**
- * Lays out the data folders of a new cluster that begins with a snapshot: of all nodes or of none.
- * Called again after a crash it goes on; there is nothing to do where it has been done. Throws
- * RestoreFailed.
+ * Creates the data folders of a new cluster from its snapshot, for all nodes or for none. It is idempotent and resumes
+ * after a crash. Throws RestoreFailed.
  */
 export async function restoreWithEtcd(
   cluster: ClusterDefinition,
@@ -30,48 +32,50 @@ export async function restoreWithEtcd(
   signal: AbortSignal,
 ): Promise<void> {
   if (cluster.engine.kind !== 'binary' || cluster.restoreFrom === undefined) return;
-  const places = cluster.nodes
+  const targets = cluster.nodes
     .filter((node) => node.joins !== true)
     .map((node) => ({ node, dataDir: nodePaths(clusterDir, node).dataDir }));
-  // It has its name once all are in it.
-  const whole = join(clusterDir, 'restored');
-  if (!existsSync(whole)) {
-    const there = places.filter(({ dataDir }) => existsSync(dataDir)).map(({ node }) => node.name);
-    if (there.length === places.length) return;
-    // As a crash of the first release left it. Those without data would serve an empty store.
-    if (there.length > 0) {
-      throw failed(`only ${there.join(', ')} got it. Remove the cluster, and make it anew`);
+  // The staging folder gets this name once it has the data of all nodes.
+  const staged = join(clusterDir, 'restored');
+  if (!existsSync(staged)) {
+    const restored = targets
+      .filter(({ dataDir }) => existsSync(dataDir))
+      .map(({ node }) => node.name);
+    if (restored.length === targets.length) return;
+    // A crash of the first release could leave this state. Nodes without data would serve an empty store.
+    if (restored.length > 0) {
+      throw failed(supervisorMessage('partialRestore', { nodes: restored.join(', ') }));
     }
-    await layOut(cluster, clusterDir, whole, signal);
+    await stageData(cluster, clusterDir, staged, signal);
   }
-  for (const { node, dataDir } of places) {
-    const from = join(whole, node.name);
+  for (const { node, dataDir } of targets) {
+    const from = join(staged, node.name);
     if (!existsSync(from)) continue;
     await mkdir(dirname(dataDir), { recursive: true, mode: 0o700 });
     await onceFree(() => rename(from, dataDir));
   }
-  await rm(whole, { recursive: true });
+  await rm(staged, { recursive: true });
 }
 
-async function layOut(
+async function stageData(
   cluster: ClusterDefinition,
   clusterDir: string,
-  whole: string,
+  staged: string,
   signal: AbortSignal,
 ): Promise<void> {
   const { engine, restoreFrom: snapshot = '' } = cluster;
   if (engine.kind !== 'binary') return;
   if (!existsSync(snapshot)) {
-    throw failed(`${snapshot} is gone. Put it back, or remove the cluster`);
+    throw failed(supervisorMessage('snapshotMissing', { snapshot }));
   }
   for (const name of await readdir(clusterDir)) {
-    // Of a process that was killed; its etcdutl may still write there.
+    // A killed process left this folder, and its etcdutl may still be writing there.
     if (name.startsWith(PART)) await rm(join(clusterDir, name), { recursive: true, force: true });
   }
   const part = await mkdtemp(join(clusterDir, PART));
   const folder = dirname(engine.path);
   const programs = ['etcdutl', 'etcdctl'].map((name) => join(folder, `${name}${SUFFIX}`));
-  // Copied from a data folder: there is nothing to check, and etcd wants to be told.
+  // A file that was copied from a data folder has no checksum, and etcd needs a flag to accept it.
   const isUnchecked = (await sizeOf(snapshot)) % PAGE_BYTES === 0;
   const more = isUnchecked ? ['--skip-hash-check'] : [];
   for (const node of cluster.nodes.filter((one) => one.joins !== true)) {
@@ -79,7 +83,7 @@ async function layOut(
     await runFirst(programs, [...args, ...more], signal);
   }
   await syncFolder(part);
-  await onceFree(() => rename(part, whole));
+  await onceFree(() => rename(part, staged));
   await syncFolder(clusterDir);
 }
 
@@ -97,16 +101,16 @@ function restoreArgs(
   ];
 }
 
-/** The first program that is there. */
+/** Runs the first of these programs that exists. */
 async function runFirst(programs: string[], args: string[], signal: AbortSignal): Promise<void> {
   for (const program of programs) if (await run(program, args, signal)) return;
   throw failed(
-    `neither of these is there: ${programs.join(', ')}`,
-    'etcdutl or etcdctl must lie beside the etcd binary; or choose the bundled nodes',
+    supervisorMessage('restoreToolMissing', { programs: programs.join(', ') }),
+    supervisorMessage('restoreToolMissingHint'),
   );
 }
 
-/** False: there is no such program. */
+/** Returns false if the program does not exist. */
 function run(program: string, args: string[], signal: AbortSignal): Promise<boolean> {
   const env = { ...nodeEnvironment(process.env), ETCDCTL_API: '3' };
   return new Promise((resolve, reject) => {
@@ -118,7 +122,7 @@ function run(program: string, args: string[], signal: AbortSignal): Promise<bool
   });
 }
 
-function failed(why: string, hint?: string): CodedError<SupervisorErrorCode> {
-  const message = `etcd's data could not be restored: ${why}`;
+function failed(cause: Text, hint?: Text): CodedError<SupervisorErrorCode> {
+  const message = supervisorMessage('restoreFailed', { cause });
   return new CodedError('RestoreFailed', message, hint === undefined ? {} : { hint });
 }

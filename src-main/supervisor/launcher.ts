@@ -2,23 +2,21 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from './node-runtime.ts';
 
-/**
- * What to start. An entry is a JavaScript file that the host's own Node runs; a binary runs as it
- * is.
- */
+/** Describes a process to start. An entry is a JavaScript file for the host's Node, and a binary runs directly. */
 export interface LaunchSpec {
   program: { kind: 'entry'; path: string } | { kind: 'binary'; path: string };
   args: string[];
   env: Record<string, string>;
-  /** Both of the child's outputs are appended here; its folder exists. */
+  /** The child's stdout and stderr are appended to this file. Its folder must exist. */
   stderrFile: string;
 }
 
 export interface ChildExit {
-  /** null when a signal ended it, or when nobody can know (an adopted process). */
+  /** null if a signal ended the process, or if the process was adopted. */
   code: number | null;
   signal: NodeJS.Signals | null;
 }
@@ -26,17 +24,16 @@ export interface ChildExit {
 /** One running process. */
 export interface ChildHandle {
   readonly pid: number;
-  /** Called once, also when the process is gone already. */
+  /** Calls the listener once, even if the process has already exited. */
   onExit(listener: (exit: ChildExit) => void): void;
-  /** Asks it to stop (SIGTERM, or what the host has). */
+  /** Requests a graceful shutdown (SIGTERM, or the host's equivalent). */
   terminate(): void;
-  /** Ends it at once (SIGKILL). */
+  /** Kills the process (SIGKILL). */
   kill(): void;
-  /** Absent where it ends with this process: from now on it keeps this process from ending no more. */
+  /** Lets this process exit while the child runs. Absent if the child cannot outlive this process. */
   release?(): void;
 }
 
-/** How processes are started. */
 export interface Launcher {
   /** Resolves once the process runs. Throws SpawnFailed. */
   launch(spec: LaunchSpec): Promise<ChildHandle>;
@@ -61,7 +58,10 @@ export class ChildProcessLauncher implements Launcher {
         reject(
           new CodedError<SupervisorErrorCode>(
             'SpawnFailed',
-            `cannot start ${spec.program.path}: ${errorMessage(error)}`,
+            supervisorMessage('spawnFailed', {
+              path: spec.program.path,
+              details: errorMessage(error),
+            }),
             { cause: error },
           ),
         );
@@ -73,9 +73,8 @@ export class ChildProcessLauncher implements Launcher {
         return;
       }
       try {
-        // A process group of its own: Ctrl-C in a terminal reaches the supervisor alone, which then
-        // stops its nodes in order. A file instead of a pipe: a node outlives its supervisor
-        // without a broken pipe.
+        // The child gets its own process group, so that Ctrl-C reaches only the supervisor, which then stops its nodes
+        // in order. Output goes to a file, because a pipe would break when a node outlives its supervisor.
         const child = spawn(command, args, {
           env: isEntry ? nodeRuntimeEnvironment(spec.env) : spec.env,
           stdio: ['ignore', output, output],

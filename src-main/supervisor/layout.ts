@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { NodeDefinition } from './definition.ts';
 
-/** Where a node keeps what, all below the cluster's folder. */
+/** The files of a node, all inside the cluster's folder. */
 export interface NodePaths {
   nodeDir: string;
-  /** The node's own: write-ahead log and state. */
+  /** The node's write-ahead log and state. */
   dataDir: string;
   pidFile: string;
   stderrFile: string;

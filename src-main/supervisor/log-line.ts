@@ -5,7 +5,7 @@ export type LogLevel = LogLine['level'];
 /** Least to most severe. */
 export const LOG_LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 
-/** pino's numbers, and the names that zap (etcd) has beyond ours. */
+/** Maps pino's numeric levels and the level names of zap, etcd's logger. */
 const LEVEL_NAMES: ReadonlyMap<unknown, LogLevel> = new Map<unknown, LogLevel>([
   ['trace', 'debug'],
   ['debug', 'debug'],
@@ -27,12 +27,12 @@ const LEVEL_NAMES: ReadonlyMap<unknown, LogLevel> = new Map<unknown, LogLevel>([
 const TIME_KEYS = ['time', 'ts', 'timestamp'];
 const MESSAGE_KEYS = ['msg', 'message'];
 const LEVEL_KEYS = ['level', 'severity'];
-/** Unix seconds stay below this for some thousands of years; milliseconds passed it in 1973. */
+/** Unix time in seconds stays below this for thousands of years. In milliseconds it passed this in 1973. */
 const SECONDS_BELOW = 100_000_000_000;
 
 export type ParsedLine = Pick<LogLine, 'atMs' | 'level' | 'message' | 'fields'>;
 
-/** Reads a line of pino, zap or the like. What is no JSON object becomes a message as it stands. */
+/** Parses a line from pino, zap or a similar logger. A line that is not a JSON object becomes a plain message. */
 export function parseLogLine(text: string): ParsedLine {
   const value = parseObject(text);
   if (value === null) return { atMs: null, level: 'info', message: text, fields: {} };
@@ -73,7 +73,7 @@ function toUnixMs(value: unknown): number | null {
     return Math.round(value < SECONDS_BELOW ? value * 1_000 : value);
   }
   if (typeof value !== 'string') return null;
-  // zap writes an offset without a colon (+0100), which not every parser takes.
+  // zap writes the UTC offset without a colon (+0100), which not every parser accepts.
   const parsed = Date.parse(value.replace(/([+-]\d{2})(\d{2})$/, '$1:$2'));
   return Number.isNaN(parsed) ? null : parsed;
 }

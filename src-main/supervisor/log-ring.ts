@@ -2,19 +2,19 @@ import type { LogLine } from '../contract/logs/logs.ts';
 import { LOG_LEVELS, type LogLevel } from './log-line.ts';
 
 export interface LogQuery {
-  /** Case-insensitive, in message and fields. */
+  /** A case-insensitive search in the message and the fields. */
   search?: string;
-  /** This level and the more severe ones. */
+  /** The least severe level to include. */
   minLevel?: LogLevel;
-  /** Lines after this one only. */
+  /** Includes only lines after this sequence number. */
   afterSeq?: number;
-  /** The newest so many. */
+  /** Returns at most this many of the newest lines. */
   limit?: number;
 }
 
 export interface LogRingLimits {
   maxLines: number;
-  /** Of the raw text, so that few huge lines do not fill the memory either. */
+  /** A limit on the raw text, so that a few huge lines cannot exhaust memory. */
   maxChars: number;
 }
 
@@ -29,11 +29,11 @@ interface Entry {
   text: string;
 }
 
-/** The newest lines of a log. */
+/** A bounded buffer of a log's newest lines. */
 export class LogRing {
   readonly #limits: LogRingLimits;
   #entries: Entry[] = [];
-  /** Entries before this index are dropped; they are cut off now and then, not one by one. */
+  /** Entries before this index are dropped. They are removed from the array in batches. */
   #head = 0;
   #chars = 0;
 
@@ -61,7 +61,7 @@ export class LogRing {
     }
   }
 
-  /** Oldest first. */
+  /** Returns the matching lines, oldest first. */
   query(query: LogQuery = {}): LogLine[] {
     const matches = logMatcher(query);
     const limit = query.limit ?? Number.POSITIVE_INFINITY;
@@ -75,7 +75,7 @@ export class LogRing {
   }
 }
 
-/** Whether a line is wanted; for subscribers that filter as they go, without its raw text. */
+/** Returns a filter for a query. The raw text is optional, because subscribers do not have it. */
 export function logMatcher(query: LogQuery): (line: LogLine, lowerCaseText?: string) => boolean {
   const search = query.search?.toLowerCase() ?? '';
   const minLevel = LOG_LEVELS.indexOf(query.minLevel ?? 'debug');

@@ -3,20 +3,17 @@ import { type FileHandle, open, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/disposable.ts';
+import { systemErrorCode } from '../base/errors.ts';
 import type { LogLine } from '../contract/logs/logs.ts';
-import { systemErrorCode } from './atomic-file.ts';
 import { Emitter } from './emitter.ts';
 import { parseLogLine } from './log-line.ts';
 import { type LogQuery, LogRing, type LogRingLimits } from './log-ring.ts';
 
-/**
- * How often a followed file is looked at. Asking is dearer than watching, but true on every file
- * system.
- */
+/** Polling costs more than file watching, but works on every file system. */
 const POLL_MS = 200;
-/** While nobody listens: there is not much to catch up with then for whoever begins to. */
-const REST_POLL_MS = 10_000;
-/** What is read of a log that was there before. */
+/** The interval without listeners. It keeps the backlog small for the next listener. */
+const IDLE_POLL_MS = 10_000;
+/** How much of an existing log is read at first. */
 const MAX_HISTORY_BYTES = 512 * 1024;
 const READ_BYTES = 64 * 1024;
 /** A longer line is cut into pieces of this size. */
@@ -32,8 +29,8 @@ export interface LogTailOptions {
 }
 
 /**
- * Follows one node's JSON-line log across rotation (renamed or replaced) and truncation. A line
- * counts once its newline is there; what is no JSON is kept as plain text.
+ * Follows a node's JSON log across rotation and truncation. A line is read once its newline is written. Lines that are
+ * not JSON are kept as plain text.
  */
 export class LogTail implements Disposable {
   readonly file: string;
@@ -47,16 +44,16 @@ export class LogTail implements Disposable {
   #offset = 0;
   /** A line whose end has not been written yet. */
   #partial: Buffer = Buffer.alloc(0);
-  /** The history was cut within a line, whose rest is dropped. */
+  /** Reading started in the middle of a line, whose remainder is dropped. */
   #skipToNewline = false;
   #openedBefore = false;
   #nextSeq = 1;
-  /** Of the file's first line. */
+  /** The sequence number of the current file's first line. */
   #fileSeq = 1;
   #polling: Promise<void> | null = null;
   #cancelTimer: (() => void) | null = null;
   #disposed = false;
-  /** The last read failed, and that was said. */
+  /** The last read failed, and the error has been reported. */
   #failing = false;
 
   constructor(options: LogTailOptions) {
@@ -76,7 +73,7 @@ export class LogTail implements Disposable {
 
   #pollLater(): void {
     this.#cancelTimer?.();
-    const pauseMs = this.#lines.hasListeners ? this.#pollMs : REST_POLL_MS;
+    const pauseMs = this.#lines.hasListeners ? this.#pollMs : IDLE_POLL_MS;
     this.#cancelTimer = this.#clock.setTimer(pauseMs, async () => {
       await this.poll();
       if (!this.#disposed) this.#pollLater();
@@ -87,7 +84,7 @@ export class LogTail implements Disposable {
     return this.#ring.query(query);
   }
 
-  /** New lines, in batches, as they are read. */
+  /** Calls the listener with each batch of new lines. */
   onLines(listener: (lines: LogLine[]) => void): Disposable {
     const subscription = this.#lines.on(listener);
     if (this.#cancelTimer !== null) {
@@ -97,7 +94,7 @@ export class LogTail implements Disposable {
     return subscription;
   }
 
-  /** The newest lines before one, oldest first, as far as the file has them. */
+  /** Returns up to `limit` lines before `beforeSeq` from the current file, oldest first. */
   async older(beforeSeq: number, limit: number): Promise<LogLine[]> {
     const found: LogLine[] = [];
     if (this.#handle === null) return found;
@@ -113,7 +110,7 @@ export class LogTail implements Disposable {
     return found;
   }
 
-  /** Reads what is there now. */
+  /** Reads the lines that were written since the last poll. */
   poll(): Promise<void> {
     this.#polling ??= this.#readNew().finally(() => {
       this.#polling = null;
@@ -143,7 +140,7 @@ export class LogTail implements Disposable {
       }
       this.#failing = false;
     } catch (error) {
-      // A log that cannot be read must not take the supervisor down; the next poll tries anew.
+      // An unreadable log must not crash the supervisor. The next poll retries.
       await this.#close();
       if (!this.#failing) this.#append(`cannot read ${this.file}: ${String(error)}`, fresh, true);
       this.#failing = true;
@@ -166,7 +163,7 @@ export class LogTail implements Disposable {
       const { size } = await this.#handle.stat();
       this.#offset = Math.max(0, size - MAX_HISTORY_BYTES);
       this.#skipToNewline = this.#offset > 0;
-      // Those before it, and the one that is cut.
+      // Count the skipped lines, including the partial one.
       if (this.#skipToNewline) this.#nextSeq += (await countLines(this.file, this.#offset)) + 1;
     }
     this.#openedBefore = true;
@@ -185,7 +182,7 @@ export class LogTail implements Disposable {
       const [ours, named] = await Promise.all([this.#handle.stat(), stat(this.file)]);
       return ours.ino !== named.ino || ours.dev !== named.dev;
     } catch (error) {
-      // Renamed away and not created anew yet: the old one may still grow.
+      // The file was renamed and its successor does not exist yet, so the old file may still grow.
       if (systemErrorCode(error) === 'ENOENT') return false;
       throw error;
     }
@@ -201,7 +198,7 @@ export class LogTail implements Disposable {
       }
       const { size } = await this.#handle.stat();
       if (size >= this.#offset) return;
-      // Truncated in place: what was begun is gone.
+      // The file was truncated in place, so the partial line is lost.
       this.#offset = 0;
       this.#fileSeq = this.#nextSeq;
       this.#partial = Buffer.alloc(0);
@@ -233,7 +230,7 @@ export class LogTail implements Disposable {
   }
 }
 
-/** Newlines before this offset. */
+/** Counts the newlines before an offset. */
 async function countLines(file: string, offset: number): Promise<number> {
   let count = 0;
   for await (const chunk of createReadStream(file, { end: offset - 1 })) {

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 
-/** statfs(2): those that are surely on another machine. */
+/** The statfs(2) types of network file systems. */
 const LINUX_TYPES: ReadonlyMap<number, string> = new Map([
   [0x6969, 'NFS'],
   [0x517b, 'SMB'],
@@ -14,7 +14,7 @@ const LINUX_TYPES: ReadonlyMap<number, string> = new Map([
 
 export type FileSystemType = (dir: string) => Promise<number>;
 
-/** The kind of network file system that a folder is on; null for a local one, or if nobody tells. */
+/** Returns the kind of network file system that a folder is on, or null if it is local or unknown. */
 export async function networkFolder(
   dir: string,
   typeOf: FileSystemType = async (path) => (await statfs(path)).type,

@@ -6,12 +6,14 @@ import { expect, it, vi } from 'vitest';
 
 // Modules of its own, as the process serves other tests too.
 vi.resetModules();
-vi.doMock('node:fs/promises', async (original) => ({
-  ...(await original<typeof import('node:fs/promises')>()),
-  link: () => Promise.reject(Object.assign(new Error('no links here'), { code: 'EPERM' })),
+vi.doMock('node:fs', async (original) => ({
+  ...(await original<typeof import('node:fs')>()),
+  linkSync() {
+    throw Object.assign(new Error('no links here'), { code: 'EPERM' });
+  },
 }));
 const { InstanceLock } = await import('./instance-lock.ts');
-vi.doUnmock('node:fs/promises');
+vi.doUnmock('node:fs');
 vi.resetModules();
 
 it('is held by one of many who ask at once, and again after each release', async () => {

@@ -2,7 +2,7 @@ import { certificateFiles } from './certificates.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
 
-/** The flags of one node; the bundled engine and an etcd binary take the same ones. */
+/** Returns a node's flags. The bundled node and an etcd binary accept the same basic flags. */
 export function nodeArgs(
   cluster: ClusterDefinition,
   node: NodeDefinition,
@@ -28,7 +28,7 @@ export function nodeArgs(
   return args.flat();
 }
 
-/** Those of a node that keeps its keys itself. */
+/** Returns the flags of a node that stores its own keys. */
 function memberArgs(
   cluster: ClusterDefinition,
   node: NodeDefinition,
@@ -46,16 +46,16 @@ function memberArgs(
     ['--snapshot-count', String(cluster.snapshotCount)],
     ['--quota-backend-bytes', String(cluster.quotaBytes)],
   ];
-  // etcd before 3.5 logs JSON lines only with zap; later versions still take the flag.
+  // etcd before 3.5 logs JSON only with zap. Later versions still accept the flag.
   if (cluster.engine.kind === 'binary') {
     const gateway = cluster.jsonGateway === true;
     args.push(['--logger', 'zap'], [`--enable-grpc-gateway=${gateway}`]);
   }
-  // Its listeners are on 127.0.0.1 alone.
+  // Fault injection is acceptable because the node listens only on 127.0.0.1.
   else args.push(['--experimental-fault-lab']);
   if (cluster.strictCapability === true) args.push(['--strict-capability']);
   if (cluster.v2Api === true) args.push(['--enable-v2']);
-  // A member that joins takes its state from the leader.
+  // A joining member gets its state from the leader.
   const restores = cluster.restoreFrom !== undefined && node.joins !== true;
   if (restores && cluster.engine.kind === 'bundled') {
     args.push(['--experimental-restore-from', cluster.restoreFrom ?? '']);
@@ -63,7 +63,7 @@ function memberArgs(
   return args;
 }
 
-/** Whoever has no certificate of the cluster's own authority is refused, on the ports of these flags. */
+/** Returns flags that require a certificate from the cluster's CA, on the client or peer ports. */
 function tlsArgs({ clusterDir }: NodePaths, prefixes: readonly string[]): string[][] {
   const { ca, node } = certificateFiles(clusterDir);
   return prefixes.flatMap((prefix) => [
@@ -72,22 +72,22 @@ function tlsArgs({ clusterDir }: NodePaths, prefixes: readonly string[]): string
   ]);
 }
 
-/** What a node does about old history, as its arguments say it. */
+/** Extracts the auto-compaction flags from a command line. */
 export function autoCompactionIn(args: readonly string[]): string {
   const isFlag = (arg: string | undefined) => arg?.startsWith('--auto-compaction-') === true;
   return args.filter((arg, i) => isFlag(arg) || isFlag(args[i - 1])).join(' ');
 }
 
 /**
- * Our own node writes its log file, and rotates it. etcd takes what it is told for a list of URLs:
- * it finds no file on Windows, nor in a folder with a comma, "#", "?" or "%". So it writes to
- * stderr, and that into the file. Our node knows lists, too.
+ * Returns whether a node logs to stderr, which is redirected to its log file. etcd parses --log-outputs as a list of
+ * URLs, which fails for Windows paths and for paths with ",", "#", "?" or "%". The bundled node writes and rotates the
+ * file itself, unless the path has a comma.
  */
 export function logsToStderr(cluster: ClusterDefinition, paths: NodePaths): boolean {
   return cluster.engine.kind === 'binary' || paths.logFile.includes(',');
 }
 
-/** A member that is still to come is in nobody's list but its own. */
+/** Returns --initial-cluster. A member that is still being added appears only in its own list. */
 export function initialMembers(cluster: ClusterDefinition, node: NodeDefinition): string {
   return cluster.nodes
     .filter((other) => other.change !== 'adding' || other.name === node.name)
@@ -96,9 +96,8 @@ export function initialMembers(cluster: ClusterDefinition, node: NodeDefinition)
 }
 
 /**
- * The environment for a node: ours without etcd's flag variables, since etcd refuses to start when
- * a flag and its variable are both set. ETCD_UNSUPPORTED_ARCH stays: it is no flag, and older etcd
- * needs it on arm64.
+ * Returns the environment without etcd's flag variables, because etcd refuses to start if a flag and its variable are
+ * both set. ETCD_UNSUPPORTED_ARCH is not a flag, and older etcd versions need it on arm64.
  */
 export function nodeEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
   const result: Record<string, string> = {};

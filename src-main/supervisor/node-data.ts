@@ -1,15 +1,15 @@
 import { access, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { systemErrorCode } from '../base/errors.ts';
 import { onceFree } from '../base/held-file.ts';
-import { systemErrorCode } from './atomic-file.ts';
 import { isSecure } from './certificates.ts';
 import { type ClusterDefinition, type NodeDefinition, readDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { APP_BASE_PORT, findFreeBlock } from './ports.ts';
 
 /**
- * The folder of a node that has left its cluster: deleted, or kept under a name that no later node
- * takes. To be called again after a crash; then there may be nothing left to do.
+ * Deletes the folder of a removed node, or renames it so that no later node reuses it. It is safe to repeat after a
+ * crash.
  */
 export async function discardNode(
   clusterDir: string,
@@ -31,7 +31,7 @@ export async function discardNode(
   }
 }
 
-/** One more for a cluster: its name, ports and folder are free. */
+/** Defines an additional node with an unused name, ports and folder. */
 export async function nextNode(
   clusterDir: string,
   definition: ClusterDefinition,
@@ -46,7 +46,7 @@ export async function nextNode(
   };
 }
 
-/** n1, n2 …: the first name that no node has and no folder is left of. */
+/** Returns the next name of the form n1, n2… that neither a node nor a leftover folder has. */
 export async function freeNodeName(clusterDir: string, nodes: NodeDefinition[]): Promise<string> {
   const taken = new Set(nodes.map((node) => node.name));
   for (let i = nodes.length + 1; ; i++) {
@@ -61,7 +61,7 @@ export async function freeNodeName(clusterDir: string, nodes: NodeDefinition[]):
   }
 }
 
-/** Ports of all clusters beside this one, also of those that are stopped; broken ones tell none. */
+/** Returns the ports of all readable cluster definitions in the same data folder, including stopped clusters. */
 export async function portsOfSiblings(clusterDir: string): Promise<Set<number>> {
   const parent = dirname(clusterDir);
   const ports = new Set<number>();

@@ -1,13 +1,12 @@
 /*
- * How our own node's program is run: beside an editor, a browser and two more nodes, memory matters
- * more than the last percent of speed. Measured under 14,000 puts a second, young objects' room and
- * the allocator's settings together keep a node at four fifths of what it takes without them, for no
- * more processor time. The growth of the heap gives another sixth, for a twentieth of the puts.
+ * Runtime settings for the bundled node. On a developer's machine memory matters more than peak throughput. At 14,000
+ * puts per second, the young generation and allocator settings save a fifth of the memory at no CPU cost. The heap
+ * growth limit saves another sixth, and costs a twentieth of the throughput.
  */
 
 /**
- * For Node: room for young objects, in MiB (Node's own 16 are kept twice), and by how many percent
- * garbage may grow the heap before it is collected (V8 lets a busy program's grow to its fourfold).
+ * V8 flags: the semi-space size in MiB (the default is 16, allocated twice), and the heap growth in percent that
+ * triggers a collection (by default a busy heap may grow fourfold).
  */
 export const NODE_EXEC_ARGV: readonly string[] = [
   '--max-semi-space-size=8',
@@ -15,8 +14,8 @@ export const NODE_EXEC_ARGV: readonly string[] = [
 ];
 
 /**
- * For glibc's allocator (mallopt(3)), which otherwise keeps what was once used: memory of blocks from
- * 128 KiB on goes back at once, and threads share two arenas. Other systems do not look at them.
+ * Settings for glibc's allocator (mallopt(3)), which otherwise retains freed memory. Blocks of 128 KiB or more are
+ * returned immediately, and threads share two arenas. Other systems ignore these variables.
  */
 const ALLOCATOR: Readonly<Record<string, string>> = {
   MALLOC_ARENA_MAX: '2',
@@ -24,21 +23,21 @@ const ALLOCATOR: Readonly<Record<string, string>> = {
   MALLOC_TRIM_THRESHOLD_: '131072',
 };
 
-/** The environment for the program; what the user has set stays. */
+/** Returns the node's environment. Variables that the user has set take precedence. */
 export function nodeRuntimeEnvironment(
   env: NodeJS.ProcessEnv,
   { electron }: NodeJS.ProcessVersions = process.versions,
 ): NodeJS.ProcessEnv {
-  // Electron's executable opens another window unless it is told to be Node.
+  // Without this variable the Electron executable would open another window.
   const asNode = electron === undefined ? {} : { ELECTRON_RUN_AS_NODE: '1' };
   return { ...ALLOCATOR, ...env, ...asNode };
 }
 
-/** Whether the program is still there when the app has ended: an AppImage takes its files with it. */
+/** Returns whether the executable still exists after the app quits. An AppImage unmounts its files on exit. */
 export function outlivesApp(
   { APPDIR }: NodeJS.ProcessEnv = process.env,
   program: string = process.execPath,
 ): boolean {
-  // A terminal that is an AppImage itself hands its own folder on.
+  // APPDIR may be inherited from a terminal that is itself an AppImage.
   return !APPDIR || !program.startsWith(`${APPDIR}/`);
 }

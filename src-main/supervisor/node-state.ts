@@ -1,9 +1,10 @@
 import type { LogLine } from '../contract/logs/logs.ts';
 
 /**
- * - stopped: asked to, or never started. crashed: ended by itself and stays down. backoff: will be
- *   started again.
- * - orphaned: runs from a former supervisor and was neither adopted nor stopped.
+ * - stopped: the node was stopped on request or never started.
+ * - crashed: the node exited unexpectedly and will not be restarted.
+ * - backoff: the node exited unexpectedly and will be restarted.
+ * - orphaned: an earlier supervisor started the node, and it was neither adopted nor stopped.
  */
 export type NodeState =
   | 'stopped'
@@ -15,13 +16,13 @@ export type NodeState =
   | 'orphaned';
 
 export interface NodeExit {
-  /** Both null for an adopted process: only its parent is told. */
+  /** The code and signal are null for an adopted process, because only its parent receives them. */
   code: number | null;
   signal: NodeJS.Signals | null;
-  /** Who wanted it: a crash is what nobody asked for. */
+  /** Any exit that was not requested counts as a crash. */
   cause: 'crash' | 'stop' | 'kill';
   atMs: number;
-  /** What it left as last words, or why it could not start; empty if nothing. */
+  /** The node's last output or the reason why it could not start. It may be empty. */
   reason: string;
 }
 
@@ -29,15 +30,15 @@ export interface NodeExit {
 export interface NodeSnapshot {
   name: string;
   state: NodeState;
-  /** Since when it is in this state. */
+  /** When the node entered this state. */
   sinceMs: number;
   pid: number | null;
   startedAtMs: number | null;
-  /** Started by a former supervisor: its exit code will not be known. */
+  /** An earlier supervisor started the process, so its exit code will be unknown. */
   adopted: boolean;
-  /** Held by SIGSTOP: running, but answering nobody. */
+  /** The process is suspended by SIGSTOP and does not respond. */
   paused: boolean;
-  /** Restarts after crashes since somebody asked for a start. */
+  /** The number of automatic restarts since the last requested start. */
   restarts: number;
   nextRestartAtMs: number | null;
   lastExit: NodeExit | null;
@@ -46,20 +47,20 @@ export interface NodeSnapshot {
   dataDir: string;
 }
 
-/** "exited with code 1: …", "killed by SIGKILL", "ended"; for people. */
+/** Describes an exit for the user, such as "exited with code 1: …" or "killed by SIGKILL". */
 export function describeExit(exit: NodeExit): string {
   const how =
     exit.signal !== null
       ? `killed by ${exit.signal}`
       : exit.code !== null
         ? `exited with code ${exit.code}`
-        : 'ended';
+        : 'exited';
   return exit.reason === '' ? how : `${how}: ${exit.reason}`;
 }
 
 const MAX_REASON_CHARS = 2_000;
 
-/** What it wrote to stderr, else its last error in the log. */
+/** Returns the node's stderr output or, if there is none, its last logged error. */
 export function exitReason(stderrLines: string[], errors: LogLine[]): string {
   const text = stderrLines.length > 0 ? stderrLines.join('\n') : lastError(errors);
   return text.length <= MAX_REASON_CHARS ? text : `…${text.slice(1 - MAX_REASON_CHARS)}`;

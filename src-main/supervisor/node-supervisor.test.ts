@@ -5,6 +5,7 @@ import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { isAlive } from '../base/fs/process-stat.ts';
 import { FakeClock } from '../base/testing/fake-clock.ts';
 import { freePorts } from '../base/testing/free-ports.ts';
 import { ClusterSupervisor, type ClusterSupervisorOptions } from './cluster-supervisor.ts';
@@ -12,7 +13,6 @@ import { composeDefinition, type Engine } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { describeExit, type NodeSnapshot } from './node-state.ts';
 import { findOrphan, writeLaunchMark, writePidFile } from './pid-file.ts';
-import { isAlive } from './process-info.ts';
 import { DEFAULT_RESTART_LIMITS } from './restart-policy.ts';
 import { type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
 
@@ -246,7 +246,7 @@ describe('a supervised node', () => {
   it.skipIf(process.platform === 'win32')('can be paused, and still be stopped', async () => {
     const { open } = await rig('serve');
     const supervisor = await open();
-    expect(() => supervisor.pauseNode('n1')).toThrow('does not run');
+    expect(() => supervisor.pauseNode('n1')).toThrow('is not running');
     await supervisor.start();
     await inState(supervisor, 'running');
     supervisor.pauseNode('n1');

@@ -2,11 +2,14 @@ import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type Clock, settlesWithin } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import { rotateIfLarger, sizeOf } from '../base/fs/log-rotation.ts';
 import type { Logger } from '../base/logger.ts';
 import { Sequencer } from '../base/sequencer.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import { AdoptedChild } from './adopted-child.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
+import { lastLines } from './last-lines.ts';
 import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts';
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
 import type { LogTail } from './log-tail.ts';
@@ -29,73 +32,69 @@ import { checkPorts } from './ports.ts';
 import { signalIfAlive } from './process-info.ts';
 import { whenListening } from './readiness.ts';
 import type { RestartPolicy } from './restart-policy.ts';
-import { lastLines, rotateIfLarger, sizeOf } from './rotate.ts';
 
-/** A node that does not stop when asked is killed after this. */
+/** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
-/** A killed process is gone within milliseconds, unless the kernel holds it (a dead disk). */
+/** A killed process exits within milliseconds, unless it is blocked in the kernel, for example by a failed disk. */
 const KILL_DEADLINE_MS = 10_000;
 const MAX_STDERR_BYTES = 1024 * 1024;
-/** etcd before 3.5 cannot rotate its log; ours does it itself and never gets here. */
+/** etcd's log is rotated at each start. The bundled node rotates its own log and stays below this size. */
 const MAX_LOG_BYTES = 8 * 1024 * 1024;
 const LOG_FILES = 3;
 const REASON_LINES = 10;
 const REASON_BYTES = 8 * 1024;
-/** The bundled node's exit code for flags and data that no restart can mend. */
+/** The bundled node's exit code for invalid flags or data, which a restart cannot fix. */
 const CONFIGURATION_EXIT_CODE = 2;
-/** How often it is looked whether a full disk has room again. */
-const ROOM_CHECK_MS = 2_000;
+/** How often a full disk is checked for free space. */
+const DISK_CHECK_MS = 2_000;
 
-/**
- * adopt: it goes on under our eyes. stop: it is ended. report: it is shown as orphaned, for the
- * user to decide.
- */
+/** adopt: supervise the process. stop: stop it. report: show it as orphaned and let the user decide. */
 export type OrphanPolicy = 'adopt' | 'stop' | 'report';
 
 export interface NodeSupervisorOptions {
-  /** As it is when a process is started. */
+  /** Returns the current definition. It is read before each start. */
   cluster: () => ClusterDefinition;
   node: NodeDefinition;
   paths: NodePaths;
   launcher: Launcher;
   nodeEntry: string;
   env: NodeJS.ProcessEnv;
-  /** What no process list may show. Asked before each start; may throw. */
+  /**
+   * Returns secrets, which go into the environment to stay out of process lists. It is called before each start and may
+   * throw.
+   */
   secretEnv: () => Record<string, string>;
   policy: RestartPolicy;
   clock: Clock;
-  /** Unix milliseconds, for what people see. */
+  /** Returns Unix milliseconds, for display. */
   wallClockMs: () => number;
   stopDeadlineMs: number;
   tail: LogTail;
   logger: Logger;
   onChange: () => void;
   end: AbortSignal;
-  /** What the cluster needs before any of its nodes starts. */
+  /** Prepares the cluster before any of its nodes starts. */
   prepare: () => Promise<void>;
-  /**
-   * Runs one action after the other over all nodes: two probes of one port would each see the
-   * other.
-   */
-  inPortTurn: <T>(action: () => Promise<T>) => Promise<T>;
+  /** Serializes an action across all nodes, because concurrent probes of one port would conflict. */
+  withPortLock: <T>(action: () => Promise<T>) => Promise<T>;
   networkFolder: (dir: string) => Promise<string | null>;
   isDiskFull: (dir: string) => Promise<boolean>;
 }
 
-/** Starts, watches, restarts and ends one node's process. */
+/** Starts, monitors, restarts and stops one node's process. */
 export class NodeSupervisor {
   readonly #options: NodeSupervisorOptions;
   #state: NodeState = 'stopped';
   #sinceMs: number;
   #child: ChildHandle | null = null;
-  /** Of the process that runs now, or did last. */
+  /** The command of the current or most recent process. */
   #command: readonly string[] = [];
   #adopted = false;
   #paused = false;
   #startedAtMs: number | null = null;
-  /** Monotonic; null while it does not serve. */
+  /** Monotonic time, or null while the node is not serving. */
   #servingSinceMs: number | null = null;
-  #asked: 'stop' | 'kill' | null = null;
+  #requestedExit: 'stop' | 'kill' | null = null;
   #lastExit: NodeExit | null = null;
   #restarts = 0;
   #nextRestartAtMs: number | null = null;
@@ -103,11 +102,11 @@ export class NodeSupervisor {
   #cancelReadiness: () => void = () => {};
   #orphan: Orphan | null = null;
   #stderrOffset = 0;
-  /** The last log line before this launch: older errors explain no newer exit. */
+  /** The last log line before this launch. Earlier errors do not explain a later exit. */
   #logSeq = 0;
   #disposed = false;
-  /** start, stop and restart run one after the other. */
-  readonly #turns = new Sequencer();
+  /** Serializes start, stop and restart. */
+  readonly #commands = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
 
   constructor(options: NodeSupervisorOptions) {
@@ -138,16 +137,16 @@ export class NodeSupervisor {
     };
   }
 
-  /** It runs, and removes old history by another rule than its cluster has now. */
+  /** Whether the running process has other auto-compaction settings than the cluster definition. */
   get isOutdated(): boolean {
     const { cluster, node, paths } = this.#options;
     const wanted = autoCompactionIn(nodeArgs(cluster(), node, paths));
     return this.#child !== null && autoCompactionIn(this.#command) !== wanted;
   }
 
-  /** Looks for a process that a former supervisor left, and treats it as told. */
+  /** Finds a process that an earlier supervisor left running, and applies the policy to it. */
   recover(policy: OrphanPolicy): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#commands.take(async () => {
       if (this.#child !== null) return;
       this.#orphan = await findOrphan(this.#options.paths.pidFile);
       if (this.#orphan === null) return;
@@ -158,12 +157,9 @@ export class NodeSupervisor {
     });
   }
 
-  /**
-   * Resolves once the process runs; whether it serves is told by the state. Throws PortInUse,
-   * SpawnFailed.
-   */
+  /** Resolves once the process runs. The state shows when it starts serving. Throws PortInUse or SpawnFailed. */
   start(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#commands.take(async () => {
       if (this.#orphan !== null) this.#adopt(this.#orphan);
       if (this.#child !== null) {
         if (this.#paused) this.resume();
@@ -183,14 +179,14 @@ export class NodeSupervisor {
     });
   }
 
-  /** Asks it to end, and kills it after the deadline. Nothing happens if it does not run. */
+  /** Stops the node gracefully, and kills it after the deadline. Does nothing if it is not running. */
   stop(withinMs = this.#options.stopDeadlineMs): Promise<void> {
-    return this.#turns.take(() => this.#end('stop', withinMs));
+    return this.#commands.take(() => this.#end('stop', withinMs));
   }
 
-  /** Ends it at once; it stays down. Does not wait for a start or stop under way. */
+  /** Kills the node without an automatic restart. Does not wait for a start or stop in progress. */
   kill(): Promise<void> {
-    if (this.#child === null) return this.#turns.take(() => this.#end('kill'));
+    if (this.#child === null) return this.#commands.take(() => this.#end('kill'));
     return this.#end('kill');
   }
 
@@ -199,10 +195,7 @@ export class NodeSupervisor {
     await this.start();
   }
 
-  /**
-   * SIGSTOP: the process stays but does nothing, as on a hung machine. Throws NodeNotRunning,
-   * Unsupported.
-   */
+  /** Suspends the process with SIGSTOP to simulate a hung machine. Throws NodeNotRunning or Unsupported. */
   pause(): void {
     this.#signalRunning('SIGSTOP');
     this.#paused = true;
@@ -215,7 +208,7 @@ export class NodeSupervisor {
     this.#options.onChange();
   }
 
-  /** Lets go of the process, which runs on: a later supervisor will find it. */
+  /** Stops supervising. The process keeps running, and a later supervisor finds it. */
   dispose(): void {
     this.#disposed = true;
     this.#cancelRestart();
@@ -232,7 +225,7 @@ export class NodeSupervisor {
   }
 
   async #launch(): Promise<void> {
-    const { cluster, node, paths, launcher, tail, inPortTurn, prepare } = this.#options;
+    const { cluster, node, paths, launcher, tail, withPortLock, prepare } = this.#options;
     await mkdir(paths.nodeDir, { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.dataDir), { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.logFile), { recursive: true, mode: 0o700 });
@@ -244,13 +237,13 @@ export class NodeSupervisor {
     this.#logSeq = tail.query({ limit: 1 })[0]?.seq ?? 0;
     const spec = this.#spec();
     const command = [spec.program.path, ...spec.args];
-    const child = await inPortTurn(async () => {
+    const child = await withPortLock(async () => {
       await prepare();
       await checkPorts(cluster(), [node]);
       this.#enter('starting');
-      await this.#note(writeLaunchMark(paths.pidFile, command));
-      if (this.#isOver()) {
-        const message = `node ${node.name} is not started: its supervisor ends`;
+      await this.#tolerate(writeLaunchMark(paths.pidFile, command));
+      if (this.#isShuttingDown()) {
+        const message = supervisorMessage('startDuringShutdown', { node: node.name });
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
       const launched = await launcher.launch(spec);
@@ -258,11 +251,11 @@ export class NodeSupervisor {
       this.#attach(launched);
       return launched;
     });
-    await this.#note(writePidFile(paths.pidFile, child.pid, command));
+    await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
   }
 
-  /** Without a pid file it runs all the same; only a later supervisor would not find it. */
-  async #note(written: Promise<void>): Promise<void> {
+  /** Only logs a failed write. The node runs without a pid file, but a later supervisor cannot find it. */
+  async #tolerate(written: Promise<void>): Promise<void> {
     try {
       await written;
     } catch (error) {
@@ -271,12 +264,12 @@ export class NodeSupervisor {
     }
   }
 
-  /** Into the node's own log, since that is where somebody looks whose node behaves strangely. */
+  /** Writes the warning to the node's own log, which is where a user checks first if the node misbehaves. */
   async #warnOfNetwork(): Promise<void> {
     const { paths, node, logger, wallClockMs } = this.#options;
     const kind = await this.#options.networkFolder(paths.nodeDir);
     if (kind === null) return;
-    const msg = `the data is on a network file system (${kind}): it can be damaged there, even without a crash; choose a folder on a disk of this machine`;
+    const msg = `the data is on a network file system (${kind}) and can be corrupted even without a crash; use a folder on a local disk`;
     logger.warn(msg, { node: node.name, dir: paths.nodeDir });
     const line = { level: 'warn', ts: new Date(wallClockMs()).toISOString(), node: node.name, msg };
     await appendFile(paths.logFile, `${JSON.stringify(line)}\n`, { mode: 0o600 });
@@ -312,7 +305,7 @@ export class NodeSupervisor {
     this.#child = child;
     this.#adopted = false;
     this.#paused = false;
-    this.#asked = null;
+    this.#requestedExit = null;
     this.#startedAtMs = wallClockMs();
     this.#servingSinceMs = null;
     this.#ended = new Promise((resolve) => {
@@ -332,25 +325,25 @@ export class NodeSupervisor {
   async #onExit(exit: ChildExit): Promise<void> {
     if (this.#disposed) return;
     const { clock, paths, wallClockMs, policy } = this.#options;
-    const cause = this.#asked ?? 'crash';
+    const cause = this.#requestedExit ?? 'crash';
     const servedMs = this.#servingSinceMs === null ? 0 : clock.nowMs() - this.#servingSinceMs;
     this.#cancelReadiness();
     this.#child = null;
     this.#adopted = false;
     this.#paused = false;
     this.#startedAtMs = null;
-    this.#asked = null;
+    this.#requestedExit = null;
     this.#lastExit = { ...exit, cause, atMs: wallClockMs(), reason: '' };
     const isDiskFull = cause === 'crash' && (await this.#options.isDiskFull(paths.nodeDir));
     if (cause === 'crash') {
-      // Its last words did not fit on a full disk.
+      // On a full disk the node could not write its last output.
       const reason = isDiskFull
-        ? `the disk of ${paths.nodeDir} is full: free some room`
+        ? String(supervisorMessage('nodeDiskFull', { dir: paths.nodeDir }))
         : await this.#reason();
       this.#lastExit = { ...this.#lastExit, reason };
     }
     await removePidFile(paths.pidFile).catch((error: unknown) => {
-      // Harmless: the start time in it no longer matches any process.
+      // A leftover pid file is harmless, because its start time matches no process.
       this.#options.logger.warn('cannot remove the pid file', { error: errorMessage(error) });
     });
     if (this.#disposed) return;
@@ -362,12 +355,12 @@ export class NodeSupervisor {
       node: this.#options.node.name,
       exit: describeExit(this.#lastExit),
     });
-    if (isDiskFull) this.#planRestart({ restart: true, delayMs: ROOM_CHECK_MS });
+    if (isDiskFull) this.#planRestart({ restart: true, delayMs: DISK_CHECK_MS });
     else if (this.#isConfigurationError(exit)) this.#enter('crashed');
     else this.#planRestart(policy.onCrash(servedMs));
   }
 
-  /** An etcd binary also exits with 2 when Go panics, so there it proves nothing. */
+  /** The exit code of an etcd binary is inconclusive, because a Go panic also exits with 2. */
   #isConfigurationError(exit: ChildExit): boolean {
     const isEtcd = this.#options.cluster().engine.kind === 'binary';
     return !isEtcd && exit.code === CONFIGURATION_EXIT_CODE;
@@ -377,10 +370,10 @@ export class NodeSupervisor {
     const { tail } = this.#options;
     await tail.poll();
     const errors = tail.query({ minLevel: 'error', afterSeq: this.#logSeq, limit: 1 });
-    return exitReason(await this.#lastWords(), errors);
+    return exitReason(await this.#lastOutput(), errors);
   }
 
-  async #lastWords(): Promise<string[]> {
+  async #lastOutput(): Promise<string[]> {
     const { cluster, paths, tail } = this.#options;
     if (logsToStderr(cluster(), paths)) {
       const lines = tail.query({ afterSeq: this.#logSeq });
@@ -390,7 +383,7 @@ export class NodeSupervisor {
     try {
       return await lastLines(paths.stderrFile, this.#stderrOffset, REASON_LINES, REASON_BYTES);
     } catch (error) {
-      return [`(its stderr cannot be read: ${errorMessage(error)})`];
+      return [String(supervisorMessage('stderrUnreadable', { details: errorMessage(error) }))];
     }
   }
 
@@ -406,11 +399,11 @@ export class NodeSupervisor {
   }
 
   #restartAfterCrash(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#commands.take(async () => {
       if (this.#state !== 'backoff' || this.#disposed) return;
       this.#nextRestartAtMs = null;
       if (await this.#options.isDiskFull(this.#options.paths.nodeDir)) {
-        this.#planRestart({ restart: true, delayMs: ROOM_CHECK_MS });
+        this.#planRestart({ restart: true, delayMs: DISK_CHECK_MS });
         return;
       }
       this.#restarts += 1;
@@ -423,12 +416,12 @@ export class NodeSupervisor {
     });
   }
 
-  #isOver(): boolean {
+  #isShuttingDown(): boolean {
     return this.#disposed || this.#options.end.aborted;
   }
 
   #noteFailedStart(error: unknown): void {
-    if (this.#isOver()) return;
+    if (this.#isShuttingDown()) return;
     const atMs = this.#options.wallClockMs();
     const reason = errorMessage(error);
     this.#lastExit = { code: null, signal: null, cause: 'crash', atMs, reason };
@@ -450,11 +443,11 @@ export class NodeSupervisor {
       return;
     }
     const ended = this.#ended;
-    this.#asked = how;
+    this.#requestedExit = how;
     this.#enter('stopping');
     if (how === 'stop') {
       child.terminate();
-      // A paused process gets the signal once it goes on.
+      // A paused process handles the signal only after it resumes.
       if (this.#paused) signalIfAlive(child.pid, 'SIGCONT');
       this.#paused = false;
       if (await settlesWithin(withinMs, ended, this.#options.clock)) return;
@@ -464,19 +457,22 @@ export class NodeSupervisor {
     if (await settlesWithin(KILL_DEADLINE_MS, ended, this.#options.clock)) return;
     throw new CodedError<SupervisorErrorCode>(
       'StopFailed',
-      `node ${this.#options.node.name} (pid ${child.pid}) does not end, even when killed`,
+      supervisorMessage('unkillable', { node: this.#options.node.name, pid: child.pid }),
     );
   }
 
   #signalRunning(signal: 'SIGSTOP' | 'SIGCONT'): void {
     const child = this.#child;
     if (process.platform === 'win32') {
-      const message = 'Windows cannot pause a process by signal';
+      const message = supervisorMessage('pauseOnWindows');
       throw new CodedError<SupervisorErrorCode>('Unsupported', message);
     }
     if (child === null) {
       const { name } = this.#options.node;
-      throw new CodedError<SupervisorErrorCode>('NodeNotRunning', `node ${name} does not run`);
+      throw new CodedError<SupervisorErrorCode>(
+        'NodeNotRunning',
+        supervisorMessage('notRunning', { node: name }),
+      );
     }
     signalIfAlive(child.pid, signal);
   }

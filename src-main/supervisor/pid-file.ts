@@ -1,13 +1,14 @@
 /**
- * <nodeDir>/node.pid: which process runs a node, so that a later supervisor finds it. For example
+ * <nodeDir>/node.pid identifies a node's process, so that a later supervisor can find it:
  *
  *     {"version":1,"pid":4711,"startTime":"5b2c…:818311","command":["/…/main.js","--name","n1"]}
  *
- * It is there before the process is, without a pid: the supervisor may end between the two.
+ * The file is first written without a pid, because the supervisor may crash right after launching the process.
  */
 import { readFile, rm } from 'node:fs/promises';
 import { z } from 'zod';
-import { systemErrorCode, writeFileAtomic } from './atomic-file.ts';
+import { systemErrorCode } from '../base/errors.ts';
+import { writeFileAtomic } from './atomic-file.ts';
 import { findProcess, processInfo } from './process-info.ts';
 
 const pidFileSchema = z.object({
@@ -21,14 +22,14 @@ const pidFileSchema = z.object({
 
 export type PidFile = z.infer<typeof pidFileSchema>;
 
-/** To be called before the process is started. */
+/** Records the command. Call it before the process is started. */
 export function writeLaunchMark(file: string, command: string[]): Promise<void> {
   return writeContent(file, { pid: null, startTime: null, command });
 }
 
 export async function writePidFile(file: string, pid: number, command: string[]): Promise<void> {
   const info = await processInfo(pid);
-  // A process that ended within these milliseconds leaves no orphan to find.
+  // A process that has already exited cannot become an orphan.
   if (info === null) return;
   await writeContent(file, { pid, startTime: info.startTime, command });
 }
@@ -52,8 +53,8 @@ export interface Orphan extends PidFile {
 }
 
 /**
- * The live process that `file` tells of; null if there is none. A process whose start time differs,
- * or cannot be compared, merely has the same pid: it is somebody else's and never touched.
+ * Returns the running process that a pid file describes, or null. A process whose start time differs or is unknown may
+ * merely have the same pid, and is never touched.
  */
 export async function findOrphan(file: string): Promise<Orphan | null> {
   const known = await readPidFile(file);
@@ -70,7 +71,7 @@ async function readPidFile(file: string): Promise<PidFile | null> {
     const parsed = pidFileSchema.safeParse(JSON.parse(await readFile(file, 'utf8')));
     return parsed.success ? parsed.data : null;
   } catch (error) {
-    // A pid file that is not ours or was cut short identifies no process.
+    // A malformed or truncated pid file identifies no process.
     if (error instanceof SyntaxError || systemErrorCode(error) === 'ENOENT') return null;
     throw error;
   }

@@ -1,18 +1,17 @@
 /**
- * Ports that somebody has chosen and not bound yet. Two Raftdecks that start at the same moment
- * would both find the same ports free; so each says, in a folder that all of a user's processes
- * share, which ones it is about to take.
+ * Reserves ports between choosing and binding them. Two Raftdeck processes that start together would find the same
+ * ports free, so each records its choice in a folder that all of the user's processes share.
  */
 import { mkdir, open, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { systemErrorCode } from './atomic-file.ts';
-import { isAlive } from './process-info.ts';
+import { systemErrorCode } from '../base/errors.ts';
+import { isAlive } from '../base/fs/process-stat.ts';
 
-/** A node that has not bound its ports by then never will; its claim counts no more. */
+/** A claim expires after this long, because its node would have bound the port by then. */
 export const CLAIM_MS = 60_000;
 
-/** `false`: another process is about to take one of them, and nothing is claimed. */
+/** Claims all of these ports. Returns false and claims none if another process has claimed one of them. */
 export async function claimPorts(
   ports: readonly number[],
   dir = claimsDir(),
@@ -32,7 +31,7 @@ export async function claimPorts(
     }
     return true;
   } catch {
-    // It guards a moment only: without a folder to say it in, the ports are as free as they look.
+    // Claims are best effort. Without a writable folder, the port probe alone decides.
     return true;
   }
 }
@@ -60,13 +59,13 @@ async function writeNew(file: string): Promise<boolean> {
   }
 }
 
-/** By another process that lives, and not for long. */
+/** Returns whether another running process holds an unexpired claim. */
 async function isHeld(file: string, nowMs: number): Promise<boolean> {
   try {
     const { mtimeMs } = await stat(file);
     if (nowMs - mtimeMs > CLAIM_MS) return false;
     const pid = Number(await readFile(file, 'utf8'));
-    // Without a pid it is just being written.
+    // An empty file is still being written.
     return pid === 0 || (pid !== process.pid && isAlive(pid));
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return false;

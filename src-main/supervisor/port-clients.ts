@@ -1,11 +1,11 @@
 import { basename } from 'node:path';
 import type { ConnectedProgram } from '../contract/clusters/local.ts';
-import { heldSockets, hexPort, processIds, socketRows, wordsOf } from './proc-net.ts';
+import { argumentsOf, heldSockets, hexPort, processIds, socketRows } from './proc-net.ts';
 
 /** tcp(7) state TCP_ESTABLISHED as /proc/net/tcp prints it. */
 const ESTABLISHED_STATE = '01';
 
-/** The programs of this machine that are connected to one of these ports, but this one; null: not told here. */
+/** Lists the other local processes that are connected to these ports. Returns null except on Linux. */
 export async function findPortClients(
   ports: readonly number[],
 ): Promise<ConnectedProgram[] | null> {
@@ -20,13 +20,15 @@ export async function findPortClients(
     const held = await heldSockets(pid, inodes);
     for (const inode of held) inodes.delete(inode);
     if (held.length === 0 || pid === process.pid) continue;
-    programs.push({ pid, name: programName(await wordsOf(pid)), connections: held.length });
+    programs.push({ pid, name: programName(await argumentsOf(pid)), connections: held.length });
   }
   if (inodes.size > 0) programs.push({ pid: null, name: '', connections: inodes.size });
   return programs;
 }
 
-/** "etcdctl" or "node server.js": other arguments may be passwords. */
+/**
+ * Returns a name such as "etcdctl" or "node server.js". Other arguments are omitted because they may contain passwords.
+ */
 function programName([program = '', script = '']: readonly string[]): string {
   const isScript = /^[^-].*\.[a-z]{2,4}$/i.test(script);
   return [program, ...(isScript ? [script] : [])].map((path) => basename(path)).join(' ');

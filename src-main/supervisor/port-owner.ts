@@ -10,7 +10,8 @@ export interface PortOwner {
 }
 
 /**
- * Who listens on a port, where the system lets us see it (Linux, own processes or root); else null.
+ * Returns the process that listens on a port, or null if it is not visible. That requires Linux, and the same user or
+ * root.
  */
 export async function findPortOwner(port: number): Promise<PortOwner | null> {
   if (process.platform !== 'linux') return null;
@@ -26,7 +27,7 @@ export async function findPortOwner(port: number): Promise<PortOwner | null> {
   return null;
 }
 
-/** The user whose process has the other end of a loopback connection; null where nobody tells. */
+/** Returns the uid at the other end of a loopback connection, or null if it is unknown. */
 export async function findPeerUser(
   socket: Pick<Socket, 'localPort' | 'remotePort'>,
 ): Promise<number | null> {
@@ -34,9 +35,4 @@ export async function findPeerUser(
     from?.endsWith(hexPort(socket.remotePort)) === true && to?.endsWith(hexPort(socket.localPort));
   const uid = (await socketRows()).find(isPeer)?.[7];
   return uid === undefined ? null : Number(uid);
-}
-
-/** " by pid 12 (etcd --name x)", or nothing. */
-export function describeOwner(owner: PortOwner | null): string {
-  return owner === null ? '' : ` by pid ${owner.pid} (${owner.command})`;
 }

@@ -1,30 +1,27 @@
 import { createServer, type Server } from 'node:net';
-import { CodedError } from '../base/errors.ts';
-import { systemErrorCode } from './atomic-file.ts';
+import { CodedError, systemErrorCode } from '../base/errors.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { LOOPBACK } from './layout.ts';
 import { claimPorts } from './port-claims.ts';
-import { describeOwner, findPortOwner } from './port-owner.ts';
+import { findPortOwner } from './port-owner.ts';
 
-/**
- * First port of `raftdeck up`, and of clusters made in the app: apart, so that both run side by
- * side.
- */
+/** The default first ports of `raftdeck up` and of the app's clusters. They differ so that both can run together. */
 export const UP_BASE_PORT = 23_790;
 export const APP_BASE_PORT: number = basePortOf(process.env);
-/** Base ports are tried this far apart, or further for clusters that need more. */
+/** The distance between candidate base ports. Larger clusters use a multiple of it. */
 const BLOCK_STEP = 10;
 const MAX_BLOCKS_TRIED = 200;
 const SECOND_PROBE_AFTER_MS = 30;
 
-/** RAFTDECK_BASE_PORT, where somebody needs those ports for something else. */
+/** RAFTDECK_BASE_PORT overrides the default, for users who need those ports for something else. */
 export function basePortOf({ RAFTDECK_BASE_PORT: wanted }: NodeJS.ProcessEnv): number {
   const port = Number(wanted);
   return Number.isInteger(port) && port >= 1_024 && port <= 60_000 ? port : 24_790;
 }
 
-/** EADDRINUSE, EACCES and the like; null if the port can be bound on the loopback address now. */
+/** Returns null if the port can be bound on the loopback address, or an error code such as EADDRINUSE. */
 export async function probePort(port: number): Promise<string | null> {
   const server = createServer();
   try {
@@ -38,8 +35,8 @@ export async function probePort(port: number): Promise<string | null> {
 }
 
 /**
- * A base port whose 2 * nodes ports are all free, none of which is in `avoid` (ports of stopped
- * clusters), and none of which another Raftdeck is about to take. Throws NoFreePorts.
+ * Returns the first port of 2 * nodes consecutive free ports. It skips the ports in `avoid`, which belong to stopped
+ * clusters, and ports that another Raftdeck process has claimed. Throws NoFreePorts.
  */
 export async function findFreeBlock(
   nodes: number,
@@ -58,42 +55,46 @@ export async function findFreeBlock(
   }
   throw new CodedError<SupervisorErrorCode>(
     'NoFreePorts',
-    `no ${width} free ports in a row from ${from} on`,
-    { hint: 'choose others with --base-port' },
+    supervisorMessage('noFreePorts', { count: width, from }),
+    { hint: supervisorMessage('noFreePortsHint') },
   );
 }
 
-/** What held the port may have been another Raftdeck's probe, which is over within a moment. */
+/** Retries once, because another Raftdeck process may briefly have bound the port to probe it. */
 async function probeTwice(port: number): Promise<string | null> {
   if ((await probePort(port)) === null) return null;
   await new Promise((resolve) => setTimeout(resolve, SECOND_PROBE_AFTER_MS));
   return probePort(port);
 }
 
-/**
- * Throws PortInUse for the first port of these nodes that is taken. The owner is named and left
- * alone.
- */
+/** Throws PortInUse for the first port of these nodes that is in use, naming its owner if possible. */
 export async function checkPorts(
   definition: ClusterDefinition,
   nodes: NodeDefinition[] = definition.nodes,
 ): Promise<void> {
   const hasPeers = definition.engine.kind !== 'database';
   const wanted = nodes.flatMap((node) => [
-    { node, kind: 'client', port: node.clientPort },
-    ...(hasPeers ? [{ node, kind: 'peer', port: node.peerPort }] : []),
+    { node, kind: 'clientPort' as const, port: node.clientPort },
+    ...(hasPeers ? [{ node, kind: 'peerPort' as const, port: node.peerPort }] : []),
   ]);
   const problems = await Promise.all(wanted.map(({ port }) => probeTwice(port)));
   for (const [i, { node, kind, port }] of wanted.entries()) {
     const problem = problems[i] ?? null;
     if (problem === null) continue;
-    const what = `${kind} port ${port} of node ${node.name}`;
+    const step = supervisorMessage(kind, { port, node: node.name });
     if (problem !== 'EADDRINUSE') {
-      throw new CodedError<SupervisorErrorCode>('PortInUse', `cannot use ${what}: ${problem}`);
+      throw new CodedError<SupervisorErrorCode>(
+        'PortInUse',
+        supervisorMessage('portUnusable', { step, code: problem }),
+      );
     }
-    const owner = describeOwner(await findPortOwner(port));
-    throw new CodedError<SupervisorErrorCode>('PortInUse', `${what} is in use${owner}`, {
-      hint: 'stop that process, or start the cluster with other ports',
+    const owner = await findPortOwner(port);
+    const message =
+      owner === null
+        ? supervisorMessage('portInUse', { step })
+        : supervisorMessage('portInUseBy', { step, ...owner });
+    throw new CodedError<SupervisorErrorCode>('PortInUse', message, {
+      hint: supervisorMessage('portInUseHint'),
     });
   }
 }

@@ -1,7 +1,7 @@
-/** Linux's table of TCP sockets, and which process holds which. */
+/** Reads Linux's table of TCP sockets and finds the processes that hold them. */
 import { readdir, readFile, readlink } from 'node:fs/promises';
 
-/** A process table larger than this is not searched: whose a socket is, is a courtesy. */
+/** The search is bounded, because a socket's owner is only informational. */
 const MAX_PROCESSES_SEARCHED = 20_000;
 const MAX_COMMAND_CHARS = 120;
 const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'] as const;
@@ -18,7 +18,7 @@ export async function socketRows(): Promise<string[][]> {
   });
 }
 
-/** As an address in these tables ends. */
+/** Formats a port as the suffix of an address in these tables. */
 export function hexPort(port = 0): string {
   return `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
 }
@@ -28,7 +28,9 @@ export async function processIds(): Promise<number[]> {
   return pids.slice(0, MAX_PROCESSES_SEARCHED).map(Number);
 }
 
-/** Which of these sockets a process has; none where we may not look. */
+/**
+ * Returns those of these sockets that a process holds. The result is empty without permission to inspect the process.
+ */
 export async function heldSockets(pid: number, inodes: ReadonlySet<string>): Promise<string[]> {
   const held: string[] = [];
   for (const fd of await namesIn(`/proc/${pid}/fd`)) {
@@ -40,18 +42,18 @@ export async function heldSockets(pid: number, inodes: ReadonlySet<string>): Pro
 }
 
 export async function commandOf(pid: number): Promise<string> {
-  const command = (await wordsOf(pid)).join(' ').trim();
+  const command = (await argumentsOf(pid)).join(' ').trim();
   if (command === '') return 'unknown command';
   if (command.length <= MAX_COMMAND_CHARS) return command;
   return `${command.slice(0, MAX_COMMAND_CHARS - 1)}…`;
 }
 
-/** A program and its arguments. */
-export async function wordsOf(pid: number): Promise<string[]> {
+/** Returns the command line of a process. */
+export async function argumentsOf(pid: number): Promise<string[]> {
   return (await textOf(`/proc/${pid}/cmdline`)).split('\0');
 }
 
-/** Processes come and go while we look: what cannot be read counts as empty. */
+/** Processes start and exit during the search, so an unreadable folder counts as empty. */
 async function namesIn(folder: string): Promise<string[]> {
   try {
     return await readdir(folder);

@@ -1,22 +1,22 @@
 import { execFile } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { systemErrorCode } from './atomic-file.ts';
+import { systemErrorCode } from '../base/errors.ts';
+import { isAlive, processStat } from '../base/fs/process-stat.ts';
 
 /** How long a helper such as ps may take. */
 const QUERY_TIMEOUT_MS = 15_000;
 
 export interface ProcessInfo {
   /**
-   * Identifies the process together with its pid, which the system uses again: compared, never
-   * interpreted. null where the system does not tell.
+   * An opaque value that identifies the process together with its pid, which the system reuses. It is null if unknown.
    */
   startTime: string | null;
   /** Stopped by SIGSTOP. */
   paused: boolean;
 }
 
-/** What is known of a live process; null when there is none with this pid. */
+/** Returns information about a running process, or null if no process has this pid. */
 export async function processInfo(
   pid: number,
   platform: NodeJS.Platform = process.platform,
@@ -34,7 +34,7 @@ export async function processInfo(
   return { startTime: start.join(' '), paused: state.startsWith('T') };
 }
 
-/** The process whose command line has all of these in it; null where there is none. */
+/** Returns the pid of a process whose command line contains all of these parts, or null. */
 export async function findProcess(command: readonly string[]): Promise<number | null> {
   if (command.length === 0) return null;
   for (const [pid, line] of await commandLines()) {
@@ -56,16 +56,6 @@ async function commandLines(): Promise<[pid: number, line: string][]> {
   return (text ?? '').split(/\r?\n/).map((line) => [Number.parseInt(line, 10), line]);
 }
 
-/** Whether a process with this pid exists, zombies included. */
-export function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return systemErrorCode(error) === 'EPERM';
-  }
-}
-
 /** Sends a signal to a process that may be gone already. */
 export function signalIfAlive(pid: number, signal: NodeJS.Signals): void {
   try {
@@ -75,22 +65,14 @@ export function signalIfAlive(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-/** proc(5): field 3 is the state, field 22 the start time in clock ticks after boot. */
 async function linuxProcessInfo(pid: number): Promise<ProcessInfo | null> {
-  let stat: string;
-  try {
-    stat = await readFile(`/proc/${pid}/stat`, 'latin1');
-  } catch {
-    // Without a readable /proc nothing proves that a live pid is the process we knew.
+  const stat = processStat(pid);
+  if (stat === undefined) {
+    // Without /proc the start time of a live process is unknown.
     return isAlive(pid) && !(await procIsMounted()) ? { startTime: null, paused: false } : null;
   }
-  // The command in field 2 may hold spaces and parentheses; the last one closes it.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const state = fields[0];
-  const ticks = fields[19];
-  // A zombie has ended; in a container without an init it may stay one for ever.
-  if (state === 'Z' || state === 'X' || ticks === undefined) return null;
-  return { startTime: `${await bootId()}:${ticks}`, paused: state === 'T' };
+  if (stat.isZombie || stat.startTicks === '') return null;
+  return { startTime: `${await bootId()}:${stat.startTicks}`, paused: stat.isPaused };
 }
 
 async function procIsMounted(): Promise<boolean> {
@@ -102,7 +84,7 @@ async function bootId(): Promise<string> {
   return (await readOrNull('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
 }
 
-/** Of all processes that we may ask about. */
+/** Returns the start times of all processes that the user may inspect. */
 const windowsStartTimes = shared(async () => {
   const script =
     'Get-Process | ? StartTime | % { "$($_.Id) $($_.StartTime.ToFileTimeUtc())" }; exit 0';
@@ -120,7 +102,8 @@ const windowsCommandLines = shared(() =>
 );
 
 /**
- * PowerShell keeps a core busy for a second: it runs once at a time, and who asks meanwhile shares the run after it.
+ * Runs one query at a time, because PowerShell takes a second of CPU time. Callers that arrive during a run share the
+ * next run.
  */
 function shared<T>(query: () => Promise<T>): () => Promise<T> {
   let running: Promise<unknown> = Promise.resolve();

@@ -2,13 +2,13 @@ import { connect } from 'node:net';
 import type { Clock } from '../base/clock.ts';
 import { LOOPBACK } from './layout.ts';
 
-/** Tried often at first, since a node is up within some hundred milliseconds, then less so. */
+/** Polling starts fast, because a node is usually ready within a few hundred milliseconds, and then slows down. */
 const FIRST_INTERVAL_MS = 20;
 const MAX_INTERVAL_MS = 500;
 const INTERVAL_GROWTH = 1.1;
 const CONNECT_TIMEOUT_MS = 1_000;
 
-/** Calls back once, when `port` accepts connections. The result cancels it. */
+/** Calls back once when `port` accepts connections. Returns a function that cancels the wait. */
 export function whenListening(port: number, clock: Clock, callback: () => void): () => void {
   let cancelled = false;
   let cancelTimer = () => {};
@@ -30,7 +30,7 @@ export function whenListening(port: number, clock: Clock, callback: () => void):
   };
 }
 
-/** Whether somebody accepts a connection on the loopback port. */
+/** Returns whether the loopback port accepts a connection. */
 function accepts(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: LOOPBACK, port, timeout: CONNECT_TIMEOUT_MS });
@@ -38,7 +38,7 @@ function accepts(port: number): Promise<boolean> {
       socket.destroy();
       resolve(result);
     };
-    // TCP connects a socket to itself if the system happens to choose the very port as its source.
+    // TCP connects a socket to itself if the system picks the target port as the source port.
     socket.once('connect', () => finish(socket.localPort !== port));
     socket.once('timeout', () => finish(false));
     socket.once('error', () => finish(false));

@@ -1,9 +1,9 @@
 import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { CodedError, errorMessage } from '../base/errors.ts';
+import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
 import { onceFree } from '../base/held-file.ts';
 import { Sequencer } from '../base/sequencer.ts';
-import { systemErrorCode } from './atomic-file.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import { prepareDataDir } from './data-dir.ts';
 import {
   type ClusterDefinition,
@@ -22,9 +22,9 @@ import { findOrphan } from './pid-file.ts';
 import { APP_BASE_PORT, checkPorts, findFreeBlock } from './ports.ts';
 
 const CLUSTERS_FOLDER = 'clusters';
-/** What a definition is renamed to when its cluster is forgotten but its data kept. */
+/** The definition's name after a cluster was removed without its data. */
 const REMOVED_FILE = 'cluster.removed.json';
-/** And while its data is being deleted. */
+/** The definition's name while the cluster's data is being deleted. */
 const DELETED_FILE = 'cluster.deleted.json';
 const MAX_ID_CHARS = 40;
 const MAX_CLUSTERS = 200;
@@ -36,21 +36,21 @@ export interface BrokenCluster {
 
 export interface ClusterList {
   clusters: ClusterDefinition[];
-  /** Folders whose definition cannot be read; they are left as they are. */
+  /** Folders with an unreadable definition. They are not modified. */
   broken: BrokenCluster[];
 }
 
-/** A new cluster as the app asks for it: the rest is found or defaulted. */
+/** The settings of a new cluster. The ID and any missing settings are chosen automatically. */
 export type CreateCluster = Omit<NewCluster, 'id' | 'basePort'> & {
-  /** Its ports must be free now; without it, the first free block is taken. */
+  /** The default is the first free block of ports. Given ports must be free. */
   basePort?: number;
 };
 
-/** The local clusters of one data folder, which it holds for this process alone. */
+/** Manages the local clusters of one data folder, which it locks for this process. */
 export class ClusterRegistry {
   readonly dataDir: string;
   readonly #lock: InstanceLock;
-  /** One after the other: each takes a folder and ports that it found free. */
+  /** Serializes creations, because each takes a folder and ports that it has just found free. */
   readonly #creations = new Sequencer();
 
   private constructor(dataDir: string, lock: InstanceLock) {
@@ -58,7 +58,7 @@ export class ClusterRegistry {
     this.#lock = lock;
   }
 
-  /** `command`: what holds it, if that ends by itself. Throws DataDirForeign, DataDirUnwritable, DataDirInUse or DataDirBusy. */
+  /** `command` names the caller if it is a short-lived command. Throws one of the DataDir errors. */
   static async open(dataDir: string, command?: string): Promise<ClusterRegistry> {
     await prepareDataDir(dataDir, 'app');
     const registry = new ClusterRegistry(dataDir, await InstanceLock.acquire(dataDir, { command }));
@@ -66,7 +66,7 @@ export class ClusterRegistry {
     return registry;
   }
 
-  /** Gives the data folder back. */
+  /** Unlocks the data folder. */
   close(): Promise<void> {
     return this.#lock.release();
   }
@@ -84,7 +84,10 @@ export class ClusterRegistry {
     const known = ((await foldersIn(this.dataDir)) ?? []).includes(id);
     const definition = known ? await readDefinition(this.clusterDir(id)) : null;
     if (definition !== null) return definition;
-    throw new CodedError<SupervisorErrorCode>('ClusterNotFound', `there is no cluster ${id}`);
+    throw new CodedError<SupervisorErrorCode>(
+      'ClusterNotFound',
+      supervisorMessage('noSuchCluster', { id }),
+    );
   }
 
   /** Throws DefinitionInvalid, PortInUse, NoFreePorts, ClusterExists. */
@@ -95,7 +98,7 @@ export class ClusterRegistry {
   async #create(options: CreateCluster): Promise<ClusterDefinition> {
     const folders = (await foldersIn(this.dataDir)) ?? [];
     if (folders.length >= MAX_CLUSTERS) {
-      const message = `there are ${folders.length} cluster folders already, the limit`;
+      const message = supervisorMessage('tooManyClusters', { count: MAX_CLUSTERS });
       throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
     }
     const { clusters } = await this.list();
@@ -103,7 +106,7 @@ export class ClusterRegistry {
       clusters.flatMap((c) => c.nodes.flatMap((n) => [n.clientPort, n.peerPort])),
     );
     const id = freeId(options.name, new Set(folders));
-    // Checks all but the ports, before any is probed.
+    // Validate the other settings before probing any port.
     composeDefinition({ ...options, id, basePort: APP_BASE_PORT });
     const basePort = options.basePort ?? (await findFreeBlock(options.nodes, APP_BASE_PORT, taken));
     const definition = composeDefinition({ ...options, id, basePort });
@@ -111,7 +114,7 @@ export class ClusterRegistry {
       .flatMap((n) => [n.clientPort, n.peerPort])
       .find((p) => taken.has(p));
     if (clash !== undefined) {
-      const message = `port ${clash} belongs to another cluster of this data folder`;
+      const message = supervisorMessage('portOfOtherCluster', { port: clash });
       throw new CodedError<SupervisorErrorCode>('PortInUse', message);
     }
     await checkPorts(definition);
@@ -121,7 +124,7 @@ export class ClusterRegistry {
     return definition;
   }
 
-  /** On the first run in this data folder: a cluster "dev" of three nodes. Else null. */
+  /** Creates the three-node cluster "dev" on the first run in this data folder. Returns null on later runs. */
   async createDefault(): Promise<ClusterDefinition | null> {
     if ((await foldersIn(this.dataDir)) !== null) return null;
     return this.create({ name: 'dev', nodes: DEFAULT_NODES });
@@ -134,8 +137,8 @@ export class ClusterRegistry {
   }
 
   /**
-   * Forgets a cluster. Its data goes only if asked; else the folder stays, off the list.
-   * Throws ClusterRunning while one of its nodes lives.
+   * Removes a cluster from the list, and deletes its folder if requested. Throws ClusterRunning if a node is still
+   * running.
    */
   async delete(id: string, options: { deleteData: boolean }): Promise<void> {
     const definition = await this.get(id);
@@ -145,26 +148,30 @@ export class ClusterRegistry {
       if (orphan === null) continue;
       throw new CodedError<SupervisorErrorCode>(
         'ClusterRunning',
-        `node ${node.name} of ${definition.name} still runs (pid ${orphan.pid})`,
-        { hint: 'stop the cluster first' },
+        supervisorMessage('stillRunning', {
+          node: node.name,
+          cluster: definition.name,
+          pid: orphan.pid,
+        }),
+        { hint: supervisorMessage('stillRunningHint') },
       );
     }
-    // Off the list first: a deletion that is cut short leaves no half cluster behind.
+    // The rename comes first, so that an interrupted deletion leaves no partial cluster in the list.
     const name = options.deleteData ? DELETED_FILE : REMOVED_FILE;
     await onceFree(() => rename(join(dir, DEFINITION_FILE), join(dir, name)));
     if (options.deleteData) await deleteFolder(dir);
   }
 
-  /** Of clusters that were being made or deleted when the app was killed. */
+  /** Removes the folders of clusters that were being created or deleted when the app was killed. */
   async #clearLeftovers(): Promise<void> {
     for (const id of (await foldersIn(this.dataDir)) ?? []) {
       const dir = this.clusterDir(id);
       const names = await readdir(dir);
       if (names.includes(DELETED_FILE)) await deleteFolder(dir);
-      // Made without its definition yet, which is written under another name first.
+      // The folder has at most the temporary file of its definition.
       else if (names.every((name) => name.startsWith(`.${DEFINITION_FILE}.`))) {
         await rm(dir, { recursive: true, force: true });
-        // If it was the first one, the next is the first again.
+        // If this was the only cluster, the next run counts as the first run again.
         await rmdir(dirname(dir)).catch(() => {});
       }
     }
@@ -175,13 +182,13 @@ export class ClusterRegistry {
       await mkdir(this.clusterDir(id), { mode: 0o700 });
     } catch (error) {
       if (systemErrorCode(error) !== 'EEXIST') throw error;
-      const message = `${this.clusterDir(id)} exists already`;
+      const message = supervisorMessage('folderExists', { dir: this.clusterDir(id) });
       throw new CodedError<SupervisorErrorCode>('ClusterExists', message, { cause: error });
     }
   }
 }
 
-/** The local clusters of a data folder, oldest first; whoever holds the folder need not be asked. */
+/** Lists the local clusters of a data folder, oldest first. It does not need the folder's lock. */
 export async function readClusters(dataDir: string): Promise<ClusterList> {
   const clusters: ClusterDefinition[] = [];
   const broken: BrokenCluster[] = [];
@@ -190,7 +197,8 @@ export async function readClusters(dataDir: string): Promise<ClusterList> {
       const definition = await readDefinition(clusterDirIn(dataDir, id));
       if (definition === null) continue;
       if (definition.id === id) clusters.push(definition);
-      else broken.push({ id, error: `its definition names another id: ${definition.id}` });
+      else
+        broken.push({ id, error: String(supervisorMessage('idMismatch', { id: definition.id })) });
     } catch (error) {
       broken.push({ id, error: errorMessage(error) });
     }
@@ -203,7 +211,7 @@ function clusterDirIn(dataDir: string, id: string): string {
   return join(dataDir, CLUSTERS_FOLDER, id);
 }
 
-/** null before the first cluster was made. */
+/** Returns null if no cluster has ever been created. */
 async function foldersIn(dataDir: string): Promise<string[] | null> {
   try {
     const entries = await readdir(join(dataDir, CLUSTERS_FOLDER), { withFileTypes: true });
@@ -214,7 +222,7 @@ async function foldersIn(dataDir: string): Promise<string[] | null> {
   }
 }
 
-/** What tells that it is to go goes last. */
+/** Deletes the marker file last, so that an interrupted deletion is resumed. */
 async function deleteFolder(dir: string): Promise<void> {
   for (const name of await readdir(dir)) {
     if (name !== DELETED_FILE) await rm(join(dir, name), { recursive: true, force: true });
@@ -222,7 +230,7 @@ async function deleteFolder(dir: string): Promise<void> {
   await rm(dir, { recursive: true, force: true });
 }
 
-/** A folder name from a display name: "My test" -> "my-test", and a number where that is taken. */
+/** Derives a folder name from a display name ("My test" becomes "my-test"), adding a number if it is taken. */
 function freeId(name: string, taken: ReadonlySet<string>): string {
   const slug = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
   const base = slug.slice(0, MAX_ID_CHARS).replace(/^-+|-+$/g, '') || 'cluster';

@@ -3,15 +3,13 @@ import type { Random } from '../base/prng.ts';
 export interface RestartLimits {
   /** Delay before the first restart. */
   baseDelayMs: number;
-  /** Each further one doubles, up to this. */
+  /** The delay doubles with each failure, up to this limit. */
   maxDelayMs: number;
-  /**
-   * Share of the delay that is random, so that three nodes that fell together do not rise together.
-   */
+  /** The random share of the delay, so that nodes that crashed together do not restart together. */
   jitter: number;
-  /** A node that served this long was healthy: the count of failures starts anew. */
+  /** The failure count is reset if a node served this long. */
   healthyAfterMs: number;
-  /** After this many failures in a row it stays down. */
+  /** A node is not restarted after this many consecutive failures. */
   maxQuickFailures: number;
 }
 
@@ -25,7 +23,7 @@ export const DEFAULT_RESTART_LIMITS: RestartLimits = {
 
 export type RestartDecision =
   | { restart: true; delayMs: number }
-  /** `failures` in a row, none of which was healthy for long enough. */
+  /** `failures` counts the consecutive crashes without a healthy period. */
   | { restart: false; failures: number };
 
 /** Decides whether and when a crashed node is started again. */
@@ -39,7 +37,7 @@ export class RestartPolicy {
     this.#random = random;
   }
 
-  /** A crash after having served for `servedMs`; 0 if it never did. */
+  /** Records a crash. `servedMs` is how long the node served, or 0 if it never did. */
   onCrash(servedMs: number): RestartDecision {
     const { baseDelayMs, maxDelayMs, jitter, healthyAfterMs, maxQuickFailures } = this.#limits;
     if (servedMs >= healthyAfterMs) this.#failures = 0;
@@ -51,7 +49,7 @@ export class RestartPolicy {
     return { restart: true, delayMs: Math.round(delayMs * (1 + spread)) };
   }
 
-  /** Somebody asked for a start: what happened before does not count. */
+  /** Resets the failure count, for a start that the user requested. */
   reset(): void {
     this.#failures = 0;
   }

@@ -13,13 +13,13 @@ import { DEFAULT_NODES } from './limits.ts';
 import { checkPorts, findFreeBlock, UP_BASE_PORT } from './ports.ts';
 
 export interface StandaloneOptions {
-  /** Absolute: the cluster lies directly in it. */
+  /** An absolute path, which is also the cluster's folder. */
   dataDir: string;
-  /** Without it: three, or what the folder holds. */
+  /** The default is the stored value, or three for a new cluster. */
   nodes?: number;
-  /** Without it: the first free block for a new cluster, or what the folder holds. */
+  /** The default is the stored value, or the first free block for a new cluster. */
   basePort?: number;
-  /** Without them: etcd's or our defaults, or what the folder holds. */
+  /** Missing settings take the stored values, or the defaults for a new cluster. */
   settings?: StandaloneSettings;
 }
 
@@ -32,16 +32,15 @@ export type StandaloneSettings = Partial<
 
 export interface Standalone {
   definition: ClusterDefinition;
-  /** Held until released. */
+  /** The caller must release the lock. */
   lock: InstanceLock;
-  /** Made just now, as opposed to found. */
+  /** Whether the cluster was created by this call. */
   isNew: boolean;
 }
 
 /**
- * The one cluster of a folder of `raftdeck up`: created on the first run, the same one ever after.
- * Throws DataDir*, Definition*, PortInUse, NoFreePorts; DefinitionInvalid also where it differs
- * from what is asked.
+ * Opens the cluster in a folder of `raftdeck up`, creating it on the first run. Throws DataDir*, Definition*, PortInUse
+ * or NoFreePorts. DefinitionInvalid also means that the options conflict with the stored cluster.
  */
 export async function openStandalone(options: StandaloneOptions): Promise<Standalone> {
   await prepareDataDir(options.dataDir, 'up');
@@ -60,7 +59,7 @@ export async function openStandalone(options: StandaloneOptions): Promise<Standa
   }
 }
 
-/** No data of the folder belongs to a database, so another one may be named at any time. */
+/** The database URL may change between runs, because the folder holds none of the database's data. */
 async function withDatabase(
   stored: ClusterDefinition,
   { dataDir, settings }: StandaloneOptions,
@@ -88,9 +87,9 @@ async function create(options: StandaloneOptions): Promise<ClusterDefinition> {
   return definition;
 }
 
-/** A cluster is not reshaped by a flag: members and ports are part of its data. */
+/** Rejects flags that conflict with the stored cluster, because members and ports are part of its data. */
 function checkSame(stored: ClusterDefinition, options: StandaloneOptions): void {
-  const hint = 'leave the flag out to restart it, or choose another folder with --data-dir';
+  const hint = 'Omit the flag to restart that cluster, or choose another folder with --data-dir.';
   const { dataDir, nodes, basePort } = options;
   if (nodes !== undefined && nodes !== stored.nodes.length) {
     throw new CodedError<SupervisorErrorCode>(

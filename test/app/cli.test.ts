@@ -100,7 +100,7 @@ describe('the settings of a new cluster', () => {
   });
 
   it.each([
-    [['--engine', '/bin/sh'], 'is no etcd'],
+    [['--engine', '/bin/sh'], 'is not etcd'],
     [['--auto-compaction-mode', 'periodic'], 'must be given together'],
   ])('are refused before anything is made: %s', async (flags, message) => {
     const dir = await tempDir();

@@ -7,9 +7,9 @@ import { CodedError } from '../../src-main/base/errors.ts';
 import { silentLogger } from '../../src-main/base/logger.ts';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
 import { makeCertificate } from '../../src-main/certificates/certificate.ts';
+import { revocationList } from '../../src-main/certificates/testing/revocation-list.ts';
 import { type NodeConfig, parseNodeFlags } from '../../src-main/node/config.ts';
 import { CredentialFiles } from '../../src-main/node/tls/credentials.ts';
-import { revocationList } from '../../src-main/node/tls/testing/revocation-list.ts';
 import { Access } from '../../src-main/remote/access.ts';
 import { EtcdConnection } from '../../src-main/remote/connection.ts';
 import { ETCD } from '../../src-main/remote/testing/etcd.ts';
@@ -135,11 +135,11 @@ describe('flags that do not fit are refused at the start, as by etcd', inFull, (
     [[...pair, ...peers, '--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=b']],
   ])('%j', async (flags) => {
     const all = ['--listen-client-urls', 'https://127.0.0.1:0', ...flags];
-    const start = () => {
+    const start = async () => {
       const { clientTls } = parseNodeFlags(all) as NodeConfig;
-      new CredentialFiles(clientTls, silentLogger).check();
+      await new CredentialFiles(clientTls, silentLogger).check();
     };
-    expect(start).toThrow(CodedError);
+    await expect(start()).rejects.toThrow(CodedError);
     if (!etcdWanted) return;
     const urls = ['--advertise-client-urls', 'https://127.0.0.1:0'];
     const peerUrls = ['--listen-peer-urls', 'http://127.0.0.1:0'];

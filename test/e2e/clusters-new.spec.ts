@@ -135,10 +135,10 @@ test('a binary that is not etcd is rejected with the reason', inFull, async ({ p
   await page.getByTestId('local-engine').getByText('Custom etcd').click();
   await page.getByTestId('local-engine-path').fill(process.execPath);
   await page.getByTestId('local-engine-check').click();
-  await expect(page.getByTestId('local-options')).toContainText('is no etcd');
+  await expect(page.getByTestId('local-options')).toContainText('is not etcd');
   // Whoever starts without a check is told the same, and nothing is made.
   await page.getByTestId('local-name').fill('wrong');
   await page.getByTestId('local-start').click();
-  await expect(page.getByTestId('add-screen')).toContainText('is no etcd');
+  await expect(page.getByTestId('add-screen')).toContainText('is not etcd');
   await expect(page.getByTestId('rail-wrong')).toBeHidden();
 });

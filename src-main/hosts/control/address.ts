@@ -9,7 +9,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { systemErrorCode, writeFileAtomic } from '../../supervisor/atomic-file.ts';
+import { systemErrorCode } from '../../base/errors.ts';
+import { writeFileAtomic } from '../../supervisor/atomic-file.ts';
 
 const FILE = 'control.json';
 const SOCKET = 'control.sock';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { syncFolder } from './generation.ts';
+import { syncFolder } from '../../base/fs/sync-folder.ts';
 
 it('tells of a file system that cannot sync a folder, and fails for a folder that is gone', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'sync-'));

@@ -2,9 +2,8 @@ import type { X509Certificate } from 'node:crypto';
 import { lookup, reverse } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { TlsOptions } from './options.ts';
-import { serialOf } from './revoked.ts';
 
-/** Why a certificate that the authorities vouch for is refused all the same; undefined if it is not. */
+/** Returns why a certificate from a trusted CA is rejected, or undefined if it is accepted. */
 export function refusalOf(
   certificate: X509Certificate,
   revoked: ReadonlySet<string>,
@@ -19,25 +18,25 @@ export function refusalOf(
     return `the certificate's common name "${commonName ?? ''}" is not allowed`;
   }
   if (allowedHostnames.length > 0 && !allowedHostnames.some((host) => isFor(certificate, host))) {
-    return `the certificate is for none of ${allowedHostnames.join(', ')}`;
+    return `the certificate is not valid for any of ${allowedHostnames.join(', ')}`;
   }
   return undefined;
 }
 
-/** A root names itself. */
+/** Returns undefined for a root certificate, which is its own issuer. */
 function issuerOf(certificate: X509Certificate): X509Certificate | undefined {
   const issuer = certificate.issuerCertificate;
   return issuer?.raw.equals(certificate.raw) ? undefined : issuer;
 }
 
-/** The last one, as in Go, if it has several. */
+/** Returns the common name. Like Go, it takes the last if there are several. */
 export function commonNameOf(certificate: X509Certificate): string | undefined {
   const { CN } = certificate.toLegacyObject().subject;
   const names: string[] = [CN ?? []].flat();
   return names.at(-1);
 }
 
-/** A common name does not count for that. */
+/** Returns whether a subject alternative name matches the host. The common name is ignored. */
 export function isFor(certificate: X509Certificate, host: string): boolean {
   return isIP(host) === 0
     ? certificate.checkHost(host, { subject: 'never' }) !== undefined
@@ -45,14 +44,14 @@ export function isFor(certificate: X509Certificate, host: string): boolean {
 }
 
 /**
- * etcd's rule for members: a certificate that is for certain hosts is good from their addresses alone. Answers why it is
- * refused.
+ * Applies etcd's rule for peers: a certificate that lists hosts is accepted only from their addresses. Returns the
+ * reason for a rejection, or undefined.
  */
 export async function addressRefusal(
   certificate: X509Certificate,
   address: string,
 ): Promise<string | undefined> {
-  // What Node quotes is no name that anybody has, and might look like several.
+  // Node quotes entries with special characters. They are not valid names and could be misread as several entries.
   const hosts = certificate.subjectAltName?.replace(/"(?:[^"\\]|\\.)*"/g, '') ?? '';
   if (!/\b(?:DNS|IP Address):/.test(hosts) || isFor(certificate, address)) return undefined;
   for (const [, name = ''] of hosts.matchAll(/\bDNS:([^,]+)/g)) {
@@ -70,4 +69,9 @@ async function isNameOf(name: string, address: string): Promise<boolean> {
   } catch {
     return false;
   }
+}
+
+/** Returns a certificate's serial number in the format of `revokedSerials`. */
+export function serialOf({ serialNumber }: X509Certificate): string {
+  return serialNumber.toLowerCase().replace(/^(-?)0+(?=.)/, '$1');
 }

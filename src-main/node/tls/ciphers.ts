@@ -1,4 +1,4 @@
-/** Go's names of what both Go and OpenSSL can do in TLS 1.2, with OpenSSL's. */
+/** Maps Go's names to OpenSSL's, for the TLS 1.2 cipher suites that both support. */
 const TLS_1_2: Readonly<Record<string, string>> = {
   TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256: 'ECDHE-ECDSA-AES128-GCM-SHA256',
   TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384: 'ECDHE-ECDSA-AES256-GCM-SHA384',
@@ -20,14 +20,14 @@ const TLS_1_2: Readonly<Record<string, string>> = {
   TLS_RSA_WITH_AES_128_CBC_SHA: 'AES128-SHA',
   TLS_RSA_WITH_AES_256_CBC_SHA: 'AES256-SHA',
 };
-/** These are always there where TLS 1.3 is spoken, as in Go; OpenSSL has the same names. */
+/** As in Go, these suites are always enabled for TLS 1.3. OpenSSL uses the same names. */
 const TLS_1_3 = [
   'TLS_AES_128_GCM_SHA256',
   'TLS_AES_256_GCM_SHA384',
   'TLS_CHACHA20_POLY1305_SHA256',
 ];
 
-/** OpenSSL's names of `suites`, and those that it does not have. */
+/** Translates cipher suites to OpenSSL's names, and lists the unsupported suites. */
 export function opensslCiphers(suites: readonly string[]): { known: string[]; unknown: string[] } {
   const nameOf = (suite: string) => TLS_1_2[suite] ?? TLS_1_3.find((name) => name === suite);
   return {

@@ -22,44 +22,49 @@ function file(flag: string, name: string, content: string) {
 const cert = file('cert-file', 'cert.pem', own.certPem);
 const key = file('key-file', 'key.pem', own.keyPem);
 
-function read(more: Partial<TlsOptions>) {
+async function read(more: Partial<TlsOptions>) {
   const options: TlsOptions = {
     ...{ cert, key, clientCertAuth: false, allowedCommonNames: [], allowedHostnames: [] },
     ...{ minVersion: 'TLSv1.2', maxVersion: 'TLSv1.3', ciphers: undefined },
     ...more,
   };
-  return new CredentialFiles(options, silentLogger).current();
+  const files = new CredentialFiles(options, silentLogger);
+  await files.check();
+  return files.current();
 }
 
-test('errors name the flag and the file', () => {
+test('errors name the flag and the file', async () => {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const closed = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'x' } as const;
   const passphrase = file('key-file', 'closed.pem', privateKey.export(closed).toString());
   const nonsense = (flag: string) => file(flag, 'nonsense', 'nonsense');
   const cases: [Partial<TlsOptions>, string][] = [
     [{ cert: named('cert-file', 'none') }, `--cert-file ${dir}/none: there is no such file`],
-    [{ cert: nonsense('cert-file') }, `--cert-file ${dir}/nonsense: it holds no certificate`],
+    [{ cert: nonsense('cert-file') }, `--cert-file ${dir}/nonsense: it contains no certificate`],
     [{ key: named('key-file', 'none') }, `--key-file ${dir}/none: there is no such file`],
-    [{ key: nonsense('key-file') }, `--key-file ${dir}/nonsense: it holds no private key`],
+    [{ key: nonsense('key-file') }, `--key-file ${dir}/nonsense: it contains no private key`],
     [{ key: passphrase }, `--key-file ${dir}/closed.pem: it has a passphrase`],
     [
       { key: file('key-file', 'other.pem', makeCertificate({ days: 1 }).keyPem) },
       `--key-file ${dir}/other.pem: it is not the key of the certificate in ${dir}/cert.pem`,
     ],
-    [{ trustedCa: nonsense('trusted-ca-file') }, `--trusted-ca-file ${dir}/nonsense: it holds no`],
-    [{ revoked: nonsense('client-crl-file') }, `--client-crl-file ${dir}/nonsense: it holds no`],
+    [
+      { trustedCa: nonsense('trusted-ca-file') },
+      `--trusted-ca-file ${dir}/nonsense: it contains no`,
+    ],
+    [{ revoked: nonsense('client-crl-file') }, `--client-crl-file ${dir}/nonsense: it contains no`],
   ];
   for (const [options, message] of cases) {
-    expect(() => read(options)).toThrow(
+    await expect(read(options)).rejects.toThrow(
       expect.objectContaining({ code: 'TlsFile', message: expect.stringContaining(message) }),
     );
   }
 });
 
-test('certificates are made once, for the hosts and years wanted', () => {
+test('certificates are made once, for the hosts and years wanted', async () => {
   const made = { cert: named('data-dir', 'new/cert.pem'), key: named('data-dir', 'new/key.pem') };
   const selfSigned = { hosts: ['::1', '127.0.0.1', 'localhost'], years: 40 };
-  const { context } = read({ ...made, selfSigned });
+  const { context } = await read({ ...made, selfSigned });
   const certificate = new X509Certificate(String(context.cert));
   expect(certificate.subjectAltName).toBe(
     'IP Address:0:0:0:0:0:0:0:1, IP Address:127.0.0.1, DNS:localhost',
@@ -68,5 +73,5 @@ test('certificates are made once, for the hosts and years wanted', () => {
   expect(years).toBeCloseTo(40, 2);
   expect(certificate.verify(certificate.publicKey)).toBe(true);
   if (process.platform !== 'win32') expect(statSync(made.key.path).mode & 0o777).toBe(0o600);
-  expect(read({ ...made, selfSigned }).context.cert).toBe(context.cert);
+  expect((await read({ ...made, selfSigned })).context.cert).toBe(context.cert);
 });

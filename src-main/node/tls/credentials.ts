@@ -2,29 +2,36 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { SecureContextOptions } from 'node:tls';
+import { assert } from '../../base/assert.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { makeCertificate } from '../../certificates/certificate.ts';
+import { revokedSerials } from '../../certificates/revocation-list.ts';
 import type { NamedFile, SelfSigned, TlsOptions } from './options.ts';
-import { revokedSerials } from './revoked.ts';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 const DAYS_PER_YEAR = 365;
 
-/** What the files hold. Another object once they have changed. */
+interface X509Tools {
+  makeCertificate: typeof makeCertificate;
+  revokedSerials: typeof revokedSerials;
+}
+
+/** The parsed files. A change to the files produces a new object. */
 export interface Credentials {
   readonly context: SecureContextOptions;
-  /** Serial numbers; see revoked.ts. */
+  /** Serial numbers in the format of `revokedSerials`. */
   readonly revoked: ReadonlySet<string>;
 }
 
-/** The files of certificates and keys. They are looked at for each connection, so that new ones count at once. */
+/** Loads certificates and keys. The files are checked on each connection, so that renewals apply immediately. */
 export class CredentialFiles {
   readonly options: TlsOptions;
   readonly #logger: Logger;
   readonly #files: readonly NamedFile[];
   #seen: string | undefined;
   #read: Credentials | undefined;
+  #x509: X509Tools | undefined;
 
   constructor(options: TlsOptions, logger: Logger) {
     const { cert, key, trustedCa, revoked } = options;
@@ -34,30 +41,43 @@ export class CredentialFiles {
   }
 
   /**
-   * Files that can't be used, as while they are being replaced, leave those before in force. Throws TlsFile if there were
-   * none: it names the flag and the file.
+   * Returns the credentials. If changed files are invalid, for example while they are being replaced, the previous
+   * credentials stay in use. Without previous credentials it throws TlsFile, naming the flag and the file.
    */
   current(): Credentials {
     const state = this.#files.map(({ path }) => stateOf(path)).join();
     if (this.#read !== undefined && state === this.#seen) return this.#read;
     this.#seen = state;
     try {
-      if (this.options.selfSigned !== undefined) makeFiles(this.options, this.options.selfSigned);
+      const { selfSigned, revoked } = this.options;
+      if (selfSigned !== undefined) makeFiles(this.options, selfSigned, this.#tools());
       const isFirst = this.#read === undefined;
-      this.#read = read(this.options);
+      this.#read = {
+        context: readContext(this.options),
+        revoked: revoked === undefined ? new Set() : readRevoked(revoked, this.#tools()),
+      };
       if (!isFirst) this.#logger.info('new certificates are in use', { files: this.#paths() });
     } catch (error) {
       if (this.#read === undefined) throw error;
-      this.#logger.warn('new certificates cannot be used; those before stay in force', {
+      this.#logger.warn('new certificates cannot be used; keeping the previous certificates', {
         reason: errorMessage(error),
       });
     }
     return this.#read;
   }
 
-  /** As `current`, before anything is touched: certificates that are still to be made are not made yet. */
+  /**
+   * Validates the files without writing anything, and loads the X.509 library if the options need it. Call it before
+   * `current`. Throws TlsFile.
+   */
   check(): void {
+    this.#x509 = { makeCertificate, revokedSerials };
     if (this.options.selfSigned === undefined) this.current();
+  }
+
+  #tools(): X509Tools {
+    assert(this.#x509 !== undefined, 'check() runs before current()');
+    return this.#x509;
   }
 
   #paths(): string[] {
@@ -65,27 +85,24 @@ export class CredentialFiles {
   }
 }
 
-/** Differs after any change. */
+/** Returns a fingerprint that changes whenever the file does. */
 function stateOf(path: string): string {
   const stat = statSync(path, { bigint: true, throwIfNoEntry: false });
   return stat === undefined ? '' : `${stat.ino}:${stat.size}:${stat.mtimeNs}`;
 }
 
-function read(options: TlsOptions): Credentials {
-  const { cert, key, trustedCa, revoked, minVersion, maxVersion, ciphers } = options;
+function readContext(options: TlsOptions): SecureContextOptions {
+  const { cert, key, trustedCa, minVersion, maxVersion, ciphers } = options;
   const pair = cert !== undefined && key !== undefined ? readPair(cert, key) : {};
   const ca = trustedCa && readCertificates(trustedCa).map(String);
   return {
-    context: {
-      ...pair,
-      ...(ca && { ca }),
-      ...(ciphers !== undefined && { ciphers }),
-      minVersion,
-      maxVersion,
-      // As in Go: whom the file names is trusted, also if another authority stands above.
-      allowPartialTrustChain: true,
-    },
-    revoked: revoked === undefined ? new Set() : readRevoked(revoked),
+    ...pair,
+    ...(ca && { ca }),
+    ...(ciphers !== undefined && { ciphers }),
+    minVersion,
+    maxVersion,
+    // As in Go, an intermediate CA can be trusted without its root.
+    allowPartialTrustChain: true,
   };
 }
 
@@ -100,20 +117,20 @@ function readPair(certFile: NamedFile, keyFile: NamedFile): { cert: string; key:
 
 function parseKey(file: NamedFile, text: string): KeyObject {
   if (/\bENCRYPTED\b/.test(text)) {
-    const hint = `A node can't ask for it. Write the key without: openssl pkey -in ${file.path} -out <file>`;
+    const hint = `A node cannot prompt for a passphrase. Decrypt the key with: openssl pkey -in ${file.path} -out <file>`;
     throw unusable(file, 'it has a passphrase', hint);
   }
   try {
     return createPrivateKey(text);
   } catch {
-    throw unusable(file, 'it holds no private key');
+    throw unusable(file, 'it contains no private key');
   }
 }
 
-/** At least one. */
+/** Throws unless the file contains at least one certificate. */
 function readCertificates(file: NamedFile): X509Certificate[] {
   const blocks = readText(file).match(CERTIFICATE) ?? [];
-  if (blocks.length === 0) throw unusable(file, 'it holds no certificate');
+  if (blocks.length === 0) throw unusable(file, 'it contains no certificate');
   try {
     return blocks.map((block) => new X509Certificate(block));
   } catch (error) {
@@ -121,12 +138,12 @@ function readCertificates(file: NamedFile): X509Certificate[] {
   }
 }
 
-function readRevoked(file: NamedFile): Set<string> {
+function readRevoked(file: NamedFile, { revokedSerials }: X509Tools): Set<string> {
   const bytes = readBytes(file);
   try {
     return revokedSerials(bytes);
   } catch {
-    throw unusable(file, 'it holds no revocation list');
+    throw unusable(file, 'it contains no revocation list');
   }
 }
 
@@ -145,8 +162,12 @@ function unusable({ flag, path }: NamedFile, why: string, hint?: string): CodedE
   return new CodedError('TlsFile', `${flag} ${path}: ${why}`, hint === undefined ? {} : { hint });
 }
 
-/** Where they are missing: an earlier start's stay, so that clients may go on trusting them. */
-function makeFiles({ cert, key }: TlsOptions, { hosts, years }: SelfSigned): void {
+/** Creates a self-signed certificate unless one exists, so that clients can keep trusting it across restarts. */
+function makeFiles(
+  { cert, key }: TlsOptions,
+  { hosts, years }: SelfSigned,
+  { makeCertificate }: X509Tools,
+): void {
   if (cert === undefined || key === undefined) return;
   if (stateOf(cert.path) !== '' && stateOf(key.path) !== '') return;
   const made = makeCertificate({ hosts, days: years * DAYS_PER_YEAR });

@@ -1,4 +1,4 @@
-/** A file, and the flag that names it: for messages. */
+/** A file with the flag that names it, for error messages. */
 export interface NamedFile {
   readonly flag: string;
   readonly path: string;
@@ -6,23 +6,23 @@ export interface NamedFile {
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 
-/** What the flags say about TLS on the client ports, or on the peer ports. */
+/** The TLS flags for either the client ports or the peer ports. */
 export interface TlsOptions {
   readonly cert?: NamedFile | undefined;
   readonly key?: NamedFile | undefined;
-  /** Whoever connects must show a certificate that one of these vouches for. */
+  /** Clients must present a certificate from one of these CAs. */
   readonly trustedCa?: NamedFile | undefined;
   readonly revoked?: NamedFile | undefined;
-  /** The same without authorities of its own: those that the system trusts. */
+  /** Requires a client certificate. Without `trustedCa`, the system's CAs are used. */
   readonly clientCertAuth: boolean;
-  /** One of these must be in the other side's certificate, if there are any. */
+  /** If this list is not empty, the other side's certificate must match an entry. */
   readonly allowedCommonNames: readonly string[];
   readonly allowedHostnames: readonly string[];
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
-  /** For TLS 1.2, as OpenSSL names them; undefined: Node's. */
+  /** The TLS 1.2 cipher suites in OpenSSL's names, or undefined for Node's defaults. */
   readonly ciphers: string | undefined;
-  /** The certificate is made at the first start, for these hosts. */
+  /** If set, a certificate for these hosts is generated on the first start. */
   readonly selfSigned?: SelfSigned | undefined;
 }
 
@@ -31,15 +31,15 @@ export interface SelfSigned {
   readonly years: number;
 }
 
-/** Whether certificates are asked of those who connect: as in etcd, authorities alone are enough for that. */
+/** Returns whether client certificates are required. As in etcd, setting a trusted CA implies that. */
 export function wantsCertificates(options: TlsOptions): boolean {
   return options.clientCertAuth || options.trustedCa !== undefined;
 }
 
 export interface PeerTlsOptions extends TlsOptions {
-  /** To connect with; if absent, the one to serve with. */
+  /** The certificate for outgoing connections. The default is the server certificate. */
   readonly ownCert: NamedFile | undefined;
   readonly ownKey: NamedFile | undefined;
-  /** A certificate is good from the addresses alone that it is for. */
+  /** Whether a peer's certificate must list the address that the peer connects from. */
   readonly checksAddresses: boolean;
 }

@@ -7,7 +7,7 @@ import { CredentialFiles } from './credentials.ts';
 import type { PeerTlsOptions } from './options.ts';
 import { createSecureServer } from './server.ts';
 
-/** TLS among members: each one serves, and connects to the others. */
+/** TLS between members. Each member both accepts and opens connections. */
 export class SecurePeers {
   readonly #options: PeerTlsOptions;
   readonly #logger: Logger;
@@ -39,7 +39,7 @@ export class SecurePeers {
     );
   }
 
-  /** 'secureConnect' comes once the other side has shown a certificate that is good for that address, else 'error'. */
+  /** The socket emits 'secureConnect' if the peer's certificate is valid for the address, and 'error' otherwise. */
   connect({ host, port }: { host: string; port: number }): TLSSocket {
     const { context, revoked } = this.#connecting.current();
     const socket: TLSSocket = connect({
@@ -47,7 +47,7 @@ export class SecurePeers {
       host,
       port,
       ...(isIP(host) === 0 && { servername: host }),
-      // Nobody vouches for certificates that members have made themselves.
+      // Self-signed peer certificates cannot be verified.
       rejectUnauthorized: this.#options.selfSigned === undefined,
       checkServerIdentity: () => {
         const certificate = socket.getPeerX509Certificate();

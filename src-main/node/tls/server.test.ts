@@ -7,21 +7,21 @@ import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import type { Logger } from '../../base/logger.ts';
 import {
-  type CertificateWish,
+  type CertificateOptions,
   type Issuer,
   type MadeCertificate,
   makeCertificate,
 } from '../../certificates/certificate.ts';
+import { revocationList } from '../../certificates/testing/revocation-list.ts';
 import { CredentialFiles } from './credentials.ts';
 import type { TlsOptions } from './options.ts';
 import { createSecureServer, type SecureServerOptions } from './server.ts';
-import { revocationList } from './testing/revocation-list.ts';
 
 const HOSTS = ['127.0.0.1', 'localhost'];
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-tls-'));
 const authority = makeCertificate({ commonName: 'authority', isAuthority: true, days: 1 });
 const stranger = makeCertificate({ commonName: 'stranger', isAuthority: true, days: 1 });
-const issued = (wish: Partial<CertificateWish> = {}, issuer: Issuer = authority) =>
+const issued = (wish: Partial<CertificateOptions> = {}, issuer: Issuer = authority) =>
   makeCertificate({ hosts: HOSTS, days: 1, issuer, ...wish });
 const node = issued();
 const alice = issued({ commonName: 'alice' });
@@ -59,6 +59,7 @@ async function serve(tls: TlsOptions, more: Partial<SecureServerOptions> = {}) {
     void reasons.push(fields?.reason);
   const logger: Logger = { debug: () => {}, info: () => {}, warn: log, error: log };
   const files = new CredentialFiles(tls, logger);
+  await files.check();
   const server = createSecureServer({ files, logger, ...more }, (socket, commonName) =>
     socket.end(`hello ${commonName}`),
   );
@@ -93,7 +94,7 @@ test('only certificates of the trusted authority come in, and lend their name', 
   expect(await ask(port, issued({}, stranger))).toBeUndefined();
   expect(await ask(port, issued(past))).toBeUndefined();
   expect(reasons).toEqual([
-    'no certificate was shown',
+    'no certificate was presented',
     expect.stringContaining('UNABLE_TO'),
     expect.stringContaining('CERT_HAS_EXPIRED'),
   ]);
@@ -134,7 +135,9 @@ test('names may be demanded, of which a common name is none', async () => {
   expect(await ask(hosts.port, issued({ hosts: ['10.0.0.7'] }))).toBeDefined();
   expect(await ask(hosts.port, issued({ hosts: ['*.shop.example'] }))).toBeDefined();
   expect(await ask(hosts.port, issued({ commonName: 'db.shop.example' }))).toBeUndefined();
-  expect(hosts.reasons).toEqual(['the certificate is for none of db.shop.example, 10.0.0.7']);
+  expect(hosts.reasons).toEqual([
+    'the certificate is not valid for any of db.shop.example, 10.0.0.7',
+  ]);
 
   const names = await serve(options({ trustedCa, allowedCommonNames: ['alice', 'bob'] }));
   // Without --client-cert-auth the name is checked, and lent to nobody.

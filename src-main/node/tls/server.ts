@@ -7,13 +7,13 @@ import { addressRefusal, commonNameOf, refusalOf } from './admission.ts';
 import type { CredentialFiles } from './credentials.ts';
 import { wantsCertificates } from './options.ts';
 
-/** A connection that takes longer over its handshake is cut. */
+/** A connection is closed if its handshake takes longer. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 export interface SecureServerOptions {
   readonly files: CredentialFiles;
   readonly logger: Logger;
-  /** To agree on with the client (ALPN); none if absent. */
+  /** The protocols to offer through ALPN. */
   readonly protocols?: string[];
   /** See `addressRefusal`. */
   readonly checksAddresses?: boolean;
@@ -21,8 +21,8 @@ export interface SecureServerOptions {
 }
 
 /**
- * Hands over the connections of those that may come in, with the common name of their certificate where
- * --client-cert-auth lets it count. Throws TlsFile.
+ * Passes each accepted connection to `serve`, with the common name of its certificate if --client-cert-auth is set.
+ * Throws TlsFile.
  */
 export function createSecureServer(
   { files, logger, protocols, checksAddresses = false, handshakeTimeoutMs }: SecureServerOptions,
@@ -33,7 +33,7 @@ export function createSecureServer(
   let credentials = files.current();
   const contextOf = () => ({
     ...credentials.context,
-    // RFC 9113, 9.2.1. A session that is resumed would go on with a certificate that is refused by now.
+    // RFC 9113, 9.2.1 forbids renegotiation. A resumed session could reuse a certificate that has since been revoked.
     secureOptions:
       constants.SSL_OP_NO_RENEGOTIATION | (requestCert ? constants.SSL_OP_NO_TICKET : 0),
   });
@@ -41,7 +41,7 @@ export function createSecureServer(
     ...contextOf(),
     noDelay: true,
     requestCert,
-    // Decided below, where the reason can be told.
+    // Certificates are checked below, where the reason for a rejection can be logged.
     rejectUnauthorized: false,
     handshakeTimeout: handshakeTimeoutMs ?? HANDSHAKE_TIMEOUT_MS,
     ...(protocols && { ALPNProtocols: protocols }),
@@ -57,13 +57,13 @@ export function createSecureServer(
     socket.destroy();
   };
   server.on('tlsClientError', (error: NodeJS.ErrnoException & { reason?: string }, socket) => {
-    // Whoever only looks whether the port is open hangs up at once.
+    // A port check disconnects immediately, which is not worth a warning.
     if (error.code === 'ECONNRESET') socket.destroy();
-    // OpenSSL's own words, without where in its source they were said.
+    // `reason` is OpenSSL's message without its source location.
     else refuse(socket, error.reason ?? errorMessage(error));
   });
   server.on('secureConnection', (socket) => {
-    // A reset connection is the client's business; without a listener it would end the process.
+    // Without a listener, a connection reset would crash the process.
     socket.on('error', (error) => logger.debug('connection failed', { error: error.message }));
     const certificate = requestCert ? socket.getPeerX509Certificate() : undefined;
     const admit = (reason: string | undefined): void => {
@@ -75,7 +75,7 @@ export function createSecureServer(
         );
     };
     if (!requestCert) return admit(undefined);
-    if (certificate === undefined) return admit('no certificate was shown');
+    if (certificate === undefined) return admit('no certificate was presented');
     if (!socket.authorized) return admit(`its certificate: ${socket.authorizationError}`);
     const reason = refusalOf(certificate, credentials.revoked, options);
     if (reason !== undefined || !checksAddresses) return admit(reason);
@@ -84,7 +84,7 @@ export function createSecureServer(
   return server;
 }
 
-/** An IPv4 address as such also on a socket for both kinds. */
+/** Returns an IPv4 address without the prefix that a dual-stack socket adds. */
 function remoteAddress(socket: TLSSocket): string {
   return (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
 }

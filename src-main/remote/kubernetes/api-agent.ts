@@ -14,7 +14,7 @@ export const TIMEOUT_MS = 10_000;
 const HTTPS_PORT = 443;
 const HTTP_PORT = 80;
 
-/** Connects to the API server for HTTP and WebSockets alike: over TLS, and through a proxy where there is one. */
+/** Creates the agent for HTTP and WebSocket requests to the API server. It handles TLS and proxies. */
 export async function apiAgent(
   server: URL,
   cluster: KubeCluster,
@@ -23,7 +23,7 @@ export async function apiAgent(
   const isSecure = server.protocol === 'https:';
   const host = server.hostname.replace(/^\[|\]$/g, '');
   const port = Number(server.port || (isSecure ? HTTPS_PORT : HTTP_PORT));
-  const way = proxyTo(server, port, cluster['proxy-url']);
+  const proxy = proxyTo(server, port, cluster['proxy-url']);
   const { 'certificate-authority-data': data, 'certificate-authority': path } = cluster;
   const tls = {
     ...{ host, ca: await material(data, path), cert, key },
@@ -31,7 +31,7 @@ export async function apiAgent(
     rejectUnauthorized: !cluster['insecure-skip-tls-verify'],
   };
   const dial = async (): Promise<Duplex> => {
-    const socket = await (way?.open(host, port) ?? ready(connect({ host, port }), 'connect'));
+    const socket = await (proxy?.open(host, port) ?? ready(connect({ host, port }), 'connect'));
     return isSecure ? ready(connectTls({ ...tls, socket }), 'secureConnect') : socket;
   };
   return Object.assign(new Agent({ keepAlive: true }), {
@@ -51,9 +51,9 @@ async function ready<T extends Duplex>(socket: T, event: string): Promise<T> {
   }
 }
 
-/** The kubeconfig's own comes before that of this machine's environment. */
+/** The proxy in the kubeconfig takes precedence over a proxy in the environment. */
 function proxyTo(server: URL, port: number, given: string | null | undefined): Way | null {
-  if (given) return new ProxyWay(given, 'proxy-url in the kubeconfig');
+  if (given) return new ProxyWay(given, 'kubeconfig proxy-url');
   const address = `${server.hostname}:${port}`;
   if (isLoopback({ url: server.href, address, secure: true })) return null;
   const found = environmentProxy(address);

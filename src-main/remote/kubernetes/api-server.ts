@@ -1,4 +1,5 @@
-/** Kubernetes' API server, as far as the way to an etcd needs it. */
+/** A minimal Kubernetes API client that reads objects and forwards ports. */
+
 import { type Agent, type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -7,6 +8,7 @@ import { WebSocket } from 'ws';
 import type { z } from 'zod';
 import type { Disposable } from '../../base/disposable.ts';
 import { CodedError } from '../../base/errors.ts';
+import { remoteMessage } from '../../messages/remote.ts';
 import { apiAgent, TIMEOUT_MS } from './api-agent.ts';
 import { type Credentials, credentialsOf } from './credentials.ts';
 import { apiFailure, unreachable } from './errors.ts';
@@ -14,28 +16,28 @@ import { ForwardedPort, PORT_PROTOCOL } from './forwarded-port.ts';
 import { Kubeconfig } from './kubeconfig.ts';
 
 const OK = 200;
-/** New credentials are asked for this long before the old ones end. */
+/** Credentials are renewed this long before they expire. */
 const EARLY_MS = 10_000;
 
-export interface KubePlace {
-  /** Absent: as kubectl finds it. */
+export interface KubeTarget {
+  /** The default is the file that kubectl would use. */
   kubeconfig?: string | undefined;
   context: string;
 }
 
 interface Login {
   server: URL;
-  /** Where the context's user is at home. */
+  /** The context's default namespace. */
   namespace: string;
   credentials: Credentials;
   agent: Agent;
 }
 
 export class ApiServer implements Disposable {
-  readonly #place: KubePlace;
+  readonly #place: KubeTarget;
   #login: Promise<Login> | null = null;
 
-  constructor(place: KubePlace) {
+  constructor(place: KubeTarget) {
     this.#place = place;
   }
 
@@ -43,25 +45,31 @@ export class ApiServer implements Disposable {
     return (await this.#loggedIn()).namespace;
   }
 
-  /** Throws PermissionDenied with what would allow it, Unauthenticated, Unavailable, NotFound. */
+  /** Reads an object. Throws KubeForbidden, Unauthenticated, Unavailable or NotFound. */
   get<T>(path: string, schema: z.ZodType<T>): Promise<T> {
-    return this.#ask(async (login) => {
+    return this.#withLogin(async (login) => {
       const { agent, credentials } = login;
       const headers = { ...credentials.headers, 'accept-encoding': 'gzip' };
-      const asking = request(target(login, 'http:', path), { agent, headers, timeout: TIMEOUT_MS });
-      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-        asking.once('response', resolve).once('error', reject);
-        asking.once('timeout', () => asking.destroy(new Error('no answer in time'))).end();
+      const pending = request(target(login, 'http:', path), {
+        agent,
+        headers,
+        timeout: TIMEOUT_MS,
       });
-      const body = await bodyOf(answer);
-      if (answer.statusCode !== OK) throw apiFailure(answer.statusCode ?? 0, body);
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        pending.once('response', resolve).once('error', reject);
+        pending
+          .once('timeout', () => pending.destroy(new Error(String(remoteMessage('timedOut')))))
+          .end();
+      });
+      const body = await bodyOf(response);
+      if (response.statusCode !== OK) throw apiFailure(response.statusCode ?? 0, body);
       return schema.parse(JSON.parse(body));
     });
   }
 
-  /** A connection to a port of a pod, as `kubectl port-forward` makes them. Throws as above. */
+  /** Connects to a pod's port, like `kubectl port-forward`. Throws the same errors as `get`. */
   forward(namespace: string, pod: string, port: number): Promise<Duplex> {
-    return this.#ask(async (login) => {
+    return this.#withLogin(async (login) => {
       const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`;
       const socket = new WebSocket(target(login, 'ws:', path), [PORT_PROTOCOL], {
         agent: login.agent,
@@ -69,12 +77,12 @@ export class ApiServer implements Disposable {
         handshakeTimeout: TIMEOUT_MS,
         perMessageDeflate: false,
       });
-      const stream = new ForwardedPort(socket, `port ${port} of ${pod}`);
+      const stream = new ForwardedPort(socket, { pod, port });
       await new Promise<void>((resolve, reject) => {
         socket.once('open', resolve).once('error', reject);
-        socket.once('unexpected-response', (_, answer) => {
-          const refuse = (body: string) => reject(apiFailure(answer.statusCode ?? 0, body));
-          bodyOf(answer)
+        socket.once('unexpected-response', (_, response) => {
+          const refuse = (body: string) => reject(apiFailure(response.statusCode ?? 0, body));
+          bodyOf(response)
             .then(refuse, reject)
             .finally(() => socket.terminate());
         });
@@ -91,17 +99,19 @@ export class ApiServer implements Disposable {
     this.#login = null;
   }
 
-  /** A log-in may have ended, or been renewed in the kubeconfig: who is not known logs in once more. */
-  async #ask<T>(ask: (login: Login) => Promise<T>): Promise<T> {
+  /**
+   * Retries once with fresh credentials after a 401, because they may have expired or been renewed in the kubeconfig.
+   */
+  async #withLogin<T>(action: (login: Login) => Promise<T>): Promise<T> {
     const isFresh = this.#login === null;
     const login = await this.#loggedIn();
     try {
-      return await ask(login);
+      return await action(login);
     } catch (error) {
       const isUnknown = error instanceof CodedError && error.code === 'Unauthenticated';
       if (!isUnknown || isFresh) throw unreachable(login.server, error);
       this.dispose();
-      return this.#ask(ask);
+      return this.#withLogin(action);
     }
   }
 
@@ -111,7 +121,7 @@ export class ApiServer implements Disposable {
     if (this.#login !== null) return this.#login;
     const login = logIn(this.#place);
     this.#login = login;
-    // The next one tries again.
+    // A failed login is not cached.
     login.catch(() => {
       if (this.#login === login) this.#login = null;
     });
@@ -119,7 +129,7 @@ export class ApiServer implements Disposable {
   }
 }
 
-async function logIn({ kubeconfig, context }: KubePlace): Promise<Login> {
+async function logIn({ kubeconfig, context }: KubeTarget): Promise<Login> {
   const found = new Kubeconfig(kubeconfig).context(context);
   const credentials = await credentialsOf(found);
   const server = new URL(found.cluster.server);
@@ -127,12 +137,12 @@ async function logIn({ kubeconfig, context }: KubePlace): Promise<Login> {
   return { server, namespace: found.namespace, credentials, agent };
 }
 
-/** The agent speaks TLS where it is spoken, so the protocol is always the plain one. */
+/** The agent handles TLS, so the URL always has the plain-text protocol. */
 function target({ server }: Login, protocol: 'http:' | 'ws:', path: string): URL {
   return new URL(`${protocol}//${server.host}${server.pathname.replace(/\/$/, '')}${path}`);
 }
 
-function bodyOf(answer: IncomingMessage): Promise<string> {
-  const isPacked = answer.headers['content-encoding'] === 'gzip';
-  return text(isPacked ? answer.pipe(createGunzip()) : answer);
+function bodyOf(response: IncomingMessage): Promise<string> {
+  const isGzipped = response.headers['content-encoding'] === 'gzip';
+  return text(isGzipped ? response.pipe(createGunzip()) : response);
 }

@@ -1,23 +1,25 @@
-/** What a user of a kubeconfig shows to the API server. */
+/** Resolves the user of a kubeconfig to credentials for the API server. */
+
 import { spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
-import { refused } from './errors.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
+import { kubeError } from './errors.ts';
 import type { KubeCluster, KubeContext, KubeExec, KubeUser } from './kubeconfig.ts';
 
 export interface Credentials {
   headers: Record<string, string>;
   cert?: string | Buffer | undefined;
   key?: string | Buffer | undefined;
-  /** null: nobody says. */
+  /** null if the expiry time is unknown. */
   expiresAtMs: number | null;
 }
 
-/** A plug-in may send its user to a browser to log in. */
+/** A plugin may wait while the user logs in through a browser. */
 const PLUGIN_TIMEOUT_MS = 180_000;
-const answerSchema = z.object({
+const execCredentialSchema = z.object({
   status: z.object({
     token: z.string().nullish(),
     clientCertificateData: z.string().nullish(),
@@ -26,7 +28,7 @@ const answerSchema = z.object({
   }),
 });
 
-/** Throws where the user has to do something first. */
+/** Throws if a file is missing or the user must log in first. */
 export async function credentialsOf({ cluster, user }: KubeContext): Promise<Credentials> {
   const found: Credentials = {
     headers: impersonation(user),
@@ -35,7 +37,7 @@ export async function credentialsOf({ cluster, user }: KubeContext): Promise<Cre
     expiresAtMs: null,
   };
   const { exec, username, password } = user;
-  if (exec) return { ...found, ...(await askPlugin(exec, cluster, found.headers)) };
+  if (exec) return { ...found, ...(await pluginCredentials(exec, cluster, found.headers)) };
   const token = (await tokenOf(user)) ?? '';
   if (token !== '') found.headers.authorization = `Bearer ${token}`;
   else if (username) {
@@ -45,7 +47,7 @@ export async function credentialsOf({ cluster, user }: KubeContext): Promise<Cre
   return found;
 }
 
-/** In base64 in the kubeconfig itself, or a file. */
+/** Reads a kubeconfig value that is given either inline in base64 or as a file. */
 export async function material(
   data: string | null | undefined,
   path: string | null | undefined,
@@ -53,22 +55,26 @@ export async function material(
   if (data) return Buffer.from(data, 'base64');
   if (!path) return undefined;
   return readFile(path).catch((error: unknown) => {
-    throw refused('FailedPrecondition', `the kubeconfig names a file: ${errorMessage(error)}`);
+    throw kubeError(
+      'FailedPrecondition',
+      tunnelMessage('kubeFileUnreadable', { cause: errorMessage(error) }),
+    );
   });
 }
 
 async function tokenOf(user: KubeUser): Promise<string | undefined> {
-  // Files are renewed, so they win.
+  // A token file takes precedence, because it gets rotated.
   if (user.tokenFile) return String(await material(null, user.tokenFile)).trim();
   const provider = user['auth-provider'];
   if (user.token || !provider) return user.token ?? undefined;
   const token = provider.config?.['id-token'] ?? provider.config?.['access-token'];
   if (token === undefined || isExpired(token)) {
-    // kubectl writes the new one down. Who renews it beside it would lock it out.
-    throw refused(
+    // Only kubectl may refresh the token. A refresh from here would invalidate the refresh token that kubectl has
+    // stored.
+    throw kubeError(
       'Unauthenticated',
-      `the log-in of "${provider.name}" in the kubeconfig has expired`,
-      'Run any kubectl command in this context: it logs in again.',
+      tunnelMessage('kubeLoginExpired', { provider: provider.name }),
+      tunnelMessage('kubeLoginExpiredHint'),
     );
   }
   return token;
@@ -94,20 +100,17 @@ function impersonation(user: KubeUser): Record<string, string> {
 }
 
 /** https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins */
-async function askPlugin(
+async function pluginCredentials(
   exec: KubeExec,
   cluster: KubeCluster,
   headers: Record<string, string>,
 ): Promise<Credentials> {
-  const said = await run(exec, cluster);
-  const answer = answerSchema.safeParse(said);
-  if (!answer.success) {
-    throw refused(
-      'Unauthenticated',
-      `"${exec.command}", which the kubeconfig names, gave no log-in`,
-    );
+  const output = await run(exec, cluster);
+  const parsed = execCredentialSchema.safeParse(output);
+  if (!parsed.success) {
+    throw kubeError('Unauthenticated', tunnelMessage('kubePluginEmpty', { command: exec.command }));
   }
-  const { token, clientCertificateData, clientKeyData, expirationTimestamp } = answer.data.status;
+  const { token, clientCertificateData, clientKeyData, expirationTimestamp } = parsed.data.status;
   return {
     headers: { ...headers, ...(token ? { authorization: `Bearer ${token}` } : {}) },
     cert: clientCertificateData ?? undefined,
@@ -125,7 +128,7 @@ async function run(exec: KubeExec, cluster: KubeCluster): Promise<unknown> {
       ...Object.fromEntries((env ?? []).map(({ name, value }) => [name, value])),
       KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
     },
-    // Nobody could answer it here: whoever asks hears the end of the input.
+    // There is no terminal, so a plugin that prompts reads end-of-file.
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: PLUGIN_TIMEOUT_MS,
   });
@@ -133,21 +136,19 @@ async function run(exec: KubeExec, cluster: KubeCluster): Promise<unknown> {
     child.once('error', reject).once('close', resolve);
   });
   try {
-    const [out, complaint, code] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      ended,
-    ]);
+    const [out, stderr, code] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
     if (code === 0) return JSON.parse(out);
-    throw new Error(complaint.trim().split('\n').at(-1) || `it ended with code ${code}`);
+    throw new Error(
+      stderr.trim().split('\n').at(-1) || String(tunnelMessage('exitCode', { code: String(code) })),
+    );
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw refused(
+    throw kubeError(
       'Unauthenticated',
-      `"${command}", which the kubeconfig names for logging in, failed: ${errorMessage(error)}`,
+      tunnelMessage('kubePluginFailed', { command, cause: errorMessage(error) }),
       isMissing
-        ? (exec.installHint ?? 'Install it, or start this app from a terminal that finds it.')
-        : 'Log in with it in a terminal, then try again.',
+        ? (exec.installHint ?? tunnelMessage('kubePluginMissingHint'))
+        : tunnelMessage('kubePluginFailedHint'),
     );
   }
 }

@@ -1,69 +1,73 @@
-/** What stands on the way through Kubernetes, and what would clear it. */
+/** Converts errors of the Kubernetes API to contract errors with a next step. */
+
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import type { Text } from '../../base/message.ts';
 import type { KubeRefusal } from '../../contract/clusters/kubernetes.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
-import { type Lacking, manifestFor } from './rights.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
+import { type MissingPermission, manifestFor } from './rbac.ts';
 
 const UNAUTHORIZED = 401;
 const NOT_FOUND = 404;
-/** As the API server's authorizer says it. */
+/** The text of the API server's authorization error. */
 const FORBIDDEN =
   /(?:^|\s)User "(.+?)" cannot (\S+) resource "(.+?)" .*?(?:in the namespace "(.+?)"|$)/;
 
-export function refused(
+export function kubeError(
   code: ContractErrorCode,
-  message: string,
-  hint?: string,
+  message: Text,
+  hint?: Text,
 ): CodedError<ContractErrorCode> {
   return new CodedError(code, message, hint === undefined ? {} : { hint });
 }
 
-/** The user may not do it. */
+/** The user lacks an RBAC permission. */
 export class KubeForbidden extends CodedError<ContractErrorCode> {
-  readonly #lacking: Lacking;
+  readonly #missing: MissingPermission;
 
-  constructor(lacking: Lacking) {
-    const { user, verb, resource, namespace } = lacking;
-    const where = namespace === null ? 'in all namespaces' : `in the namespace ${namespace}`;
-    super('PermissionDenied', `Kubernetes does not let ${user} ${verb} ${resource} ${where}`, {
-      hint: 'Somebody who may change roles there can allow it.',
-    });
-    this.#lacking = lacking;
+  constructor(missing: MissingPermission) {
+    const { user, verb, resource, namespace } = missing;
+    const message =
+      namespace === null
+        ? tunnelMessage('kubeForbiddenEverywhere', { user, verb, resource })
+        : tunnelMessage('kubeForbidden', { user, verb, resource, namespace });
+    super('PermissionDenied', message, { hint: tunnelMessage('kubeForbiddenHint') });
+    this.#missing = missing;
   }
 
-  /** With what allows it, and the reading of these Secrets. */
+  /** Returns the message with a manifest that grants the permission, and read access to these Secrets. */
   refusal(secrets: readonly string[] = []): KubeRefusal {
-    return { message: this.message, manifest: manifestFor(this.#lacking, secrets) };
+    return { message: this.message, manifest: manifestFor(this.#missing, secrets) };
   }
 }
 
 /** The API server has no such object. */
 export class KubeMissing extends CodedError<ContractErrorCode> {}
 
-/** What an answer of the API server means that is none of success. */
+/** Converts an error response of the API server. */
 export function apiFailure(status: number, body: string): CodedError<ContractErrorCode> {
-  const said = messageOf(body);
-  const [, user, verb = '', resource = '', namespace = null] = FORBIDDEN.exec(said) ?? [];
+  const details = messageOf(body);
+  const [, user, verb = '', resource = '', namespace = null] = FORBIDDEN.exec(details) ?? [];
   if (user !== undefined) return new KubeForbidden({ user, verb, resource, namespace });
-  const hint = 'Does kubectl work in this context?';
+  const hint = tunnelMessage('kubectlHint');
   if (status === UNAUTHORIZED) {
-    return refused(
+    return kubeError(
       'Unauthenticated',
-      'Kubernetes does not know the user of this context',
-      'The log-in may have ended. Does kubectl work in this context?',
+      tunnelMessage('kubeUnauthorized'),
+      tunnelMessage('kubeUnauthorizedHint'),
     );
   }
-  const message = `Kubernetes answers ${status}: ${said}`;
+  const message = tunnelMessage('kubeStatus', { status, details });
   if (status === NOT_FOUND) return new KubeMissing('NotFound', message, { hint });
-  return refused('Unavailable', message, hint);
+  return kubeError('Unavailable', message, hint);
 }
 
 export function unreachable(server: URL, error: unknown): CodedError {
   if (error instanceof CodedError) return error;
-  return refused(
+  return kubeError(
     'Unavailable',
-    `Kubernetes at ${server.host} is not reached: ${errorMessage(error)}`,
-    'Does kubectl reach it from this machine?',
+    tunnelMessage('kubeUnreachable', { host: server.host, cause: errorMessage(error) }),
+    tunnelMessage('kubeUnreachableHint'),
   );
 }
 

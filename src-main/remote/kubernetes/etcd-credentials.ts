@@ -1,4 +1,4 @@
-/** Where a client of an etcd finds what lets it in: in Secrets that the pod has, or on its node. */
+/** Finds client credentials for an etcd pod, in its Secrets or on its node. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import type { KubeCredentials } from '../../contract/clusters/kubernetes.ts';
@@ -6,17 +6,17 @@ import type { SecretFile } from '../../contract/clusters/secret-file.ts';
 import { pemBlocks } from '../pem.ts';
 import { etcdContainer, type Pod, setting } from './etcd-pods.ts';
 
-/** Extended key usage: for clients. */
+/** The extended key usage clientAuth. */
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
-/** What kubeadm calls its authority, and a client's files beside it. */
+/** kubeadm's file names for the CA and for a client certificate in the same folder. */
 const KUBEADM_CA = 'ca.crt';
 const KUBEADM_CLIENT = 'healthcheck-client';
 const ROOT_PASSWORD = 'ETCD_ROOT_PASSWORD';
 const MINIKUBE = '/var/lib/minikube/';
-/** Of several that would do, the one that was made for people or programs like this one. */
+/** Certificates with these names are preferred if several are valid. */
 const FOR_CLIENTS = /admin|root|client/;
 
-/** By the names of Secrets, the texts in them. */
+/** The contents of Secrets, by Secret name and key. */
 export type Secrets = ReadonlyMap<string, ReadonlyMap<string, Buffer>>;
 
 interface Found {
@@ -34,7 +34,7 @@ function secretsOf({ secret, projected }: Pod['spec']['volumes'][number]): strin
   return [secret?.secretName, ...names].filter((name) => name !== undefined);
 }
 
-/** Bitnami's chart makes root a password, and gives it to the pod in a variable or, by its newer versions, in a file. */
+/** Finds the root password of Bitnami's chart, which passes it in a variable or, in newer versions, in a file. */
 export function loginOf(pod: Pod): KubeCredentials['login'] {
   const env = etcdContainer(pod)?.env ?? [];
   const variable = (name: string) => env.find((one) => one.name === name);
@@ -47,7 +47,7 @@ export function loginOf(pod: Pod): KubeCredentials['login'] {
     : { user: 'root', password: { name, key: posix.basename(path) } };
 }
 
-/** What is mounted where this path leads. */
+/** Returns the volumes that are mounted at or above a path. */
 function volumesAt(pod: Pod, path: string) {
   const mounts = etcdContainer(pod)?.volumeMounts ?? [];
   return mounts
@@ -59,7 +59,7 @@ function volumesAt(pod: Pod, path: string) {
     );
 }
 
-/** An authority, a client's certificate and its key, as the node has them; null: they do not lie there. */
+/** Returns the node's paths of the CA, a client certificate and its key, or null if they are not on the node. */
 export function nodeFiles(pod: Pod): string[] | null {
   const container = etcdContainer(pod);
   const flags = ['trusted-ca-file', 'cert-file', 'key-file'].map(
@@ -78,7 +78,7 @@ function pathOnNode(pod: Pod, path: string): string | null {
   return found?.volume.hostPath ? posix.join(found.volume.hostPath.path, found.rest) : null;
 }
 
-/** Prints files of a node. kind's and minikube's are containers or machines of this one. */
+/** Returns a command that prints files of a node. The nodes of kind and minikube are local containers or VMs. */
 export function commandToShow(pod: Pod, context: string, files: readonly string[]): string[] {
   const { nodeName } = pod.spec;
   if (context.startsWith('kind-')) return ['docker', 'exec', nodeName, 'cat', ...files];
@@ -87,7 +87,7 @@ export function commandToShow(pod: Pod, context: string, files: readonly string[
   return ['ssh', pod.status.podIP ?? nodeName, ...show];
 }
 
-/** Whom to trust, and a client's certificate with its key where the member asks for one and it is there. */
+/** Finds the CA and, if the member requires one, a client certificate with its key. */
 export function certificatesIn(
   pod: Pod,
   secrets: Secrets,
@@ -105,7 +105,7 @@ export function certificatesIn(
   const authorities = all.filter(({ certificate }) => certificate.ca);
   const issuerOf = (found: Found | undefined) =>
     authorities.find(({ certificate }) => found?.certificate.checkIssued(certificate));
-  /** Of the clients, which need not be the server's. */
+  /** The CA for clients may differ from the CA of the server's certificate. */
   const authority = named(flag('trusted-ca-file')) ?? authorities[0];
   const ca = (issuerOf(named(flag('cert-file'))) ?? authority)?.file ?? null;
   if (authority === undefined || /^(false)?$/.test(flag('client-cert-auth'))) {
@@ -113,7 +113,7 @@ export function certificatesIn(
   }
   const clients = all
     .filter(({ certificate }) => !certificate.ca && certificate.checkIssued(authority.certificate))
-    // A certificate without a list of uses is for all.
+    // A certificate without extended key usages is valid for all purposes.
     .filter(({ certificate }) => certificate.keyUsage?.includes(CLIENT_AUTH) ?? true)
     .sort((a, b) => Number(isForClients(b)) - Number(isForClients(a)));
   for (const { file: cert, certificate } of clients) {
@@ -125,13 +125,13 @@ export function certificatesIn(
 
 const isForClients = ({ file }: Found) => FOR_CLIENTS.test(`${file.name}/${file.key}`);
 
-/** The first, which is the one that the rest vouches for. */
+/** Returns the first certificate of a chain, which is the leaf. */
 function certificateOf(text: Buffer): X509Certificate | null {
   const first = pemBlocks(text).find(({ label }) => label === 'CERTIFICATE');
   try {
     return first === undefined ? null : new X509Certificate(first.text);
   } catch {
-    // Whatever a Secret has there, etcd cannot use it either.
+    // etcd cannot use a malformed certificate either.
     return null;
   }
 }
@@ -141,7 +141,7 @@ function belongs(text: Buffer, certificate: X509Certificate): boolean {
   try {
     return certificate.checkPrivateKey(createPrivateKey(text));
   } catch {
-    // It has a passphrase that nobody gave.
+    // The key is encrypted or malformed.
     return false;
   }
 }

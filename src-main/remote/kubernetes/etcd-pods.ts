@@ -1,4 +1,4 @@
-/** Which pods speak etcd, and what they say about themselves: in labels, images, flags and variables. */
+/** Recognizes etcd pods and reads their settings from labels, images, flags and environment variables. */
 import { z } from 'zod';
 import type { KubeEtcd, KubeEtcdKind } from '../../contract/clusters/kubernetes.ts';
 
@@ -36,7 +36,7 @@ export const podSchema = z.object({
     name: z.string(),
     namespace: z.string(),
     labels: strings,
-    /** It is on its way out. */
+    /** Set while the pod is terminating. */
     deletionTimestamp: z.string().optional(),
   }),
   spec: z.object({
@@ -64,14 +64,14 @@ type Container = z.infer<typeof containerSchema>;
 
 const CLIENT_PORT = 2379;
 const CONTROL_PLANE = { component: 'etcd', tier: 'control-plane' };
-/** Programs around etcd have its name in theirs. */
+/** These patterns exclude related tools that have "etcd" in their names. */
 const IMAGE = /(?:^|\/|-)etcd(?:-wrapper)?(?:[:@]|$)/;
 const PROGRAM = /(?:^|\/)etcd$/;
-/** One pod's alone, or another one after each update. */
-const PASSING_LABEL =
+/** Labels that differ between pods or change with each update. */
+const VOLATILE_LABEL =
   /^(?:.*pod-(?:name|index|template-hash|template-generation)|.*revision-hash|helm\.sh\/chart|chart|.*\/version|etcd_node)$/;
 
-/** By labels and images; the first that fits. */
+/** Patterns for labels and images. The first match applies. */
 const KINDS: readonly [KubeEtcdKind, RegExp][] = [
   ['controlPlane', /\btier=control-plane\b|\bnamespace=openshift-etcd\b/],
   ['vcluster', /vcluster/],
@@ -85,9 +85,9 @@ export function isReady({ status }: Pod): boolean {
   return status.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True');
 }
 
-/** null: the pod has no etcd. */
+/** Returns the pod's etcd container, or null if it has none. */
 export function etcdContainer({ metadata, spec, status }: Pod): Container | null {
-  // Jobs have the same image, for backups.
+  // Backup jobs use the same image.
   const isJob = 'job-name' in metadata.labels || 'batch.kubernetes.io/job-name' in metadata.labels;
   if (isJob || status.phase === 'Succeeded' || status.phase === 'Failed') return null;
   const runsEtcd = ({ name, image, command: [program = ''] }: Container) =>
@@ -95,12 +95,12 @@ export function etcdContainer({ metadata, spec, status }: Pod): Container | null
   return spec.containers.find(runsEtcd) ?? null;
 }
 
-/** Pods of one namespace that share their lasting labels are one cluster. */
+/** Groups pods into clusters by namespace and stable labels. */
 export function etcdClusters(pods: readonly Pod[]): KubeEtcd[] {
   const members = new Map<string, Pod[]>();
   for (const pod of pods) {
     if (etcdContainer(pod) === null) continue;
-    const id = `${pod.metadata.namespace} ${lastingLabels(pod)}`;
+    const id = `${pod.metadata.namespace} ${stableLabels(pod)}`;
     members.set(id, [...(members.get(id) ?? []), pod]);
   }
   return [...members.values()].map(describe);
@@ -115,7 +115,7 @@ function describe(pods: Pod[]): KubeEtcd {
   return {
     kind: KINDS.find(([, sign]) => sign.test(signs))?.[0] ?? 'other',
     namespace,
-    labels: lastingLabels(first),
+    labels: stableLabels(first),
     pods: pods.map((pod) => ({
       ...{ name: pod.metadata.name, node: pod.spec.nodeName, isReady: isReady(pod) },
     })),
@@ -124,11 +124,11 @@ function describe(pods: Pod[]): KubeEtcd {
   };
 }
 
-function lastingLabels({ metadata: { labels } }: Pod): string {
+function stableLabels({ metadata: { labels } }: Pod): string {
   const isControlPlane = pairs(CONTROL_PLANE).every((pair) => pairs(labels).includes(pair));
   if (isControlPlane) return pairs(CONTROL_PLANE).join();
   return pairs(labels)
-    .filter((pair) => !PASSING_LABEL.test(pair.split('=')[0] ?? ''))
+    .filter((pair) => !VOLATILE_LABEL.test(pair.split('=')[0] ?? ''))
     .sort()
     .join();
 }
@@ -137,18 +137,18 @@ function pairs(labels: Record<string, string>): string[] {
   return Object.entries(labels).map(([name, value]) => `${name}=${value}`);
 }
 
-/** As the member calls itself for clients, which is what its certificate is for. */
+/** Returns the advertised client URL, which is the name that the member's certificate is valid for. */
 function endpointOf(pod: Pod): string {
   const container = etcdContainer(pod) as Container;
   const [url = null] = ['advertise-client-urls', 'listen-client-urls']
     .flatMap((flag) => (setting(pod, container, flag) ?? '').split(','))
-    // Cilium writes [10.0.0.1], which etcd takes as well.
+    // Cilium writes [10.0.0.1], which etcd accepts.
     .map((text) => text.replace(/\[([\d.]+)\]/, '$1'))
     .filter((text) => URL.canParse(text) && !text.includes('$'))
     .map((text) => new URL(text));
   const isSecure =
     url === null ? setting(pod, container, 'cert-file') !== null : url.protocol === 'https:';
-  const host = lastingHost(pod, url?.hostname ?? '0.0.0.0');
+  const host = stableHost(pod, url?.hostname ?? '0.0.0.0');
   return `${isSecure ? 'https' : 'http'}://${host}:${url?.port || CLIENT_PORT}`;
 }
 
@@ -156,15 +156,15 @@ export function clientPort(pod: Pod): number {
   return Number(/\d+$/.exec(endpointOf(pod)));
 }
 
-/** An address that ends with the pod is none to remember. */
-function lastingHost({ metadata, spec, status }: Pod, host: string): string {
-  const isPassing = host === '0.0.0.0' || host === '[::]' || host === status.podIP;
-  if (!isPassing || (spec.hostNetwork && host === status.podIP)) return host;
+/** Replaces a pod IP or wildcard address by a host that remains valid when the pod is replaced. */
+function stableHost({ metadata, spec, status }: Pod, host: string): string {
+  const isVolatile = host === '0.0.0.0' || host === '[::]' || host === status.podIP;
+  if (!isVolatile || (spec.hostNetwork && host === status.podIP)) return host;
   if (spec.subdomain === undefined) return '127.0.0.1';
   return `${spec.hostname ?? metadata.name}.${spec.subdomain}.${metadata.namespace}.svc`;
 }
 
-/** A flag or a variable of etcd, with the variables in it filled in; null: it is not set. */
+/** Returns an etcd flag or its environment variable with variable references expanded, or null if it is not set. */
 export function setting(pod: Pod, { command, args, env }: Container, flag: string): string | null {
   const variables = new Map(
     env.map(({ name, value, valueFrom }) => [
@@ -172,15 +172,15 @@ export function setting(pod: Pod, { command, args, env }: Container, flag: strin
       value ?? fieldOf(pod, valueFrom?.fieldRef?.fieldPath ?? ''),
     ]),
   );
-  const words = [...command, ...args].join(' ');
-  const typed = new RegExp(`--${flag}(?:=|\\s+)("[^"]*"|'[^']*'|[^\\s'"]+)`).exec(words)?.[1];
+  const commandLine = [...command, ...args].join(' ');
+  const typed = new RegExp(`--${flag}(?:=|\\s+)("[^"]*"|'[^']*'|[^\\s'"]+)`).exec(commandLine)?.[1];
   const variable = `ETCD_${flag.replaceAll('-', '_').toUpperCase()}`;
   let text = typed?.replace(/^["']|["']$/g, '') ?? variables.get(variable) ?? null;
-  // Variables may be made of others.
+  // Variables may refer to other variables.
   for (let depth = 0; depth < 3 && text?.includes('$'); depth++) {
     text = text.replace(
       /\$\((\w+)\)|\$\{(\w+)\}|\$(\w+)/g,
-      (whole, a?: string, b?: string, c?: string) => variables.get(a ?? b ?? c ?? '') ?? whole,
+      (match, a?: string, b?: string, c?: string) => variables.get(a ?? b ?? c ?? '') ?? match,
     );
   }
   return text;

@@ -1,17 +1,19 @@
-/** What the user has of Kubernetes, and which etcd there are in it. */
+/** Lists the user's Kubernetes contexts and finds etcd clusters in them. */
+
 import type {
   FoundInKubernetes,
   KubeContexts,
   KubeCredentials,
   ViaKubernetes,
 } from '../../contract/clusters/kubernetes.ts';
-import { ApiServer, type KubePlace } from './api-server.ts';
-import { KubeForbidden, refused } from './errors.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
+import { ApiServer, type KubeTarget } from './api-server.ts';
+import { KubeForbidden, kubeError } from './errors.ts';
 import { etcdClusters, type Pod, podListSchema } from './etcd-pods.ts';
 import { Kubeconfig } from './kubeconfig.ts';
 import { MemberPods } from './member-pods.ts';
 
-/** So many pods are looked through whole; of more, only those with a label that an etcd is known to have. */
+/** The number of pods that are searched without a filter. Further pods are found only by well-known etcd labels. */
 const PAGE = 500;
 const KNOWN_LABELS = [
   'component=etcd',
@@ -21,27 +23,28 @@ const KNOWN_LABELS = [
   'k8s-app in (calico-etcd,clustermesh-apiserver,etcd)',
   'etcd_cluster',
 ];
-/** Where the control plane is. */
+/** The namespace of the control plane. */
 const SYSTEM = 'kube-system';
 
 export function kubeContexts(kubeconfig?: string): KubeContexts {
   const { files, names, current } = new Kubeconfig(kubeconfig);
-  if (names.length === 0) throw refused('NotFound', `there is no context in ${files.join(', ')}`);
+  if (names.length === 0)
+    throw kubeError('NotFound', tunnelMessage('kubeNoContexts', { files: files.join(', ') }));
   return { files: [...files], names, current };
 }
 
-/** Everywhere, or where the user may look: at home and in the control plane. */
+/** Searches all namespaces. If that is forbidden, it searches the context's namespace and kube-system. */
 export async function findEtcd(
-  place: KubePlace & { namespace?: string | undefined },
+  place: KubeTarget & { namespace?: string | undefined },
 ): Promise<FoundInKubernetes> {
   const api = new ApiServer(place);
   try {
-    if (place.namespace !== undefined) return await lookInto(api, [place.namespace]);
+    if (place.namespace !== undefined) return await searchNamespaces(api, [place.namespace]);
     try {
       return { clusters: etcdClusters(await podsIn(api, null)), namespaces: null, refused: null };
     } catch (error) {
       if (!(error instanceof KubeForbidden)) throw error;
-      return await lookInto(api, [...new Set([await api.namespace(), SYSTEM])]);
+      return await searchNamespaces(api, [...new Set([await api.namespace(), SYSTEM])]);
     }
   } finally {
     api.dispose();
@@ -59,18 +62,18 @@ export async function findCredentials(
   }
 }
 
-async function lookInto(api: ApiServer, namespaces: string[]): Promise<FoundInKubernetes> {
-  const looks = await Promise.allSettled(namespaces.map((namespace) => podsIn(api, namespace)));
-  const errors = looks.flatMap((look) => (look.status === 'rejected' ? [look.reason] : []));
+async function searchNamespaces(api: ApiServer, namespaces: string[]): Promise<FoundInKubernetes> {
+  const results = await Promise.allSettled(namespaces.map((namespace) => podsIn(api, namespace)));
+  const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
   const other = errors.find((error) => !(error instanceof KubeForbidden));
   if (other !== undefined) throw other;
-  // Of their own namespace: who wants an etcd there needs no rights in the control plane.
+  // The first error is for the user's own namespace, if that failed. An etcd there needs no access to kube-system.
   const [forbidden] = errors as KubeForbidden[];
   return {
     clusters: etcdClusters(
-      looks.flatMap((look) => (look.status === 'fulfilled' ? look.value : [])),
+      results.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])),
     ),
-    namespaces: namespaces.filter((_, index) => looks[index]?.status === 'fulfilled'),
+    namespaces: namespaces.filter((_, index) => results[index]?.status === 'fulfilled'),
     refused: forbidden?.refusal() ?? null,
   };
 }

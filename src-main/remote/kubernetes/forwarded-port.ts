@@ -1,23 +1,23 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { refused } from './errors.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
+import { kubeError } from './errors.ts';
 
-/** Each message begins with a channel: one for the bytes, one for what went wrong. */
+/** Each message starts with a channel number. One channel carries data and the other carries errors. */
 export const PORT_PROTOCOL = 'v4.channel.k8s.io';
 const DATA = 0;
-/** What comes first in each channel: the port, in two bytes. */
+/** Each channel starts with the port number in two bytes. */
 const GREETING_BYTES = 2;
 
-/** A port of a pod over a WebSocket of the API server. */
+/** A connection to a pod's port over a WebSocket of the API server. */
 export class ForwardedPort extends Duplex {
   readonly #socket: WebSocket;
   readonly #greeted = new Set<number>();
 
-  /** `port` is what it is called when it fails. */
-  constructor(socket: WebSocket, port: string) {
+  /** `port` is used in error messages. */ constructor(socket: WebSocket, port: PodPort) {
     super();
     this.#socket = socket;
-    // Kept until somebody reads: an error without a listener would end the app.
+    // An error without a listener would crash the app. The stream keeps the error for its reader.
     this.on('error', () => {});
     socket.on('message', (message: Buffer) => {
       const [channel = DATA] = message;
@@ -51,9 +51,15 @@ export class ForwardedPort extends Duplex {
   }
 }
 
-function portFailure(port: string, said: string): Error {
-  if (/connection refused/i.test(said)) {
-    return refused('Unavailable', `nothing listens on ${port}`, 'Is it the client port of etcd?');
+type PodPort = { pod: string; port: number };
+function portFailure(port: PodPort, text: string): Error {
+  if (/connection refused/i.test(text)) {
+    return kubeError(
+      'Unavailable',
+      tunnelMessage('podPortClosed', port),
+      tunnelMessage('podPortClosedHint'),
+    );
   }
-  return refused('Unavailable', `${port} is not forwarded: ${said.trim().split('\n').at(-1)}`);
+  const details = text.trim().split('\n').at(-1) ?? '';
+  return kubeError('Unavailable', tunnelMessage('podPortFailed', { ...port, details }));
 }

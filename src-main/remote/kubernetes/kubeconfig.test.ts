@@ -45,11 +45,11 @@ test('several files are one, in which the first that has something wins', () => 
     cluster: { 'certificate-authority': join(dir, 'work', 'ca.crt') },
     namespace: 'default',
   });
-  expect(() => config.context('broken')).toThrow('there is no cluster "gone"');
+  expect(() => config.context('broken')).toThrow('cluster "gone" was not found in the kubeconfig');
   expect(() => new Kubeconfig(join(dir, 'none'))).toThrow('there is no kubeconfig');
   const text = join(dir, 'notes.txt');
   writeFileSync(text, 'remember the milk');
-  expect(() => new Kubeconfig(text)).toThrow(`${text} is no kubeconfig`);
+  expect(() => new Kubeconfig(text)).toThrow(`${text} is not a kubeconfig`);
 });
 
 test('a user is known by a token, or by what a program of his says', async () => {

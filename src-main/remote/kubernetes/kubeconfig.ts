@@ -1,11 +1,13 @@
-/** The user's way into Kubernetes, from the files that kubectl reads, by its rules. */
+/** Reads and merges kubeconfig files by the rules of kubectl. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
-import { refused } from './errors.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
+import { kubeError } from './errors.ts';
 
 const text = z.string().nullish();
 const execSchema = z.object({
@@ -54,22 +56,22 @@ export type KubeExec = z.infer<typeof execSchema>;
 export type KubeCluster = z.infer<typeof clusterSchema>;
 export type KubeUser = z.infer<typeof userSchema>;
 
-/** What one context leads to. Paths are absolute. */
+/** A resolved context. Its paths are absolute. */
 export interface KubeContext {
   cluster: KubeCluster;
   user: KubeUser;
-  /** Where the user is at home. */
+  /** The context's default namespace. */
   namespace: string;
 }
 
 type Table = 'clusters' | 'contexts' | 'users';
-/** Relative paths in an entry are meant from the folder of its file. */
+/** Relative paths in an entry are resolved against `dir`, the folder of its file. */
 interface Entry {
   value: unknown;
   dir: string;
 }
 
-/** Files that hold a certificate, a key or a token. */
+/** The fields that contain file paths. */
 const PATHS = ['certificate-authority', 'client-certificate', 'client-key', 'tokenFile'];
 
 export class Kubeconfig {
@@ -79,17 +81,17 @@ export class Kubeconfig {
     ...{ clusters: new Map(), contexts: new Map(), users: new Map() },
   };
 
-  /** Absent: as kubectl finds it. Throws where there is none: there is no cluster to fall back to. */
+  /** Reads the given files, or those that kubectl would read. Throws NotFound if none exists. */
   constructor(given?: string, env: NodeJS.ProcessEnv = process.env) {
     const wanted = given ?? (env.KUBECONFIG || join(homedir(), '.kube', 'config'));
     const paths = wanted.split(delimiter).filter((path) => path.trim() !== '');
     this.files = paths.map((path) => resolve(path.replace(/^~(?=[/\\])/, homedir())));
     const there = this.files.filter((path) => existsSync(path));
     if (there.length === 0) {
-      throw refused(
+      throw kubeError(
         'NotFound',
-        `there is no kubeconfig at ${this.files.join(', ')}`,
-        'Give the path of yours. KUBECONFIG names it as well, where the app was started with it.',
+        tunnelMessage('kubeconfigMissing', { files: this.files.join(', ') }),
+        tunnelMessage('kubeconfigMissingHint'),
       );
     }
     for (const path of there) this.current ??= this.#read(path);
@@ -99,7 +101,7 @@ export class Kubeconfig {
     return [...this.#tables.contexts.keys()];
   }
 
-  /** Throws NotFound, and InvalidArgument with what is wrong in the file. */
+  /** Resolves a context. Throws NotFound, or InvalidArgument if an entry is malformed. */
   context(name: string): KubeContext {
     const context = this.#entry('contexts', name, contextSchema);
     return {
@@ -109,7 +111,7 @@ export class Kubeconfig {
     };
   }
 
-  /** Gives its current context. What an earlier file has wins. */
+  /** Merges a file and returns its current context. Entries of earlier files take precedence. */
   #read(path: string): string | null {
     const dir = dirname(path);
     const file = parsed(path, fileSchema, () => parse(readFileSync(path, 'utf8')) ?? {});
@@ -127,10 +129,13 @@ export class Kubeconfig {
     const entry = this.#tables[table].get(name);
     const what = `${table.slice(0, -1)} "${name}"`;
     if (entry === undefined) {
-      throw refused('NotFound', `there is no ${what} in ${this.files.join(', ')}`);
+      throw kubeError(
+        'NotFound',
+        tunnelMessage('kubeEntryMissing', { entry: what, files: this.files.join(', ') }),
+      );
     }
     const { value, dir } = entry;
-    const found = parsed(`the ${what} in ${this.files.join(', ')}`, schema, () => value);
+    const found = parsed(`${this.files.join(', ')} (${what})`, schema, () => value);
     const fields = found as Record<string, unknown>;
     for (const field of PATHS) {
       if (typeof fields[field] === 'string') fields[field] = resolve(dir, fields[field]);
@@ -144,9 +149,10 @@ function parsed<T>(where: string, schema: z.ZodType<T>, read: () => unknown): T 
     return schema.parse(read());
   } catch (error) {
     const [issue] = error instanceof z.ZodError ? error.issues : [];
-    if (issue?.path.length === 0) throw refused('InvalidArgument', `${where} is no kubeconfig`);
+    if (issue?.path.length === 0)
+      throw kubeError('InvalidArgument', tunnelMessage('notKubeconfig', { where }));
     const why =
       issue === undefined ? errorMessage(error) : `${issue.path.join('.')}: ${issue.message}`;
-    throw refused('InvalidArgument', `${where} cannot be used: ${why}`);
+    throw kubeError('InvalidArgument', tunnelMessage('kubeconfigInvalid', { where, details: why }));
   }
 }

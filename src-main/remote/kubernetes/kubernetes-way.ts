@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { type Clock, systemClock } from '../../base/clock.ts';
 import type { ViaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import type { SecretFile } from '../../contract/clusters/secret-file.ts';
 import type { PemSource } from '../tls-material.ts';
@@ -6,39 +7,40 @@ import type { Way } from '../way.ts';
 import type { Secrets } from './etcd-credentials.ts';
 import type { MemberPods } from './member-pods.ts';
 
-/** Secrets that no connection can be made with are read this often, while somebody calls. */
-const AGAIN_MS = 2_000;
+/** The minimum interval for rereading Secrets whose certificates are unusable. */
+const REREAD_MS = 2_000;
 
-/** To members in pods, by the port-forwarding of Kubernetes. What that takes is loaded with the first connection. */
+/** A tunnel that uses Kubernetes port forwarding. The Kubernetes client is loaded on the first connection. */
 export class KubernetesWay implements Way {
   readonly #via: ViaKubernetes;
+  readonly #clock: Clock;
   #pods: Promise<MemberPods> | null = null;
-  /** Names of Secrets that certificates come from. */
+  /** The names of the Secrets that contain certificates. */
   readonly #wanted = new Set<string>();
   #secrets: Secrets = new Map();
   #reading: Promise<void> | null = null;
-  /** By performance.now(). */
   #readAtMs = 0;
 
-  constructor(via: ViaKubernetes) {
+  constructor(via: ViaKubernetes, clock: Clock = systemClock) {
+    this.#clock = clock;
     this.#via = via;
   }
 
   async open(host: string, port: number): Promise<Duplex> {
-    // Whoever connects anew may do so because they were renewed.
+    // The client may be reconnecting because the certificates were renewed.
     if (this.#secrets.size > 0) this.#reading = this.#read();
     return (await this.#members()).open(host, port);
   }
 
-  /** Known after `prepare`, and as it is now after each connection. */
+  /** Returns a source for one key of a Secret. It is available after `prepare`, and is refreshed on each connection. */
   secret({ name, key }: SecretFile): PemSource {
     this.#wanted.add(name);
     return { kind: 'far', name: `${name}/${key}`, read: () => this.#secrets.get(name)?.get(key) };
   }
 
-  async prepare(isOfNoUse = false): Promise<void> {
+  async prepare(wasUnusable = false): Promise<void> {
     if (this.#wanted.size === 0) return;
-    if (isOfNoUse && performance.now() - this.#readAtMs > AGAIN_MS) this.#reading = null;
+    if (wasUnusable && this.#clock.nowMs() - this.#readAtMs > REREAD_MS) this.#reading = null;
     this.#reading ??= this.#read();
     await this.#reading;
   }
@@ -49,18 +51,20 @@ export class KubernetesWay implements Way {
   }
 
   async #read(): Promise<void> {
-    this.#readAtMs = performance.now();
+    this.#readAtMs = this.#clock.nowMs();
     try {
       this.#secrets = await (await this.#members()).secrets([...this.#wanted]);
     } catch (error) {
-      // What was read before may still do; else the next call tries again.
+      // Previously read Secrets may still be valid. The next call retries the read.
       this.#reading = null;
       if (this.#secrets.size === 0) throw error;
     }
   }
 
   #members(): Promise<MemberPods> {
-    this.#pods ??= import('./member-pods.ts').then(({ MemberPods }) => new MemberPods(this.#via));
+    this.#pods ??= import('./member-pods.ts').then(
+      ({ MemberPods }) => new MemberPods(this.#via, this.#clock),
+    );
     return this.#pods;
   }
 }

@@ -1,9 +1,11 @@
 import type { Duplex } from 'node:stream';
 import { z } from 'zod';
+import { type Clock, systemClock } from '../../base/clock.ts';
 import type { KubeCredentials, ViaKubernetes } from '../../contract/clusters/kubernetes.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
 import type { Way } from '../way.ts';
 import { ApiServer } from './api-server.ts';
-import { KubeForbidden, KubeMissing, refused } from './errors.ts';
+import { KubeForbidden, KubeMissing, kubeError } from './errors.ts';
 import {
   certificatesIn,
   commandToShow,
@@ -14,17 +16,19 @@ import {
 } from './etcd-credentials.ts';
 import { clientPort, etcdContainer, isReady, type Pod, podListSchema } from './etcd-pods.ts';
 
-/** Members are connected to at the same time: one look serves them all. */
+/** The pod list is cached briefly, because all members are usually dialled together. */
 const FRESH_MS = 1_000;
 const secretSchema = z.object({ data: z.record(z.string(), z.string()).default({}) });
 
-/** The pods of one cluster. Each connection looks which one it is now, so that a replaced pod is found again. */
+/** The pods of one cluster. Each connection results up its pod again, so that a replaced pod is found. */
 export class MemberPods implements Way {
   readonly #via: Omit<ViaKubernetes, 'kind'>;
   readonly #api: ApiServer;
-  #looked: { atMs: number; pods: Promise<Pod[]> } | null = null;
+  readonly #clock: Clock;
+  #cached: { atMs: number; pods: Promise<Pod[]> } | null = null;
 
-  constructor(via: Omit<ViaKubernetes, 'kind'>) {
+  constructor(via: Omit<ViaKubernetes, 'kind'>, clock: Clock = systemClock) {
+    this.#clock = clock;
     this.#via = via;
     this.#api = new ApiServer(via);
   }
@@ -33,10 +37,14 @@ export class MemberPods implements Way {
     const { namespace } = this.#via;
     const pod = podAt(host, await this.#pods());
     if (pod !== null) return this.#api.forward(namespace, pod.metadata.name, port);
-    throw refused('Unavailable', `no pod in ${namespace} is ${host}`, 'Was the member removed?');
+    throw kubeError(
+      'Unavailable',
+      tunnelMessage('noPodForHost', { namespace, host }),
+      tunnelMessage('noPodForHostHint'),
+    );
   }
 
-  /** Throws PermissionDenied with what would allow it. */
+  /** Reads Secrets. Throws KubeForbidden if the user may not read them. */
   async secrets(names: readonly string[]): Promise<Secrets> {
     const read = async (name: string) => [name, await this.#secret(name)] as const;
     return new Map(await Promise.all(names.map(read)));
@@ -47,15 +55,15 @@ export class MemberPods implements Way {
     const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
     const { data } = await this.#api.get(path, secretSchema).catch((error: unknown) => {
       if (!(error instanceof KubeMissing)) throw error;
-      const message = `there is no Secret ${name} in the namespace ${namespace}`;
+      const message = tunnelMessage('secretMissing', { name, namespace });
       throw new KubeMissing('NotFound', message);
     });
     return new Map(Object.entries(data).map(([key, text]) => [key, Buffer.from(text, 'base64')]));
   }
 
-  /** A pod may name Secrets that it can do without. */
-  async #secretsThere(names: readonly string[]): Promise<Secrets> {
-    const looks = await Promise.all(
+  /** Skips missing Secrets, because a pod may declare optional ones. */
+  async #existingSecrets(names: readonly string[]): Promise<Secrets> {
+    const results = await Promise.all(
       names.map(async (name) => {
         const files = await this.#secret(name).catch((error: unknown) => {
           if (!(error instanceof KubeMissing)) throw error;
@@ -64,7 +72,7 @@ export class MemberPods implements Way {
         return files === null ? [] : [[name, files] as const];
       }),
     );
-    return new Map(looks.flat());
+    return new Map(results.flat());
   }
 
   async credentials(): Promise<KubeCredentials> {
@@ -79,9 +87,9 @@ export class MemberPods implements Way {
     const none = { ca: null, cert: null, key: null, login: loginOf(pod), onNode, refused: null };
     const names = files === null ? secretNames(pod) : [];
     try {
-      // Who may look at pods need not be allowed to reach them.
+      // Permission to list pods does not imply permission to forward their ports.
       (await this.#api.forward(namespace, pod.metadata.name, clientPort(pod))).destroy();
-      return { ...none, ...certificatesIn(pod, await this.#secretsThere(names)) };
+      return { ...none, ...certificatesIn(pod, await this.#existingSecrets(names)) };
     } catch (error) {
       if (!(error instanceof KubeForbidden)) throw error;
       return { ...none, refused: error.refusal(names) };
@@ -93,14 +101,14 @@ export class MemberPods implements Way {
   }
 
   #pods(): Promise<Pod[]> {
-    const nowMs = performance.now();
-    if (this.#looked === null || nowMs - this.#looked.atMs > FRESH_MS) {
-      this.#looked = { atMs: nowMs, pods: this.#look() };
+    const nowMs = this.#clock.nowMs();
+    if (this.#cached === null || nowMs - this.#cached.atMs > FRESH_MS) {
+      this.#cached = { atMs: nowMs, pods: this.#list() };
     }
-    return this.#looked.pods;
+    return this.#cached.pods;
   }
 
-  async #look(): Promise<Pod[]> {
+  async #list(): Promise<Pod[]> {
     const { namespace, labels } = this.#via;
     const path = `/api/v1/namespaces/${namespace}/pods?labelSelector=${encodeURIComponent(labels)}`;
     const { items } = await this.#api.get(path, podListSchema);
@@ -108,15 +116,15 @@ export class MemberPods implements Way {
       (pod) => etcdContainer(pod) !== null && pod.metadata.deletionTimestamp === undefined,
     );
     if (pods.length > 0) return pods;
-    throw refused(
+    throw kubeError(
       'Unavailable',
-      `there is no etcd in the namespace ${namespace} with ${labels}`,
-      'Look for it again: edit the connection of this cluster.',
+      tunnelMessage('noEtcdPods', { namespace, labels }),
+      tunnelMessage('noEtcdPodsHint'),
     );
   }
 }
 
-/** The pod that answers by this name in its own network; null: none does any more. */
+/** Returns the pod that a cluster-internal host name or IP address refers to, or null if that pod is gone. */
 export function podAt(host: string, pods: readonly Pod[]): Pod | null {
   const [name, subdomain] = host.split('.');
   const own = pods.find(
@@ -124,7 +132,7 @@ export function podAt(host: string, pods: readonly Pod[]): Pod | null {
       status.podIP === host || metadata.name === host || (spec.hostname ?? metadata.name) === name,
   );
   if (own !== undefined) return own;
-  // A service's name, or an address that all members have: whoever is ready answers there.
+  // Any ready pod can serve a Service name or an address that all members share.
   const isMember = pods.some(
     ({ spec }) => spec.subdomain !== undefined && spec.subdomain === subdomain,
   );

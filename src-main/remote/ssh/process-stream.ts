@@ -1,7 +1,10 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Duplex } from 'node:stream';
 
-/** A process that passes bytes on, as a connection. It fails where the process does, with what `failure` makes of it. */
+/**
+ * Wraps the stdin and stdout of a child process as a connection. If the process fails, the stream fails with
+ * `failure()`.
+ */
 export class ProcessStream extends Duplex {
   readonly #child: ChildProcessWithoutNullStreams;
 
@@ -11,13 +14,13 @@ export class ProcessStream extends Duplex {
     child.stdout.on('data', (chunk: Buffer) => {
       if (!this.push(chunk)) child.stdout.pause();
     });
-    // After its last output.
+    // Unlike "exit", "close" is emitted after the last output.
     child.once('close', (code) => {
       if (code === 0) this.push(null);
       else this.destroy(failure());
     });
     child.once('error', () => this.destroy(failure()));
-    // Whoever writes learns of the end by "close".
+    // The "close" handler reports a failure to the writer.
     child.stdin.on('error', () => {});
   }
 

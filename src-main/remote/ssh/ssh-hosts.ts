@@ -5,12 +5,12 @@ import { basename, dirname, join, resolve } from 'node:path';
 const MAX_DEPTH = 8;
 const LINE = /^\s*(host|include)(?:\s+|\s*=\s*)(.+?)\s*$/gim;
 
-/** Names that ~/.ssh/config gives to single hosts, in its order. */
+/** Lists the host aliases of ~/.ssh/config in file order, without wildcard patterns. */
 export async function sshHosts(
   path = join(homedir(), '.ssh', 'config'),
   depth = 0,
 ): Promise<string[]> {
-  // Nobody has to have one.
+  // The file is optional.
   const text = await readFile(path, 'utf8').catch(() => '');
   const found: string[] = [];
   for (const [, keyword = '', value = ''] of text.matchAll(LINE)) {
@@ -24,14 +24,14 @@ export async function sshHosts(
   return [...new Set(found)];
 }
 
-/** Relative to the folder of the user's own file. */
+/** Lists the hosts of an Include directive. A relative path is resolved against `dir`. */
 async function included(word: string, dir: string, depth: number): Promise<string[]> {
   const pattern = resolve(dir, word.replace(/^~(?=\/)/, homedir()));
   const names = await matching(pattern);
   return (await Promise.all(names.map((name) => sshHosts(name, depth)))).flat();
 }
 
-/** Stars in the last part are what people write ("config.d/*"). */
+/** Expands wildcards in the last path segment only, which covers the usual "config.d/*". */
 async function matching(pattern: string): Promise<string[]> {
   if (!pattern.includes('*')) return [pattern];
   const parts = basename(pattern)

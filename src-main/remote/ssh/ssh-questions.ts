@@ -1,6 +1,6 @@
 /**
- * What ssh would ask in a terminal, such as for a passphrase, a code, or whether a host's key is right. ssh runs a program
- * with the question and reads the answer from it; that program asks here.
+ * Relays ssh's prompts (passphrase, one-time code, host key confirmation) to the UI. ssh runs an SSH_ASKPASS script,
+ * which forwards each prompt to this process over a socket.
  */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import type { SshQuestion } from '../../contract/clusters/ssh.ts';
 
 type Listener = (questions: SshQuestion[]) => void;
 
-/** Hands the question over and prints the answer; without one it fails, and ssh gives up. */
+/** The askpass script forwards the prompt and prints the reply. Without a reply it fails, and ssh gives up. */
 const ASK = String.raw`
 const socket = require('node:net').connect(process.env.RAFTDECK_ASK);
 let answer = '';
@@ -30,28 +30,28 @@ export class SshQuestions implements Disposable {
   readonly #listeners = new Set<Listener>();
   #server: { server: Server; dir: string } | null = null;
 
-  /** Whether anybody would see a question. */
-  get isHeard(): boolean {
+  /** Whether a UI is listening for prompts. */
+  get hasListeners(): boolean {
     return this.#listeners.size > 0;
   }
 
-  /** At once and after each change. */
+  /** Calls the listener with the open prompts, immediately and after each change. */
   follow(listener: Listener): Disposable {
     this.#listeners.add(listener);
     listener(this.#list());
     return { dispose: () => this.#listeners.delete(listener) };
   }
 
-  /** null: the login is given up. */
+  /** Replies to a prompt. null cancels the login. */
   answer(id: string, text: string | null): void {
-    const asked = this.#open.get(id);
-    if (text === null) asked?.socket.destroy();
-    else asked?.socket.end(`${text.replace(/\n/g, '')}\n`);
+    const pending = this.#open.get(id);
+    if (text === null) pending?.socket.destroy();
+    else pending?.socket.end(`${text.replace(/\n/g, '')}\n`);
   }
 
-  /** For an ssh to this host. Empty where nobody would see its questions. */
+  /** Returns the environment variables that make ssh relay its prompts. They are empty if no UI is listening. */
   environment(host: string): NodeJS.ProcessEnv {
-    if (!this.isHeard || process.platform === 'win32') return {};
+    if (!this.hasListeners || process.platform === 'win32') return {};
     const { dir } = this.#listen();
     return {
       SSH_ASKPASS: join(dir, 'ask'),
@@ -72,16 +72,16 @@ export class SshQuestions implements Disposable {
     if (this.#server !== null) return this.#server;
     const dir = mkdtempSync(join(tmpdir(), 'raftdeck-ask-'));
     const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
-    // Electron is a Node for whoever says so.
+    // This variable makes the Electron binary behave like Node.
     const program = `ELECTRON_RUN_AS_NODE=1 exec ${quoted(process.execPath)} -e ${quoted(ASK)} "$1"`;
     writeFileSync(join(dir, 'ask'), `#!/bin/sh\n${program}\n`, { mode: 0o700 });
-    const server = createServer((socket) => this.#asked(socket));
+    const server = createServer((socket) => this.#onConnection(socket));
     server.listen(join(dir, 'socket'));
     this.#server = { server, dir };
     return this.#server;
   }
 
-  #asked(socket: Socket): void {
+  #onConnection(socket: Socket): void {
     const id = randomUUID();
     let text = '';
     socket.on('error', () => {});
@@ -89,13 +89,13 @@ export class SshQuestions implements Disposable {
       text += chunk;
       if (!text.endsWith('\n') || this.#open.has(id)) return;
       const [host, question] = JSON.parse(text) as [string, string];
-      // Only whether a host's key is right is no secret.
+      // Every reply is secret except the confirmation of a host key.
       const isSecret = !/yes\/no/.test(question);
       this.#open.set(id, { question: { id, host, text: question.trim(), isSecret }, socket });
-      this.#tell();
+      this.#notify();
     });
     socket.once('close', () => {
-      if (this.#open.delete(id)) this.#tell();
+      if (this.#open.delete(id)) this.#notify();
     });
   }
 
@@ -103,7 +103,7 @@ export class SshQuestions implements Disposable {
     return [...this.#open.values()].map(({ question }) => question);
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener(this.#list());
   }
 }

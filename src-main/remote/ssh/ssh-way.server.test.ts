@@ -81,7 +81,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
     const ssh = new Ssh();
     await expect(read('bastion', ssh)).rejects.toMatchObject({
       message: 'ssh to bastion: Host key verification failed.',
-      hint: 'Does "ssh bastion" work in a terminal?',
+      hint: 'Check that "ssh bastion" works in a terminal.',
     });
   });
 
@@ -93,7 +93,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
     });
     const closed = await closedEndpoint();
     const refused = read('bastion', ssh, closed);
-    await expect(refused).rejects.toThrow(/^bastion does not reach 127.0.0.1:\d+/);
+    await expect(refused).rejects.toThrow(/^the SSH host bastion cannot reach 127.0.0.1:\d+/);
     following.dispose();
     ssh.dispose();
   });

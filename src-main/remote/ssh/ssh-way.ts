@@ -1,20 +1,24 @@
 /**
- * Through a host that the user can log in to. It is the system's own ssh, so that ~/.ssh/config, agents, jump hosts,
- * hardware keys and known hosts work as they do in a terminal.
+ * A tunnel through an SSH host. It runs the system's ssh, so that ~/.ssh/config, agents, jump hosts, hardware keys and
+ * known hosts work as they do in a terminal.
  */
+
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { type Clock, sleep, systemClock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import type { Text } from '../../base/message.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
+import { remoteMessage } from '../../messages/remote.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
 import type { Way } from '../way.ts';
 import { ProcessStream } from './process-stream.ts';
-import { type Ssh, type SshLogin, tellLogin } from './ssh.ts';
+import { controlSession, type Ssh, type SshLogin } from './ssh.ts';
 import type { SshQuestions } from './ssh-questions.ts';
 
 const POLL_MS = 25;
-/** The login is used again by connections of the next minute, then it ends by itself. */
+/** The shared session closes after it has been idle for this long. */
 const PERSIST_SECONDS = 60;
 const OPTIONS = [
   '-o',
@@ -26,12 +30,14 @@ const OPTIONS = [
 ];
 
 export class SshWay implements Way {
-  /** A host of ~/.ssh/config, user@host or ssh://user@host:port. */
+  /** An alias from ~/.ssh/config, user@host or ssh://user@host:port. */
   readonly #host: string;
   readonly #login: SshLogin;
+  readonly #clock: Clock;
   readonly #questions: SshQuestions;
 
-  constructor(host: string, ssh: Ssh) {
+  constructor(host: string, ssh: Ssh, clock: Clock = systemClock) {
+    this.#clock = clock;
     this.#host = host;
     this.#login = ssh.login(host);
     this.#questions = ssh.questions;
@@ -44,17 +50,17 @@ export class SshWay implements Way {
   }
 
   dispose(): void {
-    // The login is others' as well, and ends by itself.
+    // Other tunnels share the session, which closes automatically when idle.
   }
 
   async #connect(host: string, port: number): Promise<Duplex> {
     const where = `${host.includes(':') ? `[${host}]` : host}:${port}`;
     const { path } = this.#login;
     const isFirst = path !== null && !existsSync(path);
-    const { child, said } = await this.#start(['-W', where]);
-    const failure = () => this.#failure(said(), where);
+    const { child, stderr } = await this.#start(['-W', where]);
+    const failure = () => this.#failure(stderr(), where);
     const stream = new ProcessStream(child, failure);
-    // Kept until somebody reads: an error without a listener would end the app.
+    // An error without a listener would crash the app. The stream keeps the error for its reader.
     stream.on('error', () => {});
     if (isFirst) await this.#loggedIn(stream, path);
     return stream;
@@ -62,10 +68,10 @@ export class SshWay implements Way {
 
   async #start(
     args: string[],
-  ): Promise<{ child: ChildProcessWithoutNullStreams; said: () => string }> {
+  ): Promise<{ child: ChildProcessWithoutNullStreams; stderr: () => string }> {
     const env = { ...process.env, ...this.#questions.environment(this.#host) };
-    // Nobody could answer: it fails instead of waiting.
-    const batch = this.#questions.isHeard ? [] : ['-o', 'BatchMode=yes'];
+    // Without a UI to show prompts, ssh must fail instead of waiting.
+    const batch = this.#questions.hasListeners ? [] : ['-o', 'BatchMode=yes'];
     const child = spawn(
       'ssh',
       [...OPTIONS, ...batch, ...this.#sharing(), ...args, '--', this.#host],
@@ -74,7 +80,7 @@ export class SshWay implements Way {
     const lines: string[] = [];
     child.stderr.setEncoding('utf8').on('data', (text: string) => lines.push(text));
     child.once('error', (error) => lines.push(errorMessage(error)));
-    return { child, said: () => lines.join('') };
+    return { child, stderr: () => lines.join('') };
   }
 
   #sharing(): string[] {
@@ -86,35 +92,40 @@ export class SshWay implements Way {
     ];
   }
 
-  /** The socket of the shared login is there as soon as ssh was let in. Throws why it was not. */
+  /** Waits for the control socket, which ssh creates after a successful login. Throws if the login fails. */
   async #loggedIn(stream: Duplex, path: string): Promise<void> {
-    while (!existsSync(path) && !stream.destroyed) await sleep(POLL_MS);
+    while (!existsSync(path) && !stream.destroyed) await sleep(POLL_MS, this.#clock);
     if (stream.errored !== null) throw stream.errored;
-    // It answers once the login has moved to the background. Until then it would end with this connection.
-    await tellLogin(this.#host, path, 'check');
+    // The check returns once the master process runs in the background. Until then, closing this connection would end
+    // the session.
+    await controlSession(this.#host, path, 'check');
   }
 
-  #failure(said: string, where: string): CodedError {
+  #failure(stderr: string, where: string): CodedError {
     const host = this.#host;
-    const reason = lastLine(said);
-    if (/ENOENT/.test(said)) return failed('there is no ssh on this machine', 'Install OpenSSH.');
-    if (/refused by peer|open failed|forwarding failed/i.test(said)) {
+    const reason = lastLine(stderr);
+    if (/ENOENT/.test(stderr))
+      return failed(tunnelMessage('sshMissing'), tunnelMessage('sshMissingHint'));
+    if (/refused by peer|open failed|forwarding failed/i.test(stderr)) {
       return failed(
-        `${host} does not reach ${where}`,
-        'Is etcd running there, and is it the client port?',
+        tunnelMessage('sshForwardFailed', { host, address: where }),
+        tunnelMessage('sshForwardFailedHint'),
       );
     }
-    const hint = `Does "ssh ${host}" work in a terminal?`;
-    return failed(`ssh to ${host}: ${reason === '' ? 'the connection ended' : reason}`, hint);
+    const cause = reason === '' ? remoteMessage('closed') : reason;
+    return failed(
+      tunnelMessage('sshFailed', { host, cause }),
+      tunnelMessage('sshFailedHint', { host }),
+    );
   }
 }
 
-function failed(message: string, hint: string): CodedError {
+function failed(message: Text, hint: Text): CodedError {
   return new CodedError<ContractErrorCode>('Unavailable', message, { hint });
 }
 
-function lastLine(said: string): string {
-  const lines = said.split('\n').map((line) => line.trim());
+function lastLine(stderr: string): string {
+  const lines = stderr.split('\n').map((line) => line.trim());
   return (
     lines.filter((line) => line !== '' && !/^Warning: Permanently added/.test(line)).at(-1) ?? ''
   );

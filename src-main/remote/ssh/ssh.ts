@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
 import { SshQuestions } from './ssh-questions.ts';
 
-/** The login to one host that all connections through it share. */
+/** The SSH session that all connections through one host share. */
 export interface SshLogin {
-  /** ssh's own socket for it; null on Windows, whose ssh has none. */
+  /** The control socket. It is null on Windows, whose ssh cannot share sessions. */
   path: string | null;
-  /** One connection at a time logs in: a question is asked once. */
+  /** Serializes logins, so that the user is prompted only once. */
   loggingIn: Promise<unknown>;
 }
 
-/** Resolves when the login has answered, or is found not to be there. */
-export function tellLogin(
+/** Sends a control command to a session. Resolves when the session responds or turns out not to exist. */
+export function controlSession(
   host: string,
   path: string | null,
   command: 'check' | 'exit',
@@ -25,7 +25,7 @@ export function tellLogin(
   return new Promise((resolve) => child.once('error', resolve).once('exit', resolve));
 }
 
-/** What this process does by ssh: its logins, and the questions on the way. */
+/** Owns the SSH sessions of this process and their prompts. */
 export class Ssh implements Disposable {
   readonly questions = new SshQuestions();
   readonly #logins = new Map<string, SshLogin>();
@@ -43,7 +43,7 @@ export class Ssh implements Disposable {
   dispose(): void {
     this.questions.dispose();
     const dir = this.#dir;
-    const ends = [...this.#logins].map(([host, { path }]) => tellLogin(host, path, 'exit'));
+    const ends = [...this.#logins].map(([host, { path }]) => controlSession(host, path, 'exit'));
     this.#logins.clear();
     this.#dir = null;
     if (dir !== null)

@@ -44,7 +44,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     expect(bad).toMatchObject({
       ok: false,
       error: `cannot connect to ${nobody}: connection refused`,
-      hint: expect.stringContaining('Is the node running'),
+      hint: expect.stringContaining('Check that the node is running'),
     });
   });
 

@@ -107,7 +107,7 @@ describe.skipIf(!hasEtcd)('with etcd', () => {
     });
     await expect(strict).rejects.toMatchObject({
       code: 'InvalidArgument',
-      message: expect.stringContaining('only bundled nodes have it'),
+      message: expect.stringContaining('only bundled nodes support this setting'),
     });
   });
 

@@ -234,7 +234,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     await client.overviewWhere(
       clusterId,
       ({ nodes, cluster: { refusedUser } }) =>
-        refusedUser === 'root' && /refused this user name/.test(nodes[0]?.error ?? ''),
+        refusedUser === 'root' && /rejected this user name/.test(nodes[0]?.error ?? ''),
       'the refusal is shown',
     );
     await client.call('profiles.edit', { ...profile, user: { name: 'root', password: 'secret' } });
@@ -275,7 +275,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     const next = new Authority(dir, 'next');
     const server = await next.sign('server', 'IP:127.0.0.1');
     await etcd.restart({ server, demandsCertificate: false });
-    const isRefused = (error: string | null) => /no TLS connection/.test(error ?? '');
+    const isRefused = (error: string | null) => /TLS connection to .* failed/.test(error ?? '');
     await client.overviewWhere(id, (o) => isRefused(o.nodes[0]?.error ?? null), 'it is refused');
     await copyFile(next.ca, trust);
     await client.overviewWhere(id, hasLeader, 'the new authority is trusted');

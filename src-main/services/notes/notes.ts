@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, systemErrorCode } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import {
   type NoteClaim,
@@ -9,7 +9,6 @@ import {
   type NoteTopic,
   noteId,
 } from '../../contract/notes/notes.ts';
-import { systemErrorCode } from '../../supervisor/atomic-file.ts';
 import { experimentOf } from './experiments/experiments.ts';
 
 /** Lists each source once under a short name. Topics cite that name and a section. */

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { lstat, mkdir, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isAlive } from '../../supervisor/process-info.ts';
+import { isAlive } from '../../base/fs/process-stat.ts';
 
 const PREFIX = 'raftdeck-scratch-';
 const NAME = new RegExp(`^${PREFIX}(\\d{1,9})-[0-9a-f-]{36}$`);

@@ -113,7 +113,7 @@ describe.each([
     const isShutOut = ({ cluster }: ClusterOverview) => cluster.health === 'unreachable';
     const { nodes, events } = await client.overviewWhere(clusterId, isShutOut, 'it is refused');
     expect(nodes).toMatchObject([
-      { reach: 'refuses', error: expect.stringMatching(/refused this user/) },
+      { reach: 'refuses', error: expect.stringMatching(/rejected this user/) },
     ]);
     expect(events.map(({ kind }) => kind)).not.toContain('noLeader');
     await client.call('users.logIn', { clusterId, name: 'root', password: 'other' });

@@ -194,7 +194,7 @@ export class BulkTrial {
         return;
       } catch (error) {
         // The test is over, and has failed.
-        if (/connection is closed/.test(String(error))) return;
+        if (/connection was closed/.test(String(error))) return;
         // A leader was lost: it is written again.
         await sleep(10);
       }

@@ -192,7 +192,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     for (const command of commands) {
       const args = ['keys', ...command.split(' '), '--cluster', 'saved'];
       const { stderr } = await run(args, { ETCDCTL_USER: 'root:wrong' });
-      expect(stderr, command).toContain('refused this user name or password');
+      expect(stderr, command).toContain('rejected this user name or password');
     }
   });
 

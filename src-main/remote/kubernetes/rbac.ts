@@ -1,12 +1,12 @@
-/** The objects that let a user of Kubernetes reach an etcd there, and nothing else. */
+/** Generates the minimal RBAC manifest that lets a Kubernetes user reach etcd. */
 import { Document, isScalar, visit } from 'yaml';
 
-/** What somebody was refused. */
-export interface Lacking {
+/** A permission that the user was denied. */
+export interface MissingPermission {
   user: string;
   verb: string;
   resource: string;
-  /** null: all. */
+  /** null means all namespaces. */
   namespace: string | null;
 }
 
@@ -14,9 +14,9 @@ const API = 'rbac.authorization.k8s.io';
 const NAME = 'raftdeck';
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):(.+)$/;
 
-/** All that the way needs, so that nobody has to come back for the next step. */
+/** Grants every permission that the tunnel needs, so that the user has to ask an administrator only once. */
 export function manifestFor(
-  { user, namespace }: Pick<Lacking, 'user' | 'namespace'>,
+  { user, namespace }: Pick<MissingPermission, 'user' | 'namespace'>,
   secrets: readonly string[],
 ): string {
   const prefix = namespace === null ? 'Cluster' : '';
@@ -32,7 +32,7 @@ export function manifestFor(
     metadata,
     rules: [
       rule('pods', ['get', 'list']),
-      // Versions differ in which of the two a WebSocket needs.
+      // Which of the two verbs a WebSocket needs depends on the Kubernetes version.
       rule('pods/portforward', ['get', 'create']),
       ...(secrets.length === 0 ? [] : [{ ...rule('secrets', ['get']), resourceNames: secrets }]),
     ],
@@ -47,7 +47,7 @@ export function manifestFor(
   return [role, binding].map(toYaml).join('---\n');
 }
 
-/** Short lists are in one line. */
+/** Lists of scalars are written on one line. */
 function toYaml(object: object): string {
   const document = new Document(object);
   visit(document, {

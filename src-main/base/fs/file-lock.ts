@@ -1,0 +1,165 @@
+/**
+ * Lock files that are taken over when their process has exited. A lock is one line of JSON that names its holder, and
+ * it appears atomically. Nodes (LOCK) and supervisors (supervisor.lock.N) name and release their locks differently.
+ * Released versions use both schemes, so neither may change.
+ */
+import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { systemErrorCode } from '../errors.ts';
+
+/** Without hard links (FAT) a lock is a folder with this file in it, because a rename never replaces a non-empty folder. */
+const FILE_IN_FOLDER = 'holder';
+/**
+ * Flags that open a file exclusively until the process exits: libuv's UV_FS_O_EXLOCK, plus O_NONBLOCK on macOS. Linux
+ * has no such flag, but reports process start times cheaply.
+ */
+const EXCLUSIVE: Partial<Record<NodeJS.Platform, number>> = { darwin: 0x24, win32: 0x1000_0000 };
+const HOST_NAME_TIMEOUT_MS = 2_000;
+
+export interface LockHolder {
+  pid: number;
+  /** Distinguishes the holder from a later process with the same pid. Empty or null if unknown. */
+  startTime: string | null;
+  /** Absent in locks of early versions. */
+  host?: string | undefined;
+  /** The holder keeps the guard file open exclusively for as long as it runs. */
+  alone?: true | undefined;
+  /** Set if the holder is a command that exits when its work is done. */
+  command?: string | undefined;
+  released?: boolean;
+}
+
+/** This process as a candidate for a lock. Call `close` after releasing the lock, or after failing to acquire it. */
+export class LockCandidate {
+  readonly identity: Pick<LockHolder, 'pid' | 'host' | 'alone'>;
+  #guardFd: number | null;
+
+  constructor(guardFile: string, platform: NodeJS.Platform) {
+    this.#guardFd = openExclusively(guardFile, platform);
+    const alone = this.#guardFd === null ? undefined : true;
+    this.identity = { pid: process.pid, host: hostName(), alone };
+  }
+
+  /**
+   * Classifies the holder of an existing lock. A process on another host cannot be checked, so its lock stays until the
+   * user deletes it. For a local holder the caller must still check the process, with `isHolder`.
+   */
+  classify(holder: LockHolder): 'gone' | 'otherHost' | 'local' {
+    if (holder.released) return 'gone';
+    if (holder.host !== undefined && holder.host !== this.identity.host) return 'otherHost';
+    // This process could not have opened the guard file if the holder still had it open.
+    return holder.alone && this.identity.alone ? 'gone' : 'local';
+  }
+
+  close(): void {
+    if (this.#guardFd !== null) closeSync(this.#guardFd);
+    this.#guardFd = null;
+  }
+}
+
+/** Returns whether a running process with the holder's pid is the holder. Without start times it is assumed to be. */
+export function isHolder(holder: LockHolder, startTime: string | null): boolean {
+  return !holder.startTime || !startTime || holder.startTime === startTime;
+}
+
+/** Creates a lock atomically. Returns the file that has the content, or null if the lock already exists. */
+export function createLock(path: string, content: string): string | null {
+  // A node removes leftovers of this form at startup.
+  const temporary = `${path}.${randomUUID()}`;
+  try {
+    writeFileSync(temporary, content, { flag: 'wx', mode: 0o600 });
+    try {
+      linkSync(temporary, path);
+      return path;
+    } catch (error) {
+      if (systemErrorCode(error) === 'EEXIST') return null;
+    }
+    removeLock(temporary);
+    return createFolderLock(path, temporary, content);
+  } finally {
+    removeLock(temporary);
+  }
+}
+
+function createFolderLock(path: string, temporary: string, content: string): string | null {
+  mkdirSync(temporary, { mode: 0o700 });
+  writeFileSync(join(temporary, FILE_IN_FOLDER), content, { mode: 0o600 });
+  try {
+    renameSync(temporary, path);
+    return join(path, FILE_IN_FOLDER);
+  } catch (error) {
+    // The error code for an existing name differs between systems.
+    if (existsSync(path)) return null;
+    throw error;
+  }
+}
+
+export function removeLock(path: string): void {
+  rmSync(path, { recursive: true, force: true });
+}
+
+/** Returns undefined if there is no lock. A malformed lock has no holder, because a live process never leaves one. */
+export function readLock(
+  path: string,
+): { content: string; holder: LockHolder | undefined } | undefined {
+  const content = readIfExists(join(path, FILE_IN_FOLDER)) ?? readIfExists(path);
+  return content === undefined ? undefined : { content, holder: parseHolder(content) };
+}
+
+function readIfExists(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    const code = systemErrorCode(error);
+    // A process that is killed while it removes a folder lock leaves the folder without its file.
+    if (code === 'EISDIR') return '';
+    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    throw error;
+  }
+}
+
+function parseHolder(content: string): LockHolder | undefined {
+  try {
+    const holder = JSON.parse(content) as LockHolder;
+    if (!Number.isSafeInteger(holder.pid) || holder.pid <= 0) return undefined;
+    return { ...holder, startTime: holder.startTime ? String(holder.startTime) : null };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns null if another process has the file open, or if the system cannot open files exclusively. */
+function openExclusively(file: string, platform: NodeJS.Platform): number | null {
+  const flag = EXCLUSIVE[platform];
+  if (flag === undefined) return null;
+  try {
+    return openSync(file, constants.O_CREAT | constants.O_RDWR | flag, 0o600);
+  } catch {
+    return null;
+  }
+}
+
+/** Returns a stable name for this machine. On macOS, hostname() changes with the network. */
+function hostName(): string {
+  if (process.platform !== 'darwin') return hostname();
+  try {
+    const options = { encoding: 'utf8', timeout: HOST_NAME_TIMEOUT_MS } as const;
+    return execFileSync('/usr/sbin/scutil', ['--get', 'LocalHostName'], options).trim();
+  } catch {
+    return hostname();
+  }
+}

@@ -1,0 +1,34 @@
+import { existsSync, renameSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { systemErrorCode } from '../errors.ts';
+import { onceFree } from '../held-file.ts';
+
+/**
+ * Renames `file` to `file.1`, `file.1` to `file.2` and so on, and drops the copy beyond `copies`. The renaming stops at
+ * the first unused number, so a rotation that failed halfway can be repeated without losing a copy.
+ */
+export function rotateLog(file: string, copies: number): void {
+  const numbered = (index: number) => (index === 0 ? file : `${file}.${index}`);
+  let last = 0;
+  while (last < copies && existsSync(numbered(last))) last++;
+  for (let index = last; index > 0; index--) renameSync(numbered(index - 1), numbered(index));
+}
+
+/** Rotates a log that is larger than `maxBytes`. `totalFiles` counts the current file and its copies. */
+export async function rotateIfLarger(
+  file: string,
+  maxBytes: number,
+  totalFiles: number,
+): Promise<void> {
+  if ((await sizeOf(file)) > maxBytes) await onceFree(async () => rotateLog(file, totalFiles - 1));
+}
+
+/** Returns the size of a file, or 0 if it does not exist. */
+export async function sizeOf(file: string): Promise<number> {
+  try {
+    return (await stat(file)).size;
+  } catch (error) {
+    if (systemErrorCode(error) === 'ENOENT') return 0;
+    throw error;
+  }
+}

@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs';
+import { systemErrorCode } from '../errors.ts';
+
+export interface ProcessStat {
+  /** The process has exited. In a container without an init process it may remain a zombie forever. */
+  isZombie: boolean;
+  /** The process was stopped by SIGSTOP. */
+  isPaused: boolean;
+  /** The start time in clock ticks since boot. */
+  startTicks: string;
+}
+
+/** Returns whether a process with this pid exists. Zombies and processes of other users count. */
+export function isAlive(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return systemErrorCode(error) === 'EPERM';
+  }
+}
+
+/** Reads fields 3 and 22 of /proc/{pid}/stat. Returns undefined if the process or /proc does not exist. */
+export function processStat(pid: number): ProcessStat | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    // Field 2 is the command in parentheses, and may itself contain spaces and parentheses.
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    const [state] = fields;
+    return {
+      isZombie: state === 'Z' || state === 'X',
+      isPaused: state === 'T',
+      startTicks: fields[19] ?? '',
+    };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,114 @@
+import { setImmediate as afterInput } from 'node:timers/promises';
+import type { ClientUnaryCall } from '@grpc/grpc-js';
+import { KVService, RangeRequest } from '../proto/etcd/rpc.ts';
+import type { Access } from './access.ts';
+import { type CallLimits, FAIL_OVER_MS, notSent, timeLeft } from './call-parts.ts';
+import { isAbandoned, RemoteError } from './errors.ts';
+import type { UnaryCall } from './unary-call.ts';
+import { MIN_AGE_MS, READS, type VerifiedLink } from './verified-link.ts';
+
+/** While a call waits, the member is probed at this interval. */
+const PROBE_INTERVAL_MS = 400;
+const PROBE_TIMEOUT_MS = 600;
+/** Every member responds to this request immediately, with a result or an error, even without a leader. */
+const PROBE: RangeRequest = {
+  ...RangeRequest.create(),
+  ...{ key: Buffer.from([0]), limit: 1, countOnly: true, serializable: true },
+};
+
+/** Sends calls, and detects a dead connection with probes long before a timeout or a keepalive would. */
+export class LivenessGuard {
+  readonly #link: VerifiedLink;
+  readonly #access: Access;
+  #isProbing = false;
+
+  constructor(link: VerifiedLink, access: Access) {
+    this.#link = link;
+    this.#access = access;
+  }
+
+  /** Sends a call. If the connection turns out to be dead, a read is sent again on the new connection. */
+  async send<Request, Response>(call: UnaryCall<Request, Response>): Promise<Response> {
+    const { limits, token } = call;
+    const { clock } = this.#access;
+    const startedAtMs = clock.nowMs();
+    const remaining = () => timeLeft(limits, startedAtMs + limits.timeoutMs, clock);
+    const isRead = READS.has(call.method.path);
+    // A write must not be sent twice, so the connection is checked first.
+    if (!isRead) await this.checkIfIdle(limits, token);
+    const stopProbing = this.#probeRepeatedly(startedAtMs, token);
+    let isMoved = false;
+    let move = () => {};
+    const onCall = (sent: ClientUnaryCall) => {
+      if (!isRead) return;
+      move = () => {
+        isMoved = true;
+        sent.cancel();
+      };
+      this.#link.onReplaced.add(move);
+      sent.once('metadata', () => this.#link.onReplaced.delete(move));
+    };
+    try {
+      return await this.#link.send({ ...call, limits: { ...remaining(), onCall } });
+    } catch (error) {
+      if (!isMoved || limits.signal?.aborted) throw error;
+      return await this.#link.send({ ...call, limits: remaining() });
+    } finally {
+      stopProbing();
+      this.#link.onReplaced.delete(move);
+    }
+  }
+
+  /**
+   * Probes a connection that has been idle. A timeout is thrown, with the outcome "unsent", only if other members can
+   * be tried instead.
+   */
+  async checkIfIdle(limits: CallLimits, token: string | null): Promise<void> {
+    const activeAtMs = Math.max(this.#link.lastResponseAtMs, this.#link.transport.createdAtMs);
+    if (this.#access.clock.nowMs() - activeAtMs <= MIN_AGE_MS) return;
+    const { hasOthers = false } = limits;
+    const maxMs = hasOthers ? FAIL_OVER_MS * this.#access.timeoutFactor : Number.POSITIVE_INFINITY;
+    try {
+      await this.send(
+        probe({ ...limits, timeoutMs: Math.min(limits.timeoutMs / 2, maxMs) }, token),
+      );
+    } catch (error) {
+      const isSilent = error instanceof RemoteError && error.code === 'Timeout';
+      if (isSilent && hasOthers) throw notSent(error);
+    }
+  }
+
+  /** Returns a function that stops the probes. */
+  #probeRepeatedly(startedAtMs: number, token: string | null): () => void {
+    const schedule = (): (() => void) =>
+      this.#access.clock.setTimer(PROBE_INTERVAL_MS * this.#access.timeoutFactor, () => {
+        cancelTimer = schedule();
+        void this.#probe(startedAtMs, token);
+      });
+    let cancelTimer = schedule();
+    return () => cancelTimer();
+  }
+
+  async #probe(startedAtMs: number, token: string | null): Promise<void> {
+    const isNew = this.#access.clock.nowMs() - this.#link.transport.createdAtMs < MIN_AGE_MS;
+    if (this.#isProbing || this.#link.lastResponseAtMs > startedAtMs || isNew) return;
+    this.#isProbing = true;
+    try {
+      await this.#link.send(
+        probe({ timeoutMs: PROBE_TIMEOUT_MS * this.#access.timeoutFactor }, token),
+      );
+    } catch (error) {
+      if (!(error instanceof RemoteError && isAbandoned(error))) return;
+      // After an event-loop stall the response may be waiting in the socket, so pending I/O runs first.
+      await afterInput();
+      await afterInput();
+      this.#link.replaceIfSilent(startedAtMs);
+    } finally {
+      this.#isProbing = false;
+    }
+  }
+}
+
+function probe(limits: CallLimits, token: string | null): UnaryCall<RangeRequest, unknown> {
+  return { method: KVService.range, request: PROBE, limits, token };
+}

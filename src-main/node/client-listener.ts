@@ -22,14 +22,14 @@ export interface ClientListener {
   stop(graceMs: number): Promise<void>;
 }
 
-/** What the client port shows of a node, whoever keeps its keys. */
+/** The node as the client port sees it, whether it stores its keys with Raft or in a database. */
 export interface ServedNode extends Backend, Omit<NodeMetrics, 'counters' | 'quotaBytes'> {}
 
 export interface ListenerDeps {
   config: NodeConfig;
-  /** The same node, if it keeps its keys itself: for the Raft view and the v2 API, which read its state. */
+  /** Set if the node stores its keys itself. The Raft view and the v2 API read its state directly. */
   member?: NodeServer;
-  /** For TLS, where a URL is https. */
+  /** The TLS files for https URLs. */
   files: CredentialFiles;
   secrets: Secrets;
   logger: Logger;
@@ -49,10 +49,11 @@ export async function listenForClients(
     secrets,
     stopping: stopping.signal,
     watchProgressIntervalMs: config.watchProgressIntervalMs,
-    // As in etcd: one check per election timeout, and three without a leader end the stream.
+    // As in etcd, the leader is checked once per election timeout, and three failed checks close the stream.
     leaderCheckIntervalMs: config.electionTimeoutMs,
   };
-  // Who offers both is a browser, curl or a monitor, and wants the gateway; clients of gRPC offer HTTP/2 alone.
+  // Prefers HTTP/1.1: a client that offers both (a browser, curl, a monitor) wants the gateway. gRPC clients offer only
+  // HTTP/2.
   const secure = { files, logger, protocols: ['http/1.1', 'h2'] };
   const services = createServices(node, deps, member && createOwnServices(member));
   const maxReceiveBytes = config.maxRequestBytes + GRPC_OVERHEAD_BYTES;
@@ -107,7 +108,7 @@ export async function listenForClients(
   } catch (error) {
     if (error instanceof CodedError && error.code === 'PortInUse') {
       throw new CodedError('PortInUse', `client ${error.message}`, {
-        hint: 'Stop the process that listens there, or choose another --listen-client-urls.',
+        hint: 'Stop the process that uses the port, or choose another --listen-client-urls.',
         cause: error,
       });
     }

@@ -142,7 +142,7 @@ describe('flags', () => {
     [['--initial-cluster', 'nonsense'], /not of the form name=http/],
     [['--initial-cluster-state', 'maybe'], /"maybe": it must be one of new, existing/],
     [['--heartbeat-interval', '100', '--election-timeout', '150'], /at least twice/],
-    [['--election-timeout', '60000'], /over 50000/],
+    [['--election-timeout', '60000'], /exceeds 50000/],
     [['--snapshot-count', 'many'], /--snapshot-count "many": it must be an integer/],
     [['--snapshot-count'], /--snapshot-count needs a value/],
     [['--name='], /--name "": it must not be empty/],

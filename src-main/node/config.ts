@@ -25,10 +25,10 @@ export {
   parseUrl,
 } from './config/values.ts';
 
-/** etcd's, for --experimental-watch-progress-notify-interval. */
+/** etcd's default for --experimental-watch-progress-notify-interval. */
 const DEFAULT_WATCH_PROGRESS_INTERVAL_MS = 10 * 60_000;
 const MIN_WATCH_PROGRESS_INTERVAL_MS = 100;
-/** etcd's, for --auth-token-ttl. */
+/** etcd's default for --auth-token-ttl. */
 const DEFAULT_TOKEN_TTL_SECONDS = 300;
 const DEFAULT_BCRYPT_COST = 10;
 
@@ -38,25 +38,25 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 export interface NodeConfig {
   name: string;
   dataDir: string;
-  /** Of the database that keeps the keys; undefined where this node does. */
+  /** The database that stores the keys, or undefined if the node stores them itself. */
   databaseUrl: string | undefined;
   listenClientUrls: string[];
-  /** There /metrics and the probes are served alone. */
+  /** URLs that serve only /metrics and the health probes. */
   listenMetricsUrls: string[];
   advertiseClientUrls: string[];
   listenPeerUrls: string[];
   initialAdvertisePeerUrls: string[];
-  /** For the URLs that are https. */
+  /** Applies to https URLs. */
   clientTls: TlsOptions;
   peerTls: PeerTlsOptions;
   initialCluster: InitialMember[];
   initialClusterState: 'new' | 'existing';
   initialClusterToken: string;
-  /** Refuse changes of membership that would lose the quorum. */
+  /** Reject membership changes that would lose the quorum. */
   strictReconfigCheck: boolean;
-  /** A new cluster answers v3 requests only once every member has joined. */
+  /** A new cluster serves v3 requests only after every member has joined. */
   strictCapability: boolean;
-  /** Learners that the cluster may have at once. */
+  /** The maximum number of learners in the cluster. */
   maxLearners: number;
   heartbeatIntervalMs: number;
   electionTimeoutMs: number;
@@ -64,42 +64,42 @@ export interface NodeConfig {
   snapshotCount: number;
   quotaBackendBytes: number;
   autoCompaction: AutoCompaction;
-  /** Rows of history that a compaction removes in one go, and its rest after each. */
+  /** The number of history rows that a compaction removes per batch, and the pause after each batch. */
   compactionBatchLimit: number;
   compactionSleepMs: number;
-  /** Whether gRPC's methods are served as JSON, too. */
+  /** Whether the gRPC methods are also served as JSON. */
   jsonGateway: boolean;
-  /** Whether etcd's API of before v3 is served. */
+  /** Whether etcd's v2 API is served. */
   v2Api: boolean;
   webAccess: WebAccess;
   maxTxnOps: number;
   maxRequestBytes: number;
-  /** Calls that one connection may have open at once. */
+  /** The maximum number of concurrent calls per connection. */
   maxConcurrentStreams: number;
   /** Compare the data with the other members before serving. */
   initialCorruptCheck: boolean;
-  /** Between comparisons with the other members; 0 is off. */
+  /** The interval between hash comparisons with the other members; 0 disables them. */
   corruptCheckIntervalMs: number;
-  /** Between progress notifications to an idle watcher. */
+  /** The interval between progress notifications to an idle watcher. */
   watchProgressIntervalMs: number;
-  /** Clients may disturb this member's links and disk. */
+  /** Allows clients to inject network and disk faults into this member. */
   faultLab: boolean;
-  /** A snapshot that a first start begins with; whoever has data already ignores it. */
+  /** A snapshot to restore on the first start. Ignored if the member already has data. */
   restoreFrom: string | undefined;
   authToken: AuthToken;
-  /** How long a simple token lives without being used. */
+  /** How long an unused simple token stays valid. */
   authTokenTtlMs: number;
   bcryptCost: number;
   logLevel: LogLevel;
-  /** Files to log to besides, or instead of, stderr. */
+  /** Log destinations: stderr, stdout or file paths. */
   logOutputs: string[];
-  /** What was given without any effect, and why. */
+  /** The flags that were given but have no effect, each with the reason. */
   idleFlags: IdleFlags;
 }
 
 /**
- * Reads flags and ETCD_* variables. Throws ConfigError in one clear line; undefined if help or the version was asked
- * for, and shown.
+ * Parses flags and ETCD_* variables. Returns undefined after printing the help or the version. Throws ConfigError with
+ * a one-line message.
  */
 export function parseNodeFlags(
   args: string[],
@@ -180,31 +180,31 @@ function checkSelf(name: string, peerUrls: string[], initialCluster: InitialMemb
       `Add ${name}=${peerUrls[0]} to it, or correct --name.`,
     );
   }
-  const [listed, told] = [self.peerUrls, peerUrls].map((urls) => [...urls].sort().join());
-  if (listed !== told) {
+  const [listed, advertised] = [self.peerUrls, peerUrls].map((urls) => [...urls].sort().join());
+  if (listed !== advertised) {
     throw new ConfigError(
-      `--initial-cluster gives "${name}" ${listed} but --initial-advertise-peer-urls is ${told}`,
+      `--initial-cluster gives "${name}" ${listed} but --initial-advertise-peer-urls is ${advertised}`,
     );
   }
 }
 
 function checkTiming(heartbeatMs: number, electionMs: number): void {
-  // The tuning guide's rule: an election needs several heartbeats, or leaders fall for nothing.
+  // An election timeout must span several heartbeats (etcd's tuning guide), or healthy leaders are deposed.
   if (electionMs < 2 * heartbeatMs) {
     throw new ConfigError(
       `--election-timeout ${electionMs} must be at least twice --heartbeat-interval ${heartbeatMs}`,
     );
   }
-  if (electionMs > 50_000) throw new ConfigError(`--election-timeout ${electionMs} is over 50000`);
+  if (electionMs > 50_000) throw new ConfigError(`--election-timeout ${electionMs} exceeds 50000`);
 }
 
-/** Whoever can reach a fault lab can take the member down. */
+/** Restricts fault injection to loopback, because any client that can reach it can take the member down. */
 function checkLoopback(clientUrls: string[]): void {
   const open = clientUrls.find((url) => !isLoopback(parseUrl(url).host));
   if (open === undefined) return;
   throw new ConfigError(
-    `--experimental-fault-lab is for members that serve 127.0.0.1 alone, not ${open}`,
-    'Leave it out, or set --listen-client-urls to http://127.0.0.1:<port>.',
+    `--experimental-fault-lab requires client URLs on 127.0.0.1, not ${open}`,
+    'Remove the flag, or set --listen-client-urls to http://127.0.0.1:<port>.',
   );
 }
 
@@ -212,18 +212,20 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);
 }
 
-/** Who joins gets the state of the cluster that is there. */
+/**
+ * Returns the snapshot to restore. Only a new cluster can restore one: a joining member receives the cluster's state.
+ */
 function restoreFile(settings: Settings): string | undefined {
   const file = settings['experimental-restore-from'];
   if (file === undefined) return undefined;
   if (settings['initial-cluster-state'] === 'new') return resolve(file);
   throw new ConfigError(
     '--experimental-restore-from is for members of a new cluster',
-    'Leave it out: who joins a cluster gets the state that is there.',
+    'Remove the flag: a joining member receives its data from the cluster.',
   );
 }
 
-/** etcd's: 0 is the default, and less than a tenth of a second is a tenth of a second. */
+/** As in etcd, 0 selects the default, and the minimum is 100 ms. */
 function watchInterval(settings: Settings): number {
   const ms = settings['experimental-watch-progress-notify-interval'];
   return ms === 0
@@ -231,7 +233,7 @@ function watchInterval(settings: Settings): number {
     : Math.max(MIN_WATCH_PROGRESS_INTERVAL_MS, ms);
 }
 
-/** etcd's: what bcrypt does not know is the default. */
+/** As in etcd, a cost outside bcrypt's range selects the default. */
 function bcryptCost(cost: number): number {
   return cost >= 4 && cost <= 31 ? cost : DEFAULT_BCRYPT_COST;
 }

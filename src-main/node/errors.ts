@@ -64,12 +64,12 @@ export type NodeError = CodedError<NodeErrorCode>;
 
 const CODES: ReadonlySet<string> = new Set(NODE_ERROR_CODES);
 
-/** What a read or a request is refused with. */
+/** Creates the error that rejects a request. */
 export function nodeError(code: NodeErrorCode, message: string = code): NodeError {
   return new CodedError(code, message);
 }
 
-/** A refusal that belongs to the request; everything else means that this node cannot go on. */
+/** Returns true for an error that only rejects one request. Any other error is fatal to the node. */
 export function isNodeError(error: unknown): error is NodeError {
   return error instanceof CodedError && CODES.has(error.code);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { FakeClock } from '../base/testing/fake-clock.ts';
-import { collectGarbage, tidyWhenIdle } from './idle-memory.ts';
+import { collectGarbage, collectWhenIdle } from './idle-memory.ts';
 
 const SECOND_MS = 1_000;
 
@@ -10,7 +10,7 @@ function tidiedIn(shares: number[]): number[] {
   const tidied: number[] = [];
   let cpuMs = 0;
   let second = 0;
-  const stop = tidyWhenIdle({ clock, cpuMs: () => cpuMs, collect: () => tidied.push(second) });
+  const stop = collectWhenIdle({ clock, cpuMs: () => cpuMs, collect: () => tidied.push(second) });
   for (const share of shares) {
     cpuMs += share * SECOND_MS;
     clock.advance(SECOND_MS);
@@ -23,23 +23,23 @@ function tidiedIn(shares: number[]): number[] {
 
 const times = (count: number, share: number) => Array.from({ length: count }, () => share);
 
-test('a node that rests after work gives memory back once', () => {
+test('a node collects garbage once when it becomes idle', () => {
   const [seconds, ...more] = tidiedIn([...times(6, 0.9), ...times(60, 0.02)]);
   expect(seconds).toBeGreaterThanOrEqual(16);
   expect(seconds).toBeLessThanOrEqual(20);
   expect(more).toEqual([]);
 });
 
-test('and again after the next work', () => {
+test('it collects again after more work', () => {
   const day = [...times(4, 0.9), ...times(20, 0)];
   expect(tidiedIn([...day, ...day, ...day])).toHaveLength(3);
 });
 
-test('one that only started gives back what that took', () => {
+test('it collects after startup', () => {
   expect(tidiedIn(times(60, 0.02))).toHaveLength(1);
 });
 
-test('one that works on is left alone', () => {
+test('it does not collect while it is busy', () => {
   expect(tidiedIn(times(60, 0.9))).toEqual([]);
   expect(tidiedIn([...times(30, 0.9), ...times(8, 0), ...times(30, 0.9)])).toEqual([]);
 });

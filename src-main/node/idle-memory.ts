@@ -2,18 +2,15 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock } from '../base/clock.ts';
 
-const LOOK_MS = 4_000;
+const POLL_MS = 4_000;
 /** Share of one core below which the node is idle. Heartbeats and a few requests use less. */
 const BUSY_SHARE = 0.1;
 /**
- * Memory is freed after this many quiet looks. Work may resume after a short pause, the thread for large flushes must
- * have ended, and V8 shrinks its space for young objects only after five quiet seconds.
+ * Memory is freed after this many idle polls. Work may resume after a short pause, the flush thread must have exited,
+ * and V8 shrinks its young generation only after five idle seconds.
  */
-const CALM_LOOKS = 3;
-/**
- * Larger heaps are left alone: a collection takes some milliseconds for ten MiB of live objects, and blocks requests
- * meanwhile.
- */
+const IDLE_POLLS = 3;
+/** Larger heaps are not collected: a collection blocks requests for several milliseconds per 10 MiB of live objects. */
 const MAX_HEAP_BYTES = 128 * 1024 ** 2;
 
 export interface IdleMemoryOptions {
@@ -24,34 +21,34 @@ export interface IdleMemoryOptions {
 }
 
 /**
- * Frees memory once the node is idle after work. V8 collects garbage only when new objects are made, so an idle process
- * would keep all it had. Returns a function that stops this.
+ * Collects garbage when the node becomes idle. V8 collects only while it allocates, so an idle process would never
+ * release its memory. Returns a function that stops the polling.
  */
-export function tidyWhenIdle({
+export function collectWhenIdle({
   clock,
   cpuMs = ownCpuMs,
   collect = collectFromSmallHeap,
 }: IdleMemoryOptions): () => void {
   let cancel: () => void = () => {};
   let last = { atMs: clock.nowMs(), cpuMs: cpuMs() };
-  // To start is work.
+  // Startup counts as work.
   let hasWorked = true;
-  let calmLooks = 0;
-  const look = () => {
+  let idlePolls = 0;
+  const poll = () => {
     const now = { atMs: clock.nowMs(), cpuMs: cpuMs() };
     const isBusy = now.cpuMs - last.cpuMs > BUSY_SHARE * (now.atMs - last.atMs);
     last = now;
     hasWorked ||= isBusy;
-    calmLooks = isBusy ? 0 : calmLooks + 1;
-    if (hasWorked && calmLooks >= CALM_LOOKS) {
+    idlePolls = isBusy ? 0 : idlePolls + 1;
+    if (hasWorked && idlePolls >= IDLE_POLLS) {
       collect();
       hasWorked = false;
-      // The time for that does not count as work.
+      // The collection itself does not count as work.
       last = { atMs: clock.nowMs(), cpuMs: cpuMs() };
     }
-    cancel = clock.setTimer(LOOK_MS, look);
+    cancel = clock.setTimer(POLL_MS, poll);
   };
-  cancel = clock.setTimer(LOOK_MS, look);
+  cancel = clock.setTimer(POLL_MS, poll);
   return () => cancel();
 }
 
@@ -68,7 +65,7 @@ function collectFromSmallHeap(): void {
 
 export function collectGarbage(): void {
   if (gc === undefined) {
-    // `gc` needs a flag when Node starts, and nodes are started in many ways. So it is set here.
+    // `gc` normally needs a command-line flag. Nodes are started in many ways, so the flag is set at run time.
     setFlagsFromString('--expose-gc');
     gc = runInNewContext('gc') as () => void;
     setFlagsFromString('--no-expose-gc');

@@ -12,7 +12,7 @@ import type {
 import type { StateStore } from './storage/types.ts';
 import type { WalFiles } from './wal/files.ts';
 
-/** Of the disk that a folder is on. */
+/** The capacity of the file system that holds a folder. */
 export interface DiskSpace {
   freeBytes: number;
   totalBytes: number;
@@ -20,24 +20,24 @@ export interface DiskSpace {
 
 /** The node's files. */
 export interface NodeDisk {
-  /** All files but the state's: the log, the folder's marker, received snapshots. */
+  /** All files except the state store: the log, the data folder's marker and received snapshots. */
   readonly files: WalFiles;
-  /** Size of the log's segments; the product's own if it is not set. */
+  /** Overrides the default size of log segments. */
   readonly segmentBytes?: number;
-  /** Makes sure that the folder can be this node's. Throws DataDirUnusable and DataDirForeign. */
+  /** Checks that the node can use the folder. Throws DataDirUnusable or DataDirForeign. */
   claim(dir: string): void;
-  /** Opens the state in that folder, or makes an empty one. Throws DataDirInUse and StateCorrupt. */
+  /** Opens the state store in the folder, or creates an empty one. Throws DataDirInUse or StateCorrupt. */
   openStore(dir: string): Promise<StateStore>;
-  /** Of the disk that the folder is on. Absent: it is never full. */
+  /** Returns the capacity of the folder's file system. Without this method the disk is never considered full. */
   space?(dir: string): DiskSpace;
-  /** A file of any size, in pieces. */
+  /** Reads a file of any size in chunks. */
   readInPieces(path: string): AsyncIterable<Uint8Array>;
 }
 
 /** The network between members. */
 export interface NodeNetwork {
   open(options: PeerNetworkOptions, handler: PeerHandler): PeerNetwork;
-  /** Asks a member of a cluster that this node is not part of yet who is in it. Rejects if nobody answers there. */
+  /** Fetches the member list from a cluster that this node has not joined yet. Rejects if the peer does not respond. */
   askMembers(
     address: PeerEndpoint,
     versions: Pick<PeerIdentity, 'version' | 'apiVersion'>,
@@ -45,15 +45,15 @@ export interface NodeNetwork {
 }
 
 /**
- * All that a node knows of time, chance, disk and other members. The simulator passes its own, so that a seed decides
- * everything that happens.
+ * The node's only access to time, randomness, disk and peers. The simulator passes its own implementation, so that a
+ * seed determines a whole run.
  */
 export interface NodeIo {
   readonly clock: Clock;
   readonly random: Random;
-  /** Unix milliseconds when this process began. Unique ids start from it. */
+  /** The process start time in Unix milliseconds. It seeds unique ids. */
   readonly startMs: number;
-  /** Unix milliseconds now, for people: it may jump. */
+  /** Wall-clock time in Unix milliseconds, for display only: it can jump. */
   readonly unixMs: () => number;
   readonly schedule: Schedule;
   readonly disk: NodeDisk;

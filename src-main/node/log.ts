@@ -6,8 +6,9 @@ import type { LogLevel } from './config.ts';
 import { RotatingLogFile } from './log-file.ts';
 
 /**
- * A logger of JSON lines `{"level","ts","node","msg",…}`, `ts` an ISO time. Outputs are etcd's --log-outputs:
- * "stderr" (or "default"), "stdout", or a file, which is rotated. Throws if a file cannot be opened.
+ * Creates a logger that writes JSON lines `{"level","ts","node","msg",…}`, where `ts` is an ISO time. The outputs are
+ * those of etcd's --log-outputs: "stderr" (or "default"), "stdout", or a file, which is rotated. Throws if a file
+ * cannot be opened.
  */
 export function createNodeLogger(name: string, level: LogLevel, outputs: string[]): Logger {
   const streams: DestinationStream[] = outputs.map((output) => {

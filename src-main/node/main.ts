@@ -7,26 +7,26 @@ import { configFileOf, flagsInFile } from './config/config-file.ts';
 import { isSecure, type NodeConfig, parseNodeFlags } from './config.ts';
 import { Faults } from './faults/faults.ts';
 import { faultyIo } from './faults/faulty-io.ts';
-import { tidyWhenIdle } from './idle-memory.ts';
+import { collectWhenIdle } from './idle-memory.ts';
 import type { NodeIo } from './io.ts';
 import { createNodeLogger } from './log.ts';
 import { NodeCounters } from './metrics/node-counters.ts';
 import { timedFiles } from './metrics/timed-files.ts';
 import { NodeServer } from './server/node-server.ts';
 import { openNode } from './server/start/bootstrap.ts';
-import { removeLeftovers, wideFolders } from './server/start/data-dir.ts';
+import { exposedFolders, removeLeftovers } from './server/start/data-dir.ts';
 import { systemIo } from './server/start/system-io.ts';
 import { stopSignal } from './stop-signal.ts';
 import { syncFolder } from './storage/generation.ts';
 import { CredentialFiles } from './tls/credentials.ts';
 import { SecurePeers } from './tls/peers.ts';
 
-/** Exit codes: a node that cannot start with these flags or this folder must not be restarted in a loop. */
+/** Exit codes. EXIT_USAGE means that the flags or the data folder are unusable, so a restart would not help. */
 export const EXIT_OK = 0;
 export const EXIT_FAILURE = 1;
 export const EXIT_USAGE = 2;
 
-/** Time that running calls get when the node is asked to stop. */
+/** How long calls in progress may take to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
 
 /** Runs one node in the foreground until SIGINT or SIGTERM. Resolves with the exit code. */
@@ -45,16 +45,16 @@ export async function runNode(args: string[], clock: Clock = systemClock): Promi
       logger.warn('this flag has no effect', { flag, reason });
     }
   } catch (error) {
-    complain(error);
+    printError(error);
     return EXIT_USAGE;
   }
   try {
     return await serve(config, logger, clock);
   } catch (error) {
     logger.error('node cannot start', { reason: errorMessage(error) });
-    complain(error);
+    printError(error);
     const code = error instanceof CodedError ? EXIT_USAGE : EXIT_FAILURE;
-    // The driver may hold on to a connection that was refused.
+    // The database driver may keep a rejected connection open, which would keep the process alive.
     if (config.databaseUrl !== undefined) process.exit(code);
     return code;
   }
@@ -80,15 +80,15 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
   let fail: (error: unknown) => void = () => {};
   const failed = new Promise<number>((resolve) => {
     fail = (error) => {
-      logger.error('node stopped: it cannot go on', {
+      logger.error('node stopped after a fatal error', {
         reason: errorMessage(error),
         stack: error instanceof Error ? error.stack : undefined,
       });
-      complain(error);
+      printError(error);
       resolve(EXIT_FAILURE);
     };
   });
-  // LMDB rejects promises of its own when its disk is full, perhaps while the node still starts and waits for them.
+  // On a full disk LMDB rejects promises that nothing handles, possibly while the node is still starting.
   const end = (error: unknown) => {
     fail(error);
     process.exit(EXIT_FAILURE);
@@ -97,7 +97,7 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
   let leave: () => void = () => {};
   const removed = new Promise<number>((resolve) => {
     leave = () => {
-      complain(new CodedError('MemberRemoved', 'this member was removed from the cluster'));
+      printError(new CodedError('MemberRemoved', 'this member was removed from the cluster'));
       resolve(EXIT_OK);
     };
   });
@@ -111,10 +111,10 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
     onRemoved: leave,
   });
   let listener: ClientListener | undefined;
-  const stopTidying = tidyWhenIdle({ clock });
+  const stopTidying = collectWhenIdle({ clock });
   try {
     await node.start();
-    node.electAtOnce();
+    node.electImmediately();
     listener = await listenForClients(node, {
       config,
       member: node,
@@ -127,7 +127,7 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
     logger.info('serving clients', { urls: config.listenClientUrls });
     const stopped = stopSignal(logger).then(() => EXIT_OK);
     const code = await Promise.race([failed, removed, stopped]);
-    // After a failure nothing more may be written, not even while closing.
+    // After a fatal error nothing more may be written, not even during shutdown.
     if (code === EXIT_FAILURE) process.exit(code);
     return code;
   } finally {
@@ -144,7 +144,7 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
   }
 }
 
-/** Before anything is touched. Throws TlsFile. */
+/** Loads and checks the TLS files before any data is touched. Throws TlsFile. */
 function openTls(config: NodeConfig, logger: Logger) {
   const { clientTls, peerTls, listenPeerUrls } = config;
   const listenClientUrls = [...config.listenClientUrls, ...config.listenMetricsUrls];
@@ -156,12 +156,15 @@ function openTls(config: NodeConfig, logger: Logger) {
     ...(clientTls.cert === undefined ? [] : listenClientUrls),
     ...(peerTls.cert === undefined ? [] : listenPeerUrls),
   ].filter((url) => !isSecure(url));
-  // As etcd does: whoever gives certificates may think that nothing is open.
+  // Warns as etcd does, because a user who passes certificates may assume that all traffic is encrypted.
   if (plain.length > 0) logger.warn('served without TLS, since these URLs are http', { plain });
   return { clients, peers };
 }
 
-/** With --experimental-fault-lab the log and the connections between members go through the faults in force. */
+/**
+ * Builds the node's I/O. With --experimental-fault-lab, the log and the peer connections pass through the injected
+ * faults.
+ */
 function ioFor(
   config: NodeConfig,
   clock: Clock,
@@ -171,29 +174,29 @@ function ioFor(
   const faults = config.faultLab ? new Faults(clock) : undefined;
   const real = systemIo(clock, counters, tls);
   const io = faults === undefined ? real : faultyIo(real, faults);
-  // Timed outside of the faults, so that metrics show a disk that is slow on purpose.
+  // Timing wraps the faults, so that the metrics show an injected disk delay.
   const files = timedFiles(io.disk.files, counters.walSync);
   return { io: { ...io, disk: { ...io.disk, files } }, faults };
 }
 
 /** Removes files that a crash left, and warns of folders that others can read. The folder must be locked. */
 async function tidyDataDir(dir: string, logger: Logger): Promise<void> {
-  for (const { path, mode } of wideFolders(dir)) {
+  for (const { path, mode } of exposedFolders(dir)) {
     logger.warn('folder can be read by others; mode 0700 is recommended', { path, mode });
   }
   if (!(await syncFolder(dir))) {
     logger.warn(
-      'this file system cannot sync a folder: a power cut may take back the newest files',
+      'this file system cannot sync directories: a power failure may lose the newest files',
       {
         path: dir,
       },
     );
   }
   const removed = await removeLeftovers(dir, Date.now());
-  if (removed.length > 0) logger.info('removed what a crash left behind', { files: removed });
+  if (removed.length > 0) logger.info('removed files left by a crash', { files: removed });
 }
 
-function complain(error: unknown): void {
+function printError(error: unknown): void {
   process.stderr.write(`raftdeck node: ${errorMessage(error)}\n`);
   if (error instanceof CodedError && error.hint !== undefined) {
     process.stderr.write(`  ${error.hint}\n`);

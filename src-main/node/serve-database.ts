@@ -9,7 +9,7 @@ import type { OnReset, ResetCause } from './database/seen.ts';
 import { NodeCounters } from './metrics/node-counters.ts';
 import { stopSignal } from './stop-signal.ts';
 
-/** Time that running calls get when the node is asked to stop. */
+/** How long calls in progress may take to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
 const RETRY_MS = 1_000;
 
@@ -23,7 +23,7 @@ const RESET_MESSAGES: Record<ResetCause, string> = {
   undecodable: 'stopped serving because the access settings cannot be decoded',
 };
 
-/** How a node has ended: by a signal, or by a reset after which another takes over. */
+/** Why a node ended: a signal, or a reset after which a new node takes over. */
 type End = 'stopped' | { handover: Handover | undefined };
 
 /**
@@ -32,8 +32,8 @@ type End = 'stopped' | { handover: Handover | undefined };
  */
 export async function serveDatabase(url: string, deps: ServeDeps): Promise<void> {
   const { logger, clock } = deps;
-  // Requests wait for the database, so V8 takes some of their objects for long-lived and makes them in the old heap. There
-  // they keep all that they refer to: a full collection each second.
+  // Requests wait for the database, so V8 treats some of their objects as long-lived and allocates them in the old
+  // generation. There they retain everything that they reference, which causes a full collection every second.
   setFlagsFromString('--no-allocation-site-pretenuring');
   const stopped = stopSignal(logger).then(() => 'stopped' as const);
   let end = await serveOnce(url, deps, stopped, undefined);
@@ -41,7 +41,7 @@ export async function serveDatabase(url: string, deps: ServeDeps): Promise<void>
     const reset = end;
     logger.info('reopening the database');
     end = await serveOnce(url, deps, stopped, reset.handover).catch(async (error: unknown) => {
-      // In the middle of a failover it may be away for a while.
+      // The database may be unavailable for a while during a failover.
       logger.warn('the database cannot be used yet', { reason: errorMessage(error) });
       const pause = new Promise<End>((resolve) => clock.setTimer(RETRY_MS, () => resolve(reset)));
       return Promise.race([stopped, pause]);
@@ -65,7 +65,7 @@ async function serveOnce(
   });
   const node = await DatabaseNode.open({ config, url, clock, logger, onReset, previous });
   const secrets = await openSecrets(config, clock);
-  // Those of calls know who serves them.
+  // Each node needs new counters, because the call counters reference the methods that serve them.
   const counters = new NodeCounters();
   secrets.signed ??= await sharedTokens(node.tokenSecret, secrets.tokenTtlMs, clock);
   try {

@@ -2,19 +2,20 @@ import { systemClock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 
 /** Ctrl-C in a terminal may arrive twice, from the terminal and from npm. Signals this close together count as one. */
-const SAME_WISH_MS = 100;
+const DUPLICATE_SIGNAL_MS = 100;
 
 /**
- * Resolves at the first signal. A second one ends the process at once; what is on disk is enough for the next start.
+ * Resolves at the first signal. A second signal exits immediately, which is safe because the data on disk suffices to
+ * restart.
  */
 export function stopSignal(logger: Logger): Promise<void> {
   return new Promise((resolve) => {
     let askedAtMs: number | undefined;
     const asked = (signal: NodeJS.Signals) => {
       const nowMs = systemClock.nowMs();
-      if (askedAtMs !== undefined && nowMs - askedAtMs < SAME_WISH_MS) return;
+      if (askedAtMs !== undefined && nowMs - askedAtMs < DUPLICATE_SIGNAL_MS) return;
       if (askedAtMs !== undefined) {
-        logger.warn('stopped at once by a second signal', { signal });
+        logger.warn('exiting immediately after a second signal', { signal });
         process.exit(1);
       }
       askedAtMs = nowMs;

@@ -1,5 +1,5 @@
-/** Ours, in logs and in the peer handshake. */
+/** The node's own version, used in logs and in the peer handshake. */
 export const NODE_VERSION = '0.1.0';
 
-/** What members tell each other, and agree on as the cluster's version: as in etcd without the patch release. */
+/** The API version that members exchange to agree on the cluster version. As in etcd, it omits the patch release. */
 export const ETCD_API_VERSION = '3.5.0';

@@ -7,16 +7,16 @@ import { FREEZE_MS, tell, traceTasks } from './page-tasks.ts';
 
 test.use({ firstRun: true });
 
-/** A minute shows the whole: `RAFTDECK_LOAD_SECONDS=60 npx playwright test … watch-load`. */
+/** For a longer run: `RAFTDECK_LOAD_SECONDS=60 npx playwright test … watch-load`. */
 const SECONDS = Number(process.env.RAFTDECK_LOAD_SECONDS ?? 10);
 const EVENTS_PER_SECOND = 5_000;
 const EVENTS_PER_TXN = 100;
 const KEYS = 2_000;
 const VALUE_BYTES = 100;
-/** Events kept are bounded by bytes, and what draws them is not worth mentioning. */
+/** The event buffer has a size limit, and rendering adds little to it. */
 const MAX_HEAP_GROWTH_BYTES = 64 * 1024 * 1024;
 
-/** Puts at a steady rate, many in one transaction; the revision of the last one. */
+/** Puts keys at a steady rate in batched transactions. Returns their number and the elapsed time. */
 async function flood(client: TestClient, seconds: number): Promise<{ sent: number; ms: number }> {
   const started = performance.now();
   const total = seconds * EVENTS_PER_SECOND;
@@ -52,7 +52,7 @@ interface Measured {
   wrong: string[];
 }
 
-/** Notes what the page does: long tasks, frames, and whether rows are ever out of order. */
+/** Records the renderer's long tasks, frames and out-of-order rows. */
 async function observe(page: Page): Promise<void> {
   await page.evaluate(() => {
     const measured: Measured = { blocks: [], frames: 0, slowestFrameMs: 0, wrong: [] };
@@ -81,7 +81,7 @@ async function observe(page: Page): Promise<void> {
       for (const [i, row] of rows.entries()) {
         const before = rows[i - 1];
         if (before === undefined) continue;
-        // The value counts the puts: the next row is the next put, never the same nor a later one.
+        // Values number the puts, so consecutive rows must have consecutive values.
         if (row.seq !== before.seq + 1 || row.value !== before.value + 1) {
           measured.wrong.push(`${before.seq}:${before.value} ${row.seq}:${row.value}`);
         }
@@ -118,7 +118,7 @@ test.describe(`${EVENTS_PER_SECOND} events a second for ${SECONDS} s`, () => {
     await expect(kept).toHaveText(`${Math.min(total, 50_000).toLocaleString('en-US')} events`);
     if (total > 50_000) {
       const dropped = (total - 50_000).toLocaleString('en-US');
-      // On a busy machine the last ones are still on their way; none may be missing in the end.
+      // On a busy machine the last events are still in flight, but all must arrive.
       await expect(page.getByTestId('watch-dropped')).toHaveText(`${dropped} older discarded`, {
         timeout: 20_000 + SECONDS * 1_000,
       });

@@ -56,7 +56,7 @@ test(
       expect((await victim.process.exit).code).toBe(2);
     }
     expect(victim.log).toContain('this member');
-    expect(victim.log).toContain('holds other data than');
+    expect(victim.log).toContain('differs from that of');
     await put(node(0), 'the others go on');
   },
 );

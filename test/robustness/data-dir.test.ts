@@ -189,13 +189,13 @@ test("strangers' folders and files are refused", async () => {
   const thesis = join(dir, 'thesis');
   mkdirSync(thesis);
   writeFileSync(join(thesis, 'thesis.tex'), 'x');
-  says(await refused(thesis), /not ours \(thesis\.tex\)/, /Nothing was changed/);
+  says(await refused(thesis), /unrelated files \(thesis\.tex\)/, /Nothing was changed/);
   const etcd = join(dir, 'etcd');
   mkdirSync(join(etcd, 'member', 'snap'), { recursive: true });
   says(await refused(etcd), /belongs to an etcd server/, /Start etcd on it/);
   const file = join(thesis, 'thesis.tex');
-  says(await refused(file), /data folder .*thesis\.tex/, /Choose a folder/);
-  says(await refused(join(file, 'below')), /data folder .*below/, /Choose a folder/);
+  says(await refused(file), /data folder .*thesis\.tex/, /choose a folder/);
+  says(await refused(join(file, 'below')), /data folder .*below/, /choose a folder/);
 });
 
 test.skipIf(process.platform === 'win32')('a folder that may only be read is refused', async () => {
@@ -211,7 +211,7 @@ test.skipIf(process.platform === 'win32')('a folder that may only be read is ref
     processes.push(node);
     const { code, stderr } = await node.exit;
     expect(code).toBe(2);
-    says(stderr, /permission denied/, /this user may write to with --data-dir/);
+    says(stderr, /permission denied/, /--data-dir to choose a folder that this user can write to/);
   }
   expect(readdirSync(folder)).toEqual([]);
 });
@@ -219,7 +219,7 @@ test.skipIf(process.platform === 'win32')('a folder that may only be read is ref
 test('a folder whose log is gone is refused rather than begun anew', async () => {
   const folder = copy('no-log');
   rmSync(join(folder, 'member', 'wal'), { recursive: true });
-  says(await refused(folder), /no write-ahead log/, /add it anew/);
+  says(await refused(folder), /no write-ahead log/, /add it again/);
 });
 
 test('what a crash left half-made is gone after a start', async () => {

@@ -155,7 +155,7 @@ test(
     ];
     const { code, stderr } = await runNode([...LAB, ...open]).exit;
     expect(code).toBe(2);
-    expect(stderr).toMatch(/--experimental-fault-lab is for members that serve 127.0.0.1 alone/);
+    expect(stderr).toMatch(/--experimental-fault-lab requires client URLs on 127.0.0.1/);
   },
 );
 

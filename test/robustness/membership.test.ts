@@ -208,7 +208,7 @@ describe('a node that wants to join', inFull, () => {
     expect(node(1).log).toContain('has no member with the peer URLs');
     join(2, of(2, 3));
     expect(await exitCode(node(2))).toBe(2);
-    expect(node(2).log).toContain('no member of the cluster answered');
+    expect(node(2).log).toContain('no member of the cluster responded');
   });
 });
 

@@ -124,7 +124,7 @@ test('a second signal ends it at once', inFull, async () => {
     await new Promise((resolve) => setTimeout(resolve, 150));
     const exit = await leader.kill(second);
     expect(exit).toMatchObject({ code: 1, signal: null });
-    expect(exit?.stderr).toContain('stopped at once by a second signal');
+    expect(exit?.stderr).toContain('exiting immediately after a second signal');
 
     for (const other of others) other.signal('SIGCONT');
     await leader.start();

@@ -5,19 +5,19 @@ import { count } from './coverage.ts';
 import { Operations } from './operations.ts';
 import { SimClient } from './sim-client.ts';
 import type { SimMember } from './sim-member.ts';
-import { makeRoom } from './workload.ts';
+import { freeSpace } from './workload.ts';
 
 const MAX_MEMBERS = 7;
-/** A change that was not answered may come true for so long. */
+/** How long a change without a response may still take effect. */
 export const UNSURE_MS = 30_000;
 
-/** Whoever runs the cluster: changes its membership and leader, replaces what is lost, makes room. */
+/** The simulated operator: changes the membership and the leader, replaces lost members, and frees space. */
 export class Administrator {
   readonly #cluster: SimCluster;
   readonly #chance: Chance;
   readonly #operations: Operations;
   readonly #everyMs: number;
-  /** Whether this seed changes the membership at all, beside replacing what is lost. */
+  /** Whether this seed changes the membership, apart from replacing lost members. */
   readonly #changes: boolean;
   #stopped = false;
   #busy = false;
@@ -59,15 +59,17 @@ export class Administrator {
   async #act(): Promise<void> {
     const member = this.#chance.pick(this.#cluster.running());
     if (member === undefined) return;
-    await makeRoom(this.#cluster, member, this.#operations);
+    await freeSpace(this.#cluster, member, this.#operations);
     if (await this.replaceLost(member)) return;
     if (!this.#changes || this.#cluster.isLosing) return;
-    if (this.#chance.happens(0.25)) await this.#changeAtOnce(member);
+    if (this.#chance.happens(0.25)) await this.#changeConcurrently(member);
     else await this.#change(member);
   }
 
-  /** Two who do not know of each other, at two members: only one change may be under way, and both must be answered. */
-  async #changeAtOnce(member: SimMember): Promise<void> {
+  /**
+   * Requests two concurrent changes at different members. Only one may be in progress, and both must get a response.
+   */
+  async #changeConcurrently(member: SimMember): Promise<void> {
     const cluster = this.#cluster;
     const other = this.#chance.pick(cluster.running().filter((one) => one !== member)) ?? member;
     if (this.#chance.happens(0.4)) {
@@ -87,7 +89,7 @@ export class Administrator {
     else await this.#remove(member);
   }
 
-  /** True if there was one to replace. */
+  /** Returns true if there was a lost member to replace. */
   async replaceLost(member: SimMember): Promise<boolean> {
     const lost = this.#cluster.members.find(({ phase }) => phase === 'lost');
     if (lost?.memberId === undefined) return false;
@@ -117,7 +119,7 @@ export class Administrator {
     await this.#operations.moveLeader(leader, idToHex(target.ID));
   }
 
-  /** With two members to ask, both are asked: one of them must be refused. */
+  /** Adds a member. With `other`, the request goes to both members, and one of them must reject it. */
   async #add(member: SimMember, other?: SimMember): Promise<void> {
     const cluster = this.#cluster;
     if (cluster.present().length >= MAX_MEMBERS) return;
@@ -149,8 +151,8 @@ export class Administrator {
   async #remove(member: SimMember): Promise<void> {
     const cluster = this.#cluster;
     const victim = this.#chance.pick(cluster.present());
-    // Of two members the one that goes may be the only one to know that it went: then the other
-    // has no quorum to learn it from, for good (as in etcd).
+    // With two voters, the removed member may be the only one that knows of its removal. The other then permanently
+    // lacks a quorum (as in etcd).
     const voters = cluster.leader()?.node?.raftStatus().confState.voters.length ?? 0;
     if (victim?.memberId === undefined || voters <= 2) return;
     cluster.recorder.fault('remove', [victim]);

@@ -7,14 +7,14 @@ import { CHECKPOINT_INTERVAL_MS } from './small-limits.ts';
 const LEASE = '00000000a9ed1ea5';
 const TTL_SECONDS = 40;
 const AGE_MS = 15_000;
-/** For the way of a checkpoint to the members, and for rounding. */
+/** Allows for the replication of a checkpoint and for rounding. */
 const SLACK_MS = 3_000;
 const CHANGE_MS = 20_000;
 const POLL_MS = 50;
 
 /**
- * While nothing is broken: a lease that has used up some of its time does not get it back when the leader changes, but
- * for what it used since its last checkpoint. Else leaders that change often keep it for ever.
+ * Checks, without faults, that a change of leader restores at most the time that a lease used since its last
+ * checkpoint. Otherwise frequent elections would keep the lease alive forever.
  */
 export async function checkAgedLease(cluster: SimCluster, operations: Operations): Promise<void> {
   const { world, recorder, settings } = cluster;
@@ -45,7 +45,7 @@ function leaderOf(cluster: SimCluster): SimMember | undefined {
   return cluster.running().find(({ node }) => node?.raftStatus().role === 'leader');
 }
 
-/** By a transfer, or where nobody else could lead, by a restart. */
+/** Changes the leader by a transfer, or by a restart if it is the only voter. */
 async function changeLeader(
   cluster: SimCluster,
   operations: Operations,

@@ -9,7 +9,7 @@ import {
 import type { StateStore } from '../../src-main/node/storage/types.ts';
 import type { AppliedWrite } from './history.ts';
 
-/** What a member's own history says that the revision changed. */
+/** Returns the changes of a revision according to a member's own history. */
 export function effectsAt(store: StateStore, revision: number): AppliedWrite['effects'] {
   const bounds = { gte: revisionKey(revision, 0), lt: revisionKey(revision + 1, 0) };
   const effects: AppliedWrite['effects'] = [];

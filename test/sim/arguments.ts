@@ -6,32 +6,32 @@ const DEFAULT_STEPS = 20_000;
 
 export const USAGE = `usage: npm run sim -- --seed S | --seeds A..B [options]
   --steps N        events of the safety phase (${DEFAULT_STEPS})
-  --without K,K    leaves out kinds of fault; "membership" is one of them
-  --only I,I       only the faults with these numbers, or "none"
-  --faults N       no more than the first N faults
-  --clients N      no more than N clients
+  --without K,K    skips these kinds of fault; "membership" is one of them
+  --only I,I       injects only the faults with these numbers, or "none"
+  --faults N       injects at most the first N faults
+  --clients N      runs at most N clients
   --verbose        prints the trace
-  --digest         prints a sum over all that the run did
-  --no-shrink      does not look for a smaller failure
-  --plant NAME     with a known bug in the product, or "all" of them in turn
-  --record         writes down which seeds caught them`;
+  --digest         prints a hash of the whole run
+  --no-shrink      does not search for a smaller failing run
+  --plant NAME     plants a known bug in the product, or "all" one after another
+  --record         records which seeds caught the planted bugs`;
 
 export interface Arguments {
   from: number;
   to: number;
-  /** What all seeds have in common. */
+  /** The options that all seeds share. */
   options: Omit<RunOptions, 'seed'>;
-  /** Prints the whole trace of a run, also of one that succeeds. */
+  /** Prints the complete trace, even for a successful run. */
   isVerbose: boolean;
   hasDigest: boolean;
-  /** Looks for a smaller run with the same failure. */
+  /** Searches for a smaller run with the same failure. */
   shrinks: boolean;
   /** Name of a bug to plant, or "all". */
   plant: string | undefined;
   isRecording: boolean;
 }
 
-/** Throws if they make no sense. */
+/** Throws for invalid arguments. */
 export function parseArguments(args: readonly string[]): Arguments {
   const given = read(args);
   const value = (name: string) => {
@@ -82,7 +82,7 @@ export function parseArguments(args: readonly string[]): Arguments {
   };
 }
 
-/** What was given by name. Unknown names are refused: a run without what was asked for looks like a good one. */
+/** Parses the named options. Unknown names are rejected, because a run that ignored an option would look successful. */
 function read(args: readonly string[]): Record<string, unknown> {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean' } as const;

@@ -1,16 +1,19 @@
 import { type Random, seededRandom } from '../../src-main/base/prng.ts';
 
-/** Draws from one seed. Each part of the simulator has a source of its own, so that leaving one out does not change what the others draw. */
+/**
+ * A seeded random source. Each part of the simulator has its own, so that disabling one part does not change the
+ * others' draws.
+ */
 export class Chance implements Random {
   readonly #random: Random;
 
   constructor(seed: number) {
     this.#random = seededRandom(seed);
-    // Neighbouring seeds begin alike.
+    // Skip the first draw, which is similar for adjacent seeds.
     this.#random.below(2);
   }
 
-  /** An independent source, named so that it does not depend on the order of asking. */
+  /** Returns an independent source. It is derived from a name, so the order of creation does not matter. */
   static of(seed: number, name: string): Chance {
     let mixed = seed >>> 0;
     for (const character of name) {
@@ -41,7 +44,7 @@ export class Chance implements Random {
     return low + this.#random.below(high - low + 1);
   }
 
-  /** Mostly near the mean, now and then far above it; never above twenty times the mean. */
+  /** Draws from an exponential distribution, capped at twenty times the mean. */
   around(mean: number): number {
     return Math.min(-Math.log(1 - this.share()), 20) * mean;
   }
@@ -50,7 +53,7 @@ export class Chance implements Random {
     return list.length === 0 ? undefined : list[this.#random.below(list.length)];
   }
 
-  /** Some of the list, at least `least`, in random order. */
+  /** Returns between `least` and `most` elements of the list, in random order. */
   some<T>(list: readonly T[], least: number, most: number): T[] {
     const count = Math.min(list.length, this.integer(least, most));
     return this.shuffled(list).slice(0, count);

@@ -8,19 +8,19 @@ import type {
 import type { SimClient } from './sim-client.ts';
 import type { SimMember } from './sim-member.ts';
 
-/** Responses under way to the client above which the sink is full. */
+/** The number of in-flight responses at which the sink reports backpressure. */
 const WINDOW_RESPONSES = 4;
-const WAY_MS = 0.2;
+const LATENCY_MS = 0.2;
 
 export interface ClientStreamEvents {
   received(bytes: Buffer): void;
-  /** Once: the member died, the call ended, or the client closed it. */
+  /** Called once, when the member dies, the call ends or the client closes it. */
   closed(): void;
 }
 
-/** A bidirectional call on its way to a member, with a client that reads as fast as it likes. */
+/** A simulated bidirectional call to a member, with a configurable read speed. */
 export class ClientStream {
-  /** Milliseconds that the client takes for a response, on average. */
+  /** The mean time that the client takes to read a response. */
   readMs: number;
   readonly #client: SimClient;
   readonly #member: SimMember;
@@ -28,7 +28,7 @@ export class ClientStream {
   readonly #abort = new AbortController();
   readonly #forget: () => void;
   #open = true;
-  #underWay = 0;
+  #inFlight = 0;
   #full = false;
   #lastMs = 0;
   #paused = false;
@@ -54,7 +54,7 @@ export class ClientStream {
     const requests = { ...source, [Symbol.asyncIterator]: () => iterate(source, signal) };
     const end = () => this.close();
     world.after(
-      chance.around(WAY_MS),
+      chance.around(LATENCY_MS),
       () => invoke(requests, this.#sink(), contextOf(signal)).then(end, end),
       member.process,
     );
@@ -67,7 +67,7 @@ export class ClientStream {
       this.#backlog.push(bytes);
       this.#flush();
     };
-    world.after(chance.around(WAY_MS), arrive, this.#member.process);
+    world.after(chance.around(LATENCY_MS), arrive, this.#member.process);
   }
 
   close(): void {
@@ -101,7 +101,7 @@ export class ClientStream {
       write: (bytes) => {
         if (!this.#open || !process.alive) return true;
         this.#transmit(bytes);
-        if (this.#underWay >= WINDOW_RESPONSES) this.#full = true;
+        if (this.#inFlight >= WINDOW_RESPONSES) this.#full = true;
         return !this.#full;
       },
       onDrain: (listener) => {
@@ -110,15 +110,15 @@ export class ClientStream {
     };
   }
 
-  /** In order, and also after the member's death: what is on the way arrives. */
+  /** Delivers responses in order. In-flight responses arrive even after the member has died. */
   #transmit(bytes: Buffer): void {
     const { world, chance } = this.#client;
-    this.#underWay++;
+    this.#inFlight++;
     this.#lastMs = Math.max(this.#lastMs, world.nowMs) + chance.around(this.readMs);
     world.after(this.#lastMs - world.nowMs, () => {
-      this.#underWay--;
+      this.#inFlight--;
       if (this.#open) this.#events.received(bytes);
-      if (!this.#full || this.#underWay > 0) return;
+      if (!this.#full || this.#inFlight > 0) return;
       this.#full = false;
       world.after(0, () => this.#onDrain(), this.#member.process);
     });

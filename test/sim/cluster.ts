@@ -8,7 +8,7 @@ import { SimMember } from './sim-member.ts';
 import { SimNetwork } from './sim-network.ts';
 import { World } from './world.ts';
 
-/** What a seed decides of a cluster besides its members. */
+/** The cluster settings that a seed selects. */
 export interface Settings {
   members: number;
   electionTimeoutMs: number;
@@ -22,22 +22,22 @@ export interface Settings {
   corruptCheckIntervalMs: number;
   watchProgressIntervalMs: number;
   strictReconfigCheck: boolean;
-  /** How much faster or slower than true time a clock may run. */
+  /** The maximum relative deviation of a clock's rate from true time. */
   maxClockDrift: number;
 }
 
 export function drawSettings(chance: Chance): Settings {
-  // About what people run: heartbeats more often than that take the time in which something could happen.
+  // Use realistic timings, because more frequent heartbeats would use up the run's event budget.
   const electionTimeoutMs = chance.pick([500, 1_000, 1_000, 2_000]) ?? 1_000;
   return {
     members: chance.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 6, 7]) ?? 3,
     electionTimeoutMs,
     heartbeatIntervalMs: electionTimeoutMs / (chance.pick([3, 5, 10, 10]) ?? 10),
     preVote: chance.happens(0.8),
-    // Small ones let whoever was away for a while need a snapshot.
+    // Small values make a member need a snapshot after a short absence.
     snapshotCount: chance.happens(0.5) ? chance.integer(4, 40) : chance.integer(20, 300),
     quotaBytes: chance.happens(0.2) ? chance.integer(8_000, 60_000) : 0,
-    // Slow ones are under way for long, and not as far everywhere.
+    // Slow compactions run for a long time, with different progress on each member.
     compactionBatchLimit: chance.happens(0.5) ? chance.integer(3, 20) : chance.integer(1, 200),
     compactionSleepMs: chance.happens(0.5) ? chance.integer(0, 5) : chance.integer(5, 80),
     autoCompactRetentionMs: chance.happens(0.2) ? chance.integer(10_000, 30_000) : 0,
@@ -52,7 +52,7 @@ export function nameOf(number: number): string {
   return `m${number}`;
 }
 
-/** A whole cluster in one process: its members, its network, and the record of what happens. */
+/** A complete cluster in one process: its members, its network and its recorder. */
 export class SimCluster {
   readonly seed: number;
   readonly world = new World();
@@ -62,9 +62,9 @@ export class SimCluster {
   readonly history: History;
   readonly members: SimMember[] = [];
   readonly #chance: Chance;
-  /** Until then a change of the membership may come true that nobody knows of: no disk may be lost. */
+  /** Until this time an unacknowledged membership change may still take effect, so no disk may be lost. */
   membershipUnsureUntilMs = 0;
-  /** An administrator is at it. */
+  /** Whether the administrator is currently changing the membership. */
   membershipChanges = false;
 
   constructor(seed: number, settings: Settings) {
@@ -104,7 +104,7 @@ export class SimCluster {
     return this.members.filter(({ isRunning }) => isRunning);
   }
 
-  /** Members whose disk is sound and that are part of the cluster, as far as anybody knows. */
+  /** Returns the members that are neither removed nor lost. */
   present(): SimMember[] {
     return this.members.filter(({ phase }) => phase !== 'removed' && phase !== 'lost');
   }
@@ -117,7 +117,7 @@ export class SimCluster {
     return this.members.find(({ memberId }) => memberId !== undefined && idToHex(memberId) === id);
   }
 
-  /** A disk is lost, or may be at any time. */
+  /** Whether a disk is lost, or may be lost at any time. */
   get isLosing(): boolean {
     return this.members.some(
       ({ phase, disk }) =>
@@ -125,11 +125,11 @@ export class SimCluster {
     );
   }
 
-  /** Whether the others go on for sure without that member, and can replace it. */
+  /** Returns true if the others are certain to keep working without this member, and can replace it. */
   mayLose(member: SimMember): boolean {
     if (this.isLosing || this.membershipChanges || this.world.nowMs < this.membershipUnsureUntilMs)
       return false;
-    // Everybody must agree on who votes: a change under way could make it too many.
+    // All members must agree on the voters, because a change in progress could cost the quorum.
     const configurations = new Set<string>();
     for (const one of this.present()) {
       const voters = one.node?.raftStatus().confState.voters ?? [];
@@ -139,7 +139,7 @@ export class SimCluster {
     return configurations.size === 1;
   }
 
-  /** A member to come: it starts, and joins once the cluster knows its URL. */
+  /** Creates a new member, which joins once the cluster knows its URL. */
   newcomer(): SimMember {
     const known = this.present().map(({ name }) => name);
     const name = nameOf(this.members.length + 1);

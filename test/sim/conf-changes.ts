@@ -1,22 +1,23 @@
 import { idToHex } from '../../src-main/base/bytes.ts';
 import { type ConfState, type Entry, EntryType } from '../../src-main/proto/raftdeck/raft.ts';
 
-/** The log that takes the entries, as it was before. */
+/** The log that receives the entries, before the append. */
 export interface TakenBy {
   term(index: number): number | undefined;
 }
 
 /**
- * Changes of the configuration, as they come into logs: the next one is not proposed before the one before it is
- * applied by its leader (thesis 4.1, as etcd has it).
+ * Checks configuration changes as they enter logs: a leader must apply one before it proposes the next (thesis 4.1, as
+ * etcd implements it).
  */
 export class ConfChanges {
-  /** Terms of those that any log has taken, by index. */
+  /** The terms of the changes that any log has accepted, by index. */
   readonly #taken = new Map<number, Set<number>>();
 
   /**
-   * Answers what is wrong, if anything is. `applied` is the highest index that any member has applied: the leader that
-   * proposes a change has applied the one before, so that it is not above it, whoever's log is seen first.
+   * Returns a description of the violation, if any. `applied` is the highest index that any member has applied. The
+   * proposing leader has applied the previous change, so that change cannot be above it, regardless of which log is
+   * observed first.
    */
   taken(entries: readonly Entry[], log: TakenBy, applied: number): string | undefined {
     let complaint: string | undefined;
@@ -36,7 +37,10 @@ export class ConfChanges {
   }
 }
 
-/** What Raft goes by is what the replicated state says, once both stand at the same entry: else what each says. */
+/**
+ * Compares Raft's configuration with that of the replicated state at the same entry. Returns a description if they
+ * differ.
+ */
 export function configurationConflict(
   raft: ConfState,
   state: ConfState | undefined,
@@ -47,7 +51,7 @@ export function configurationConflict(
     isSameSet(raft.learners, state.learners) &&
     isSameSet(raft.votersOutgoing, state.votersOutgoing) &&
     isSameSet(raft.learnersNext, state.learnersNext);
-  return isSame ? undefined : `Raft goes by ${describe(raft)}; the state says ${describe(state)}`;
+  return isSame ? undefined : `Raft has ${describe(raft)}; the state has ${describe(state)}`;
 }
 
 function describe({ voters, learners, votersOutgoing }: ConfState): string {

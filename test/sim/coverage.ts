@@ -1,10 +1,10 @@
 import type { SimCluster } from './cluster.ts';
 import type { History, Operation } from './history.ts';
 
-/** How often things happened, by name. */
+/** Event counts by name. */
 export type Coverage = Map<string, number>;
 
-/** What a run is there for. A name that stays at nothing over many seeds is something that is not tested. */
+/** The events that runs should cover. One that stays at zero over many seeds is not being tested. */
 const EXPECTED = [
   'elections',
   'transfers',
@@ -28,7 +28,7 @@ const EXPECTED = [
   'puts refused for space',
   'watches resumed',
   'watches after a compaction',
-  'lost answers',
+  'lost responses',
   'syncs that lied',
   'disk errors',
   'disk full',
@@ -70,12 +70,12 @@ const SUCCEEDED: Readonly<Partial<Record<Operation['kind'], Counted>>> = {
   leaseRevoke: 'leases revoked',
 };
 
-/** What the run's history tells, added to what was counted as it happened. */
+/** Adds the counts from the run's history to those collected during the run. */
 export function countHistory(coverage: Coverage, { history, settings, members }: SimCluster): void {
   for (const { kind, outcome } of history.operations) {
     const name = SUCCEEDED[kind];
     if (outcome.ok && name !== undefined) count(coverage, name);
-    else if (!outcome.ok && outcome.error === 'unknown') count(coverage, 'lost answers');
+    else if (!outcome.ok && outcome.error === 'unknown') count(coverage, 'lost responses');
     else if (!outcome.ok && outcome.code === 'NoSpace') count(coverage, 'puts refused for space');
   }
   for (const { kind } of history.watches.flatMap(({ items }) => items)) {
@@ -98,7 +98,7 @@ function expired({ leases, operations }: History): number {
   return leases.filter(({ kind, lease }) => kind === 'gone' && !revoked.has(lease)).length;
 }
 
-/** Times at which one was seen that had not been there. */
+/** Counts how often a member newly showed a NOSPACE alarm. */
 function alarms({ observations }: History): number {
   let raised = 0;
   const last = new Map<string, boolean>();
@@ -110,7 +110,7 @@ function alarms({ observations }: History): number {
   return raised;
 }
 
-/** One line per group, those that never happened by themselves. */
+/** Formats the counts, with separate lines for faults and for events that never happened. */
 export function describeCoverage(coverage: Coverage): string {
   const happened = [...coverage].filter(([, times]) => times > 0);
   const line = (list: [string, number][]) => list.map(([name, times]) => `${name} ${times}`);

@@ -7,8 +7,8 @@ import type { SimMember } from './sim-member.ts';
 import { SimProcess } from './sim-process.ts';
 
 /**
- * Flips one bit of a member's log while it is down. The log must then open as it was, or be refused; a member that is
- * refused is lost. Only the last record may go silently: nothing tells it from one that a crash tore.
+ * Flips one bit of a stopped member's log. The log must then open unchanged or be rejected, in which case the member is
+ * lost. Only the last record may be dropped silently, because it cannot be distinguished from one torn by a crash.
  */
 export async function damageDisk(
   cluster: SimCluster,
@@ -23,7 +23,7 @@ export async function damageDisk(
   const paths = member.disk.paths().filter((path) => path.endsWith('.wal'));
   const path = chance.pick(paths);
   const file = path === undefined ? undefined : member.disk.file(path);
-  // A log that no crash could leave, or none at all, is not what this is about.
+  // Skip a log that is missing or already unreadable.
   if (file === undefined || path === undefined || file.length === 0 || 'error' in before) {
     member.heldDown = false;
     member.start();
@@ -46,14 +46,14 @@ export async function damageDisk(
     return;
   }
   if (after.tornBytes === 0) {
-    recorder.violation('bit rot', member.name, `bit ${bit} of ${path} changed what the log says`);
+    recorder.violation('bit rot', member.name, `bit ${bit} of ${path} changed the log's contents`);
   }
   member.lose(`bit ${bit} of ${path}, in its last record`);
 }
 
 type Reading = { summary: string; tornBytes: number } | { error: unknown };
 
-/** Reads it as the next start would. */
+/** Reads the log as the next start would. */
 async function readLog({ world }: SimCluster, member: SimMember): Promise<Reading> {
   const reader = new SimProcess(world, () => {});
   try {

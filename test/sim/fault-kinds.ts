@@ -6,12 +6,12 @@ import type { SimMember } from './sim-member.ts';
 import type { CutMode } from './sim-network.ts';
 import type { CrashStep } from './sim-process.ts';
 
-/** Does harm, and answers how to undo it; undefined if there is nothing to undo. */
+/** Injects a fault. Returns a function that removes it, or undefined if there is nothing to undo. */
 export type Fault = (cluster: SimCluster, chance: Chance) => (() => void) | undefined;
 
 const CRASH_STEPS: readonly CrashStep[] = ['write', 'sync', 'synced', 'send', 'apply', 'flush'];
 
-/** Half of the time the leader is hit, which is where it hurts. */
+/** Picks the members to hit. 40% of the time it picks the leader, where faults matter most. */
 function victims(cluster: SimCluster, chance: Chance, most: number): SimMember[] {
   const leader = cluster.leader();
   if (leader !== undefined && chance.happens(0.4)) return [leader];
@@ -23,9 +23,9 @@ function cutBetween(
   pairs: (readonly [SimMember, SimMember])[],
   mode: CutMode,
 ): () => void {
-  const mends = pairs.map(([from, to]) => cluster.network.cut(from.name, to.name, mode));
+  const heals = pairs.map(([from, to]) => cluster.network.cut(from.name, to.name, mode));
   return () => {
-    for (const mend of mends) mend();
+    for (const heal of heals) heal();
   };
 }
 
@@ -39,7 +39,7 @@ function kill(cluster: SimCluster, chance: Chance): undefined {
   for (const member of hit) member.crash(false);
 }
 
-/** One machine, some, or the whole rack goes dark. */
+/** Cuts the power of one, several or all machines. */
 function powerCut(cluster: SimCluster, chance: Chance): undefined {
   const running = cluster.running();
   const hit = chance.happens(0.4) ? running : victims(cluster, chance, running.length);
@@ -53,7 +53,7 @@ function stop(cluster: SimCluster, chance: Chance): undefined {
   for (const member of hit) member.stop();
 }
 
-/** Down for long: the others compact their logs meanwhile, and it needs a snapshot. */
+/** Keeps a member down while the others compact their logs, so that it needs a snapshot. */
 function holdDown(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   const [member] = victims(cluster, chance, 1);
   if (member === undefined) return undefined;
@@ -71,7 +71,7 @@ function crashAtStep(cluster: SimCluster, chance: Chance): (() => void) | undefi
   const hit = victims(cluster, chance, 3);
   const step = chance.pick(CRASH_STEPS) ?? 'sync';
   const count = chance.integer(1, 20);
-  // What was not synced yet is what a power cut takes, so it must come right then.
+  // A power cut loses only unsynced data, so it must occur at exactly this step.
   const power = chance.happens(0.5);
   cluster.recorder.fault(power ? 'power cut at step' : 'crash at step', hit, `${step} ${count}`);
   const processes = hit.map(({ process }) => process);
@@ -91,7 +91,7 @@ function pause(cluster: SimCluster, chance: Chance): () => void {
   };
 }
 
-/** Two sides that do not see each other. */
+/** Partitions the cluster into two sides. */
 function split(cluster: SimCluster, chance: Chance): () => void {
   const all = chance.shuffled(cluster.present());
   const at = chance.integer(1, Math.max(1, all.length - 1));
@@ -102,7 +102,7 @@ function split(cluster: SimCluster, chance: Chance): () => void {
   return cutBetween(cluster, pairs, mode);
 }
 
-/** One member sees both sides, which do not see each other. */
+/** Partitions the cluster into two sides that only one member can both reach. */
 function bridge(cluster: SimCluster, chance: Chance): () => void {
   const [, ...rest] = chance.shuffled(cluster.present());
   const at = Math.ceil(rest.length / 2);
@@ -113,7 +113,7 @@ function bridge(cluster: SimCluster, chance: Chance): () => void {
   return cutBetween(cluster, pairs, mode);
 }
 
-/** What one says is not heard by some, though it hears them. */
+/** Cuts links in one direction only. */
 function oneWay(cluster: SimCluster, chance: Chance): () => void {
   const hit = victims(cluster, chance, 2);
   const others = chance.some(cluster.present(), 1, cluster.members.length);
@@ -160,7 +160,7 @@ function badDisk(cluster: SimCluster, chance: Chance): () => void {
   };
 }
 
-/** A disk that is beyond help. One at a time, and only where the others can go on without it. */
+/** Breaks a disk permanently: one at a time, and only if the others can continue without it. */
 function brokenDisk(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   const member = chance.pick(cluster.running().filter((one) => cluster.mayLose(one)));
   if (member === undefined) return undefined;

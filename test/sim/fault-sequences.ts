@@ -6,32 +6,32 @@ import { SimClient } from './sim-client.ts';
 import type { SimMember } from './sim-member.ts';
 
 /*
- * Harm that takes several steps in their right order, which faults that know nothing of each other would hardly ever
- * take. Each ends in what only Raft's finer rules keep from going wrong.
+ * Multi-step faults, whose order independent random faults would hardly ever produce. Each leads to a situation that
+ * only Raft's subtler rules keep safe.
  */
 
-/** The first number of a client that makes one call of a surge. */
+/** The first id for the single-call clients of a surge. */
 const SURGE_CLIENTS = 1_000_000;
 const SURGE_LEASES = 0x1000000000;
-/** So many that the puts of a surge are not all about one key, which would be hard to judge. */
+/** A surge spreads its puts over this many keys, because many concurrent puts to one key are hard to check. */
 const KEYS = 100;
 const POLL_MS = 10;
-/** Entries that a leader must drop for a snapshot are brought about up to here. */
+/** The largest snapshot count for which a sequence generates enough entries to force a snapshot. */
 const MOST_SNAPSHOT_COUNT = 40;
 const WAVE = 4;
 const MOST_WAVES = 24;
 
-/** One call of somebody who makes no other. */
-function passerBy({ history, world, recorder }: SimCluster, chance: Chance): Operations {
+/** Returns a new client for a single call. */
+function oneShotClient({ history, world, recorder }: SimCluster, chance: Chance): Operations {
   const id = SURGE_CLIENTS + history.operations.length;
   return new Operations(history, new SimClient(id, world, chance, recorder));
 }
 
-/** Many puts at once at one member, whose answers nobody waits for. */
+/** Sends many concurrent puts to one member without waiting for the responses. */
 function surge(cluster: SimCluster, chance: Chance, member: SimMember, count: number): void {
   for (let i = 0; i < count; i++) {
     const number = cluster.history.operations.length;
-    void passerBy(cluster, chance).put(member, `s${number % KEYS}`, `s.${number}`);
+    void oneShotClient(cluster, chance).put(member, `s${number % KEYS}`, `s.${number}`);
   }
 }
 
@@ -40,23 +40,23 @@ function voters(cluster: SimCluster): SimMember[] {
 }
 
 /**
- * A leader that is cut off takes many entries that nobody else gets. The others elect a successor, which is lost just
- * as the old leader comes back: its log is the longest, and must not win.
+ * A partitioned leader appends many entries that no other member receives. The others elect a successor, which crashes
+ * just as the old leader returns. The old leader has the longest log, but must not win.
  */
 function depose(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   const { world, recorder, network } = cluster;
   const leader = cluster.leader();
   if (leader === undefined || voters(cluster).length < 3) return undefined;
   recorder.fault('depose', [leader]);
-  const mends = cluster
+  const heals = cluster
     .present()
     .filter((other) => other !== leader)
     .flatMap(({ name }) => [
       network.cut(leader.name, name, 'drop'),
       network.cut(name, leader.name, 'drop'),
     ]);
-  const mend = () => {
-    for (const one of mends) one();
+  const heal = () => {
+    for (const one of heals) one();
   };
   surge(cluster, chance, leader, chance.integer(5, 30));
   const aimMs = chance.between(0, 30);
@@ -67,7 +67,7 @@ function depose(cluster: SimCluster, chance: Chance): (() => void) | undefined {
     lost = successor;
     successor.crash(chance.happens(0.5));
     successor.heldDown = true;
-    mend();
+    heal();
   };
   const watch = () => {
     if (isOver) return;
@@ -79,7 +79,7 @@ function depose(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   watch();
   return () => {
     isOver = true;
-    mend();
+    heal();
     if (lost === undefined) return;
     lost.heldDown = false;
     lost.start();
@@ -87,9 +87,8 @@ function depose(cluster: SimCluster, chance: Chance): (() => void) | undefined {
 }
 
 /**
- * What a member answers its leader waits on its connection until the leader has dropped the entries after the last one
- * that it knows to be there. Then the leader's connection breaks: it begins anew, with a snapshot, and that is overtaken
- * by the answers, and by the entries that follow from them.
+ * Stalls a member's responses until the leader has compacted past the member's last known entry. The leader's
+ * connection then breaks and it starts a snapshot, which the stalled responses and the resulting appends overtake.
  */
 function stallAnswers(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   const { world, recorder, network } = cluster;
@@ -98,27 +97,27 @@ function stallAnswers(cluster: SimCluster, chance: Chance): (() => void) | undef
   if (leader === undefined || other?.memberId === undefined) return undefined;
   if (cluster.settings.snapshotCount > MOST_SNAPSHOT_COUNT) return undefined;
   const id = other.memberId;
-  recorder.fault('stall', [other], `what it answers ${leader.name}`);
+  recorder.fault('stall', [other], `its responses to ${leader.name}`);
   const before = network.trouble;
   const trouble = { ...before, stallStream: 0.06 };
   const firstIndex = leader.node?.raftStatus().firstIndex;
-  let mend: (() => void) | undefined;
+  let heal: (() => void) | undefined;
   let isOver = false;
   let waves = 0;
   const watch = () => {
     const status = leader.node?.raftStatus();
     const progress = status?.progress.find((one) => one.id === id);
     if (isOver || status?.role !== 'leader' || progress === undefined) return;
-    if (mend !== undefined && progress.match + 1 < status.firstIndex) {
+    if (heal !== undefined && progress.match + 1 < status.firstIndex) {
       leader.breakConnection(id);
-      // It finds out where the other one is as soon as it has something to tell it.
+      // The leader probes the member's position as soon as it has entries to send.
       world.after(1, () => surge(cluster, chance, leader, 2));
-      world.after(chance.between(5, 100), mend);
+      world.after(chance.between(5, 100), heal);
       return;
     }
-    // Just after the log was cut: at the next cut it will lack little of what the other one has by then.
-    if (mend === undefined && status.firstIndex !== firstIndex) {
-      mend = network.cut(other.name, leader.name, 'stall');
+    // Start right after a compaction, so that the member is only slightly behind at the next one.
+    if (heal === undefined && status.firstIndex !== firstIndex) {
+      heal = network.cut(other.name, leader.name, 'stall');
       network.trouble = trouble;
     }
     if (++waves > MOST_WAVES) return;
@@ -128,39 +127,39 @@ function stallAnswers(cluster: SimCluster, chance: Chance): (() => void) | undef
   watch();
   return () => {
     isOver = true;
-    mend?.();
+    heal?.();
     if (network.trouble === trouble) network.trouble = before;
   };
 }
 
 /**
- * What a leader tells a member waits on its connection for less than an election time-out, but long enough for the
- * member to ask once more what it has asked already; meanwhile the leader goes on.
+ * Stalls the leader's messages to a member for less than an election timeout, but long enough for the member to retry
+ * its read. The leader keeps accepting writes in the meantime.
  */
 function stallReads(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   const { world, recorder, network } = cluster;
   const leader = cluster.leader();
   const other = chance.pick(voters(cluster).filter((one) => one !== leader));
   if (leader === undefined || other === undefined) return undefined;
-  recorder.fault('stall', [leader], `what it tells ${other.name}`);
-  const mend = network.cut(leader.name, other.name, 'stall');
+  recorder.fault('stall', [leader], `its messages to ${other.name}`);
+  const heal = network.cut(leader.name, other.name, 'stall');
   const { electionTimeoutMs } = cluster.settings;
   const key = `s${chance.below(KEYS)}`;
   const readWriteRead = async () => {
-    void passerBy(cluster, chance).get(other, key, false);
+    void oneShotClient(cluster, chance).get(other, key, false);
     await world.sleep(chance.between(2, 0.3 * electionTimeoutMs));
     const value = `s.${cluster.history.operations.length}`;
-    const { outcome } = await passerBy(cluster, chance).put(leader, key, value);
-    if (outcome.ok) await passerBy(cluster, chance).get(other, key, false);
+    const { outcome } = await oneShotClient(cluster, chance).put(leader, key, value);
+    if (outcome.ok) await oneShotClient(cluster, chance).get(other, key, false);
   };
   void readWriteRead();
-  world.after(chance.between(0.5, 1) * electionTimeoutMs, mend);
-  return mend;
+  world.after(chance.between(0.5, 1) * electionTimeoutMs, heal);
+  return heal;
 }
 
 /**
- * The leader is paused for longer than a lease lasts, which its client renews meanwhile with the successor: when it goes
- * on, it must end nothing. Ends by itself.
+ * Pauses the leader for longer than a lease's TTL, while the client renews the lease at the successor. The old leader
+ * must not revoke it when it resumes. The fault ends automatically.
  */
 function usurp(cluster: SimCluster, chance: Chance): undefined {
   const { world, recorder, settings } = cluster;
@@ -172,7 +171,7 @@ function usurp(cluster: SimCluster, chance: Chance): undefined {
   const ttlMs = ttlSeconds * 1_000;
   const lease = (SURGE_LEASES + cluster.history.operations.length).toString(16).padStart(16, '0');
   const run = async () => {
-    const { outcome } = await passerBy(cluster, chance).leaseGrant(leader, lease, ttlSeconds);
+    const { outcome } = await oneShotClient(cluster, chance).leaseGrant(leader, lease, ttlSeconds);
     if (!outcome.ok) return;
     process.pause();
     const pauseMs = ttlMs * 1.1 + chance.between(0, 2) * settings.electionTimeoutMs;
@@ -181,13 +180,13 @@ function usurp(cluster: SimCluster, chance: Chance): undefined {
     while (world.nowMs < untilMs) {
       await world.sleep(ttlMs / 6);
       const member = chance.pick(voters(cluster).filter((one) => one !== leader));
-      if (member !== undefined) void passerBy(cluster, chance).leaseKeepAlive(member, lease);
+      if (member !== undefined) void oneShotClient(cluster, chance).leaseKeepAlive(member, lease);
     }
   };
   void run();
 }
 
-/** The power goes in the middle of a write, and once more, or the process dies, some time after the restart. */
+/** Cuts the power in the middle of a write, and crashes the member again some time after its restart. */
 function tornWrite(cluster: SimCluster, chance: Chance): () => void {
   const hit = chance.some(cluster.running(), 1, 2);
   cluster.recorder.fault('torn write', hit);
@@ -204,7 +203,7 @@ function tornWrite(cluster: SimCluster, chance: Chance): () => void {
   };
 }
 
-/** Whoever gets a snapshot while this lasts dies before it is in place of the state; somebody is made to need one. */
+/** Makes a member need a snapshot, and crashes any member that receives one before it is installed. */
 function crashAtImport(cluster: SimCluster, chance: Chance): (() => void) | undefined {
   const { world, recorder, settings, members } = cluster;
   const leader = cluster.leader();

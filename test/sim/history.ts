@@ -1,10 +1,10 @@
 /**
- * What a run leaves behind for the oracles: plain data, no functions, no live objects. Keys and values are texts of one
- * character per byte (latin1), ids of leases and members are hexadecimal texts, times are milliseconds of simulated
- * (or, for real processes, wall-clock) time by one clock that no fault touches.
+ * The record of a run that the oracles check, as plain data. Keys and values are latin1 strings, and lease and member
+ * ids are hex strings. Times are simulated milliseconds (or wall-clock time for real processes) from one clock that
+ * faults do not affect.
  */
 
-/** A key-value as an answer shows it. */
+/** A key-value pair as returned in a response. */
 export interface KeyValue {
   key: string;
   value: string;
@@ -17,55 +17,55 @@ export interface KeyValue {
 
 /**
  * Why an operation has no output. definite: it has not taken effect and never will. unknown: it may have taken effect,
- * or may yet do so at any later time, or never.
+ * may do so later, or may never do so.
  */
 export type Failure = 'definite' | 'unknown';
 
 export type Outcome<Output> =
   | { ok: true; output: Output }
-  /** `code` is the node's error code, or 'Crashed', 'Unreachable', 'ClientTimeout' of the client's own. */
+  /** `code` is the node's error code, or the client's own 'Crashed', 'Unreachable' or 'ClientTimeout'. */
   | { ok: false; error: Failure; code: string };
 
-/** One call of one client. A client has one call under way at a time. */
+/** One call of one client. A client has one call in flight at a time. */
 interface Call<Kind extends string, Input, Output> {
   /** Unique in the history, in order of invocation. */
   id: number;
   kind: Kind;
   client: number;
-  /** Name of the member that was asked. */
+  /** The name of the member that received the call. */
   member: string;
-  /** The key it is about; '' for what concerns no single key. */
+  /** The key of the call, or '' if it has no single key. */
   key: string;
   input: Input;
   outcome: Outcome<Output>;
   invokedMs: number;
-  /** When the outcome was known to the client; Infinity for a call that never returned. */
+  /** When the client learned the outcome, or Infinity if the call never returned. */
   returnedMs: number;
 }
 
-/** Header revision: that of the write, or for a read the state's when it was served. */
+/** The header revision: that of the write, or the current revision when a read was served. */
 interface AtRevision {
   revision: number;
 }
 
-/** One operation within a transaction's branch, and what it answered. */
+/** One operation in a transaction's branch. */
 export type TxnStep =
   | { kind: 'put'; key: string; value: string; lease: string }
   | { kind: 'delete'; key: string }
-  /** `revision` 0, or none, reads the state as the transaction finds it, else that of the past. */
+  /** An absent or zero `revision` reads the current state. Any other value reads the past. */
   | { kind: 'get'; key: string; revision?: number };
 export type TxnStepOutput =
   | { kind: 'put' }
   | { kind: 'delete'; deleted: number }
   | { kind: 'get'; kv: KeyValue | undefined };
-/** Holds if the key's modification revision is this; 0: there is no such key. */
+/** True if the key has this modification revision. 0 means that the key does not exist. */
 export interface TxnCompare {
   key: string;
   modRevision: number;
 }
 
 export type Put = Call<'put', { value: string; lease: string }, AtRevision>;
-/** `revision` 0 reads the newest state, else that of the past. serializable: local state, however old. */
+/** `revision` 0 reads the latest state, and any other value the past. A serializable read may be arbitrarily stale. */
 export type Get = Call<
   'get',
   { serializable: boolean; revision: number },
@@ -73,8 +73,8 @@ export type Get = Call<
 >;
 export type Delete = Call<'delete', Record<string, never>, AtRevision & { deleted: number }>;
 /**
- * Puts `value` if the key's modification revision is `expectedModRevision` (0: if there is none); otherwise answers
- * what is there.
+ * Puts `value` if the key's modification revision is `expectedModRevision` (0 for a missing key). Otherwise returns the
+ * current value.
  */
 export type Cas = Call<
   'cas',
@@ -82,21 +82,21 @@ export type Cas = Call<
   AtRevision & { succeeded: boolean; kv: KeyValue | undefined }
 >;
 /**
- * Appends `item` to the list that the value is (items joined by ','): a transaction that puts `value`, the whole new
- * list, if the key is still at `expectedModRevision`; otherwise it answers what is there.
+ * Appends `item` to a comma-separated list, as a transaction that puts the complete new list `value` if the key is
+ * still at `expectedModRevision`. Otherwise returns the current value.
  */
 export type Append = Call<
   'append',
   { item: string; expectedModRevision: number; value: string },
   AtRevision & { succeeded: boolean; kv: KeyValue | undefined }
 >;
-/** All compares hold: `success` runs, else `failure`, atomically and in one revision. Never two puts to one key. */
+/** Runs `success` if all compares hold and `failure` otherwise, atomically in one revision. No key is put twice. */
 export type Txn = Call<
   'txn',
   { compares: TxnCompare[]; success: TxnStep[]; failure: TxnStep[] },
   AtRevision & { succeeded: boolean; steps: TxnStepOutput[] }
 >;
-/** Reads [key, end), end '\0' is to the end of the key space; rows come in the order of their keys. */
+/** Reads [key, end) in key order. An end of '\0' means the end of the keyspace. */
 export type Range = Call<
   'range',
   { end: string; serializable: boolean; revision: number },
@@ -106,17 +106,17 @@ export type Range = Call<
 export type LeaseGrant = Call<
   'leaseGrant',
   { lease: string; ttlSeconds: number },
-  /** What was granted, which may be more than was asked for. */
+  /** The granted TTL, which may exceed the requested one. */
   AtRevision & { ttlSeconds: number }
 >;
-/** `ttlSeconds` 0: the node says that there is no such lease. */
+/** `ttlSeconds` is 0 if the lease does not exist. */
 export type LeaseKeepAlive = Call<
   'leaseKeepAlive',
   { lease: string },
   AtRevision & { ttlSeconds: number }
 >;
 export type LeaseRevoke = Call<'leaseRevoke', { lease: string }, AtRevision>;
-/** `ttlSeconds` left, -1 if there is no such lease. */
+/** `ttlSeconds` is the remaining TTL, or -1 if the lease does not exist. */
 export type LeaseTimeToLive = Call<
   'leaseTimeToLive',
   { lease: string },
@@ -126,14 +126,14 @@ export type LeaseTimeToLive = Call<
 export type Compact = Call<'compact', { revision: number; physical: boolean }, AtRevision>;
 export type Defragment = Call<'defragment', Record<string, never>, AtRevision>;
 export type AlarmDisarm = Call<'alarmDisarm', { member: string }, AtRevision>;
-/** Changes of the membership and of the leader; `member` is the id it is about, '' if it has none yet. */
+/** Membership changes and leadership transfers. `member` is the target's id, or '' if it has none yet. */
 export type Administer = Call<
   'memberAdd' | 'memberAddLearner' | 'memberPromote' | 'memberRemove' | 'moveLeader',
   { member: string },
   AtRevision & { member: string }
 >;
 
-/** Operations on keys: those of which linearizability speaks. */
+/** The operations on keys, to which linearizability applies. */
 export type KvOperation = Put | Get | Delete | Cas | Append | Txn | Range;
 export type LeaseOperation = LeaseGrant | LeaseKeepAlive | LeaseRevoke | LeaseTimeToLive;
 export type Operation =
@@ -147,21 +147,21 @@ export type Operation =
 export interface WatchedEvent {
   type: 'put' | 'delete';
   kv: KeyValue;
-  /** Only with prevKv, and only if there was one that is not compacted. */
+  /** Set only with prevKv, and only if a previous value exists and is not compacted. */
   prevKv: KeyValue | undefined;
 }
 
-/** What a watch's client saw, in order of arrival. */
+/** What a watch client received, in order of arrival. */
 export type WatchItem =
-  /** One response: whole revisions, unless `fragment` says that the last one goes on in the next response. */
+  /** One response with complete revisions. If `fragment` is set, the last revision continues in the next response. */
   | { kind: 'events'; atMs: number; revision: number; events: WatchedEvent[]; fragment: boolean }
   /** Progress notification: everything up to `revision` was delivered. */
   | { kind: 'progress'; atMs: number; revision: number }
-  /** The stream ended and the client opened it anew, at the revision after the last that it saw. */
+  /** The stream ended, and the client reopened it at the revision after the last one that it received. */
   | { kind: 'resumed'; atMs: number; member: string; startRevision: number }
-  /** The node ended it: what it needs is compacted. Nothing follows unless the client starts anew (`restarted`). */
+  /** The node cancelled the watch because its revision is compacted. Only `restarted` may follow. */
   | { kind: 'compacted'; atMs: number; compactRevision: number }
-  /** After `compacted` the client gave up what it missed and began again from there. */
+  /** After `compacted`, the client skipped the missed events and started again. */
   | { kind: 'restarted'; atMs: number; member: string; startRevision: number };
 
 export interface WatchStream {
@@ -171,28 +171,30 @@ export interface WatchStream {
   member: string;
   spec: {
     key: string;
-    /** '' is the one key, '\0' to the end of the key space. */
+    /** '' means the single key, and '\0' the end of the keyspace. */
     end: string;
-    /** As asked for; 0 is "from now on". */
+    /** The requested start revision. 0 means "from now on". */
     startRevision: number;
     prevKv: boolean;
     noPut: boolean;
     noDelete: boolean;
     progressNotify: boolean;
   };
-  /** When it was asked for. */
+  /** When the watch was requested. */
   startedMs: number;
-  /** The header's revision of the created response: a start of 0 begins after it. Undefined if none came. */
+  /**
+   * The header revision of the "created" response, after which a start revision of 0 begins. Undefined if none arrived.
+   */
   createdRevision: number | undefined;
   createdMs: number | undefined;
   items: WatchItem[];
-  /** Whether its client ended it, or the run did. */
+  /** Whether the client cancelled the watch. */
   cancelled: boolean;
-  /** It had no fault for long enough at the end: every event up to `finalRevision` must have come. */
+  /** The run ended with a long enough fault-free period, so every event up to the final revision must have arrived. */
   settled: boolean;
 }
 
-/** A lease as the cluster's members applied it. Times are those of the first member that applied the entry. */
+/** A lease event as the members applied it, with the time of the first member that did. */
 export interface LeaseEvent {
   lease: string;
   kind: 'granted' | 'gone';
@@ -201,7 +203,7 @@ export interface LeaseEvent {
   revision: number;
   /** Granted seconds; 0 for 'gone'. */
   ttlSeconds: number;
-  /** For 'gone': the keys that were attached and went with it. */
+  /** For 'gone': the attached keys that were deleted with the lease. */
   keys: string[];
 }
 
@@ -211,12 +213,12 @@ export interface KvHash {
   hash: number;
 }
 
-/** What can be seen of one running member at one moment. */
+/** The observable state of one running member at one moment. */
 export interface MemberObservation {
   atMs: number;
   member: string;
   memberId: string;
-  /** How often the member was started; a restart loses what was not durable. */
+  /** The number of times that the member has started. A restart loses whatever was not durable. */
   incarnation: number;
   role: 'follower' | 'preCandidate' | 'candidate' | 'leader';
   term: number;
@@ -227,26 +229,26 @@ export interface MemberObservation {
   applied: number;
   firstIndex: number;
   lastIndex: number;
-  /** Revision of the state, and what of it is compacted (0: nothing). */
+  /** The revision of the state, and its compaction revision (0 for none). */
   revision: number;
   compactRevision: number;
   voters: string[];
   learners: string[];
-  /** 'NOSPACE' or 'CORRUPT', with the member it is about. */
+  /** 'NOSPACE' or 'CORRUPT', with the affected member. */
   alarms: { member: string; alarm: string }[];
   /** Bytes of the state as the quota counts them. */
   stateBytes: number;
   hash: KvHash | undefined;
 }
 
-/** One entry of a member's log, or as it was applied. `digest` stands for type and data. */
+/** One entry of a member's log. `digest` is a hash of its type and data. */
 export interface LogEntry {
   index: number;
   term: number;
   digest: number;
 }
 
-/** A member's log from its first entry to its last, taken now and then. */
+/** A periodic sample of a member's complete log. */
 export interface LogObservation {
   atMs: number;
   member: string;
@@ -266,30 +268,30 @@ export interface AppliedEntry extends LogEntry {
   revision: number;
 }
 
-/** What one revision changed, as the first member that applied it had it in its own history. */
+/** The changes of one revision, read from the history of the first member that applied it. */
 export interface AppliedWrite {
   atMs: number;
   revision: number;
   effects: { type: 'put' | 'delete'; key: string; value: string; lease: string }[];
 }
 
-/** Something was done to the cluster. For traces, and for oracles that allow for it. */
+/** A fault that was injected into the cluster. Traces print it, and some oracles take it into account. */
 export interface FaultEvent {
   atMs: number;
   kind: string;
   /** Names of the members concerned. */
   members: string[];
   detail: string;
-  /** How long after it was mended every member answered again. Undefined if that was not waited for. */
+  /** The time from removing the fault until every member responded again. Undefined if it was not measured. */
   healedInMs?: number;
 }
 
 export interface History {
   seed: number;
   quotaBytes: number;
-  /** Election timeout; leases are prolonged by it when the leader changes. */
+  /** The election timeout, by which leases are extended when the leader changes. */
   electionTimeoutMs: number;
-  /** How much faster or slower than true time a member's clock may run, e.g. 0.05. */
+  /** The maximum relative deviation of a member's clock rate from true time, e.g. 0.05. */
   maxClockDrift: number;
   operations: Operation[];
   watches: WatchStream[];
@@ -297,12 +299,14 @@ export interface History {
   observations: MemberObservation[];
   logs: LogObservation[];
   applied: AppliedEntry[];
-  /** When the first member applied them, also those that no client asked for. Undefined if nobody could see. */
+  /**
+   * All compactions, including automatic ones, as the first member applied them. Undefined if they were not observable.
+   */
   compactions?: { atMs: number; revision: number }[];
-  /** Every revision's. Undefined if nobody could look into the members. */
+  /** The changes of every revision. Undefined if the members' state was not observable. */
   writes?: AppliedWrite[];
   faults: FaultEvent[];
-  /** After the liveness phase: the whole state, key by key, and its revision. Undefined if the run did not get there. */
+  /** The complete state and its revision after the liveness phase. Undefined if the run did not get that far. */
   final:
     | { atMs: number; revision: number; kvs: KeyValue[]; leases: string[]; hashes: KvHash[] }
     | undefined;

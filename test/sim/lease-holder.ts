@@ -6,28 +6,28 @@ import type { SimMember } from './sim-member.ts';
 
 interface Held {
   lease: string;
-  /** Stops being kept alive then. */
+  /** When the client stops renewing the lease. */
   untilMs: number;
   keys: number;
 }
 
 const MAX_HELD = 3;
-/** The first number of a client that does nothing but keep one lease. */
+/** The first id for clients that only keep one lease alive. */
 const KEEPER_CLIENTS = 100_000;
-/** Renewals of one keeper that may be under way at once, because some member does not answer. */
+/** The maximum number of concurrent renewals of one keeper, when a member does not respond. */
 const MAX_RENEWALS = 8;
-/** Renewals of one that comes just too late, and the time between two of them. */
+/** The number of renewals sent just after a lease's expiry, and the interval between them. */
 const LATE_RENEWALS = 15;
 const LATE_RENEWAL_MS = 15;
 
-/** A client that has leases: it attaches keys, keeps them alive for a while, then lets go or revokes. */
+/** A client that holds leases: it attaches keys, renews the leases for a while, and then abandons or revokes them. */
 export class LeaseHolder {
   readonly #cluster: SimCluster;
   readonly #client: SimClient;
   readonly #operations: Operations;
   #held: Held[] = [];
   #next = 0;
-  /** Whether this seed's clients renew at a pace, as real ones do, and not only now and then. */
+  /** Whether this seed's clients renew periodically, like real ones, instead of occasionally. */
   readonly #hasKeepers: boolean;
 
   constructor(cluster: SimCluster, client: SimClient, operations: Operations) {
@@ -76,8 +76,8 @@ export class LeaseHolder {
   }
 
   /**
-   * Renews it at a third of its time for as long as it is held, as client libraries do; then some times more, just
-   * when it comes to its end.
+   * Renews a lease every third of its TTL while it is held, as client libraries do, and then several more times just as
+   * it expires.
    */
   async #keep({ lease, untilMs }: Held, ttlMs: number): Promise<void> {
     const { world, recorder, id } = this.#client;
@@ -85,21 +85,21 @@ export class LeaseHolder {
     const chance = Chance.of(this.#cluster.seed, `keeper ${number}`);
     const client = new SimClient(number, world, chance, recorder);
     const operations = new Operations(this.#cluster.history, client);
-    let underWay = 0;
+    let inFlight = 0;
     let isGone = false;
     const renew = async () => {
       const member = chance.pick(this.#cluster.running());
-      if (member === undefined || underWay >= MAX_RENEWALS) return;
-      underWay++;
+      if (member === undefined || inFlight >= MAX_RENEWALS) return;
+      inFlight++;
       const { outcome } = await operations.leaseKeepAlive(member, lease);
-      underWay--;
+      inFlight--;
       if (outcome.ok && outcome.output.ttlSeconds === 0) isGone = true;
     };
     while (world.nowMs < untilMs && !isGone) {
       await world.sleep((ttlMs / 3) * chance.between(0.5, 1.2));
       void renew();
     }
-    // By the leader's clock: one that comes any sooner would prolong it.
+    // Wait by the leader's clock, because an earlier renewal would extend the lease.
     const rate = this.#cluster.leader()?.clockRate ?? 1;
     await world.sleep(ttlMs / rate + chance.between(0, LATE_RENEWAL_MS));
     for (let i = 0; i < LATE_RENEWALS && !isGone; i++) {
@@ -108,7 +108,7 @@ export class LeaseHolder {
     }
   }
 
-  /** Somebody who has not heard that it is revoked goes on renewing it. */
+  /** Renews a revoked lease, like a client that does not know of the revocation. */
   async #renewLater(lease: string): Promise<void> {
     const { world, chance } = this.#client;
     const { electionTimeoutMs } = this.#cluster.settings;
@@ -119,7 +119,7 @@ export class LeaseHolder {
 
   async #attach(member: SimMember, held: Held): Promise<void> {
     const { chance, id } = this.#client;
-    // Some keys are shared by leases, so that they change hands.
+    // Some keys are shared, so that they move between leases.
     const key = chance.happens(0.3) ? 'e.shared' : `e.${id}.${held.keys++ % 3}`;
     const value = `${held.lease}/${this.#cluster.history.operations.length}`;
     const { outcome } = await this.#operations.put(member, key, value, held.lease);

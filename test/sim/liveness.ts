@@ -13,9 +13,9 @@ import type { SimMember } from './sim-member.ts';
 import { toKeyValue } from './sim-watch.ts';
 import type { Workload } from './workload.ts';
 
-/** Simulated time in which each of the steps must come true, once nothing is broken any more. */
+/** The simulated time within which each step must succeed once all faults are removed. */
 const HEAL_MS = 120_000;
-const ANSWER_MS = 30_000;
+const RESPONSE_MS = 30_000;
 const CONVERGE_MS = 60_000;
 const WATCH_MS = 60_000;
 const LEASES_MS = 60_000;
@@ -28,7 +28,7 @@ export interface Parts {
   administrator: Administrator;
 }
 
-/** Everything is healed: now everything must converge and answer, in bounded time. */
+/** Removes all faults, and checks that the cluster converges and responds within a bounded time. */
 export async function checkLiveness(parts: Parts): Promise<void> {
   const { cluster, workload, nemesis, administrator } = parts;
   const { recorder } = cluster;
@@ -38,7 +38,7 @@ export async function checkLiveness(parts: Parts): Promise<void> {
   const operations = new Operations(cluster.history, client);
   const isHealed = () => !administrator.isBusy && allRun(cluster);
   const sinceMs = cluster.world.nowMs;
-  if (!(await comesTrue(cluster, HEAL_MS, isHealed, () => mend(parts, sinceMs)))) {
+  if (!(await comesTrue(cluster, HEAL_MS, isHealed, () => heal(parts, sinceMs)))) {
     recorder.violation('liveness', 'members', `not all run: ${describe(cluster)}`);
     return;
   }
@@ -46,7 +46,7 @@ export async function checkLiveness(parts: Parts): Promise<void> {
     if (!(await answers(cluster, operations, member))) return;
   }
   workload.stop();
-  const isIdle = await comesTrue(cluster, ANSWER_MS, () => workload.isIdle);
+  const isIdle = await comesTrue(cluster, RESPONSE_MS, () => workload.isIdle);
   if (!isIdle) recorder.violation('liveness', 'clients', 'a call does not return');
   await checkAgedLease(cluster, operations);
   await leasesEnd(cluster);
@@ -55,27 +55,27 @@ export async function checkLiveness(parts: Parts): Promise<void> {
     return;
   }
   const isReady = () => cluster.running().every(({ node }) => node?.catchUp.isDone);
-  if (!(await comesTrue(cluster, ANSWER_MS, isReady))) {
+  if (!(await comesTrue(cluster, RESPONSE_MS, isReady))) {
     recorder.violation('liveness', 'members', `not all serve clients: ${describe(cluster)}`);
   }
   await watchesSettle(cluster, workload);
   await finish(cluster);
 }
 
-/** What an operator does while the cluster heals: starts what is down, replaces what is lost. */
-async function mend({ cluster, administrator }: Parts, sinceMs: number): Promise<void> {
+/** Acts as the operator while the cluster recovers: starts stopped members and replaces lost ones. */
+async function heal({ cluster, administrator }: Parts, sinceMs: number): Promise<void> {
   for (const member of cluster.members) {
     member.heldDown = false;
     if (member.phase === 'down') member.start();
   }
   if (administrator.isBusy) return;
-  if (cluster.world.nowMs - sinceMs > UNSURE_MS) forgetStrangers(cluster);
+  if (cluster.world.nowMs - sinceMs > UNSURE_MS) forgetFailedJoins(cluster);
   const member = cluster.leader();
   if (member !== undefined) await administrator.replaceLost(member);
 }
 
-/** Whoever was to join, and never came to be a member. */
-function forgetStrangers(cluster: SimCluster): void {
+/** Discards the nodes that tried to join but never became members. */
+function forgetFailedJoins(cluster: SimCluster): void {
   const known = cluster.leader()?.node?.members();
   if (known === undefined) return;
   for (const member of cluster.members) {
@@ -105,17 +105,17 @@ async function answers(
   member: SimMember,
 ): Promise<boolean> {
   const { world, recorder } = cluster;
-  const deadlineMs = world.nowMs + ANSWER_MS;
+  const deadlineMs = world.nowMs + RESPONSE_MS;
   let last = '';
   while (world.nowMs < deadlineMs) {
-    // An alarm refuses puts, and a member may still be taken out: reads must work in any case.
+    // Use a read: an alarm may reject puts. A member that is removed in the meantime is skipped.
     if (!member.isRunning) return true;
     const get = await operations.get(member, 'r0', false);
     if (get.outcome.ok) return true;
     last = get.outcome.code;
     await world.sleep(POLL_MS);
   }
-  recorder.violation('liveness', member.name, `does not answer: ${last}`);
+  recorder.violation('liveness', member.name, `does not respond: ${last}`);
   return false;
 }
 
@@ -148,7 +148,7 @@ function isConverged(cluster: SimCluster): boolean {
   });
 }
 
-/** Every watch gets everything up to the end, and is told so when it asks. */
+/** Checks that every watch receives all events, and a progress notification on request. */
 async function watchesSettle(cluster: SimCluster, { watches }: Workload): Promise<void> {
   const revision = cluster.leader()?.node?.state.revision ?? 0;
   const live = watches.filter(({ record }) => !record.cancelled);

@@ -3,14 +3,14 @@ import type { WalBatch } from '../../src-main/node/wal/types.ts';
 import type { Entry } from '../../src-main/proto/raftdeck/raft.ts';
 import type { LogEntry } from './history.ts';
 
-/** A member's log as it was handed to the write-ahead log: what it would find after a crash, or a little more. */
+/** A copy of what a member has passed to its write-ahead log: at least what it would recover after a crash. */
 export class LogMirror {
   #baseIndex: number;
   #baseTerm: number;
   #entries: LogEntry[];
   commit: number;
   currentTerm: number;
-  /** Up to here it is on the disk, as far as the disk says. */
+  /** The highest index that the disk has reported as durable. */
   durable: number;
 
   constructor({ snapshot, entries, hardState }: RaftRestore) {
@@ -35,7 +35,7 @@ export class LogMirror {
     return this.#entries[index - this.firstIndex]?.term;
   }
 
-  /** The entry is on its disk; one that is compacted was. */
+  /** Returns true if the entry is durable or compacted. */
   holds(index: number, term: number): boolean {
     return index < this.firstIndex || (index <= this.durable && this.term(index) === term);
   }
@@ -64,7 +64,7 @@ export class LogMirror {
 }
 
 function toLogEntry({ index, term, type, data }: Entry): LogEntry {
-  // Enough to tell two entries apart: a request's bytes begin with its id.
+  // A short prefix distinguishes entries, because a request starts with its id.
   let digest = data.length * 4 + type;
   for (let i = 0; i < Math.min(data.length, 16); i++) {
     digest = (Math.imul(digest, 31) + (data[i] as number)) >>> 0;

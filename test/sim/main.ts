@@ -47,7 +47,7 @@ async function main(): Promise<number> {
 }
 
 process.exitCode = await main().catch((error: unknown) => {
-  // A mistake in the command needs no stack; a defect of the simulator does.
+  // Print a stack trace for a simulator bug, but not for a usage error.
   const text = errorMessage(error);
   console.error(text.includes(USAGE) || !(error instanceof Error) ? text : error.stack);
   return 2;

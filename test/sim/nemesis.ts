@@ -3,15 +3,15 @@ import type { SimCluster } from './cluster.ts';
 import { FAULTS } from './fault-kinds.ts';
 import type { RunOptions } from './run.ts';
 
-const MOST_AT_ONCE = 4;
+const MAX_CONCURRENT = 4;
 
-/** Which faults there are; fewer make a smaller trace. */
+/** Restricts the faults. Fewer faults give a shorter trace. */
 export type FaultOptions = Pick<RunOptions, 'without' | 'only' | 'mostFaults'>;
 
-/** Draws faults from the seed, several at once, and takes each back after a while. */
+/** Injects overlapping faults drawn from the seed, and removes each after a while. */
 export class Nemesis {
   readonly kinds: string[];
-  /** All that the seed drew, so that leaving one out does not change which the others are. */
+  /** All fault kinds that the seed drew, so that excluding one does not change the others. */
   readonly #drawn: string[];
   readonly #cluster: SimCluster;
   readonly #chance: Chance;
@@ -20,9 +20,9 @@ export class Nemesis {
   readonly #undo = new Set<() => void>();
   #stopped = false;
   readonly #options: FaultOptions;
-  /** Numbers of the faults that struck. */
+  /** The numbers of the faults that were injected. */
   readonly struck: number[] = [];
-  /** Of the next one, whether it strikes or not. */
+  /** The number of the next fault, whether or not it is injected. */
   #number = 0;
 
   constructor(cluster: SimCluster, options: FaultOptions = {}) {
@@ -30,7 +30,7 @@ export class Nemesis {
     this.#options = options;
     const chance = Chance.of(cluster.seed, 'nemesis');
     this.#chance = chance;
-    // Few kinds together show what all of them at once would hide.
+    // A small set of fault kinds exposes bugs that all of them together would hide.
     const all = Object.keys(FAULTS);
     this.#drawn = chance.happens(0.3) ? all : chance.some(all, 1, 5);
     this.kinds = this.#drawn.filter((kind) => options.without?.includes(kind) !== true);
@@ -71,12 +71,12 @@ export class Nemesis {
 
   #strike(): void {
     const number = this.#number++;
-    // A source of its own: what others drew, or did not, is nothing to it.
+    // Each fault has its own random source, so that it is independent of the others.
     const chance = Chance.of(this.#cluster.seed, `fault ${number}`);
     const kind = chance.pick(this.#drawn) ?? '';
     const fault = this.kinds.includes(kind) ? FAULTS[kind] : undefined;
     if (fault === undefined || this.#cluster.running().length === 0) return;
-    if (this.#undo.size >= MOST_AT_ONCE) return;
+    if (this.#undo.size >= MAX_CONCURRENT) return;
     if (this.#options.only?.includes(number) === false) return;
     this.struck.push(number);
     const undo = fault(this.#cluster, chance);

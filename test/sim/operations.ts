@@ -44,7 +44,7 @@ import { type ClientCodec, failed, type SimClient } from './sim-client.ts';
 import type { SimMember } from './sim-member.ts';
 import { toKeyValue } from './sim-watch.ts';
 
-/** What a client waits for an answer. */
+/** How long a client waits for a response. */
 const TIMEOUT_MS = 8_000;
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
@@ -54,7 +54,7 @@ interface WithHeader {
   header?: { revision: number } | undefined;
 }
 
-/** Every kind of call, made and written into the history. */
+/** Makes each kind of call and records it in the history. */
 export class Operations {
   readonly #history: History;
   readonly #client: SimClient;
@@ -282,7 +282,7 @@ export class Operations {
     return this.#client.call(member, method, request, TIMEOUT_MS);
   }
 
-  /** Notes the call before it is made, so that one that never returns is in the history, too. */
+  /** Records the call before making it, so that the history also has calls that never return. */
   async #record<O extends Operation>(
     member: SimMember,
     kind: O['kind'],

@@ -8,33 +8,33 @@ export interface Restored {
   lastIndex: number;
 }
 
-/** What a member has told the others, over all its lives: Raft's safety rests on its being kept. */
+/** The promises that a member has made to others, across restarts. Raft's safety depends on them. */
 interface Promised {
   /** Highest term that it has acted in. */
   term: number;
-  /** Whom it voted for, by term. */
+  /** Its vote in each term. */
   votes: Map<number, bigint>;
-  /** Highest index acknowledged to the leader of the newest term that it has acknowledged anything in. */
+  /** The highest index acknowledged in the latest term that has an acknowledgement. */
   acknowledged: { inTerm: number; index: number };
-  /** While it leads: the commit index that it began with, or has rightly moved to. */
+  /** As leader: its initial commit index, or the latest one that it has validly advanced to. */
   leads: { term: number; commit: number };
 }
 
-/** The log of whoever sends. */
+/** The sender's log. */
 export interface SentFrom {
   readonly lastIndex: number;
-  /** The newest term that was handed to the disk. */
+  /** The latest term passed to the disk. */
   readonly currentTerm: number;
   term(index: number): number | undefined;
 }
 
 export type Complaint = (property: string, detail: string) => void;
 
-/** Listens to what members send, and holds them to it when they start again (Raft thesis, figure 3.1). */
+/** Records the promises in the members' messages, and checks them after restarts (Raft thesis, figure 3.1). */
 export class Promises {
   readonly #members = new Map<bigint, Promised>();
 
-  /** `log` is the sender's, as far as it was handed to the disk. */
+  /** `log` is the sender's log, as far as it was passed to the disk. */
   sent(messages: readonly Message[], log: SentFrom, complain: Complaint): void {
     for (const message of messages) {
       const promised = this.#of(message.from);
@@ -49,14 +49,14 @@ export class Promises {
     }
   }
 
-  /** Its log was changed while it is in that term. */
+  /** Checks a change to the member's log in the given term. */
   logged(member: bigint, term: number, lastIndex: number, complain: Complaint): void {
     const { inTerm, index } = this.#of(member).acknowledged;
     if (term !== inTerm || lastIndex >= index) return;
     complain('kept: acknowledged entries', `it cut off ${index}, acknowledged in term ${term}`);
   }
 
-  /** It comes back with what its disk holds. */
+  /** Checks the state that a restarted member has recovered. */
   opened(member: bigint, restored: Restored, complain: Complaint): void {
     const promised = this.#members.get(member);
     if (promised === undefined) return;
@@ -68,7 +68,7 @@ export class Promises {
       complain('kept: vote', `it voted in term ${restored.term} and starts without that vote`);
     }
     const { inTerm, index } = promised.acknowledged;
-    // A leader of a later term may have cut off what was acknowledged to this one.
+    // A leader of a later term may have truncated the acknowledged entries.
     if (restored.term > inTerm || restored.lastIndex >= index) return;
     complain(
       'kept: acknowledged entries',
@@ -105,8 +105,9 @@ function acknowledge(
   log: SentFrom,
   complain: Complaint,
 ): void {
-  // One that waited for the disk may leave after a later leader has cut off what it names, just as it might have been
-  // held up on its way. Nothing is committed by it then: whoever elected that leader had what was acknowledged.
+  // An acknowledgement that waited for the disk may be sent after a later leader has truncated its entries, just as it
+  // could have been delayed in the network. It then commits nothing, because that leader's voters had the acknowledged
+  // entries.
   if (index > log.lastIndex && term >= log.currentTerm) {
     complain('kept: acknowledged entries', `it acknowledges ${index} and has ${log.lastIndex}`);
   }
@@ -116,7 +117,9 @@ function acknowledge(
   promised.acknowledged = { inTerm: term, index: term > inTerm ? index : Math.max(before, index) };
 }
 
-/** A leader counts replicas of entries of its own term alone; older ones are committed with them (thesis 3.6.2). */
+/**
+ * Checks that a leader counts replicas only for entries of its own term. Older ones commit with them (thesis 3.6.2).
+ */
 function commit(promised: Promised, message: Message, log: SentFrom, complain: Complaint): void {
   const { leads } = promised;
   if (message.term !== leads.term) {

@@ -36,13 +36,13 @@ const COUNTED: ReadonlyMap<string, Counted> = new Map([
   ['snapshot not sent', 'snapshots failed'],
   ['snapshot installed', 'snapshots installed'],
   ['log compacted', 'logs compacted'],
-  ['cut a torn tail off the write-ahead log', 'torn tails cut'],
+  ['truncated a torn tail of the write-ahead log', 'torn tails cut'],
   ['compacted automatically', 'automatic compactions'],
 ]);
-/** A run that has failed so often says nothing new. */
+/** Further violations of one run add no information. */
 const MAX_VIOLATIONS = 20;
 
-/** Writes the history and looks at once for what must never be, so that a run ends where it went wrong. */
+/** Records the history and checks invariants immediately, so that a run stops where it went wrong. */
 export class Recorder {
   readonly world: World;
   readonly history: History;
@@ -50,15 +50,15 @@ export class Recorder {
   readonly traceLines: string[] = [];
   readonly coverage: Coverage = emptyCoverage();
   readonly logs = new Map<SimMember, LogMirror>();
-  /** By index, as the first member applied it: all others must have the same. */
+  /** The entries by index, as the first member applied them. All other members must apply the same. */
   readonly #applied: AppliedEntry[] = [];
-  /** By index, the term that whoever applied it first was in: it was committed in that one or an earlier one. */
+  /** By index, the term of the member that applied the entry first. It was committed in that term or an earlier one. */
   readonly #appliedIn: number[] = [];
   readonly #promises = new Promises();
   readonly #confChanges = new ConfChanges();
-  /** A compaction was applied for the first time. */
+  /** Called when the first member applies a compaction. */
   onCompaction: () => void = () => {};
-  /** A member's configuration, and the one before. */
+  /** Each member's current and previous voters. */
   readonly #voters = new Map<SimMember, () => (readonly bigint[])[]>();
   readonly #leaders = new Map<number, bigint>();
   readonly #revisions = new Map<SimMember, { incarnation: number; revision: number }>();
@@ -110,7 +110,7 @@ export class Recorder {
     this.trace(`${member.name} log: ${message} ${JSON.stringify(fields)}`);
   }
 
-  /** A process has opened its folder: from here on its log and its state are watched. */
+  /** Starts observing the log and the state of a process that has opened its folder. */
   opened(member: SimMember, { wal, store, state, restore }: Opened): void {
     count(this.coverage, 'starts');
     const mirror = new LogMirror(restore);
@@ -132,7 +132,7 @@ export class Recorder {
     };
     const apply = state.apply.bind(state);
     state.apply = (index, term, request) => {
-      // What a dead process still computes is nobody's.
+      // Ignore what a dead process still computes.
       if (!process.passes('apply')) return apply(index, term, request);
       const keys = this.#keysOfLease(index, request, (id) => state.leaseKeys(id));
       const before = state.revision;
@@ -165,7 +165,7 @@ export class Recorder {
     };
   }
 
-  /** A member sends something to others. */
+  /** Checks the messages that a member sends. */
   sent(member: SimMember, messages: readonly Message[]): void {
     const log = this.logs.get(member);
     if (log === undefined) return;
@@ -187,8 +187,8 @@ export class Recorder {
   }
 
   /**
-   * Whoever applies an entry first: by then a majority of the voters has it on the disk (thesis 3.6). The leader may
-   * have counted by the configuration before the last change.
+   * Checks that a majority of the voters has an entry on disk when it is first applied (thesis 3.6). The leader may
+   * have counted with the configuration before the last change.
    */
   #checkMajority(member: SimMember, index: number, term: number): void {
     if (this.#applied[index] !== undefined) return;
@@ -206,14 +206,14 @@ export class Recorder {
     );
   }
 
-  /** Looks at a running member; answers what it saw. */
+  /** Observes a running member and returns the observation. */
   observe(member: SimMember, hash?: KvHash): MemberObservation | undefined {
     const { node } = member;
     if (node === undefined || !member.process.alive) return undefined;
     const status = node.raftStatus();
     const { state } = node;
     if (hash !== undefined) this.#checkHash(member, hash);
-    // A snapshot is in place of the state, and Raft is yet to be told.
+    // A snapshot has replaced the state, and Raft has not been notified yet.
     if (state.appliedIndex !== status.applied) return undefined;
     const conflict = configurationConflict(status.confState, state.confState);
     if (conflict !== undefined) this.violation('configuration', member.name, conflict);
@@ -242,16 +242,16 @@ export class Recorder {
       hash,
     };
     this.history.observations.push(observation);
-    // Nothing in a simulation spoils a state and leaves the member in the cluster.
+    // No simulated fault corrupts a state and leaves the member in the cluster.
     if (observation.alarms.some(({ alarm }) => alarm === 'CORRUPT')) {
-      this.violation('corrupt alarm', member.name, 'a member is said to hold other data');
+      this.violation('corrupt alarm', member.name, 'a member was reported as corrupt');
     }
     this.#checkIndexes(member, status);
     this.#checkRevision(member, state.revision);
     return observation;
   }
 
-  /** Every running member's log, for the oracles, and a look at whether they match. */
+  /** Records every running member's log for the oracles, and checks it against the applied entries. */
   observeLogs(members: readonly SimMember[]): void {
     const seen: LogObservation[] = [];
     for (const member of members) {
@@ -282,7 +282,7 @@ export class Recorder {
     this.#leaders.set(term, id);
     const mirror = this.logs.get(member);
     if (mirror === undefined) return;
-    // One that is paused as it wins may find out when leaders of later terms have gone further.
+    // A member that is paused as it wins may notice only after leaders of later terms have applied more.
     const before = this.#appliedIn.findLastIndex((inTerm) => inTerm < term);
     if (mirror.lastIndex < before) {
       const text = `leads in term ${term} with ${mirror.lastIndex}, applied before was ${before}`;
@@ -291,7 +291,7 @@ export class Recorder {
     this.#checkAgainstApplied(member, mirror, 'leader completeness', before);
   }
 
-  /** Entries that somebody applied are committed: nobody may have others that it takes for committed. */
+  /** Applied entries are committed, so no member may consider different ones committed. */
   #checkAgainstApplied(
     member: SimMember,
     mirror: LogMirror,
@@ -333,8 +333,8 @@ export class Recorder {
       return;
     }
     if (first.term === term && first.digest === digest && first.revision === revision) return;
-    const say = (e: AppliedEntry) => `term ${e.term} digest ${e.digest} revision ${e.revision}`;
-    const text = `entry ${index}: ${say(entry)}, but ${first.member}: ${say(first)}`;
+    const format = (e: AppliedEntry) => `term ${e.term} digest ${e.digest} revision ${e.revision}`;
+    const text = `entry ${index}: ${format(entry)}, but ${first.member}: ${format(first)}`;
     this.violation('state machine safety', member.name, text);
   }
 
@@ -377,7 +377,7 @@ export class Recorder {
     this.violation('applied <= commit <= last', member.name, text);
   }
 
-  /** Equal history, asked for at the same revision and compacted at the same one, has equal sums. */
+  /** Checks that hashes at the same revision and compaction revision are equal. */
   #checkHash({ name }: SimMember, { revision, compactRevision, hash }: KvHash): void {
     const at = `${revision}/${compactRevision}`;
     const known = this.#hashes.get(at);
@@ -401,7 +401,7 @@ export class Recorder {
   }
 }
 
-/** Stands for an entry and for what applying it answered: both must be the same everywhere. */
+/** Hashes an entry and its result, which must both be the same on all members. */
 function digestOf({ id, request }: InternalRequest, result: ApplyResult): number {
   const kind = request?.$case.length ?? 0;
   const outcome = result.ok ? 1 : result.code.length + 2;

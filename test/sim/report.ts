@@ -3,9 +3,9 @@ import { describeOperation } from './oracles/describe.ts';
 import type { RunResult } from './run.ts';
 import { commandOf, type Shrunk } from './shrink.ts';
 
-/** Lines of a trace that are printed: how it came to the end. */
+/** The number of final trace lines that are printed. */
 const TRACE_LINES = 120;
-/** Of a failure that was made small, where the faults are listed by themselves. */
+/** The same for a shrunk failure, whose faults are listed separately. */
 const FAILURE_LINES = 60;
 const FAULT_LINES = 40;
 const OPERATION_LINES = 20;
@@ -31,12 +31,12 @@ export function describeTrace(trace: readonly string[], lines = TRACE_LINES): st
     .join('\n');
 }
 
-/** A failure for somebody who has never seen it: what broke, in what cluster, after which faults and calls. */
+/** Describes a failure for a new reader: the violation, the cluster, and the preceding faults and calls. */
 export function describeFailure({ options, result, runs }: Shrunk): string {
   const { violations, history, settings, trace } = result;
   const concerned = new Set(violations[0]?.operations ?? []);
   const operations = history.operations.filter(({ id }) => concerned.has(id));
-  // What an oracle finds at the end of a run happened long before.
+  // An oracle runs at the end, but its violation may have happened much earlier.
   const ends = operations.map(({ invokedMs, returnedMs }) =>
     Number.isFinite(returnedMs) ? returnedMs : invokedMs,
   );
@@ -59,7 +59,7 @@ export function describeFailure({ options, result, runs }: Shrunk): string {
       operations.length > 0 ? 'calls concerned' : 'last calls',
       shown.map(describeOperation),
     ),
-    ...section('how it came to it', lines.slice(-FAILURE_LINES)),
+    ...section('trace', lines.slice(-FAILURE_LINES)),
     `  again: ${commandOf(options)}`,
   ].join('\n');
 }
@@ -68,7 +68,7 @@ function section(title: string, lines: readonly string[]): string[] {
   return [`  ${title}${lines.length === 0 ? ': none' : ''}`, ...lines.map((line) => `    ${line}`)];
 }
 
-/** Stands for all that a run did and saw: two runs of one seed have the same. */
+/** Hashes everything that a run did and observed. Two runs of one seed have the same digest. */
 export function digestOf({ trace, history, steps, simulatedMs }: RunResult): string {
   const hash = createHash('sha256');
   hash.update(JSON.stringify([trace, history, steps, simulatedMs]));

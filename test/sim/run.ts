@@ -14,14 +14,14 @@ export interface RunOptions {
   seed: number;
   /** Events of the safety phase. */
   steps: number;
-  /** Kinds of fault that are left out; 'membership' for the administrator's changes. */
+  /** The kinds of fault to skip. 'membership' skips the administrator's changes. */
   without?: readonly string[];
-  /** Numbers of the faults that strike; undefined: all. */
+  /** The numbers of the faults to inject. Undefined means all. */
   only?: readonly number[];
   mostClients?: number;
-  /** How many faults there may be. */
+  /** The maximum number of faults. */
   mostFaults?: number;
-  /** What the seed would decide otherwise. */
+  /** Overrides the settings that the seed selects. */
   settings?: Partial<Settings>;
 }
 
@@ -37,7 +37,7 @@ export interface RunResult {
   operations: number;
   faults: number;
   faultKinds: string[];
-  /** Numbers of the faults that struck. */
+  /** The numbers of the faults that were injected. */
   struck: number[];
   clients: number;
   coverage: Coverage;
@@ -46,7 +46,7 @@ export interface RunResult {
 const OBSERVE_EVERY_STEPS = 64;
 const LOGS_EVERY_STEPS = 4_096;
 const HASH_EVERY_MS = 3_000;
-/** While a compaction is under way somewhere, and done elsewhere perhaps. */
+/** The hash interval while a compaction is in progress on some member. */
 const HASH_IN_COMPACTION_MS = 100;
 
 /** One seed's run: a safety phase under faults, then a liveness phase without. */
@@ -115,14 +115,14 @@ function cpuMs(): number {
   return (user + system) / 1_000;
 }
 
-/** Cheap looks at one member after the other, while the run goes on. */
+/** Samples the members round-robin during the run. */
 function watchClosely(cluster: SimCluster): void {
   const { world, recorder } = cluster;
-  let turn = 0;
+  let next = 0;
   world.afterStep = () => {
     if (world.steps % OBSERVE_EVERY_STEPS === 0) {
       const running = cluster.running();
-      const member = running[turn++ % Math.max(running.length, 1)];
+      const member = running[next++ % Math.max(running.length, 1)];
       if (member !== undefined) recorder.observe(member);
     }
     if (world.steps % LOGS_EVERY_STEPS === 0) recorder.observeLogs(cluster.running());
@@ -130,8 +130,8 @@ function watchClosely(cluster: SimCluster): void {
 }
 
 /**
- * Now and then all members' sums at a revision that all of them have. While a compaction is under way, and once more
- * when it is done, that is the same one: how far it has come must not show.
+ * Periodically compares all members' hashes at a revision that they all have. During a compaction, and once after it,
+ * the revision stays fixed, because the compaction's progress must not affect the hash.
  */
 function compareHashes(cluster: SimCluster): void {
   const { world, recorder } = cluster;
@@ -156,7 +156,7 @@ function compareHashes(cluster: SimCluster): void {
   recorder.onCompaction = () => next(1);
 }
 
-/** Undefined if that revision is compacted, or the member goes meanwhile. */
+/** Returns undefined if the revision is compacted or the member dies in the meantime. */
 export async function hashOf(
   cluster: SimCluster,
   member: SimMember,

@@ -1,19 +1,19 @@
 import { type RunOptions, type RunResult, runSeed } from './run.ts';
 
-/** Runs spent on making a failure small. */
+/** The maximum number of runs spent on shrinking a failure. */
 const MOST_RUNS = 80;
 const FEWEST_STEPS = 200;
 
 export interface Shrunk {
   options: RunOptions;
   result: RunResult;
-  /** Runs that it took. */
+  /** The number of runs that shrinking took. */
   runs: number;
 }
 
 /**
- * Looks for the fewest faults, clients and events with which the same property still breaks. What is left out changes
- * the run that follows, so that the smaller failure need not be the same one: it is one of the same kind.
+ * Searches for the fewest faults, clients and events that still violate the same property. Removing anything changes
+ * the rest of the run, so the result is a failure of the same kind, not necessarily the same failure.
  */
 export async function shrink(options: RunOptions, failed: RunResult): Promise<Shrunk> {
   const search = new Search(options, failed);
@@ -42,7 +42,7 @@ class Search {
     await this.#fails({ ...this.options, without });
   }
 
-  /** Leaves out ever smaller parts of the list (Zeller's delta debugging, without its complements). */
+  /** Removes ever smaller parts of the fault list (Zeller's delta debugging, without complements). */
   async fewerFaults(): Promise<void> {
     let part = Math.ceil(this.result.struck.length / 2);
     while (part > 0 && this.runs < MOST_RUNS) {
@@ -80,7 +80,7 @@ class Search {
   }
 }
 
-/** What to type to see that run again. */
+/** Returns the command that reproduces a run. */
 export function commandOf({ seed, steps, without, only, mostFaults, mostClients }: RunOptions) {
   const parts = [`npm run sim -- --seed ${seed} --steps ${steps}`];
   if (without !== undefined && without.length > 0) parts.push(`--without ${without.join()}`);

@@ -8,12 +8,12 @@ import type { Recorder } from './recorder.ts';
 import type { SimMember } from './sim-member.ts';
 import type { World } from './world.ts';
 
-/** What a client has of a method: the other half of the codec. */
+/** The client's half of a method's codec. */
 export interface ClientCodec<Request, Response> {
   requestSerialize: (request: Request) => Buffer;
   responseDeserialize: (bytes: Buffer) => Response;
 }
-/** After these nobody knows whether a write takes effect, now or later. */
+/** Errors after which a write may or may not take effect. */
 const UNKNOWN: ReadonlySet<string> = new Set([
   'Timeout',
   'TimeoutDueToLeaderFail',
@@ -29,16 +29,16 @@ const UNKNOWN: ReadonlySet<string> = new Set([
   'Internal',
 ]);
 
-const WAY_MS = 0.2;
+const LATENCY_MS = 0.2;
 
-/** The way from a client to a member and back, in this process but with its own delays and losses. */
+/** A client's in-process connection to the members, with its own delays and losses. */
 export class SimClient {
   readonly id: number;
   readonly world: World;
   readonly chance: Chance;
   readonly recorder: Recorder;
-  /** Of answers to be lost on the way back. */
-  lostAnswers = 0;
+  /** The probability that a response is lost. */
+  responseLoss = 0;
 
   constructor(id: number, world: World, chance: Chance, recorder: Recorder) {
     this.id = id;
@@ -71,10 +71,10 @@ export class SimClient {
         abort.abort();
       });
       const answer = (outcome: Outcome<Response>) => {
-        if (chance.happens(this.lostAnswers)) return;
-        world.after(chance.around(WAY_MS), () => settle(outcome));
+        if (chance.happens(this.responseLoss)) return;
+        world.after(chance.around(LATENCY_MS), () => settle(outcome));
       };
-      world.after(chance.around(WAY_MS), () => {
+      world.after(chance.around(LATENCY_MS), () => {
         const { process } = member;
         const found = member.methods.get(method.path);
         if (found?.kind !== 'unary' || !member.isRunning) {
@@ -93,13 +93,13 @@ export class SimClient {
             },
           );
         };
-        // A paused process takes it when it goes on.
+        // A paused process receives the call when it resumes.
         world.after(0, arrive, process);
       });
     });
   }
 
-  /** One request and one answer on a stream of its own. Never rejects. */
+  /** Sends one request on a new stream and returns the first response. Never rejects. */
   once<Request, Response>(
     member: SimMember,
     method: BidiDescriptor<Request, Response> & ClientCodec<Request, Response>,
@@ -108,11 +108,11 @@ export class SimClient {
   ): Promise<Outcome<Response>> {
     const found = member.methods.get(method.path);
     if (found?.kind !== 'bidi' || !member.isRunning) {
-      return this.world.sleep(WAY_MS).then(() => failed('Unreachable'));
+      return this.world.sleep(LATENCY_MS).then(() => failed('Unreachable'));
     }
     return new Promise((resolve) => {
       let outcome: Outcome<Response> = failed('Crashed');
-      const stream = new ClientStream(this, member, found.invoke, WAY_MS, {
+      const stream = new ClientStream(this, member, found.invoke, LATENCY_MS, {
         received: (bytes) => {
           outcome = { ok: true, output: method.responseDeserialize(bytes) };
           stream.close();
@@ -133,7 +133,7 @@ export class SimClient {
   #refusal(member: SimMember, path: string, error: unknown): Outcome<never> {
     const code = codeOf(error);
     if (code === 'Internal' && member.disk.errorsGiven === 0 && member.phase === 'running') {
-      this.recorder.violation('answers INTERNAL', `${member.name} ${path}`, error);
+      this.recorder.violation('returns INTERNAL', `${member.name} ${path}`, error);
     }
     return failed(code);
   }
@@ -143,10 +143,10 @@ export function failed(code: string): { ok: false; error: Failure; code: string 
   return { ok: false, error: UNKNOWN.has(code) ? 'unknown' : 'definite', code };
 }
 
-/** The node's own code where there is one. */
+/** Returns the node's error code, if there is one. */
 export function codeOf(error: unknown): string {
   const cause = error instanceof RpcError ? error.cause : error;
   if (cause instanceof CodedError) return cause.code;
-  // What the API itself refuses with etcd's words.
+  // The API rejects some requests itself, with etcd's error text.
   return error instanceof RpcError ? errorMessage(error) : 'Internal';
 }

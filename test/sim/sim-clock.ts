@@ -2,11 +2,11 @@ import type { Clock } from '../../src-main/base/clock.ts';
 import type { SimProcess } from './sim-process.ts';
 import type { World } from './world.ts';
 
-/** A member's own idea of time: it starts anywhere and runs too fast or too slow. It goes on while the process is paused. */
+/** A member's clock, with an arbitrary offset and drift. It keeps running while the process is paused. */
 export class SimClock implements Clock {
   readonly #world: World;
   readonly #process: SimProcess;
-  /** Its milliseconds in one true one. */
+  /** The clock's rate relative to true time. */
   readonly #rate: number;
   readonly #offsetMs: number;
 

@@ -6,20 +6,20 @@ import { SimFile } from './sim-file.ts';
 import { never, type SimProcess } from './sim-process.ts';
 import type { World } from './world.ts';
 
-/** A change of a folder's entries, done or not done as a whole. */
+/** An atomic change to a folder's entries. */
 type FolderChange = { set: Map<string, SimFile>; removed: string[] };
 
-/** How bad a disk is at the moment. */
+/** The current faults of a disk. */
 export interface DiskTrouble {
-  /** Milliseconds of a sync, on average. */
+  /** The mean duration of a sync. */
   syncMs: number;
-  /** No byte more. */
+  /** The disk is full. */
   full: boolean;
-  /** Of a sync, or of a write, to fail. */
+  /** The probability that a sync or a write fails. */
   ioErrors: number;
-  /** Syncs answer at once and do nothing. */
+  /** Syncs return immediately and do nothing. */
   lies: boolean;
-  /** Of a write to take fewer bytes than it was given. */
+  /** The probability of a short write. */
   shortWrites: number;
 }
 
@@ -35,20 +35,20 @@ export class SimDisk {
   readonly world: World;
   readonly chance: Chance;
   trouble: DiskTrouble;
-  /** Milliseconds of a sync while nothing is wrong: each disk has its own pace. */
+  /** This disk's mean sync duration without faults. */
   readonly #syncMs: number;
-  /** Counted since the last start: a member may stop because of one. */
+  /** The number of errors returned since the last start. Any of them is a valid reason for the member to exit. */
   errorsGiven = 0;
-  /** It has lied: after a power cut nothing on it can be relied on. */
+  /** The disk has faked a sync, so its contents are unreliable after a power cut. */
   hasLied = false;
-  /** The next power cut tears what was written last. */
+  /** The next power cut tears the last write. */
   tears = false;
-  /** Tells what happened, by name. */
+  /** Counts an event for coverage. */
   readonly #count: (what: Counted, times?: number) => void;
   readonly #folders = new Set<string>();
   readonly #names = new Map<string, SimFile>();
   readonly #durableNames = new Map<string, SimFile>();
-  /** By folder, oldest first: entries that are not synced. */
+  /** The unsynced changes of each folder, oldest first. */
   readonly #pending = new Map<string, FolderChange[]>();
 
   constructor(
@@ -71,7 +71,7 @@ export class SimDisk {
     return { ...SOUND, syncMs: this.#syncMs };
   }
 
-  /** The power went: what was not synced is gone, wholly or partly. */
+  /** Simulates a power cut, which loses some or all unsynced data. */
   powerCut(): void {
     for (const changes of this.#pending.values()) {
       // A journal replays in order.
@@ -90,7 +90,7 @@ export class SimDisk {
     this.tears = false;
   }
 
-  /** Everything is gone: a new disk. */
+  /** Replaces the disk with an empty one. */
   wipe(): void {
     this.#names.clear();
     this.#durableNames.clear();
@@ -155,7 +155,7 @@ export class SimDisk {
     }
   }
 
-  /** Time that a sync takes now. */
+  /** Draws the duration of a sync. */
   syncDelayMs(): number {
     return this.chance.around(this.trouble.syncMs);
   }
@@ -167,7 +167,7 @@ export class SimDisk {
         this.#maybeFail('write', path);
         const grows = position + bytes.length > file.length;
         if (this.trouble.full && grows) {
-          // As a file system does: what fits is taken first.
+          // Like a real file system, write the part that fits first.
           const room = file.length - position;
           if (room <= 0) throw this.error('ENOSPC', 'write');
           file.write(bytes.subarray(0, room), position);
@@ -216,7 +216,7 @@ export class SimDisk {
     if (this.chance.happens(this.trouble.ioErrors)) throw this.error('EIO', `${call} '${path}'`);
   }
 
-  /** One that a process gets from the disk. */
+  /** Creates and counts an I/O error. */
   error(code: 'ENOSPC' | 'EIO', what: string): NodeJS.ErrnoException {
     this.errorsGiven++;
     this.#count(code === 'ENOSPC' ? 'disk full' : 'disk errors');

@@ -1,7 +1,7 @@
 import { CodedError, errorMessage } from '../../src-main/base/errors.ts';
 import { type Refusal, refusalOf } from '../../src-main/node/peer/handshake.ts';
 import {
-  MAX_STRANGERS,
+  MAX_UNKNOWN_PEERS,
   PEER_PROTOCOL,
   type PeerAddress,
   type PeerHandler,
@@ -53,14 +53,14 @@ export class SimEndpoint implements PeerNetwork {
   readonly self: PeerIdentity;
   readonly handler: PeerHandler;
   readonly network: SimNetwork;
-  /** Hears what goes out, whether or not it arrives. */
+  /** Observes outgoing messages, whether or not they arrive. */
   onSend: (messages: readonly Message[]) => void = () => {};
   readonly #addresses: string[];
   readonly #senders = new Map<bigint, Sender>();
   readonly #incoming = new Map<Connection, bigint>();
-  readonly #strangers = new Set<bigint>();
+  readonly #unknownPeers = new Set<bigint>();
   readonly #versions = new Map<bigint, string>();
-  /** Snapshots that it sends. */
+  /** The outgoing snapshots. */
   readonly #streams = new Set<SnapshotStream>();
 
   constructor(
@@ -91,16 +91,16 @@ export class SimEndpoint implements PeerNetwork {
       this.#close(sender);
       this.#senders.delete(id);
     }
-    this.#strangers.clear();
+    this.#unknownPeers.clear();
     for (const [connection, from] of this.#incoming) {
       if (!wanted.has(from)) this.#drop(connection, 0);
     }
     for (const [id, address] of wanted) {
-      if (id !== this.self.memberId && !this.#senders.has(id)) this.#reach(address);
+      if (id !== this.self.memberId && !this.#senders.has(id)) this.#connectTo(address);
     }
   }
 
-  #reach(address: PeerAddress): void {
+  #connectTo(address: PeerAddress): void {
     const sender: Sender = {
       address,
       connection: undefined,
@@ -113,11 +113,11 @@ export class SimEndpoint implements PeerNetwork {
     this.#dial(sender);
   }
 
-  /** As PeerTransport does. */
-  #reachStranger({ from: id, host, port }: PeerHello): void {
-    if (this.#senders.has(id) || this.#strangers.size >= MAX_STRANGERS) return;
-    this.#strangers.add(id);
-    this.#reach({ id, host, port });
+  /** Mirrors PeerTransport. */
+  #connectUnknown({ from: id, host, port }: PeerHello): void {
+    if (this.#senders.has(id) || this.#unknownPeers.size >= MAX_UNKNOWN_PEERS) return;
+    this.#unknownPeers.add(id);
+    this.#connectTo({ id, host, port });
   }
 
   #disconnected(connection: Connection): void {
@@ -125,7 +125,7 @@ export class SimEndpoint implements PeerNetwork {
     this.#incoming.delete(connection);
     if (from === undefined || [...this.#incoming.values()].includes(from)) return;
     const sender = this.#senders.get(from);
-    if (!this.#strangers.delete(from) || sender === undefined) return;
+    if (!this.#unknownPeers.delete(from) || sender === undefined) return;
     this.#close(sender);
     this.#senders.delete(from);
   }
@@ -167,7 +167,7 @@ export class SimEndpoint implements PeerNetwork {
     return this.#senders.get(id)?.connection !== undefined;
   }
 
-  canAsk(id: bigint): boolean {
+  isReachable(id: bigint): boolean {
     return this.isConnected(id) && [...this.#incoming.values()].includes(id);
   }
 
@@ -177,7 +177,7 @@ export class SimEndpoint implements PeerNetwork {
     return this.network.world.nowMs - sender.sinceMs;
   }
 
-  /** Its connection to that member breaks: what is on the way is lost, and it is made anew. */
+  /** Breaks the connection to a member. In-flight frames are lost, and it reconnects. */
   breakConnection(id: bigint): void {
     const connection = this.#senders.get(id)?.connection;
     if (connection !== undefined) this.#drop(connection, 0);
@@ -191,7 +191,7 @@ export class SimEndpoint implements PeerNetwork {
     this.died(false);
   }
 
-  /** The process is gone: whoever was connected learns of it, soon or (power, cut ways) late. */
+  /** Closes the connections of a dead process. Peers notice soon, or late if it died silently, as in a power cut. */
   died(silently: boolean): void {
     for (const address of this.#addresses) {
       if (this.network.endpoints.get(address) === this) this.network.endpoints.delete(address);
@@ -205,7 +205,7 @@ export class SimEndpoint implements PeerNetwork {
     for (const stream of this.#streams) cutStream(stream, delayMs);
   }
 
-  /** Someone who is not who it says, or not a member, is told why. */
+  /** Returns the reason to reject a hello, if any. */
   refusal(hello: PeerHello): Refusal | undefined {
     return refusalOf(this.self, hello, this.handler);
   }
@@ -224,7 +224,7 @@ export class SimEndpoint implements PeerNetwork {
     if (!this.process.alive) return;
     const bytes = PeerFrame.encode(frame).finish();
     const { from, to, lane } = connection;
-    // The contract is "at most once": only what Raft itself makes idempotent may come twice.
+    // Delivery is at most once, so duplicate only the messages that Raft handles idempotently.
     const mayRepeat = frame.messages.every(({ type }) => type !== MessageType.PROPOSE);
     const repeats = mayRepeat && frame.messages.length > 0;
     this.network.transmit(
@@ -260,7 +260,7 @@ export class SimEndpoint implements PeerNetwork {
     });
   }
 
-  /** Shakes hands: `accepted` runs at the other side, `connected` here, or one of the failures. */
+  /** Performs the handshake. `accepted` runs on the remote side, and `connected` or `failed` locally. */
   #shakeHands(
     address: PeerAddress,
     kind: string,
@@ -310,7 +310,7 @@ export class SimEndpoint implements PeerNetwork {
       accepted: (to, hello) => {
         made = { from: this, to, lane: { lastMs: 0 }, open: true };
         to.#incoming.set(made, this.self.memberId);
-        to.#reachStranger(hello);
+        to.#connectUnknown(hello);
         to.#learn(this);
       },
       connected: (to) => {
@@ -347,10 +347,10 @@ export class SimEndpoint implements PeerNetwork {
   }
 
   #learn({ self, host, process }: SimEndpoint): void {
-    // As `StaleConnections` does: what is on its way to the process before this one ends.
+    // Like `StaleConnections`, abort the streams to the member's previous process.
     for (const { to, finished } of this.#streams) {
       if (to.host !== host || to.process === process) continue;
-      finished(new CodedError('PeerProtocol', 'the member has started anew'));
+      finished(new CodedError('PeerProtocol', 'the member has restarted'));
     }
     this.#versions.set(self.memberId, self.apiVersion);
     this.handler.connected(self.memberId);
@@ -361,7 +361,7 @@ export class SimEndpoint implements PeerNetwork {
     if (sender.connection !== undefined) this.#drop(sender.connection, 0.2);
   }
 
-  /** Ends a connection; the other side learns of it after the delay. What is on the way is lost. */
+  /** Closes a connection and loses its in-flight frames. Both sides notice after the delay. */
   #drop(connection: Connection, delayMs: number): void {
     const { from, to } = connection;
     if (!connection.open) return;

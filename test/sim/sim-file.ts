@@ -1,6 +1,6 @@
 import type { Chance } from './chance.ts';
 
-/** What a disk writes whole or not at all. */
+/** The unit of atomic disk writes. */
 const SECTOR_BYTES = 512;
 
 interface Write {
@@ -14,7 +14,7 @@ interface Truncation {
 }
 type Change = Write | Truncation;
 
-/** Bytes that grow. */
+/** A growable byte array. */
 class Contents {
   #bytes: Buffer;
   length: number;
@@ -54,7 +54,9 @@ class Contents {
   }
 }
 
-/** What is lost may still get through when the power goes, but not over what was written after it. */
+/**
+ * Updates a lost write with a newer one. It may still reach the disk in a power cut, but must not overwrite newer data.
+ */
 function overwrite(lost: Write, newer: Write): void {
   const start = Math.max(lost.position, newer.position);
   const end = Math.min(lost.position + lost.bytes.length, newer.position + newer.bytes.length);
@@ -62,17 +64,17 @@ function overwrite(lost: Write, newer: Write): void {
   newer.bytes.copy(lost.bytes, start - lost.position, start - newer.position, end - newer.position);
 }
 
-/** A file as processes see it, and as it is on the disk: the page cache lies between the two. */
+/** A file with a page cache: the contents that processes see, and the durable contents. */
 export class SimFile {
   #cache = new Contents();
   #durable = new Contents();
-  /** In the cache alone, oldest first. */
+  /** Changes that are only in the cache, oldest first. */
   #dirty: Change[] = [];
-  /** Writes that a sync lost that failed or lied: processes see them, and no later sync writes them. */
+  /** Writes lost by a failed or faked sync. Processes see them, but no later sync writes them. */
   #phantom: Write[] = [];
-  /** Lengths of such a sync: the file system keeps them in its journal, which the next sync writes in order. */
+  /** Truncations from such a sync. The file system keeps them in its journal, which the next sync writes in order. */
   #owed: Truncation[] = [];
-  /** Changes that left `#dirty`. */
+  /** The number of changes that have left `#dirty`. */
   #settled = 0;
 
   get length(): number {
@@ -99,12 +101,12 @@ export class SimFile {
     this.#change({ kind: 'truncate', length });
   }
 
-  /** The number of the last change: what a sync that starts now reaches up to. */
+  /** The number of the last change, which a sync that starts now covers. */
   get lastChange(): number {
     return this.#settled + this.#dirty.length;
   }
 
-  /** The changes up to that number are on the disk. */
+  /** Makes the changes up to that number durable. */
   synced(upTo: number): void {
     for (const change of [...this.#owed.splice(0), ...this.#settle(upTo)]) {
       this.#durable.apply(change);
@@ -112,7 +114,7 @@ export class SimFile {
     }
   }
 
-  /** The kernel took them for written, and they are not. */
+  /** Marks the changes as clean without writing them, as the kernel does after a failed sync. */
   syncFailed(upTo: number): void {
     for (const change of this.#settle(upTo)) {
       if (change.kind === 'write') this.#phantom.push(change);
@@ -121,8 +123,8 @@ export class SimFile {
   }
 
   /**
-   * The power went: of what was not synced nothing is left, or some; with `tears` all but a part of what was written
-   * last. Answers how many changes got through not at all, or in part.
+   * Simulates a power cut, which keeps none or some of the unsynced changes. With `tears` it keeps all but part of the
+   * last one. Returns the numbers of lost and torn changes.
    */
   powerCut(chance: Chance, tears = false): { lost: number; torn: number } {
     const pending = [...this.#owed, ...this.#phantom, ...this.#dirty];
@@ -149,7 +151,7 @@ export class SimFile {
     return { lost: pending.length - applied - torn, torn };
   }
 
-  /** Rot: one bit of what is on the disk. */
+  /** Simulates bit rot. */
   flipBit(bit: number): void {
     this.#durable.flip(bit);
     this.#cache.flip(bit);
@@ -166,7 +168,7 @@ export class SimFile {
     this.#dirty.push(change);
   }
 
-  /** The beginning of a write got through. */
+  /** Applies only the beginning of a write. */
   #cutShort(change: Change, chance: Chance): boolean {
     if (change.kind === 'truncate' || change.bytes.length < 2) return false;
     const bytes = change.bytes.subarray(0, chance.integer(1, change.bytes.length - 1));
@@ -174,7 +176,7 @@ export class SimFile {
     return true;
   }
 
-  /** Some sectors of a write got through; the file may have grown without its contents. */
+  /** Applies some sectors of a write. The file may grow without all of its contents. */
   #tear(change: Change, chance: Chance): boolean {
     if (change.kind === 'truncate') return false;
     let written = false;

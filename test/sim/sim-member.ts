@@ -18,16 +18,16 @@ import { SimProcess } from './sim-process.ts';
 import { DurableState, SimStore } from './sim-store.ts';
 import type { World } from './world.ts';
 
-/** Log segments are small, so that they roll over and go. */
+/** Log segments are small, so that they are rotated and released. */
 const SEGMENT_BYTES = 16 * 1024;
-/** A supervisor starts it again this much later, at most. */
+/** The maximum delay before the supervisor restarts a member. */
 const RESTART_MS = 1_500;
-/** 2020-01-01, so that ids look as they do. */
+/** 2020-01-01, so that ids look realistic. */
 const UNIX_EPOCH_MS = 1_577_836_800_000;
 
 /**
- * down: not running, and somebody will start it. removed: the cluster does not want it any more. lost: its disk is
- * beyond use, so that it must be replaced.
+ * down: not running, but will be restarted. removed: no longer part of the cluster. lost: its disk is unusable, so it
+ * must be replaced.
  */
 export type Phase = 'down' | 'starting' | 'running' | 'stopping' | 'removed' | 'lost';
 
@@ -38,7 +38,7 @@ export interface MemberSeams {
   seed: number;
 }
 
-/** One member: a disk that lasts, and one process after the other on it. */
+/** One member: a persistent disk and the successive processes that use it. */
 export class SimMember {
   readonly name: string;
   readonly config: NodeConfig;
@@ -48,15 +48,15 @@ export class SimMember {
   incarnation = 0;
   process: SimProcess;
   node: NodeServer | undefined;
-  /** Known once it was started. */
+  /** Known after the first start. */
   memberId: bigint | undefined;
-  /** A fault lets it die when it takes a snapshot in. */
+  /** A fault crashes the member when it imports a snapshot. */
   diesAtImport = false;
-  /** A fault keeps it down, or starts it itself. */
+  /** A fault prevents the automatic restart. */
   heldDown = false;
-  /** Its clock's milliseconds in one true one. */
+  /** The clock's rate relative to true time. */
   clockRate = 1;
-  /** Of services, while it runs. */
+  /** The service methods of the running process. */
   methods: ReadonlyMap<string, MethodImplementation> = new Map();
   readonly state = new DurableState();
   readonly #seams: MemberSeams;
@@ -85,7 +85,7 @@ export class SimMember {
     return this.phase === 'running' || this.phase === 'starting';
   }
 
-  /** The listener is told once when the present process is gone. */
+  /** Calls the listener once when the current process dies. */
   onDeath(listener: () => void): () => void {
     this.#onDeath.add(listener);
     return () => this.#onDeath.delete(listener);
@@ -107,7 +107,7 @@ export class SimMember {
     });
   }
 
-  /** kill -9, or with `power` a machine that goes dark. */
+  /** Simulates kill -9, or a power cut if `power` is set. */
   crash(power: boolean): void {
     if (!this.process.alive) return;
     this.#trace(power ? 'loses power' : 'is killed');
@@ -115,12 +115,12 @@ export class SimMember {
     this.#gone(power);
     this.state.crash(isFlushed);
     if (power) this.disk.powerCut();
-    // What it promised it may not keep: no protocol can help that, so it must not come back with this disk.
+    // No protocol can compensate for a disk that lost acknowledged data, so the member must not return with it.
     if (power && this.disk.hasLied) this.lose('its disk lied');
     else this.#startLater();
   }
 
-  /** As a service manager stops it. */
+  /** Stops the member gracefully, like a service manager. */
   stop(): void {
     const { node, process } = this;
     if (node === undefined || this.phase !== 'running') return;
@@ -138,12 +138,12 @@ export class SimMember {
     );
   }
 
-  /** Its connection to that member breaks, and is made anew. */
+  /** Breaks the connection to another member, after which it reconnects. */
   breakConnection(id: bigint): void {
     this.#endpoint?.breakConnection(id);
   }
 
-  /** Its disk is replaced by an empty one, or it is given up. */
+  /** Marks the member's disk as lost. */
   lose(why: string): void {
     this.#trace(`is lost: ${why}`);
     if (this.process.alive) this.#gone(false);
@@ -235,7 +235,7 @@ export class SimMember {
           await world.sleep(1, process);
           const target = network.endpoints.get(`${host}:${port}`);
           if (target === undefined || network.isCut(this.name, host)) {
-            throw new CodedError('PeerProtocol', 'nobody answers');
+            throw new CodedError('PeerProtocol', 'no response');
           }
           const members = target.handler.members();
           await world.sleep(1, process);
@@ -245,13 +245,13 @@ export class SimMember {
     };
   }
 
-  /** A snapshot begins to replace the state: somebody defragments just then, and a fault may strike. */
+  /** Called when a snapshot import starts. May start a concurrent defragmentation or arm a crash. */
   #imports(process: SimProcess): void {
     if (this.diesAtImport) process.armCrash('import', 1, this.chance.happens(0.5));
     this.diesAtImport = false;
     if (!this.chance.happens(0.4)) return;
     const { world } = this.#seams;
-    // Refused, or a disk that fails: both are the member's own concern.
+    // A rejection or a disk failure is for the member to handle.
     const defragment = () => void this.node?.defragment().catch(() => {});
     world.after(this.chance.between(0, 8), defragment, process);
   }
@@ -264,7 +264,7 @@ export class SimMember {
     return { debug: () => {}, info: note, warn: note, error: note };
   }
 
-  /** What main.ts does after a failure: nothing more is written, and the process ends. */
+  /** Handles a fatal error like main.ts: the process exits without further writes. */
   #failed(error: unknown): void {
     const { recorder } = this.#seams;
     this.#trace(`stops: ${errorMessage(error)}`);
@@ -274,7 +274,7 @@ export class SimMember {
     this.#startLater();
   }
 
-  /** A start that ended with an error. */
+  /** Handles a failed start. */
   #refused(error: unknown): void {
     const { recorder } = this.#seams;
     const code = error instanceof CodedError ? error.code : '';

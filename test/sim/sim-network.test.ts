@@ -27,14 +27,14 @@ function setUp() {
 
 test('frames of a stalled way wait, snapshots pass', async () => {
   const { network, arrived, run, frame, piece } = setUp();
-  const mend = network.cut('a', 'b', 'stall');
+  const heal = network.cut('a', 'b', 'stall');
   expect(network.isCut('a', 'b')).toBe(false);
   frame('first');
   frame('second');
   piece('snapshot');
   await run(1_000);
   expect(arrived).toEqual(['snapshot']);
-  mend();
+  heal();
   await run(1_000);
   expect(arrived).toEqual(['snapshot', 'first', 'second']);
 });

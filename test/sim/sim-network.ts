@@ -4,16 +4,16 @@ import type { SimEndpoint } from './sim-endpoint.ts';
 import type { SimProcess } from './sim-process.ts';
 import type { World } from './world.ts';
 
-/** How bad the network is at the moment. Shares are of frames. */
+/** The current network faults. Probabilities are per frame. */
 export interface NetworkTrouble {
-  /** Milliseconds on the way, on average. */
+  /** The mean latency. */
   delayMs: number;
   drop: number;
   duplicate: number;
   reorder: number;
-  /** Of the pieces of a snapshot stream, each time, to be the last that gets through. */
+  /** The probability that a snapshot stream is cut at each chunk. */
   cutStream: number;
-  /** Of those pieces, each time, to be held up for long. */
+  /** The probability that a snapshot stream stalls at each chunk. */
   stallStream: number;
 }
 
@@ -27,9 +27,8 @@ const SOUND: NetworkTrouble = {
 };
 
 /**
- * What becomes of a frame on a way that is cut. drop: it is lost. hold: it arrives when the way is mended, as TCP has
- * it, however old it is by then. stall: so it is with the frames of connections, while snapshots, which have
- * connections of their own, pass.
+ * What happens to a frame on a cut link. drop: it is lost. hold: it arrives when the link is restored, however late, as
+ * with TCP. stall: like hold, but snapshots still pass because they use their own connections.
  */
 export type CutMode = 'drop' | 'hold' | 'stall';
 
@@ -38,17 +37,17 @@ export interface Lane {
   lastMs: number;
 }
 
-/** The wires between the members' hosts, each direction by itself. */
+/** The links between the members' hosts, one per direction. */
 export class SimNetwork {
   readonly world: World;
   readonly chance: Chance;
   trouble: NetworkTrouble = { ...SOUND };
-  /** Who listens, by "host:port". */
+  /** The listening endpoints, by "host:port". */
   readonly endpoints = new Map<string, SimEndpoint>();
   readonly #cuts = new Map<string, { mode: CutMode; count: number }>();
   readonly #held = new Map<string, (() => void)[]>();
   framesSent = 0;
-  /** Tells what happened, by name. */
+  /** Counts an event for coverage. */
   count: (what: Counted) => void = () => {};
 
   constructor(world: World, chance: Chance) {
@@ -56,21 +55,23 @@ export class SimNetwork {
     this.chance = chance;
   }
 
-  /** Cuts one direction; several faults may cut the same one. The result mends this cut. */
+  /**
+   * Cuts one direction of a link and returns a function that removes this cut. Several faults may cut the same link.
+   */
   cut(from: string, to: string, mode: CutMode): () => void {
-    const way = `${from}>${to}`;
-    const cut = this.#cuts.get(way);
-    if (cut === undefined) this.#cuts.set(way, { mode, count: 1 });
+    const link = `${from}>${to}`;
+    const cut = this.#cuts.get(link);
+    if (cut === undefined) this.#cuts.set(link, { mode, count: 1 });
     else {
       cut.count++;
       if (cut.mode === 'stall') cut.mode = mode;
     }
-    let mended = false;
+    let healed = false;
     return () => {
-      if (mended) return;
-      mended = true;
-      const now = this.#cuts.get(way);
-      if (now !== undefined && --now.count === 0) this.#mend(way);
+      if (healed) return;
+      healed = true;
+      const now = this.#cuts.get(link);
+      if (now !== undefined && --now.count === 0) this.#healLink(link);
     };
   }
 
@@ -81,12 +82,12 @@ export class SimNetwork {
 
   heal(): void {
     this.trouble = { ...SOUND };
-    for (const way of [...this.#cuts.keys()]) this.#mend(way);
+    for (const link of [...this.#cuts.keys()]) this.#healLink(link);
   }
 
-  /** Brings something from one host to another, perhaps late, twice, or never. */
+  /** Delivers a frame from one host to another, possibly late, twice or never. */
   transmit(
-    way: { from: string; to: string },
+    link: { from: string; to: string },
     lane: Lane | undefined,
     owner: SimProcess | undefined,
     arrive: () => void,
@@ -94,7 +95,7 @@ export class SimNetwork {
   ): void {
     this.framesSent++;
     const { world, chance, trouble } = this;
-    const name = `${way.from}>${way.to}`;
+    const name = `${link.from}>${link.to}`;
     const mode = this.#cuts.get(name)?.mode;
     if (mode === 'drop') {
       this.count('frames dropped');
@@ -127,10 +128,10 @@ export class SimNetwork {
     go();
   }
 
-  #mend(way: string): void {
-    this.#cuts.delete(way);
-    const held = this.#held.get(way) ?? [];
-    this.#held.delete(way);
+  #healLink(link: string): void {
+    this.#cuts.delete(link);
+    const held = this.#held.get(link) ?? [];
+    this.#held.delete(link);
     for (const go of held) go();
   }
 }

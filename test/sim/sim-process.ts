@@ -1,15 +1,15 @@
 import type { Owner, SimEvent, World } from './world.ts';
 
-/** Where a process can be made to die. */
+/** The points at which a process can be crashed. */
 export type CrashStep = 'write' | 'sync' | 'synced' | 'send' | 'apply' | 'flush' | 'import';
 
-/** One run of a member: what it was doing ends with it. */
+/** One process of a member. Its pending work dies with it. */
 export class SimProcess implements Owner {
   alive = true;
   paused = false;
   readonly #world: World;
   readonly #onCrash: (power: boolean) => void;
-  /** How much later than the rest a way's frames are read after a pause: sockets are read in any order. */
+  /** The extra delay for one connection's frames after a pause, because sockets are read in any order. */
   laneDelayMs: () => number = () => 0;
   #deferred: SimEvent[] = [];
   #armed: { step: CrashStep; left: number; power: boolean } | undefined;
@@ -37,7 +37,7 @@ export class SimProcess implements Owner {
     }
   }
 
-  /** Lets it die when it passes that step for the `count`th time from now, alone or with the machine's power. */
+  /** Crashes the process, or cuts its power, when it passes this step for the `count`th time. */
   armCrash(step: CrashStep, count: number, power: boolean): void {
     this.#armed = { step, left: count, power };
   }
@@ -46,7 +46,10 @@ export class SimProcess implements Owner {
     this.#armed = undefined;
   }
 
-  /** It passes a step. False: it has died, and nothing it does from here on has an effect. */
+  /**
+   * Records that the process passes a step. Returns false if it is dead, after which nothing that it does may have an
+   * effect.
+   */
   passes(step: CrashStep): boolean {
     const armed = this.#armed;
     if (this.alive && armed?.step === step && --armed.left <= 0) {
@@ -57,7 +60,7 @@ export class SimProcess implements Owner {
   }
 }
 
-/** For whoever waits for a process that has died. */
+/** Returns a promise that never settles, for the work of a dead process. */
 export function never<T>(): Promise<T> {
   return new Promise<T>(() => {});
 }

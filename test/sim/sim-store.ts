@@ -24,39 +24,39 @@ interface Change {
 
 const FLUSH_ROWS = 512;
 const FLUSH_DELAY_MS = 50;
-/** Changes in memory above which writers are asked to wait. */
+/** The number of buffered changes above which `pressure` is set. */
 const PRESSURE_CHANGES = 2_000;
 const MAX_VIEWS = 8;
 
-/** What of a state is on the disk. It outlives the processes that open it. */
+/** The part of a state that is on disk. It outlives the processes that open it. */
 export class DurableState {
   tables: Tables = emptyTables();
-  /** Bytes of the file: it grows, and shrinks by defragmentation alone. */
+  /** The file size, which shrinks only by defragmentation. */
   fileBytes = 0;
-  /** The flush, import or defragmentation under way: a crash finds it done, or not begun. */
-  underWay: (() => void) | undefined;
+  /** The flush, import or defragmentation in progress. A crash either completes it or discards it. */
+  inFlight: (() => void) | undefined;
 
   crash(isDone: boolean): void {
-    if (isDone) this.underWay?.();
-    this.underWay = undefined;
+    if (isDone) this.inFlight?.();
+    this.inFlight = undefined;
   }
 }
 
 /**
- * The contract of StateStore (storage/types.ts) in memory: what is written between two flushes is on the disk wholly or
- * not at all, an import replaces everything or nothing, and all of it takes time in which the process may die.
+ * An in-memory implementation of StateStore (storage/types.ts). Flushes and imports are atomic, and take simulated time
+ * during which the process may die.
  */
 export class SimStore implements StateStore {
-  /** A snapshot begins to replace the state. */
+  /** Called when a snapshot import starts. */
   onImport: () => void = () => {};
   readonly #disk: SimDisk;
   readonly #process: SimProcess;
   readonly #durable: DurableState;
   #live: Tables;
   #liveBytes: number;
-  /** Not handed to a flush yet. */
+  /** Changes that have not been passed to a flush yet. */
   #changes: Change[] = [];
-  /** Rows changed since the store was opened: proves that no range outlives its turn. */
+  /** Counts row changes, to detect a range that is used after a write. */
   #epoch = 0;
   #last: Promise<void> = Promise.resolve();
   #flushTimer: (() => void) | undefined;
@@ -226,7 +226,7 @@ export class SimStore implements StateStore {
     }
   }
 
-  /** Never rejects: a failure is kept. */
+  /** Never rejects: a failure is stored. */
   #flushNow(): Promise<void> {
     this.#flushTimer?.();
     this.#flushTimer = undefined;
@@ -251,13 +251,13 @@ export class SimStore implements StateStore {
     return this.#last;
   }
 
-  /** One transaction on the disk, which takes some syncs' time. */
+  /** Runs one disk transaction, which takes as long as `syncs` syncs. */
   async #write(syncs: number, commit: () => void): Promise<void> {
     const { trouble, world, chance } = this.#disk;
     if (!this.#process.passes('flush')) return never();
-    this.#durable.underWay = commit;
+    this.#durable.inFlight = commit;
     await world.sleep(this.#disk.syncDelayMs() * syncs, this.#process);
-    this.#durable.underWay = undefined;
+    this.#durable.inFlight = undefined;
     if (trouble.full || chance.happens(trouble.ioErrors)) {
       throw this.#disk.error(trouble.full ? 'ENOSPC' : 'EIO', 'the state');
     }
@@ -305,7 +305,7 @@ export class SimStore implements StateStore {
         for (const row of view.range(table, {})) writer.row(table, row);
       }
       const whole = Buffer.concat([...takeAll(writer), ...writer.finish()]);
-      // Small pieces, so that a stream can be cut in many places.
+      // Use small chunks, so that a stream can be cut in many places.
       const bytes = Math.max(512, Math.ceil(whole.length / 16));
       for (let at = 0; at < whole.length; at += bytes) {
         yield whole.subarray(at, at + bytes);

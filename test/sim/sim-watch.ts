@@ -11,7 +11,7 @@ import type { KeyValue, WatchedEvent, WatchStream } from './history.ts';
 import type { SimClient } from './sim-client.ts';
 import type { SimMember } from './sim-member.ts';
 
-/** One watch as a client keeps it: when its stream ends it goes on at another member, after the last revision it saw. */
+/** A client's watch. When its stream ends, it resumes at another member after the last received revision. */
 export class SimWatch {
   readonly record: WatchStream;
   readonly #client: SimClient;
@@ -20,11 +20,11 @@ export class SimWatch {
   #nextRevision: number;
   #opened = 0;
   #stopped = false;
-  /** Milliseconds that the client takes for a response: a slow one fills its window. */
+  /** The time that the client takes to read a response. A slow client fills its window. */
   #readMs: number;
-  /** Fragments of a revision that is not whole yet do not count as seen. */
+  /** The last revision is fragmented and incomplete, so it does not count as received. */
   #partial = false;
-  /** What it needed was compacted: it goes on from there. */
+  /** The watch was compacted, and restarts from the compaction revision. */
   #restarts = false;
 
   constructor(client: SimClient, record: WatchStream, pick: () => SimMember | undefined) {
@@ -36,23 +36,23 @@ export class SimWatch {
     this.#open();
   }
 
-  /** Everything before it has been seen, as far as the client knows. */
+  /** The first revision that the client has not received yet. */
   get nextRevision(): number {
     return this.#nextRevision;
   }
 
-  /** Ends the stream: it goes on elsewhere. */
+  /** Closes the stream, so that the watch resumes elsewhere. */
   move(): void {
     this.#stream?.close();
   }
 
-  /** The client is slow no more. */
+  /** Makes the client read quickly from now on. */
   hurry(): void {
     this.#readMs = 0.1;
     if (this.#stream !== undefined) this.#stream.readMs = 0.1;
   }
 
-  /** Asks how far it is. */
+  /** Requests a progress notification. */
   askProgress(): void {
     const request: WatchRequest = { requestUnion: { $case: 'progressRequest', value: {} } };
     this.#stream?.send(Buffer.from(WatchRequest.encode(request).finish()));
@@ -136,7 +136,7 @@ export class SimWatch {
       }
       record.createdRevision ??= revision;
       record.createdMs ??= atMs;
-      // "From now on" must mean the same now after the stream is opened anew.
+      // Fix the start revision, so that "from now on" keeps its meaning when the stream is reopened.
       if (this.#nextRevision === 0) this.#nextRevision = revision + 1;
       return;
     }

@@ -7,8 +7,8 @@ const limit = (file: string, find: string, replace: string): Edit => ({
 });
 
 /**
- * Limits of the product that a simulated cluster, which is small, would never reach: what lies beyond them is run, too.
- * They are made small in the simulator's bundle alone, and none of them is a promise to anybody.
+ * Reduces product limits that a small simulated cluster would never reach, so that the code beyond them runs too. The
+ * edits apply only to the simulator's bundle, and none of these limits is a public guarantee.
  */
 export const SMALL_LIMITS: readonly Edit[] = [
   limit('mvcc/watch-hub.ts', 'REPLAY_ROWS_PER_SLICE = 1_000;', 'REPLAY_ROWS_PER_SLICE = 7;'),
@@ -25,7 +25,11 @@ export const SMALL_LIMITS: readonly Edit[] = [
     'MAX_BYTES_PER_APPEND = 400;',
   ),
   limit('server/group/group.ts', 'MAX_INFLIGHT_APPENDS = 256;', 'MAX_INFLIGHT_APPENDS = 4;'),
-  limit('wal/wal.ts', 'ROOM_BYTES: number = 1024 * 1024;', 'ROOM_BYTES: number = 3_000;'),
+  limit(
+    'wal/wal.ts',
+    'PREALLOCATE_BYTES: number = 1024 * 1024;',
+    'PREALLOCATE_BYTES: number = 3_000;',
+  ),
   limit(
     'wal/wal.ts',
     'SEGMENT_BYTES: number = 64 * 1024 * 1024;',
@@ -38,5 +42,5 @@ export const SMALL_LIMITS: readonly Edit[] = [
   ),
 ];
 
-/** As set above: how much of a lease's time a change of leader may give back. */
+/** The interval set above, which bounds the TTL that a change of leader may restore. */
 export const CHECKPOINT_INTERVAL_MS = 2_000;

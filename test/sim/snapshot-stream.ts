@@ -8,21 +8,21 @@ interface Side {
   process: SimProcess;
 }
 
-/** A snapshot on its way: pieces arrive in `queue`. */
+/** An in-flight snapshot, whose chunks arrive in `queue`. */
 export interface SnapshotStream {
   readonly network: SimNetwork;
   readonly from: Side;
   readonly to: Side;
   /** Runs at the receiver when the header arrives. */
   start(stream: SnapshotStream): void;
-  /** Runs at the sender when the receipt arrives, or does not. */
+  /** Runs at the sender when the receipt arrives or times out. */
   finished(error: Error | undefined): void;
   queue: (Buffer | 'end' | 'cut')[];
   wake: () => void;
   ended: boolean;
 }
 
-/** The receiver's side: hands the pieces out and sends the receipt. */
+/** The receiver's side: passes on the chunks and sends the receipt. */
 export function receiveStream(
   stream: SnapshotStream,
   take: (chunks: AsyncIterable<Buffer>) => Promise<void>,
@@ -67,19 +67,19 @@ async function* pieces(stream: SnapshotStream): AsyncGenerator<Buffer> {
   }
 }
 
-/** Sends the pieces one after the other; the last one, or none, may be lost with all that follow. */
+/** Sends the chunks in order. The stream may be cut at any chunk. */
 export async function pump(
   stream: SnapshotStream,
   chunks: AsyncIterable<Buffer>,
   reject: (error: Error) => void,
 ): Promise<void> {
   const { network, from, to } = stream;
-  const way = { from: from.host, to: to.host };
+  const link = { from: from.host, to: to.host };
   const lane: Lane = { lastMs: 0 };
-  const isUp = () => from.process.alive && to.process.alive && !network.isCut(way.from, way.to);
+  const isUp = () => from.process.alive && to.process.alive && !network.isCut(link.from, link.to);
   const push = (piece: Buffer | 'end' | 'cut') =>
     network.transmit(
-      way,
+      link,
       lane,
       to.process,
       () => {
@@ -90,13 +90,13 @@ export async function pump(
     );
   const fail = () => {
     push('cut');
-    reject(new CodedError('PeerProtocol', 'snapshot receiver went away'));
+    reject(new CodedError('PeerProtocol', 'snapshot receiver disconnected'));
   };
-  network.transmit(way, lane, to.process, () => stream.start(stream), { isStream: true });
+  network.transmit(link, lane, to.process, () => stream.start(stream), { isStream: true });
   try {
     for await (const chunk of chunks) {
       await network.world.sleep(network.chance.around(0.5), from.process);
-      // What it brings is old by the time it goes on.
+      // A stall makes the snapshot outdated by the time it resumes.
       const isHeldUp = network.chance.happens(network.trouble.stallStream);
       const heldUpMs = network.chance.between(200, 6_000);
       if (isHeldUp) await network.world.sleep(heldUpMs, from.process);
@@ -110,7 +110,7 @@ export async function pump(
   }
 }
 
-/** Its sender is gone: the receiver learns of it as of any connection that ends. */
+/** Cuts the stream of a dead sender. The receiver notices it like any closed connection. */
 export function cutStream(stream: SnapshotStream, delayMs: number): void {
   const cut = () => {
     stream.queue.push('cut');

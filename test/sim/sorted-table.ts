@@ -1,7 +1,7 @@
 import { compareKeys } from '../../src-main/node/storage/key-order.ts';
 import type { RangeBounds } from '../../src-main/node/storage/types.ts';
 
-/** Rows of one table in order, as two arrays. Small enough tables make this the fastest and the plainest. */
+/** The sorted rows of one table, as two arrays. For small tables this is the simplest and fastest structure. */
 export class SortedTable {
   keys: Buffer[];
   values: Buffer[];
@@ -20,7 +20,7 @@ export class SortedTable {
     return this.#isAt(at, key) ? this.values[at] : undefined;
   }
 
-  /** Answers by how many bytes the table grew. */
+  /** Returns the number of bytes by which the table grew. */
   set(key: Buffer, value: Buffer): number {
     const at = this.#lowerBound(key);
     if (this.#isAt(at, key)) {
@@ -47,7 +47,7 @@ export class SortedTable {
     return -bytes;
   }
 
-  /** First position of the range and the one after its last. */
+  /** Returns the half-open range of positions within the bounds. */
   span({ gt, gte, lt, lte }: RangeBounds): { first: number; end: number } {
     const from = gt ?? gte;
     const to = lte ?? lt;

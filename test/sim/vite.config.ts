@@ -2,7 +2,7 @@ import { defineConfig } from 'vite';
 import { editSources } from './planted/plugin.ts';
 import { SMALL_LIMITS } from './small-limits.ts';
 
-/** The simulator as one file that Node runs: packages stay outside. */
+/** Bundles the simulator into one file for Node, with packages kept external. */
 export default defineConfig({
   plugins: [editSources('small limits', SMALL_LIMITS, process.cwd())],
   build: {

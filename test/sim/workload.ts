@@ -25,7 +25,7 @@ type Action =
   | 'compact'
   | 'defragment';
 
-/** How often each action is drawn, by seed. */
+/** The weight of each action, which varies by seed. */
 type Mix = readonly (readonly [Action, number])[];
 
 const ACTIONS: Mix = [
@@ -48,10 +48,10 @@ const ACTIONS: Mix = [
 const MAX_WATCHES = 12;
 const BURST_KEYS = 20;
 const MAX_RELAYS = 20;
-/** The first number of a client that makes one call of a burst. */
+/** The first id for the single-call clients of a burst. */
 const BURST_CLIENTS = 1_000;
 
-/** What several clients do to the cluster at once: each has one call under way, and thinks in between. */
+/** The concurrent clients of a run. Each has one call in flight at a time, with think time in between. */
 export class Workload {
   readonly cluster: SimCluster;
   readonly watches: SimWatch[] = [];
@@ -60,7 +60,7 @@ export class Workload {
   readonly #keys: number;
   readonly #thinkMs: number;
   readonly #valueBytes: number;
-  /** Of values that are long. */
+  /** The fraction of values that are long. */
   readonly #longShare: number;
   readonly #mix: Mix;
   #stopped = false;
@@ -72,11 +72,11 @@ export class Workload {
     this.#chance = chance;
     this.#keys = chance.integer(1, 6);
     this.#thinkMs = chance.pick([30, 100, 300, 600, 2_000]) ?? 100;
-    // A quota is there to be used up.
+    // Runs with a quota use long values, so that they reach it.
     const isFilling = cluster.settings.quotaBytes > 0;
     this.#valueBytes = chance.happens(0.2) || isFilling ? chance.integer(500, 3_000) : 0;
     this.#longShare = isFilling ? 0.5 : 0.1;
-    // Each seed prefers other actions.
+    // Each seed prefers different actions.
     this.#mix = ACTIONS.map(([action, weight]) => [action, weight * chance.between(0.1, 2)]);
     const count = Math.min(chance.integer(1, 5), mostClients);
     for (let id = 1; id <= count; id++) {
@@ -89,7 +89,7 @@ export class Workload {
     for (const client of this.clients) void this.#run(client);
   }
 
-  /** No new calls; those under way come to their end. */
+  /** Stops making new calls. Those in flight still complete. */
   stop(): void {
     this.#stopped = true;
   }
@@ -198,7 +198,7 @@ export class Workload {
     const key = `l${client.chance.below(2)}`;
     const known = seen.get(key);
     const item = `${client.id}:${this.#next++}`;
-    // A list that has grown long begins anew.
+    // Restart a list that has grown long.
     const before = known !== undefined && known.value.length < 300 ? `${known.value},` : '';
     const expected = known?.modRevision ?? 0;
     const { outcome } = await operations.append(member, key, expected, item, before + item);
@@ -235,7 +235,7 @@ export class Workload {
     });
   }
 
-  /** Many at once, each with a key of its own: a leader that is cut off gets a long tail of entries. */
+  /** Sends many concurrent puts to distinct keys, so that a partitioned leader gets a long uncommitted tail. */
   async #burst(client: SimClient, member: SimMember): Promise<void> {
     const { chance, world } = client;
     const count = chance.integer(3, BURST_KEYS);
@@ -250,8 +250,8 @@ export class Workload {
   #bursts = 0;
 
   /**
-   * As soon as a write is answered others read, at every member: also where somebody thinks that it still leads. Some
-   * have asked just before it, so that a member has questions to its leader under way that are older than the write.
+   * Reads at all other members as soon as a write returns, including a member that wrongly believes it is the leader.
+   * Some reads start just before the write, so that members have older ReadIndex requests in flight.
    */
   async #relay(
     client: SimClient,
@@ -279,10 +279,10 @@ export class Workload {
     }
   }
 
-  /** Reads of relays under way. */
+  /** The number of relay reads in flight. */
   #relays = 0;
 
-  /** What the state was: near the compaction, where it may be refused, or anywhere behind it. */
+  /** Reads an old revision: near the compaction revision, where it may be rejected, or any recent one. */
   async #past(chance: Chance, member: SimMember, operations: Operations): Promise<void> {
     const revision = this.#oldRevision(chance, member);
     const serializable = chance.happens(0.5);
@@ -297,13 +297,13 @@ export class Workload {
     return Math.max(1, Math.min(revision, chance.happens(0.6) ? near : any));
   }
 
-  /** Revision of the newest deletion that was answered. */
+  /** The revision of the latest acknowledged deletion. */
   #lastDelete = 0;
 
   async #compact(chance: Chance, member: SimMember, operations: Operations): Promise<void> {
     const revision = member.node?.state.revision ?? 0;
     const back = revision - chance.integer(0, chance.happens(0.5) ? 5 : 200);
-    // At a tombstone, and often at the newest row of all.
+    // Sometimes compact at a tombstone, which is often the newest row.
     const at = chance.happens(0.3) ? this.#lastDelete : back;
     if (at > 0) await operations.compact(member, at, chance.happens(0.2));
   }
@@ -369,8 +369,8 @@ export class Workload {
   }
 }
 
-/** Alarms are raised by the cluster; an administrator makes room and takes them back. */
-export async function makeRoom(
+/** Acts as the administrator after a NOSPACE alarm: compacts, defragments and disarms it. */
+export async function freeSpace(
   cluster: SimCluster,
   member: SimMember,
   operations: Operations,
@@ -378,7 +378,7 @@ export async function makeRoom(
   const node = member.node;
   const alarm = node?.state.alarms()[0];
   if (node === undefined || alarm === undefined) return;
-  cluster.recorder.trace(`makes room at ${member.name}`);
+  cluster.recorder.trace(`frees space at ${member.name}`);
   await operations.compact(member, Math.max(1, node.state.revision - 1), true);
   for (const one of cluster.running()) await operations.defragment(one);
   await operations.alarmDisarm(member, idToHex(alarm.memberID));

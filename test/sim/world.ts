@@ -1,10 +1,10 @@
 import { errorMessage } from '../../src-main/base/errors.ts';
 
-/** Who an event belongs to: a process that died gets none any more, one that is paused gets them when it goes on. */
+/** The owner of an event. A dead process receives no events, and a paused one receives them when it resumes. */
 export interface Owner {
   readonly alive: boolean;
   readonly paused: boolean;
-  /** Takes an event whose time came during the pause. */
+  /** Stores an event that became due during the pause. */
   defer(event: SimEvent): void;
 }
 
@@ -13,18 +13,18 @@ export interface SimEvent {
   /** Breaks ties: first scheduled, first run. */
   sequence: number;
   owner: Owner | undefined;
-  /** What comes by one way stays in order; undefined for what is local, or by itself. */
+  /** The connection whose order the event keeps. Undefined for local or independent events. */
   lane: object | undefined;
   /** Undefined once it ran or was cancelled. */
   callback: (() => void) | undefined;
 }
 
-/** Events that run in one phase of the real event loop; after each of them all microtasks drain. */
+/** The number of events per phase of the real event loop. Microtasks drain after each event. */
 const EVENTS_PER_PHASE = 256;
 
 /**
- * Virtual time and the one queue of everything that will happen. Between two events no time passes, and nothing
- * outside of the queue makes anything happen, so a run depends on its seed alone.
+ * Virtual time and the single queue of all future events. No time passes during an event, and nothing outside the queue
+ * causes one, so a run depends only on its seed.
  */
 export class World {
   nowMs = 0;
@@ -32,14 +32,14 @@ export class World {
   steps = 0;
   /** Called after each event and its microtasks. */
   afterStep: (owner: Owner | undefined) => void = () => {};
-  /** An event threw: its process would have died of it. */
+  /** Called when an event throws, which would have crashed its process. */
   onError: (error: unknown, owner: Owner | undefined) => void = (error) => {
     throw error;
   };
   readonly #heap: SimEvent[] = [];
   #sequence = 0;
 
-  /** Runs `callback` after `delayMs`; the result cancels it. */
+  /** Runs `callback` after `delayMs`. Returns a function that cancels it. */
   after(delayMs: number, callback: () => void, owner?: Owner, lane?: object): () => void {
     const event: SimEvent = {
       atMs: this.nowMs + Math.max(delayMs, 0),
@@ -54,22 +54,22 @@ export class World {
     };
   }
 
-  /** Puts an event that was deferred back, to run after `delayMs` and in its old order among its like. */
+  /** Requeues a deferred event to run after `delayMs`. */
   again(event: SimEvent, delayMs: number): void {
     event.atMs = this.nowMs + delayMs;
     event.sequence = this.#sequence++;
     this.#push(event);
   }
 
-  /** Resolves after `delayMs`; never, if the owner dies before. */
+  /** Resolves after `delayMs`, or never if the owner dies first. */
   sleep(delayMs: number, owner?: Owner): Promise<void> {
     return new Promise((resolve) => this.after(delayMs, resolve, owner));
   }
 
-  /** Runs events until `done` says so, or time would pass `untilMs`. */
+  /** Runs events until `done` returns true or the time would pass `untilMs`. */
   async run(untilMs: number, done: () => boolean): Promise<void> {
     let running = true;
-    const turn = () => {
+    const step = () => {
       if (!running) return;
       if (done()) running = false;
       else running = this.#step(untilMs);
@@ -77,18 +77,18 @@ export class World {
     while (running) {
       await new Promise<void>((resolve) => {
         // Node drains the microtasks between two immediates of one phase.
-        for (let i = 1; i < EVENTS_PER_PHASE; i++) setImmediate(turn);
+        for (let i = 1; i < EVENTS_PER_PHASE; i++) setImmediate(step);
         setImmediate(() => {
-          turn();
+          step();
           resolve();
         });
       });
     }
   }
 
-  /** False if there is nothing left to run. */
+  /** Returns false if there is nothing left to run. */
   #step(untilMs: number): boolean {
-    // What the event before left to its microtasks is done by now.
+    // The previous event's microtasks have finished by now.
     if (this.steps > 0) this.afterStep(this.#last);
     for (;;) {
       const event = this.#heap[0];
@@ -155,7 +155,7 @@ function isBefore(a: SimEvent, b: SimEvent): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);
 }
 
-/** For traces. */
+/** Formats an error for a trace. */
 export function describeError(error: unknown): string {
   const stack = error instanceof Error ? error.stack : undefined;
   return stack ?? errorMessage(error);

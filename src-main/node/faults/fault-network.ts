@@ -153,8 +153,8 @@ class FaultyPeers implements PeerNetwork {
     return !this.#isCut(id) && this.#peers.isConnected(id);
   }
 
-  canAsk(id: bigint): boolean {
-    return !this.#isCut(id) && this.#peers.canAsk(id);
+  isReachable(id: bigint): boolean {
+    return !this.#isCut(id) && this.#peers.isReachable(id);
   }
 
   connectedForMs(id: bigint): number | undefined {

@@ -26,7 +26,7 @@ function setup() {
       for await (const chunk of chunks) asked.push(chunk.toString());
     },
     isConnected: () => true,
-    canAsk: () => true,
+    isReachable: () => true,
     connectedForMs: () => 7,
   } as unknown as PeerNetwork;
   const network = faultyNetwork(
@@ -89,7 +89,7 @@ describe('links', () => {
     opened.call(PEER, {} as PeerCall);
     opened.reply(PEER, {} as PeerReply);
     expect([sent, got, asked]).toEqual([[], [2], []]);
-    expect([opened.isConnected(PEER), opened.canAsk(PEER)]).toEqual([false, false]);
+    expect([opened.isConnected(PEER), opened.isReachable(PEER)]).toEqual([false, false]);
     expect([opened.isConnected(9n), opened.connectedForMs(PEER)]).toEqual([true, undefined]);
     faults.set(set(link({ cutIncoming: true })));
     send(3);

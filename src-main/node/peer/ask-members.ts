@@ -6,12 +6,12 @@ import { PeerDialer } from './dialer.ts';
 import { FrameReader } from './frames.ts';
 import { FRAME_SLACK_BYTES, type PeerEndpoint, type PeerIdentity } from './types.ts';
 
-/** A cluster of so many members that their list does not fit here does not exist. */
-const ANSWER_TIMEOUT_MS = 5_000;
+/** How long to wait for the member list. */
+const RESPONSE_TIMEOUT_MS = 5_000;
 
 /**
- * Asks a member of a cluster that this node is not part of yet who is in it. Rejects with
- * PeerProtocol or a socket error if nobody answers there.
+ * Fetches the member list from a cluster that this node has not joined yet. Rejects with PeerProtocol or a socket error
+ * if the peer does not respond.
  */
 export async function askMembers(
   address: PeerEndpoint,
@@ -36,12 +36,12 @@ export async function askMembers(
 
 async function firstFrame(socket: Socket): Promise<Buffer> {
   const reader = new FrameReader(FRAME_SLACK_BYTES);
-  socket.setTimeout(ANSWER_TIMEOUT_MS, () =>
-    socket.destroy(new CodedError('PeerProtocol', 'no list of members in time')),
+  socket.setTimeout(RESPONSE_TIMEOUT_MS, () =>
+    socket.destroy(new CodedError('PeerProtocol', 'timed out waiting for the member list')),
   );
   for await (const chunk of socket) {
     const payload = reader.push(chunk as Buffer)[0];
     if (payload !== undefined) return payload;
   }
-  throw new CodedError('PeerProtocol', 'the connection ended without a list of members');
+  throw new CodedError('PeerProtocol', 'the connection closed before the member list arrived');
 }

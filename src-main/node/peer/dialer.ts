@@ -6,7 +6,7 @@ import type { SecurePeers } from '../tls/peers.ts';
 import { type ConnectionKind, hello, readHello } from './handshake.ts';
 import { HANDSHAKE_TIMEOUT_MS, type PeerAddress, type PeerIdentity } from './types.ts';
 
-/** Connects to other members in the name of this one. */
+/** Opens outgoing connections to other members. */
 export class PeerDialer {
   readonly #self: PeerIdentity;
   readonly #tls: SecurePeers | undefined;
@@ -17,8 +17,8 @@ export class PeerDialer {
   }
 
   /**
-   * Connects and shakes hands. Rejects with PeerRefused if the other side does not want us, with
-   * PeerRemovedUs if it says that we were removed from the cluster.
+   * Connects and performs the handshake. Rejects with PeerRefused if the peer rejects the connection, or with
+   * PeerRemovedUs if it reports that this member was removed from the cluster.
    */
   async dial(
     address: PeerAddress,
@@ -31,7 +31,9 @@ export class PeerDialer {
           reject(new CodedError('PeerProtocol', 'peer connection timed out')),
         );
         socket.once(address.secure ? 'secureConnect' : 'connect', resolve).once('error', reject);
-        socket.once('close', () => reject(new CodedError('PeerProtocol', 'peer closed at once')));
+        socket.once('close', () =>
+          reject(new CodedError('PeerProtocol', 'peer closed the connection')),
+        );
       });
       socket.setTimeout(0);
       socket.on('error', () => {});
@@ -50,7 +52,7 @@ export class PeerDialer {
 
   #connect({ host, port, secure = false }: PeerAddress): Socket {
     if (!secure) return connect({ host, port, noDelay: true });
-    if (this.#tls === undefined) throw new Error('nothing here does TLS');
+    if (this.#tls === undefined) throw new Error('peer TLS is not configured');
     return this.#tls.connect({ host, port });
   }
 }

@@ -10,18 +10,18 @@ export function frame(payload: Uint8Array): Buffer {
   return out;
 }
 
-/** Cuts a byte stream back into frames. Holds at most one unfinished frame. */
+/** Splits a byte stream into frames. Buffers at most one incomplete frame. */
 export class FrameReader {
   readonly #maxFrameBytes: number;
   #chunks: Buffer[] = [];
-  /** Bytes in #chunks: always less than the frame that is being waited for. */
+  /** The bytes in #chunks: always fewer than the incomplete frame needs. */
   #bufferedBytes = 0;
 
   constructor(maxFrameBytes: number) {
     this.#maxFrameBytes = maxFrameBytes;
   }
 
-  /** The frames that `chunk` completes. Throws PeerProtocol on a frame over the limit. */
+  /** Returns the frames that `chunk` completes. Throws PeerProtocol if a frame exceeds the limit. */
   push(chunk: Buffer): Buffer[] {
     this.#add(chunk);
     const frames: Buffer[] = [];
@@ -29,7 +29,7 @@ export class FrameReader {
     return frames;
   }
 
-  /** As `push`, for the first frame alone: what follows may have another limit. */
+  /** Like `push`, but returns only the first frame, because later frames may have a different limit. */
   pushFirst(chunk: Buffer): Buffer | undefined {
     this.#add(chunk);
     return this.#next();

@@ -9,7 +9,7 @@ export type ConnectionKind = 'raft' | 'snapshot' | 'members';
 
 export interface Refusal {
   reason: string;
-  /** The other side has been removed from the cluster. */
+  /** The peer has been removed from the cluster. */
   removed: boolean;
 }
 
@@ -40,26 +40,26 @@ export function hello(
 }
 
 /** What the receiver of a hello knows about its sender. */
-export interface Acquaintance {
-  /** It was a member and never will be again. */
+export interface RemovedMembers {
+  /** Returns true for a former member. Its id is never reused. */
   isRemoved(id: bigint): boolean;
 }
 
 /**
- * Why a hello is refused; undefined if it is accepted. Any sender with the cluster's id that was not removed is
- * accepted, member or not. A member that lags does not know who joined since, and may need just that one to catch up
- * (thesis 4.1: a server takes requests from those that its configuration does not name).
+ * Returns the reason to reject a hello, or undefined to accept it. Any sender with the right cluster id that was not
+ * removed is accepted, even if it is not a known member. A lagging member does not know the members that joined since,
+ * and may need one of them to catch up (thesis 4.1: a server accepts requests from servers outside its configuration).
  */
 export function refusalOf(
   self: PeerIdentity,
   other: PeerHello,
-  known: Acquaintance,
+  known: RemovedMembers,
 ): Refusal | undefined {
   const refuse = (reason: string, removed = false): Refusal => ({ reason, removed });
   if (other.protocol !== PEER_PROTOCOL) {
     return refuse(`peer protocol ${other.protocol} is not ${PEER_PROTOCOL}`);
   }
-  // It wants to join, and does not know our id yet.
+  // A joining node does not know the cluster id yet.
   if (other.kind === 'members') return undefined;
   if (other.clusterId !== self.clusterId) {
     return refuse(`cluster id ${idToHex(other.clusterId)} is not ${idToHex(self.clusterId)}`);
@@ -73,14 +73,14 @@ export function refusalOf(
 }
 
 /**
- * Reads the first frame of a connection. Bytes that came after it are put back into the socket.
- * Rejects with PeerProtocol on time-out, an early end or bytes that are no hello.
+ * Reads the first frame of a connection and puts any further bytes back into the socket. Rejects with PeerProtocol on a
+ * timeout, an early close or an invalid hello.
  */
 export function readHello(socket: Socket): Promise<PeerHello> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
-    const timer = setTimeout(() => fail('no hello in time'), HANDSHAKE_TIMEOUT_MS);
-    const onEnd = () => fail('closed before its hello');
+    const timer = setTimeout(() => fail('handshake timed out'), HANDSHAKE_TIMEOUT_MS);
+    const onEnd = () => fail('closed during the handshake');
     const done = () => {
       clearTimeout(timer);
       socket.off('data', onData).off('close', onEnd).off('error', onEnd);
@@ -102,7 +102,7 @@ export function readHello(socket: Socket): Promise<PeerHello> {
         if (rest.length > 0) socket.unshift(rest);
         resolve(message);
       } catch {
-        fail('not a hello');
+        fail('invalid handshake');
       }
     };
     socket.on('data', onData).on('close', onEnd).on('error', onEnd);

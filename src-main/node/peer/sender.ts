@@ -16,33 +16,36 @@ import { MAX_QUEUED_BYTES, type PeerAddress } from './types.ts';
 const RECONNECT_MIN_MS = 20;
 const RECONNECT_MAX_MS = 1_000;
 
-/** What the sender tells of its connection. */
+/** Connection events that the sender reports. */
 export interface PeerSenderEvents {
   unreachable(): void;
-  /** There was a connection, and now nobody listens there. */
+  /** The peer was connected before, and its port now refuses connections. */
   refused(): void;
   connected(socket: Socket, answer: PeerHello): void;
-  /** The other side says that we are a member no more. */
+  /** The peer reports that this member was removed. */
   removed(): void;
 }
 
-/** The outgoing connection to one member. It reconnects, and drops messages that it cannot send: Raft repeats them. */
+/**
+ * The outgoing connection to one member. It reconnects automatically and drops messages that it cannot send, because
+ * Raft retries them.
+ */
 export class PeerSender {
   readonly #dialer: PeerDialer;
   readonly #address: PeerAddress;
   readonly #count: PeerCount;
   readonly #logger: Logger;
   readonly #events: PeerSenderEvents;
-  /** By performance.now(); undefined while there is no connection. */
+  /** A performance.now() timestamp, or undefined while disconnected. */
   #connectedAtMs: number | undefined;
   #socket: Socket | undefined;
   #dialing = false;
-  /** There was a connection since the address refused one last. */
+  /** Whether a connection has succeeded since the last refused one. */
   #wasConnected = false;
   #closed = false;
   #backoffMs = RECONNECT_MIN_MS;
   #timer: NodeJS.Timeout | undefined;
-  /** Last reason logged, so that a dead peer does not fill the log. */
+  /** The last logged reason, so that a dead peer does not flood the log. */
   #lastError = '';
 
   constructor(
@@ -64,7 +67,7 @@ export class PeerSender {
     return this.#socket !== undefined;
   }
 
-  /** How long the present connection has stood, in milliseconds; undefined without one. */
+  /** The age of the current connection, or undefined while disconnected. */
   get connectedForMs(): number | undefined {
     return this.#connectedAtMs === undefined ? undefined : performance.now() - this.#connectedAtMs;
   }
@@ -81,8 +84,8 @@ export class PeerSender {
     socket.write(bytes);
   }
 
-  /** Its process runs: it is tried now, and often again. */
-  heardOf(): void {
+  /** Reconnects immediately and resets the backoff. Call it when the peer is known to be running. */
+  reconnectNow(): void {
     if (this.#closed || this.connected) return;
     this.#backoffMs = RECONNECT_MIN_MS;
     clearTimeout(this.#timer);
@@ -110,7 +113,7 @@ export class PeerSender {
       this.#backoffMs = RECONNECT_MIN_MS;
       this.#lastError = '';
       socket.once('close', () => this.#lost());
-      // The other side writes nothing after its hello, but a socket must be read to notice its end.
+      // The peer writes nothing after its hello, but a socket must be read to detect that it has closed.
       socket.resume();
       this.#logger.info('peer connected', { peer: this.#address.id.toString(16) });
       this.#events.connected(socket, answer);

@@ -17,7 +17,7 @@ import {
   SNAPSHOT_IDLE_TIMEOUT_MS,
 } from './types.ts';
 
-/** Frames of a socket, one at a time, with back-pressure; ends with the socket. */
+/** Yields the frames of a socket with backpressure, until the socket closes. */
 async function* frames(socket: Socket): AsyncGenerator<Buffer> {
   const reader = new FrameReader(FRAME_SLACK_BYTES);
   for await (const chunk of socket) yield* reader.push(chunk as Buffer);
@@ -29,7 +29,7 @@ function giveUpWhenIdle(socket: Socket): void {
   );
 }
 
-/** Streams a snapshot to a member and waits until it says that it has it. Rejects on any failure. */
+/** Streams a snapshot to a member and waits for its receipt. Rejects on any failure. */
 export async function sendSnapshot(
   dialer: PeerDialer,
   address: PeerAddress,
@@ -45,7 +45,7 @@ export async function sendSnapshot(
       if (!socket.write(frame(payload))) {
         await Promise.race([once(socket, 'drain'), once(socket, 'close')]);
       }
-      if (socket.destroyed) throw new CodedError('PeerProtocol', 'snapshot receiver went away');
+      if (socket.destroyed) throw new CodedError('PeerProtocol', 'snapshot receiver disconnected');
     };
     await write(SnapshotHeader.encode(header).finish());
     let crc = 0;
@@ -59,7 +59,7 @@ export async function sendSnapshot(
       if (!receipt.ok) throw new CodedError('PeerRefused', receipt.error);
       return;
     }
-    throw new CodedError('PeerProtocol', 'snapshot receiver ended without a receipt');
+    throw new CodedError('PeerProtocol', 'snapshot receiver disconnected without a receipt');
   } finally {
     socket.destroy();
   }
@@ -82,13 +82,13 @@ export async function receiveSnapshot(
     receipt = { ok: false, error: errorMessage(error) };
   }
   socket.write(frame(SnapshotReceipt.encode(receipt).finish()));
-  // Also after a failure in mid-stream, when the sender still writes: closing tells it at once.
+  // After a failure in mid-stream the sender is still writing, and closing the socket stops it immediately.
   socket.destroySoon();
 }
 
 async function* checkedChunks(input: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
   let crc = 0;
-  // Not for-await: leaving that early would close the socket before the receipt is written.
+  // Leaving a for-await loop early would close the socket before the receipt is written.
   for (;;) {
     const next = await input.next();
     if (next.done) throw new CodedError('PeerProtocol', 'snapshot stream was cut off');

@@ -1,8 +1,8 @@
-/** Bytes to and from one member since this process began, and what could not be sent. */
+/** The traffic to and from one member since this process started. */
 export interface PeerCount {
   sentBytes: number;
   receivedBytes: number;
-  /** Frames that were dropped because there was no connection, or no room in its queue. */
+  /** Frames dropped because the connection was down or its queue was full. */
   lostFrames: number;
 }
 
@@ -13,7 +13,7 @@ export class PeerTraffic {
     return this.#counts;
   }
 
-  /** Where that member's traffic is counted. */
+  /** Returns the counters for a member, creating them if necessary. */
   of(id: bigint): PeerCount {
     const known = this.#counts.get(id);
     if (known !== undefined) return known;

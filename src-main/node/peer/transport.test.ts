@@ -10,7 +10,7 @@ import { PeerDialer } from './dialer.ts';
 import { hello, readHello } from './handshake.ts';
 import { PeerTraffic } from './traffic.ts';
 import { PeerTransport } from './transport.ts';
-import { MAX_STRANGERS, type PeerHandler } from './types.ts';
+import { MAX_UNKNOWN_PEERS, type PeerHandler } from './types.ts';
 
 const CLUSTER = 77n;
 const REMOVED = 66n;
@@ -212,7 +212,7 @@ describe('snapshots', () => {
     server.close();
     const back = await member(2n, address.port, {}, STRANGER.startMs + 1);
     back.transport.setPeers([a.address]);
-    expect(await sent).toContain('started anew');
+    expect(await sent).toContain('has restarted');
     const sendAndLook = () => {
       a.transport.send(0, [message(1n, 2n, 1)]);
       return back.seen.messages;
@@ -262,7 +262,7 @@ describe('strangers', () => {
     b.transport.setPeers([]);
     const joined = await member(9n, await port());
     joined.transport.setPeers([b.address]);
-    await expect.poll(() => b.transport.canAsk(9n)).toBe(true);
+    await expect.poll(() => b.transport.isReachable(9n)).toBe(true);
     joined.transport.send(0, [message(9n, 2n, 1)]);
     await expect.poll(() => b.seen.messages).toHaveLength(1);
     b.transport.send(0, [message(2n, 9n, 2)]);
@@ -270,7 +270,7 @@ describe('strangers', () => {
     b.transport.setPeers([joined.address]);
     expect(b.transport.isConnected(9n)).toBe(true);
     b.transport.setPeers([]);
-    await expect.poll(() => b.transport.canAsk(9n)).toBe(true);
+    await expect.poll(() => b.transport.isReachable(9n)).toBe(true);
     await joined.transport.stop();
     await expect.poll(() => b.transport.isConnected(9n)).toBe(false);
     const answers = b.seen.unreachable.length;
@@ -280,14 +280,14 @@ describe('strangers', () => {
 
   test('are answered up to a limit', async () => {
     const b = await member(2n, await port());
-    const dialled = Array.from({ length: MAX_STRANGERS + 1 }, (_, i) =>
+    const dialled = Array.from({ length: MAX_UNKNOWN_PEERS + 1 }, (_, i) =>
       new PeerDialer({ ...STRANGER, memberId: 100n + BigInt(i) }).dial(b.address, 'raft'),
     );
     const sockets = (await Promise.all(dialled)).map(({ socket }) => socket);
     b.seen.unreachable.length = 0;
-    for (let i = 0; i <= MAX_STRANGERS; i++)
+    for (let i = 0; i <= MAX_UNKNOWN_PEERS; i++)
       b.transport.send(0, [message(2n, 100n + BigInt(i), 1)]);
-    expect(b.seen.unreachable).toHaveLength(MAX_STRANGERS);
+    expect(b.seen.unreachable).toHaveLength(MAX_UNKNOWN_PEERS);
     for (const socket of sockets) socket.destroy();
   });
 
@@ -315,7 +315,7 @@ describe('membership', () => {
     expect(a.seen.connected).toContain(2n);
     expect(a.transport.connectedForMs(2n)).toBeGreaterThanOrEqual(0);
     expect(a.transport.connectedForMs(3n)).toBeUndefined();
-    expect([2n, 3n].map((id) => a.transport.canAsk(id))).toEqual([true, false]);
+    expect([2n, 3n].map((id) => a.transport.isReachable(id))).toEqual([true, false]);
   });
 
   test('a version outlives the connection, its duration does not', async () => {

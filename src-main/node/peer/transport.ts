@@ -20,7 +20,7 @@ import { PeerTraffic } from './traffic.ts';
 import {
   FRAME_BYTES,
   FRAME_SLACK_BYTES,
-  MAX_STRANGERS,
+  MAX_UNKNOWN_PEERS,
   type PeerAddress,
   type PeerEndpoint,
   type PeerHandler,
@@ -29,8 +29,8 @@ import {
 } from './types.ts';
 
 /**
- * The connections between this node and the other members: one outgoing stream of frames per member, incoming ones
- * from whoever is a member. Delivery is at most once and in order per connection, which is all that Raft needs.
+ * The connections between this node and its peers: one outgoing stream of frames per member, and the incoming streams.
+ * Delivery is at most once and in order per connection, which is all that Raft needs.
  */
 export class PeerTransport implements PeerNetwork {
   readonly #options: PeerNetworkOptions;
@@ -39,13 +39,13 @@ export class PeerTransport implements PeerNetwork {
   readonly #senders = new Map<bigint, { address: PeerAddress; sender: PeerSender }>();
   readonly #dialer: PeerDialer;
   readonly #servers: Server[] = [];
-  /** All that were accepted, also those whose TLS handshake is not done. */
+  /** All accepted sockets, including those still in the TLS handshake. */
   readonly #accepted = new Set<Socket>();
-  /** Incoming connections, by who is at the other end; none until its hello is read. */
+  /** The member id of each incoming connection, or undefined until its hello is read. */
   readonly #incoming = new Map<Socket, bigint | undefined>();
-  /** Senders to peers that are no members as far as this one knows. They stay while they are connected. */
-  readonly #strangers = new Set<bigint>();
-  /** API versions of the members that were connected at least once. */
+  /** Peers that are not in this member's configuration. Their senders exist only while they are connected. */
+  readonly #unknownPeers = new Set<bigint>();
+  /** The API version of each member that has connected at least once. */
   readonly #versions = new Map<bigint, string>();
   readonly #staleConnections = new StaleConnections();
 
@@ -56,7 +56,7 @@ export class PeerTransport implements PeerNetwork {
     this.#traffic = options.traffic ?? new PeerTraffic();
   }
 
-  /** Listens. Rejects with PortInUse if an address is taken. */
+  /** Starts listening. Rejects with PortInUse if an address is taken. */
   async start(): Promise<void> {
     for (const { host, port, secure = false } of this.#options.listen) {
       const server = this.#createServer(secure).on('connection', (socket) => {
@@ -68,7 +68,7 @@ export class PeerTransport implements PeerNetwork {
           reject(
             error.code === 'EADDRINUSE'
               ? new CodedError('PortInUse', `peer port ${port} on ${host} is in use`, {
-                  hint: 'Stop the process that listens there, or choose another --listen-peer-urls.',
+                  hint: 'Stop the process that uses the port, or choose another --listen-peer-urls.',
                   cause: error,
                 })
               : error,
@@ -83,11 +83,11 @@ export class PeerTransport implements PeerNetwork {
   #createServer(secure: boolean): Server {
     const accept = (socket: Socket): void => void this.#accept(socket);
     if (!secure) return createServer({ noDelay: true }, accept);
-    if (this.#options.tls === undefined) throw new Error('nothing here does TLS');
+    if (this.#options.tls === undefined) throw new Error('peer TLS is not configured');
     return this.#options.tls.createServer(accept);
   }
 
-  /** Makes the set of members to talk to equal to `peers`. */
+  /** Replaces the set of members to connect to. */
   setPeers(peers: PeerAddress[]): void {
     const wanted = new Map(peers.map((peer) => [peer.id, peer]));
     for (const [id, { address, sender }] of this.#senders) {
@@ -96,17 +96,17 @@ export class PeerTransport implements PeerNetwork {
       sender.close();
       this.#senders.delete(id);
     }
-    this.#strangers.clear();
+    this.#unknownPeers.clear();
     for (const [socket, from] of this.#incoming) {
-      // A peer that was removed must connect again, and is told then.
+      // A removed peer has to reconnect, and learns of its removal in the handshake.
       if (from !== undefined && !wanted.has(from)) socket.destroy();
     }
     for (const [id, address] of wanted) {
-      if (id !== this.#options.self.memberId && !this.#senders.has(id)) this.#reach(address);
+      if (id !== this.#options.self.memberId && !this.#senders.has(id)) this.#connectTo(address);
     }
   }
 
-  /** One frame per member for everything the turn produced, or several if it is much: to a member that lags, say. */
+  /** Sends one frame per member, or several if the entries exceed FRAME_BYTES, as for a lagging member. */
   send(group: number, messages: Message[]): void {
     if (messages.length === 0) return;
     const byMember = new Map<bigint, Message[]>();
@@ -137,7 +137,7 @@ export class PeerTransport implements PeerNetwork {
     const peer = this.#senders.get(to);
     if (peer === undefined) throw new CodedError('PeerUnknown', 'no such peer');
     await sendSnapshot(this.#dialer, peer.address, header, chunks, (socket, answer) =>
-      this.#staleConnections.greeted(socket, answer),
+      this.#staleConnections.register(socket, answer),
     );
   }
 
@@ -145,17 +145,17 @@ export class PeerTransport implements PeerNetwork {
     return this.#senders.get(id)?.sender.connected ?? false;
   }
 
-  /** Connected both ways: what is asked there arrives, and so does the answer. */
-  canAsk(id: bigint): boolean {
+  /** Returns true if both directions are connected, so that a request and its response can arrive. */
+  isReachable(id: bigint): boolean {
     return this.isConnected(id) && [...this.#incoming.values()].includes(id);
   }
 
-  /** Milliseconds that the connection to that member has stood; undefined without one. */
+  /** Returns the age of the connection to a member, or undefined while disconnected. */
   connectedForMs(id: bigint): number | undefined {
     return this.#senders.get(id)?.sender.connectedForMs;
   }
 
-  /** What that member said when it was last connected; undefined if it never was. */
+  /** Returns the version from the member's last handshake, or undefined if it has never connected. */
   apiVersion(id: bigint): string | undefined {
     return this.#versions.get(id);
   }
@@ -169,7 +169,7 @@ export class PeerTransport implements PeerNetwork {
     );
   }
 
-  #reach(address: PeerAddress): void {
+  #connectTo(address: PeerAddress): void {
     const { id } = address;
     const sender = new PeerSender(
       this.#dialer,
@@ -188,19 +188,19 @@ export class PeerTransport implements PeerNetwork {
     this.#senders.set(id, { address, sender });
   }
 
-  /** A member that has joined but is not known here yet: it must get answers all the same. */
-  #reachStranger({ from: id, host, port, secure }: PeerHello): void {
+  /** Connects back to a member that has joined but is not known here yet, because it needs responses. */
+  #connectUnknown({ from: id, host, port, secure }: PeerHello): void {
     if (this.#senders.has(id) || id === this.#options.self.memberId || host === '') return;
-    if (this.#strangers.size >= MAX_STRANGERS) return;
-    this.#strangers.add(id);
-    this.#reach({ id, host, port, secure });
+    if (this.#unknownPeers.size >= MAX_UNKNOWN_PEERS) return;
+    this.#unknownPeers.add(id);
+    this.#connectTo({ id, host, port, secure });
   }
 
   #closed(socket: Socket): void {
     const from = this.#incoming.get(socket);
     this.#incoming.delete(socket);
     if (from === undefined || [...this.#incoming.values()].includes(from)) return;
-    if (!this.#strangers.delete(from)) return;
+    if (!this.#unknownPeers.delete(from)) return;
     this.#senders.get(from)?.sender.close();
     this.#senders.delete(from);
   }
@@ -224,8 +224,8 @@ export class PeerTransport implements PeerNetwork {
         return;
       }
       this.#incoming.set(socket, other.from);
-      this.#reachStranger(other);
-      this.#senders.get(other.from)?.sender.heardOf();
+      this.#connectUnknown(other);
+      this.#senders.get(other.from)?.sender.reconnectNow();
       this.#connected(socket, other);
       if (other.kind === 'snapshot') await receiveSnapshot(socket, other.from, this.#handler);
       else this.#readFrames(socket, other.from);
@@ -239,7 +239,7 @@ export class PeerTransport implements PeerNetwork {
   }
 
   #connected(socket: Socket, other: PeerHello): void {
-    this.#staleConnections.greeted(socket, other);
+    this.#staleConnections.register(socket, other);
     this.#versions.set(other.from, other.apiVersion);
     this.#handler.connected(other.from);
   }
@@ -252,7 +252,7 @@ export class PeerTransport implements PeerNetwork {
       try {
         for (const payload of reader.push(chunk)) this.#dispatch(from, PeerFrame.decode(payload));
       } catch (error) {
-        this.#options.logger.error('peer sent what cannot be read', {
+        this.#options.logger.error('peer sent an invalid frame', {
           peer: from.toString(16),
           reason: errorMessage(error),
         });
@@ -263,7 +263,7 @@ export class PeerTransport implements PeerNetwork {
   }
 
   #dispatch(from: bigint, message: PeerFrame): void {
-    // A member may send only its own messages: others are a defect or a forgery.
+    // A member may send only its own messages. Any others come from a bug or are forged.
     const messages = message.messages.filter((m) => m.from === from);
     if (messages.length > 0) this.#handler.messages(message.group, from, messages);
     if (message.calls.length > 0) this.#handler.calls(from, message.calls);

@@ -6,38 +6,38 @@ import type { PeerTraffic } from './traffic.ts';
 
 export const PEER_PROTOCOL = 1;
 
-/** Bytes one connection may have queued before messages to it are dropped: Raft retries what is lost. */
+/** The maximum bytes queued per connection. Further messages are dropped, and Raft retries them. */
 export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
-/** Messages go into one frame up to so many bytes of entries. */
+/** The maximum bytes of entries that are batched into one frame. */
 export const FRAME_BYTES = 1024 * 1024;
-/** Room for one append batch and one entry over the batch limit, encoded. Those of the v2 API have up to 10.5 MiB. */
+/** Space for one encoded append batch plus one entry over the batch limit. Entries of the v2 API reach 10.5 MiB. */
 export const FRAME_SLACK_BYTES = 12 * 1024 * 1024;
-/** Members that this one has not heard of yet and still answers. */
-export const MAX_STRANGERS = 16;
+/** The maximum number of unknown members that this member responds to. */
+export const MAX_UNKNOWN_PEERS = 16;
 export const HANDSHAKE_TIMEOUT_MS = 5_000;
-/** A snapshot stream that makes no progress for this long is given up. */
+/** A snapshot stream that makes no progress for this long is aborted. */
 export const SNAPSHOT_IDLE_TIMEOUT_MS = 30_000;
 
 export interface PeerIdentity {
   clusterId: bigint;
   memberId: bigint;
-  /** Ours, for the log. */
+  /** The Raftdeck version, for logging. */
   version: string;
-  /** The etcd release whose API is spoken: what the cluster's version is decided from. */
+  /** The etcd release whose API this member implements. The cluster version is derived from it. */
   apiVersion: string;
-  /** Where others reach this member. Empty and zero: nowhere. */
+  /** The advertised peer address. An empty host and port 0 mean that there is none. */
   readonly host: string;
   readonly port: number;
   readonly secure?: boolean;
-  /** Unix milliseconds when this process began, which tells it from the one before. */
+  /** The process start time in Unix milliseconds, which distinguishes a restarted member. */
   startMs: number;
 }
 
-/** Where members are served. */
+/** An address that serves peer traffic. */
 export interface PeerEndpoint {
   host: string;
   port: number;
-  /** With TLS. */
+  /** Whether the endpoint uses TLS. */
   secure?: boolean;
 }
 
@@ -48,52 +48,52 @@ export interface PeerAddress extends PeerEndpoint {
 export interface PeerNetworkOptions {
   self: PeerIdentity;
   listen: PeerEndpoint[];
-  /** Largest request a client may send: frames are sized by it. */
+  /** The largest client request. The frame limit is derived from it. */
   maxRequestBytes: number;
   logger: Logger;
-  /** Where the bytes of Raft's connections are counted. */
+  /** The counters for Raft traffic. */
   traffic?: PeerTraffic;
-  /** For endpoints that are `secure`. */
+  /** Required for `secure` endpoints. */
   tls?: SecurePeers | undefined;
 }
 
 /** The connections between this node and the other members. Delivery is at most once. */
 export interface PeerNetwork {
-  /** Listens. Rejects with PortInUse if an address is taken. */
+  /** Starts listening. Rejects with PortInUse if an address is taken. */
   start(): Promise<void>;
-  /** Makes the set of members to talk to equal to `peers`. */
+  /** Replaces the set of members to connect to. */
   setPeers(peers: PeerAddress[]): void;
   send(group: number, messages: Message[]): void;
   call(to: bigint, call: PeerCall): void;
   reply(to: bigint, reply: PeerReply): void;
-  /** Rejects if that member did not get the whole stream, did not take it, or started anew meanwhile. */
+  /** Rejects if the member did not receive the complete stream, rejected it, or restarted in the meantime. */
   sendSnapshot(to: bigint, header: SnapshotHeader, chunks: AsyncIterable<Buffer>): Promise<void>;
   isConnected(id: bigint): boolean;
-  /** Connected both ways: what is asked there arrives, and so does the answer. */
-  canAsk(id: bigint): boolean;
-  /** Milliseconds that the connection to that member has stood; undefined without one. */
+  /** Returns true if both directions are connected, so that a request and its response can arrive. */
+  isReachable(id: bigint): boolean;
+  /** Returns the age of the connection to a member, or undefined while disconnected. */
   connectedForMs(id: bigint): number | undefined;
-  /** What that member said when it was last connected; undefined if it never was. */
+  /** Returns the version from the member's last handshake, or undefined if it has never connected. */
   apiVersion(id: bigint): string | undefined;
   stop(): Promise<void>;
 }
 
-/** What the transport hands to the driver. */
+/** The callbacks through which the transport reaches the server. */
 export interface PeerHandler {
-  /** It was a member and never will be again. */
+  /** Returns true for a former member. Its id is never reused. */
   isRemoved(id: bigint): boolean;
-  /** Who is in the cluster, for one that wants to join. */
+  /** Returns the member list for a joining node. */
   members(): PeerMembers;
-  /** A connection to or from that member stands, and its version is known. */
+  /** A connection to or from the member is established, and its version is known. */
   connected(id: bigint): void;
-  /** A member says that this one has been removed. */
+  /** A peer reports that this member has been removed. */
   removed(): void;
   messages(group: number, from: bigint, messages: Message[]): void;
   calls(from: bigint, calls: PeerCall[]): void;
   replies(from: bigint, replies: PeerReply[]): void;
   unreachable(id: bigint): void;
-  /** That member's process was connected and has ended: its connections are closed, and its port refuses new ones. */
+  /** The member's process has exited: its connections are closed, and its port refuses new ones. */
   ended(id: bigint): void;
-  /** Consumes the whole stream before it resolves; rejects if it cannot be used. */
+  /** Consumes the complete stream before it resolves. Rejects if the snapshot cannot be used. */
   snapshot(from: bigint, header: SnapshotHeader, chunks: AsyncIterable<Buffer>): Promise<void>;
 }

@@ -7,12 +7,12 @@ import {
 import type { VoterSets } from './quorum.ts';
 import type { ConfState, RaftId } from './types.ts';
 
-/** Who votes and who only listens. Values are replaced, never changed in place. */
+/** The voters and learners of a group. A configuration is immutable. */
 export interface Configuration extends VoterSets {
   readonly learners: ReadonlySet<RaftId>;
   /** Voters of the outgoing half that become learners when the joint configuration is left. */
   readonly learnersNext: ReadonlySet<RaftId>;
-  /** The leader proposes to leave the joint configuration as soon as it is applied. */
+  /** Whether the leader proposes to leave the joint configuration as soon as it is applied. */
   readonly autoLeave: boolean;
 }
 
@@ -44,7 +44,7 @@ function sorted(ids: ReadonlySet<RaftId>): RaftId[] {
   return [...ids].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }
 
-/** Every list ascending, so that equal configurations have equal states. */
+/** Converts a configuration to a ConfState. The lists are sorted, so that equal configurations give equal states. */
 export function confStateOf(config: Configuration): ConfState {
   return {
     voters: sorted(config.incoming),
@@ -67,12 +67,12 @@ export function isMember(config: Configuration, id: RaftId): boolean {
   return isVoter(config, id) || config.learners.has(id);
 }
 
-/** Voters of both halves and learners, ascending. */
+/** Returns the voters of both halves and the learners, in ascending order. */
 export function membersOf(config: Configuration): RaftId[] {
   return sorted(new Set([...config.incoming, ...config.outgoing, ...config.learners]));
 }
 
-/** One member decides alone: nobody has to be asked for votes, commits or reads. */
+/** Returns true if the member is the only voter, and so needs no peer for votes, commits or reads. */
 export function isSoleVoter(config: Configuration, id: RaftId): boolean {
   return !isJoint(config) && config.incoming.size === 1 && config.incoming.has(id);
 }
@@ -83,10 +83,9 @@ export function isLeave(change: ConfChange): boolean {
 }
 
 /**
- * The configuration after the change (thesis 4.1 and 4.3): at most one voter differs, and the
- * change takes effect at once; more than one, or explicitJoint, and a joint configuration comes
- * first, which is left by an empty change. With explicitJoint the proposer leaves it; otherwise the
- * leader does so by itself.
+ * Returns the configuration after the change (thesis 4.1 and 4.3). If at most one voter differs, the change takes
+ * effect directly. Otherwise, or with explicitJoint, the group first enters a joint configuration, which an empty
+ * change leaves. With explicitJoint the proposer must send that change; otherwise the leader does so automatically.
  * @throws CodedError InvalidConfChange
  */
 export function applyChange(config: Configuration, change: ConfChange): Configuration {
@@ -98,12 +97,12 @@ export function applyChange(config: Configuration, change: ConfChange): Configur
   return enterJoint(config, change.changes, true);
 }
 
-/** All changes in one step. The caller makes sure that at most one voter differs. */
+/** Applies all changes in one step. The caller must check that at most one voter differs. */
 function simple(config: Configuration, changes: readonly ConfChangeSingle[]): Configuration {
   return build(config, new Set(), changes, false);
 }
 
-/** Not if it names nobody or leaves no voter. */
+/** Returns false for an invalid change, such as one that names no member or leaves no voter. */
 export function isPossible(config: Configuration, change: ConfChange): boolean {
   try {
     applyChange(config, change);
@@ -166,7 +165,7 @@ function applySingle(draft: Draft, change: ConfChangeSingle): void {
       return;
     case ConfChangeSingle_Type.ADD_LEARNER:
       draft.incoming.delete(id);
-      // It still votes in the outgoing half, and one member is never voter and learner at a time.
+      // The member still votes in the outgoing half, and it must never be both voter and learner.
       if (draft.outgoing.has(id)) draft.learnersNext.add(id);
       else draft.learners.add(id);
       return;
@@ -180,7 +179,7 @@ function applySingle(draft: Draft, change: ConfChangeSingle): void {
   }
 }
 
-/** How many voters are in one of the two configurations only. */
+/** Counts the voters that are in only one of the two configurations. */
 function votersChanged(before: Configuration, after: Configuration): number {
   let changed = 0;
   for (const id of before.incoming) if (!after.incoming.has(id)) changed++;

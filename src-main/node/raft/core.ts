@@ -17,13 +17,10 @@ import {
   type SnapshotMeta,
 } from './types.ts';
 
-/**
- * Messages held between two calls of ready(), of each kind. Beyond it they are lost, as on a
- * network.
- */
+/** The maximum number of messages in each outbox between two calls of ready(). Further ones are dropped. */
 export const MAX_OUTBOX_MESSAGES = 16_384;
 
-/** Sent only after what they promise is durable: votes, pre-votes' answers and acknowledgements. */
+/** Votes, vote responses and acknowledgements are sent only after the state that they promise is durable. */
 const AFTER_PERSIST: ReadonlySet<MessageType> = new Set([
   MessageType.APPEND_RESPONSE,
   MessageType.VOTE,
@@ -31,7 +28,7 @@ const AFTER_PERSIST: ReadonlySet<MessageType> = new Set([
   MessageType.PRE_VOTE_RESPONSE,
 ]);
 
-/** They stand outside of terms: their receiver acts on its role alone. */
+/** These messages carry no term. The receiver handles them according to its role. */
 const TERMLESS: ReadonlySet<MessageType> = new Set([
   MessageType.PROPOSE,
   MessageType.READ_INDEX,
@@ -40,85 +37,76 @@ const TERMLESS: ReadonlySet<MessageType> = new Set([
 
 export interface PendingSnapshot {
   meta: SnapshotMeta;
-  /** Whom to tell once it is installed. */
+  /** The member to acknowledge the snapshot to once it is installed. */
   from: RaftId;
-  /** The driver is at it. Until it is done no entries are taken in or given out. */
+  /** The driver is installing the snapshot. Until it finishes, no entries are accepted or handed out. */
   installing: boolean;
 }
 
 export type OutgoingMessage = Partial<Message> & Pick<Message, 'type' | 'to'>;
 
-/**
- * One group's Raft state at one node, and what every role needs. The roles are in files of their
- * own.
- */
+/** The Raft state of one group on one node, and the operations that all roles share. Each role has its own file. */
 export class RaftCore {
   readonly id: RaftId;
   readonly config: RaftConfig;
   readonly log: RaftLog;
   readonly reads = new ReadRounds();
   readonly forwarded: ForwardedReads;
-  /** Other members' proposals that wait for whoever leads next. */
+  /** Forwarded proposals that wait for the next leader. */
   readonly held = new HeldProposals();
 
   role: Role = 'follower';
-  /** Current term. Never goes down. */
+  /** The current term. Never decreases. */
   term: number;
-  /** Whom this node voted for in the term; set at most once in each term. */
+  /** The candidate that this node voted for. Set at most once per term. */
   vote: RaftId;
-  /** Leader of the term as far as known. */
+  /** The leader of the current term, or NONE if it is unknown. */
   leader: RaftId = NONE;
   configuration: Configuration;
 
-  /**
-   * Ticks since a leader was heard, a vote was given or an election began; on a leader, since its
-   * last check.
-   */
+  /** Ticks since the last leader message, granted vote or campaign. On a leader, ticks since the last quorum check. */
   electionElapsed = 0;
-  /** Ticks since the last heartbeats; leader only. */
+  /** Leader: ticks since the last heartbeats. */
   heartbeatElapsed = 0;
-  /** Leader: for so many ticks heartbeats go as usual, for a link has lost some. */
-  wakefulTicks = 0;
-  /** This round's timeout in ticks, in [electionTicks, 2 * electionTicks). */
+  /** Leader: the remaining ticks at the normal heartbeat interval, after a lost heartbeat or a late timer. */
+  idleSuspendedTicks = 0;
+  /** The randomized timeout of this round, in [electionTicks, 2 * electionTicks). */
   drawnTimeout = 0;
-  /** The timeout that counts now: the drawn one, unless the leader or its end has set another. */
+  /** The effective timeout: the randomized one, unless an idle heartbeat or the leader's exit has replaced it. */
   electionTimeout = 0;
-  /** For so long after its leader was heard a follower answers no candidate. */
+  /** A follower ignores candidates for this many ticks after a message from its leader. */
   leaseTicks = 0;
-  /** The leader has asked this node to take over, and a change of members must be applied first. */
+  /** The leader has transferred leadership to this node, which must apply a configuration change first. */
   campaignOnceApplied = false;
-  /** Candidates: the answers so far. */
+  /** Candidate: the votes received so far. */
   votes = new Map<RaftId, boolean>();
 
-  /** Leader: every member, itself included. Empty otherwise. */
+  /** Leader: the progress of every member, including itself. Empty in other roles. */
   progress = new Map<RaftId, Progress>();
-  /** Leader: something may have to be sent at the next flush. */
+  /** Leader: the next flush may have something to send. */
   unsent = false;
-  /** Leader: the next flush keeps no commit index back. */
-  tellCommit = false;
-  /** Leader: the last flush kept the commit index back from a member. */
+  /** Leader: the next flush must send the commit index to every member. */
+  flushCommit = false;
+  /** Leader: the last flush withheld the commit index from a member. */
   commitHeld = false;
-  /**
-   * Leader: index of its own first entry; what precedes is committed by it only through it (thesis
-   * 3.6.2).
-   */
+  /** Leader: the index of its first entry in this term. Earlier entries commit only through it (thesis 3.6.2). */
   termStart = 0;
-  /** Leader: it won without asking anybody, so its vote may not be durable yet. */
+  /** Leader: it won as the only voter, so its vote may not be durable yet. */
   electedAlone = false;
-  /** Leader: being replaced by this member. */
+  /** Leader: the target of the leadership transfer in progress. */
   transferee: RaftId = NONE;
   /** Leader: no configuration change is proposed before this index is applied. */
   pendingConfIndex = 0;
-  /** Leader: bytes of its own entries that are not committed. */
+  /** Leader: the bytes of its own uncommitted entries. */
   uncommittedBytes = 0;
-  /** Bytes of forwarded proposals that wait in the outbox. */
+  /** The bytes of forwarded proposals in the outbox. */
   forwardedBytes = 0;
 
   snapshot: PendingSnapshot | undefined;
   messages: Message[] = [];
   messagesAfterPersist: Message[] = [];
   readStates: Ready['readStates'] = [];
-  /** What the last Ready had. */
+  /** The hard state as of the last Ready. */
   handedHardState: HardState;
 
   constructor(config: RaftConfig, restore: RaftRestore) {
@@ -130,7 +118,7 @@ export class RaftCore {
     this.config = config;
     this.term = restore.hardState.term;
     this.vote = restore.hardState.vote;
-    // The commit index is written without a sync of its own, so what is applied may be ahead of it.
+    // The commit index is written without its own sync, so the applied index may be ahead of it.
     const commit = Math.max(restore.hardState.commit, restore.applied, restore.snapshot.index);
     this.log = new RaftLog(restore.snapshot, restore.entries, commit, restore.applied);
     assert(this.term >= this.log.lastTerm, 'the log is ahead of the term');
@@ -144,7 +132,7 @@ export class RaftCore {
     return isVoter(this.configuration, this.id);
   }
 
-  /** A member that may become leader: it votes and is not about to get its state replaced. */
+  /** Whether this member may become leader: it is a voter and has no pending snapshot. */
   get promotable(): boolean {
     return this.isVoter && this.snapshot === undefined;
   }
@@ -155,8 +143,7 @@ export class RaftCore {
   }
 
   /**
-   * What votes and their answers say of the commit index, with the term of the entry there in
-   * rejectHint.
+   * Returns the commit index for votes and vote responses, with the term of that entry in rejectHint.
    * @see learnCommit
    */
   commitClaim(): Pick<Message, 'commit' | 'rejectHint'> {
@@ -165,10 +152,9 @@ export class RaftCore {
   }
 
   /**
-   * A configuration takes effect when its entry is known to be committed, and whoever knew may be
-   * gone or removed before telling. Two members with different ideas of the configuration could
-   * then refuse each other for ever, so votes and answers tell what is committed (after raft-rs).
-   * By log matching the same entry means the same prefix.
+   * Adopts the commit index of a vote or vote response (as raft-rs does). A configuration takes effect when its entry
+   * is known to be committed, and the only member that knew may crash or be removed first. Two members with different
+   * configurations could then reject each other forever. By log matching, the same entry implies the same prefix.
    */
   learnCommit(message: Message): void {
     const { commit, rejectHint } = message;
@@ -187,13 +173,13 @@ export class RaftCore {
     this.leader = leader;
   }
 
-  /** What every change of role or term does. */
+  /** Resets the volatile state. Every change of role or term calls it. */
   reset(term: number): void {
     if (term !== this.term) {
       this.term = term;
       this.vote = NONE;
     }
-    this.#refuseReads();
+    this.#rejectReads();
     this.leader = NONE;
     this.electionElapsed = 0;
     this.heartbeatElapsed = 0;
@@ -202,7 +188,7 @@ export class RaftCore {
     this.votes = new Map();
     this.progress = new Map();
     this.unsent = false;
-    this.tellCommit = false;
+    this.flushCommit = false;
     this.commitHeld = false;
     this.termStart = 0;
     this.electedAlone = false;
@@ -217,14 +203,14 @@ export class RaftCore {
     this.electionTimeout = this.drawnTimeout;
   }
 
-  /** Nobody will confirm them any more: whoever asked should ask again. */
-  #refuseReads(): void {
-    for (const read of this.reads.reset()) this.answerRead(read.from, read.context, -1);
+  /** Rejects all pending reads, which can no longer be confirmed. Their callers retry. */
+  #rejectReads(): void {
+    for (const read of this.reads.reset()) this.respondToRead(read.from, read.context, -1);
     for (const context of this.forwarded.reset()) this.readStates.push({ context, index: -1 });
   }
 
-  /** Index -1 refuses. */
-  answerRead(from: RaftId, context: number, index: number): void {
+  /** Responds to a read. Index -1 rejects it. */
+  respondToRead(from: RaftId, context: number, index: number): void {
     if (from === NONE) {
       this.readStates.push({ context, index });
       return;
@@ -239,11 +225,11 @@ export class RaftCore {
   }
 
   /**
-   * Fills in sender and term, and puts the message where it may go out without a promise broken.
-   * False: lost.
+   * Fills in the sender and the term, and queues the message in the outbox that its durability requires. Returns false
+   * if the outbox is full and the message is dropped.
    */
   send(fields: OutgoingMessage): boolean {
-    assert(fields.to !== this.id && fields.to !== NONE, 'message to nobody');
+    assert(fields.to !== this.id && fields.to !== NONE, 'message without a recipient');
     const late = AFTER_PERSIST.has(fields.type) || this.#leadershipAtRisk();
     const box = late ? this.messagesAfterPersist : this.messages;
     if (box.length >= MAX_OUTBOX_MESSAGES) return false;
@@ -269,10 +255,9 @@ export class RaftCore {
   }
 
   /**
-   * A sole voter leads by its own vote, before that vote is durable. If it crashed now it could
-   * lead the same term again with other entries, so nothing may leave it before its first entry of
-   * the term is durable, and with it, being written no later, the vote. Any other leader was
-   * answered by voters, whom it asked after it had persisted.
+   * A sole voter becomes leader before its vote is durable. After a crash it could lead the same term again with
+   * different entries, so it must send nothing until its first entry of the term, and therefore the vote, is durable.
+   * Any other leader persisted its vote before it requested the votes of others.
    */
   #leadershipAtRisk(): boolean {
     return this.role === 'leader' && this.electedAlone && this.log.stable < this.termStart;

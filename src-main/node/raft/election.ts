@@ -7,19 +7,19 @@ import { jointVote } from './quorum.ts';
 import { appendEntries } from './replication.ts';
 import { NONE, type RaftId } from './types.ts';
 
-/** What the first in line to succeed a leader whose process has ended gives the others to notice. */
+/** How long the first successor of an exited leader waits, so that the other members notice the exit too. */
 const NOTICE_TICKS = 2;
 
 type CampaignKind = 'preVote' | 'vote' | 'transfer';
 
 /**
- * Starts an election, if this node may win one. A node that has committed but not applied a
- * configuration change does not know the configuration it would be elected by, and applies first.
+ * Starts an election if this node can become leader. A node with a committed but unapplied configuration change must
+ * apply it first, because it does not know which configuration would elect it.
  */
 export function campaign(core: RaftCore, kind: CampaignKind): void {
   if (core.role === 'leader' || !core.promotable) return;
   if (core.log.hasUnappliedConfChange()) {
-    // A leader that was removed hands over in the same turn as it tells of the commit.
+    // A removed leader sends the transfer together with the commit index of its removal.
     core.campaignOnceApplied = kind === 'transfer';
     return;
   }
@@ -35,7 +35,7 @@ export function campaign(core: RaftCore, kind: CampaignKind): void {
     core.send({
       type: kind === 'preVote' ? MessageType.PRE_VOTE : MessageType.VOTE,
       to: id,
-      // A pre-vote asks about the term that this node has not entered yet (thesis 9.6).
+      // A pre-vote is for the next term, which this node has not entered yet (thesis 9.6).
       term: kind === 'preVote' ? core.term + 1 : core.term,
       index: core.log.lastIndex,
       logTerm: core.log.lastTerm,
@@ -45,7 +45,7 @@ export function campaign(core: RaftCore, kind: CampaignKind): void {
   }
 }
 
-/** Takes over as told, now that what held it back is applied. */
+/** Resumes a leadership transfer that had to wait for a configuration change to be applied. */
 export function campaignIfDeferred(core: RaftCore): void {
   if (core.campaignOnceApplied) campaign(core, 'transfer');
 }
@@ -55,9 +55,9 @@ export function campaignOnTimeout(core: RaftCore): void {
 }
 
 /**
- * That member's process is certain to have ended. If it led, nobody needs to wait for an election
- * timeout: its voters campaign one after the other, half a timeout apart, so that votes are not
- * split even where everything is slow. Before they have noticed, too, they answer no candidate.
+ * Handles a member whose process has certainly exited. If it was the leader, the voters do not wait for an election
+ * timeout. They campaign in id order, half a timeout apart, so that votes are not split even on a slow machine. A voter
+ * that has not noticed the exit yet still ignores candidates.
  */
 export function processEnded(core: RaftCore, id: RaftId): void {
   if (core.role !== 'follower' || core.leader !== id) return;
@@ -66,14 +66,14 @@ export function processEnded(core: RaftCore, id: RaftId): void {
 }
 
 /**
- * After a calm heartbeat. As the next one is due late, no voter may be impatient by chance; in return the first in line is
- * no slower than the quickest of those that draw their timeouts.
+ * Returns the election timeout after an idle (`calm`) heartbeat. The next heartbeat comes late, so a randomized timeout
+ * could expire before it. The first successor waits 1.5 timeouts, the mean of the randomized range.
  */
-export function calmTimeout(core: RaftCore): number {
+export function idleTimeout(core: RaftCore): number {
   return Math.ceil(1.5 * core.config.electionTicks) + successionTicks(core, core.leader);
 }
 
-/** Half a timeout for each voter that may succeed that leader before this one. */
+/** Returns half a timeout for each voter that precedes this one in the order of succession. */
 function successionTicks(core: RaftCore, leader: RaftId): number {
   let before = 0;
   for (const voter of core.configuration.incoming) {
@@ -111,18 +111,14 @@ function becomeLeader(core: RaftCore): void {
   core.leader = core.id;
   core.electedAlone = alone;
   trackMembers(core);
-  // Whatever is in the log may hold a change of configuration, so the next one waits until all is
-  // applied.
+  // The log may contain a configuration change, so the next one must wait until the whole log is applied.
   core.pendingConfIndex = core.log.lastIndex;
   core.termStart = core.log.lastIndex + 1;
-  // Earlier terms' entries commit only through one of this term (thesis 3.6.2).
+  // Entries of earlier terms commit only through an entry of this term (thesis 3.6.2).
   appendEntries(core, EntryType.NORMAL, [Buffer.alloc(0)]);
 }
 
-/**
- * Brings the leader's view of the members in line with the configuration; what is known of the rest
- * stays.
- */
+/** Updates the leader's progress map to match the configuration, keeping the progress of remaining members. */
 export function trackMembers(core: RaftCore): void {
   const before = core.progress;
   core.progress = new Map();
@@ -139,7 +135,7 @@ export function trackMembers(core: RaftCore): void {
 function newProgress(core: RaftCore, id: bigint, learner: boolean): Progress {
   const next = core.log.lastIndex + 1;
   const progress = new Progress(id, next, core.config.maxInflightAppends, learner);
-  // Nobody is held against a quorum before having had the time to answer.
+  // A new member counts as active until it has had time to respond.
   progress.recentActive = true;
   if (id === core.id) {
     progress.acknowledge(core.log.stable);
@@ -148,7 +144,7 @@ function newProgress(core: RaftCore, id: bigint, learner: boolean): Progress {
   return progress;
 }
 
-/** VOTE and PRE_VOTE of this term or a later one, after the term is settled. */
+/** Handles VOTE and PRE_VOTE for the current or a later term, after the term has been updated. */
 export function handleVoteRequest(core: RaftCore, message: Message): void {
   const preVote = message.type === MessageType.PRE_VOTE;
   const free =
@@ -163,7 +159,7 @@ export function handleVoteRequest(core: RaftCore, message: Message): void {
   core.send({
     type: preVote ? MessageType.PRE_VOTE_RESPONSE : MessageType.VOTE_RESPONSE,
     to: message.from,
-    // A granted pre-vote answers for the term asked about; a refusal tells the candidate ours.
+    // A granted pre-vote carries the requested term. A rejection carries this node's term.
     term: grant ? message.term : core.term,
     reject: !grant,
     ...core.commitClaim(),
@@ -171,8 +167,8 @@ export function handleVoteRequest(core: RaftCore, message: Message): void {
 }
 
 /**
- * A leader that is alive holds elections back, unless it asked for this one (thesis 4.2.3, 6.4.1). Whether it is, it
- * finds out itself, when it looks at its quorum; its followers by when they have heard it.
+ * Returns true if a vote request must be ignored because the leader is alive and did not request the election (thesis
+ * 4.2.3, 6.4.1). The leader relies on its quorum check, and a follower on the time since the leader's last message.
  */
 export function inLease(core: RaftCore, message: Message): boolean {
   return (
@@ -183,8 +179,10 @@ export function inLease(core: RaftCore, message: Message): boolean {
   );
 }
 
-/** Between the time that a calm heartbeat takes to come and the end of the first follower's patience. */
-export function calmLease(core: RaftCore): number {
+/**
+ * Returns the lease after an idle heartbeat: longer than the idle interval, shorter than the first successor's timeout.
+ */
+export function idleLease(core: RaftCore): number {
   return Math.ceil(1.25 * core.config.electionTicks);
 }
 
@@ -192,7 +190,7 @@ export function stepCandidate(core: RaftCore, message: Message): void {
   const preVote = core.role === 'preCandidate';
   const expected = preVote ? MessageType.PRE_VOTE_RESPONSE : MessageType.VOTE_RESPONSE;
   if (message.type !== expected) return;
-  // A grant for an earlier pre-election says nothing about this one.
+  // A grant from an earlier pre-vote round does not count for this one.
   if (preVote && !message.reject && message.term !== core.term + 1) return;
   const result = recordVote(core, message.from, !message.reject);
   if (result === 'won') electionWon(core);

@@ -1,10 +1,10 @@
 import { assert } from '../../base/assert.ts';
 import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
 import type { RaftCore } from './core.ts';
-import { calmLease, calmTimeout, campaign } from './election.ts';
+import { campaign, idleLease, idleTimeout } from './election.ts';
 import { NONE, type SnapshotMeta } from './types.ts';
 
-/** Messages that only the leader of the term sends. */
+/** Returns true for messages that only the leader of the term sends. */
 export function isFromLeader(type: MessageType): boolean {
   return (
     type === MessageType.APPEND || type === MessageType.HEARTBEAT || type === MessageType.SNAPSHOT
@@ -19,8 +19,8 @@ export function stepFollower(core: RaftCore, message: Message): void {
     );
     core.leader = message.from;
     core.electionElapsed = 0;
-    core.electionTimeout = message.calm ? calmTimeout(core) : core.drawnTimeout;
-    core.leaseTicks = message.calm ? calmLease(core) : core.config.electionTicks;
+    core.electionTimeout = message.calm ? idleTimeout(core) : core.drawnTimeout;
+    core.leaseTicks = message.calm ? idleLease(core) : core.config.electionTicks;
   }
   switch (message.type) {
     case MessageType.APPEND:
@@ -33,7 +33,7 @@ export function stepFollower(core: RaftCore, message: Message): void {
       handleSnapshot(core, message);
       return;
     case MessageType.TIMEOUT_NOW:
-      // The leader itself hands over: no pre-vote, and nobody's lease holds it back (thesis 3.10).
+      // A leadership transfer skips the pre-vote and overrides leader leases (thesis 3.10).
       campaign(core, 'transfer');
       return;
     default:
@@ -41,7 +41,7 @@ export function stepFollower(core: RaftCore, message: Message): void {
 }
 
 function handleAppend(core: RaftCore, message: Message): void {
-  // The log is about to be replaced; the leader tries again.
+  // The log is about to be replaced. The leader will retry.
   if (core.snapshot?.installing) return;
   const { log } = core;
   if (message.index < log.commit) {
@@ -66,8 +66,7 @@ function handleAppend(core: RaftCore, message: Message): void {
 }
 
 /**
- * Goes out after everything up to the index is durable, as it waits for the writes of this and
- * earlier Readies.
+ * Acknowledges the entries up to `index`. The message is sent after the writes of this and earlier Readies are durable.
  */
 function acknowledge(core: RaftCore, to: bigint, index: number): void {
   const watched = core.config.isWatched?.() === true;
@@ -75,8 +74,8 @@ function acknowledge(core: RaftCore, to: bigint, index: number): void {
 }
 
 function handleHeartbeat(core: RaftCore, message: Message): void {
-  // The leader knows that we have it; a log that ends before has lost acknowledged entries, and
-  // commitTo says so.
+  // The leader only sends a commit index that this member has acknowledged. If the log is shorter, acknowledged entries
+  // were lost, and commitTo fails its assertion.
   core.log.commitTo(message.commit);
   if (message.silent) return;
   core.send({
@@ -89,10 +88,10 @@ function handleHeartbeat(core: RaftCore, message: Message): void {
 
 function handleSnapshot(core: RaftCore, message: Message): void {
   const meta = message.snapshot;
-  assert(meta !== undefined, 'checked where the message came in');
+  assert(meta !== undefined, 'a validated SNAPSHOT message has metadata');
   const { log } = core;
   if (core.snapshot?.installing) return;
-  // If the log holds the snapshot's last entry, all before it is there, too.
+  // If the log contains the snapshot's last entry, it contains all earlier entries too.
   if (meta.index > log.commit && log.matches(meta.index, meta.term)) log.commitTo(meta.index);
   if (meta.index <= log.commit) {
     acknowledge(core, message.from, log.commit);
@@ -101,10 +100,7 @@ function handleSnapshot(core: RaftCore, message: Message): void {
   core.snapshot = { meta, from: message.from, installing: false };
 }
 
-/**
- * The snapshot to give to the driver now, if there is one that is still newer than the log's
- * committed part.
- */
+/** Returns the snapshot that the driver must install now, if one is pending and still newer than the commit index. */
 export function takeSnapshot(core: RaftCore): SnapshotMeta | undefined {
   const pending = core.snapshot;
   if (pending === undefined || pending.installing) return undefined;
@@ -113,7 +109,7 @@ export function takeSnapshot(core: RaftCore): SnapshotMeta | undefined {
     acknowledge(core, pending.from, core.log.commit);
     return undefined;
   }
-  // What is written before it goes to disk before it.
+  // Earlier entries must reach the disk before the snapshot.
   if (core.log.hasUnwritten) return undefined;
   pending.installing = true;
   return pending.meta;

@@ -5,7 +5,7 @@ import { Cluster } from './testing/cluster.ts';
 /** A leader and two followers; `beats` runs so many ticks and answers in which of them heartbeats went out. */
 function setup() {
   const cluster = new Cluster({
-    config: { electionTicks: 20, heartbeatTicks: 2, calmHeartbeatTicks: 17 },
+    config: { electionTicks: 20, heartbeatTicks: 2, idleHeartbeatTicks: 17 },
   });
   cluster.elect(1);
   const beats = (ticks: number): number[] => {
@@ -25,7 +25,7 @@ function setup() {
 
 const usual = (ticks: number) => Array.from({ length: ticks / 2 }, (_, i) => 2 * (i + 1));
 
-test('a leader beats rarely while nobody waits, and looks at its quorum with a heartbeat', () => {
+test('an idle leader sends few heartbeats, and checks its quorum with one of them', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
   let answers = 0;
@@ -38,7 +38,7 @@ test('a leader beats rarely while nobody waits, and looks at its quorum with a h
   expect(answers).toBe(4);
 });
 
-test('its followers are patient, and campaign one after the other', () => {
+test('its followers extend their timeouts and campaign in order', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
   beats(17);
@@ -47,7 +47,7 @@ test('its followers are patient, and campaign one after the other', () => {
   expect(patience).toEqual([30, 40]);
 });
 
-test('one that has something to tell beats as usual', () => {
+test('a busy leader uses the normal heartbeat interval', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
   cluster.filter = ({ type }) => type === MessageType.APPEND;
@@ -58,7 +58,7 @@ test('one that has something to tell beats as usual', () => {
   expect(beats(19)).toEqual([2, 19]);
 });
 
-test('one whose heartbeats get lost sends more of them for a while', () => {
+test('lost heartbeats suspend the idle interval', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
   cluster.filter = ({ type, from }) => type === MessageType.HEARTBEAT_RESPONSE && from === 3n;
@@ -70,14 +70,14 @@ test('one whose heartbeats get lost sends more of them for a while', () => {
   expect(beats(34)).toHaveLength(2);
 });
 
-test('a member that is gone does not keep the others awake', () => {
+test('an unreachable member does not suspend the idle interval', () => {
   const { cluster, beats } = setup();
   cluster.crash(3);
   beats(40);
   expect(beats(34)).toHaveLength(2);
 });
 
-test('one of the first release, which may not bear it, does', () => {
+test('a member of the first release disables the idle interval', () => {
   const { cluster, beats } = setup();
   cluster.filter = (message) => {
     if (message.from === 3n) message.calm = false;
@@ -87,16 +87,16 @@ test('one of the first release, which may not bear it, does', () => {
   expect(beats(12)).toEqual(usual(12));
 });
 
-test('one whose process has to wait for the processor beats as usual for a while', () => {
+test('a late timer suspends the idle interval', () => {
   const { cluster, beats, calmDown } = setup();
   calmDown();
-  cluster.node(1).act((raft) => raft.hurried());
+  cluster.node(1).act((raft) => raft.timerLate());
   expect(beats(6)).toEqual(usual(6));
   beats(400);
   expect(beats(34)).toHaveLength(2);
 });
 
-test('nobody who comes back deposes a leader that beats rarely, whenever that is', () => {
+test('a rejoining member never deposes an idle leader', () => {
   const terms = new Set<number>();
   for (let apart = 40; apart < 110; apart++) {
     const { cluster, calmDown } = setup();

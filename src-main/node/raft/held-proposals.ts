@@ -1,17 +1,19 @@
 import type { Message } from '../../proto/raftdeck/raft.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 
-/** Bytes of proposals that wait for a leader. What comes on top is lost, as on a network; one is always taken. */
+/**
+ * The maximum bytes of proposals that wait for a leader. Further ones are dropped, but the first is always accepted.
+ */
 export const MAX_HELD_BYTES: number = 8 * 1024 * 1024;
 
 /**
- * Proposals that other members sent here while leadership passes on: dropped ones would leave their clients without
- * an answer until they time out. Each is passed on at most once, so none can be applied twice by it.
+ * Holds forwarded proposals during a change of leader. If they were dropped, their clients would wait until they time
+ * out. Each proposal is released at most once, so this cannot apply one twice.
  */
 export class HeldProposals {
   #messages: Message[] = [];
   #bytes = 0;
-  /** Ticks since the first of them came. */
+  /** Ticks since the oldest proposal arrived. */
   #age = 0;
 
   get isEmpty(): boolean {
@@ -34,7 +36,7 @@ export class HeldProposals {
     return messages;
   }
 
-  /** A leader that has not appeared within an election timeout will not do so for these. */
+  /** Drops the proposals if no leader has appeared within `limitTicks`. */
   tick(limitTicks: number): void {
     if (this.isEmpty) return;
     this.#age++;

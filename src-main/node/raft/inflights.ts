@@ -1,19 +1,16 @@
 import { assert } from '../../base/assert.ts';
 
 /**
- * The appends under way to one follower, each known by the index of its last entry: a ring of fixed
- * size, so that a follower that is slow or gone costs a bounded amount of memory and network.
+ * Tracks the in-flight appends to one follower by the index of their last entry. The ring has a fixed size, so that a
+ * slow or dead follower costs a bounded amount of memory and bandwidth.
  */
 export class Inflights {
   readonly limit: number;
-  /**
-   * Last entry indices, ascending from #start; slots outside [#start, #start + #count) mean
-   * nothing.
-   */
+  /** Last entry indices, ascending from #start. Slots outside [#start, #start + #count) are unused. */
   readonly #ring: number[];
   /** Slot of the oldest append. Always in [0, limit). */
   #start = 0;
-  /** Appends under way. Always in [0, limit]. */
+  /** The number of in-flight appends. Always in [0, limit]. */
   #count = 0;
 
   constructor(limit: number) {
@@ -30,14 +27,14 @@ export class Inflights {
     return this.#count === this.limit;
   }
 
-  /** An append whose last entry has this index is on its way. Indices never go down. */
+  /** Records a sent append by the index of its last entry. Indices never decrease. */
   add(lastIndex: number): void {
     assert(!this.full, 'append sent although the window is full');
     this.#ring[(this.#start + this.#count) % this.limit] = lastIndex;
     this.#count++;
   }
 
-  /** Every append up to the index has arrived. */
+  /** Frees all appends up to the acknowledged index. */
   freeUpTo(index: number): void {
     while (this.#count > 0 && (this.#ring[this.#start] ?? 0) <= index) {
       this.#start = (this.#start + 1) % this.limit;

@@ -14,14 +14,16 @@ import { jointVote } from './quorum.ts';
 import { appendEntries, broadcastHeartbeat, confirmReads, maybeCommit } from './replication.ts';
 import { NONE, type ProposeResult, type RaftId } from './types.ts';
 
-/** Election timeouts without trouble before a leader trusts in few heartbeats again. */
-const WAKEFUL_ELECTIONS = 20;
-/** Election timeouts between two looks at the quorum while nobody waits for anything. */
-const CALM_CHECK_ELECTIONS = 3;
+/** The number of trouble-free election timeouts before a leader returns to the idle heartbeat interval. */
+const IDLE_SUSPENDED_ELECTIONS = 20;
+/** The number of election timeouts between quorum checks while the group is idle. */
+const IDLE_CHECK_ELECTIONS = 3;
 
-/** From now on heartbeats go as usual for a while: one of few might come too late, or get lost. */
-export function stayWakeful(core: RaftCore): void {
-  core.wakefulTicks = WAKEFUL_ELECTIONS * core.config.electionTicks;
+/**
+ * Suspends the idle heartbeat interval for a while, because a single late or lost heartbeat would cause an election.
+ */
+export function suspendIdle(core: RaftCore): void {
+  core.idleSuspendedTicks = IDLE_SUSPENDED_ELECTIONS * core.config.electionTicks;
 }
 
 export function stepLeader(core: RaftCore, message: Message): void {
@@ -42,7 +44,7 @@ export function stepLeader(core: RaftCore, message: Message): void {
 }
 
 function handleRefusal(core: RaftCore, progress: Progress, message: Message): void {
-  // The follower skipped its entries of conflicting terms; we skip ours that it cannot have.
+  // The follower skipped its entries of conflicting terms. Skip the leader's entries that it cannot have, too.
   const hint =
     message.logTerm > 0
       ? core.log.findConflictByTerm(message.rejectHint, message.logTerm).index
@@ -59,7 +61,7 @@ function handleAcknowledgement(core: RaftCore, progress: Progress, index: number
   } else if (progress.state === 'probe') {
     if (moved || progress.match === index) progress.becomeReplicate();
   } else if (progress.match + 1 >= core.log.firstIndex) {
-    // It can go on from the log, whether by this snapshot or by another way.
+    // The follower can continue from the log, whether or not this snapshot brought it there.
     progress.becomeReplicate();
   }
   if (moved) {
@@ -73,11 +75,11 @@ function handleHeartbeatResponse(
   progress: Progress,
   { readContext: context, calm }: Message,
 ): void {
-  if (progress.missedHeartbeat) stayWakeful(core);
-  progress.heartbeatAnswered();
-  progress.bearsCalm = calm;
+  if (progress.missedHeartbeat) suspendIdle(core);
+  progress.heartbeatAcknowledged();
+  progress.supportsIdle = calm;
   if (progress.match < core.log.lastIndex || progress.state === 'probe') {
-    // It is behind, perhaps because something got lost: an append will tell.
+    // The follower is behind, perhaps because a message was lost. The response to an append will show where it is.
     progress.nudge = true;
     core.unsent = true;
   }
@@ -92,25 +94,24 @@ export function handleSnapshotStatus(core: RaftCore, from: RaftId, failed: boole
   if (progress?.state !== 'snapshot') return;
   if (failed) progress.pendingSnapshot = 0;
   progress.becomeProbe();
-  // The follower still has to install it, or the cause of the failure to go: wait for its next
-  // answer.
+  // Wait for the follower's next response: it still has to install the snapshot, or recover from the failure.
   progress.probeSent = true;
 }
 
 export function handleUnreachable(core: RaftCore, from: RaftId): void {
   const progress = core.progress.get(from);
-  // What is under way is probably lost: pipelining would only lose more.
+  // The in-flight appends are probably lost, and pipelining would only lose more.
   if (progress?.state === 'replicate') progress.becomeProbe();
 }
 
 export function tickLeader(core: RaftCore, count: number): void {
   core.heartbeatElapsed += count;
   core.electionElapsed += count;
-  core.wakefulTicks = Math.max(0, core.wakefulTicks - count);
+  core.idleSuspendedTicks = Math.max(0, core.idleSuspendedTicks - count);
   const isCheckDue = core.electionElapsed >= checkTicks(core);
   if (isCheckDue) {
     core.electionElapsed = 0;
-    // A successor that has not taken over by now will not (thesis 3.10).
+    // Abort a leadership transfer that has not completed within an election timeout (thesis 3.10).
     core.transferee = NONE;
     autoLeave(core);
     if (core.config.checkQuorum && !checkQuorum(core)) {
@@ -118,43 +119,46 @@ export function tickLeader(core: RaftCore, count: number): void {
       return;
     }
   }
-  // After a check nobody counts as active before the next answer, and a successor must be.
+  // A quorum check marks every member inactive. Request responses now, because a successor must be active.
   if (isCheckDue || core.heartbeatElapsed >= heartbeatTicks(core)) {
     core.heartbeatElapsed = 0;
-    const calm = isCalm(core);
+    const calm = isIdle(core);
     broadcastHeartbeat(core, isCheckDue || !calm, calm);
   }
 }
 
-/** From the last look at the quorum to the next one; with a heartbeat, so that it costs no time of its own. */
+/**
+ * Returns the interval between quorum checks. When idle it is a multiple of the heartbeat interval, which saves a
+ * timer.
+ */
 function checkTicks(core: RaftCore): number {
   const { electionTicks } = core.config;
-  if (!isCalm(core)) return electionTicks;
+  if (!isIdle(core)) return electionTicks;
   const calm = heartbeatTicks(core);
-  return calm * Math.ceil((CALM_CHECK_ELECTIONS * electionTicks) / calm);
+  return calm * Math.ceil((IDLE_CHECK_ELECTIONS * electionTicks) / calm);
 }
 
-/** From the last heartbeats to the next ones. */
+/** Returns the current heartbeat interval. */
 function heartbeatTicks(core: RaftCore): number {
-  const { heartbeatTicks: usual, calmHeartbeatTicks: calm = usual } = core.config;
-  return isCalm(core) ? calm : usual;
+  const { heartbeatTicks: usual, idleHeartbeatTicks: calm = usual } = core.config;
+  return isIdle(core) ? calm : usual;
 }
 
-/** No member has anything to learn from the next heartbeat but that this leader is alive. */
-function isCalm(core: RaftCore): boolean {
-  if (core.config.calmHeartbeatTicks === undefined || core.wakefulTicks > 0) return false;
+/** Returns true if the next heartbeat would only confirm that this leader is alive. */
+function isIdle(core: RaftCore): boolean {
+  if (core.config.idleHeartbeatTicks === undefined || core.idleSuspendedTicks > 0) return false;
   const { lastIndex, commit } = core.log;
   if (core.reads.context !== 0 || core.transferee !== NONE || commit < lastIndex) return false;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id || !progress.recentActive) continue;
-    if (!progress.bearsCalm || progress.missedHeartbeat) return false;
+    if (!progress.supportsIdle || progress.missedHeartbeat) return false;
     if (progress.state !== 'replicate') return false;
     if (progress.match < lastIndex || progress.sentCommit < commit) return false;
   }
   return true;
 }
 
-/** The next tick that does anything, counted from now. */
+/** Returns the number of ticks until the next one that has an effect. */
 export function leaderTicksAhead(core: RaftCore): number {
   const toCheck = checkTicks(core) - core.electionElapsed;
   if (core.progress.size === 1) return toCheck;
@@ -170,7 +174,7 @@ function checkQuorum(core: RaftCore): boolean {
   return alive;
 }
 
-/** All or nothing: either every payload gets an entry or none does. */
+/** Appends an entry for every payload, or none at all. */
 export function proposeAsLeader(
   core: RaftCore,
   type: EntryType,
@@ -179,7 +183,7 @@ export function proposeAsLeader(
   if (core.transferee !== NONE) return 'transferring';
   let bytes = 0;
   for (const payload of data) bytes += payload.length + ENTRY_OVERHEAD_BYTES;
-  // One that is larger than the limit by itself passes when nothing else is under way.
+  // A proposal that exceeds the limit on its own is accepted when nothing else is uncommitted.
   if (
     core.uncommittedBytes > 0 &&
     core.uncommittedBytes + bytes > core.config.maxUncommittedBytes
@@ -190,7 +194,7 @@ export function proposeAsLeader(
   return 'ok';
 }
 
-/** One change at a time: the next is proposed after the one before is applied (thesis 4.1). */
+/** Proposes a configuration change, but only after the previous one has been applied (thesis 4.1). */
 export function proposeConfChangeAsLeader(core: RaftCore, change: ConfChange): ProposeResult {
   if (core.pendingConfIndex > core.log.applied) return 'confChangePending';
   if (isJoint(core.configuration) !== isLeave(change)) {
@@ -207,7 +211,7 @@ export function encodeConfChange(change: ConfChange): Buffer {
   return Buffer.from(encoded.buffer, encoded.byteOffset, encoded.byteLength);
 }
 
-/** Undefined for bytes that are none: they came over the network. */
+/** Returns undefined for invalid bytes, which can arrive over the network. */
 function decodeConfChange(data: Buffer): ConfChange | undefined {
   try {
     return ConfChange.decode(data);
@@ -216,13 +220,13 @@ function decodeConfChange(data: Buffer): ConfChange | undefined {
   }
 }
 
-/** What another member forwarded. Whoever proposed it learns of a refusal by its own timeout. */
+/** Handles a forwarded proposal. If it is rejected, the proposer only notices through its own timeout. */
 export function handlePropose(core: RaftCore, message: Message): void {
   core.held.add(message);
   releaseHeld(core);
 }
 
-/** Gives held proposals to the log or to the leader, once there is one that takes them. */
+/** Appends the held proposals or forwards them, once a leader can accept them. */
 export function releaseHeld(core: RaftCore): void {
   if (core.held.isEmpty) return;
   if (core.role === 'leader') {
@@ -233,7 +237,7 @@ export function releaseHeld(core: RaftCore): void {
       if (progress !== undefined) progress.proposed = core.log.lastIndex;
     }
   } else if (core.leader !== NONE) {
-    // This node led until now. A leader is of this term or a later one, so none is sent in a circle.
+    // This node was the leader until now. The new leader has the same or a later term, so forwarding cannot loop.
     for (const { entries } of core.held.take()) {
       core.send({ type: MessageType.PROPOSE, to: core.leader, entries });
     }
@@ -252,20 +256,16 @@ function proposeForwarded(core: RaftCore, entries: readonly Entry[]): void {
   proposeAsLeader(core, EntryType.NORMAL, data);
 }
 
-/**
- * Leaves a joint configuration as soon as it is applied. Also a new leader's duty towards its
- * predecessor's.
- */
+/** Leaves a joint configuration as soon as it is applied. A new leader also does this for its predecessor. */
 export function autoLeave(core: RaftCore): void {
   if (core.role !== 'leader' || !core.configuration.autoLeave) return;
   if (core.pendingConfIndex > core.log.applied || core.transferee !== NONE) return;
-  // Not subject to the limit on uncommitted bytes: without it no change would ever come through
-  // again.
+  // This entry bypasses the limit on uncommitted bytes, because all further configuration changes depend on it.
   appendEntries(core, EntryType.CONF_CHANGE, [Buffer.alloc(0)]);
   core.pendingConfIndex = core.log.lastIndex;
 }
 
-/** False if this node does not lead or the member cannot. */
+/** Starts a leadership transfer. Returns false if this node is not the leader or the target cannot become one. */
 export function transferLeader(core: RaftCore, to: RaftId): boolean {
   const progress = core.progress.get(to);
   if (core.role !== 'leader' || progress === undefined || to === core.id) return false;
@@ -280,7 +280,7 @@ export function transferLeader(core: RaftCore, to: RaftId): boolean {
   return true;
 }
 
-/** The successor has the whole log, and no proposals come in meanwhile: it may campaign at once. */
+/** Sends TIMEOUT_NOW once the successor has the complete log. No proposals are accepted during a transfer. */
 function finishTransfer(core: RaftCore, progress: Progress): void {
   if (progress.id !== core.transferee || progress.match !== core.log.lastIndex) return;
   core.send({ type: MessageType.TIMEOUT_NOW, to: progress.id });

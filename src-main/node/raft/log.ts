@@ -2,49 +2,49 @@ import { assert } from '../../base/assert.ts';
 import { EntryType } from '../../proto/raftdeck/raft.ts';
 import type { Entry } from './types.ts';
 
-/** What an entry weighs in limits beyond its data: term, index, type and framing. */
+/** The bytes that size limits add to an entry's data for its term, index, type and framing. */
 export const ENTRY_OVERHEAD_BYTES = 24;
-/** Entries of one Ready.committed: the driver applies them in one go. */
+/** The maximum number of entries in one Ready.committed, which the driver applies as a batch. */
 export const MAX_COMMITTED_PER_READY = 8192;
 
 export function entryBytes(entry: Entry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }
 
-/** Entries that the driver was given and has not reported durable. */
+/** A batch of entries that the driver has received but not yet reported as durable. */
 interface Write {
-  /** Of the last entry: how the driver names the write. */
+  /** The index and term of the last entry, by which the driver identifies the write. */
   readonly index: number;
   readonly term: number;
-  /** Durable up to here once the write is. <= index; lower after a truncation behind its back. */
+  /** The log is durable up to here once the write is. <= index, and lower if the log was truncated in the meantime. */
   stableTo: number;
 }
 
 /**
- * The log in memory, from its base on. Invariants, at any time:
- * base <= applied <= handedOut <= commit, handedOut <= stable <= written <= last, and base <=
- * commit <= last.
+ * The in-memory log, starting after its base. These invariants always hold:
+ *   base <= applied <= handedOut <= commit <= last
+ *   handedOut <= stable <= written <= last
  */
 export class RaftLog {
-  /** Entry i has index baseIndex + 1 + i; terms never go down. */
+  /** Entry i has index baseIndex + 1 + i. Terms never decrease. */
   #entries: Entry[];
-  /** The last index that is compacted away; 0 for none. Never goes down. */
+  /** The last compacted index, or 0. Never decreases. */
   #baseIndex: number;
-  /** Term of the entry at the base; 0 for none. */
+  /** The term of the entry at the base, or 0. */
   #baseTerm: number;
-  /** Highest index known to be committed. Never goes down. */
+  /** The highest index known to be committed. Never decreases. */
   #commit: number;
-  /** Highest index that the state machine holds. Never goes down. */
+  /** The highest index applied to the state machine. Never decreases. */
   #applied: number;
-  /** Highest index given out as committed. Never goes down. */
+  /** The highest index handed out as committed. Never decreases. */
   #handedOut: number;
-  /** Highest index that is durable here, as reported. Goes down by truncation only. */
+  /** The highest index reported as locally durable. Decreases only by truncation. */
   #stable: number;
-  /** Highest index given to the driver to write. Goes down by truncation only. */
+  /** The highest index handed to the driver for writing. Decreases only by truncation. */
   #written: number;
-  /** Of #entries, as limits count them. */
+  /** The size of #entries, including overhead. */
   #bytes = 0;
-  /** Oldest first. One element for each Ready with entries that is under way. */
+  /** One element for each Ready whose entries are still being written, oldest first. */
   #writes: Write[] = [];
 
   constructor(
@@ -95,12 +95,12 @@ export class RaftLog {
     return this.#stable;
   }
 
-  /** What the entries weigh together. */
+  /** The size of all entries, including overhead. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** The lowest index that leaves at most `maxBytes` of entries behind it; the last index if need be. */
+  /** Returns the lowest index that is followed by at most `maxBytes` of entries, or else the last index. */
   indexBefore(maxBytes: number): number {
     let index = this.#baseIndex;
     for (let over = this.#bytes - maxBytes; over > 0 && index < this.lastIndex; index++) {
@@ -109,7 +109,7 @@ export class RaftLog {
     return index;
   }
 
-  /** Undefined for an index that is compacted or not there yet. */
+  /** Returns undefined for an index that is compacted or beyond the end of the log. */
   term(index: number): number | undefined {
     if (index === this.#baseIndex) return this.#baseTerm;
     return this.#entries[index - this.firstIndex]?.term;
@@ -119,12 +119,12 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Whether a log that ends so may lead one that ends like ours (thesis 3.6.1). */
+  /** Returns true if a log with this last entry is at least as up to date as this log (thesis 3.6.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
 
-  /** Entries from the index on, as many as fit, but at least one if there is one. */
+  /** Returns the entries starting at `from` that fit into `maxBytes`, but at least one if any exists. */
   slice(from: number, maxBytes: number): Entry[] {
     assert(from >= this.firstIndex, `index ${from} is compacted`);
     const start = from - this.firstIndex;
@@ -139,7 +139,7 @@ export class RaftLog {
     return this.#entries.slice(start, end);
   }
 
-  /** Bytes of the entries in (after, upTo]. */
+  /** Returns the size of the entries in (after, upTo]. */
   bytesBetween(after: number, upTo: number): number {
     let bytes = 0;
     for (let i = after + 1; i <= upTo; i++) {
@@ -149,7 +149,7 @@ export class RaftLog {
     return bytes;
   }
 
-  /** A configuration change that is committed and not applied yet. */
+  /** Returns true if a configuration change is committed but not applied yet. */
   hasUnappliedConfChange(): boolean {
     for (let i = this.#applied + 1; i <= this.#commit; i++) {
       if (this.#entries[i - this.firstIndex]?.type === EntryType.CONF_CHANGE) return true;
@@ -157,7 +157,7 @@ export class RaftLog {
     return false;
   }
 
-  /** The leader's own append: it never replaces anything (Leader Append-Only, thesis 3.2). */
+  /** Appends an entry without replacing any (Leader Append-Only, thesis 3.2). */
   append(entry: Entry): void {
     assert(entry.index === this.lastIndex + 1, `append of ${entry.index} leaves a gap`);
     assert(entry.term >= this.lastTerm, 'append of an older term');
@@ -166,9 +166,8 @@ export class RaftLog {
   }
 
   /**
-   * The follower's append after (prevIndex, prevTerm): entries that are there already are skipped,
-   * and from the first that differs on, the old ones go. False if the logs do not agree at
-   * prevIndex.
+   * Appends a leader's entries after (prevIndex, prevTerm). Existing entries are skipped, and the log is truncated at
+   * the first conflict. Returns false if the logs do not match at prevIndex.
    */
   tryAppend(prevIndex: number, prevTerm: number, entries: readonly Entry[]): boolean {
     if (!this.matches(prevIndex, prevTerm)) return false;
@@ -187,15 +186,14 @@ export class RaftLog {
     this.#entries.length = from - this.firstIndex;
     this.#stable = Math.min(this.#stable, from - 1);
     this.#written = Math.min(this.#written, from - 1);
-    // A write of what was there before says nothing about what comes instead, even if, after
-    // further truncations, the very same entries come back: the disk held others in between.
+    // A pending write of the truncated entries does not make their replacements durable. This holds even if further
+    // truncations bring the same entries back, because the disk held others in between.
     for (const write of this.#writes) write.stableTo = Math.min(write.stableTo, from - 1);
   }
 
   /**
-   * The highest index <= the given one whose term is <= the given one: where a log that has this
-   * term at the index may agree with ours. All the entries of a conflicting term are skipped in one
-   * exchange (thesis 5.3).
+   * Returns the highest index <= `index` whose term is <= `term`, which is the last position where the two logs can
+   * match. This skips all entries of a conflicting term in one round trip (thesis 5.3).
    */
   findConflictByTerm(index: number, term: number): { index: number; term: number } {
     let at = Math.min(index, this.lastIndex);
@@ -204,11 +202,11 @@ export class RaftLog {
       if (ours === undefined || ours <= term) break;
       at--;
     }
-    // Below the base nothing is known; 0 says so.
+    // Terms below the base are unknown and reported as 0.
     return { index: at, term: this.term(at) ?? 0 };
   }
 
-  /** True if the commit index moved. */
+  /** Returns true if the commit index advanced. */
   commitTo(index: number): boolean {
     if (index <= this.#commit) return false;
     assert(index <= this.lastIndex, `commit of ${index}, but the log ends at ${this.lastIndex}`);
@@ -220,7 +218,7 @@ export class RaftLog {
     return this.#written < this.lastIndex;
   }
 
-  /** What the driver must write next. */
+  /** Returns the entries that the driver must write next. */
   takeUnwritten(): Entry[] {
     if (!this.hasUnwritten) return [];
     const entries = this.#entries.slice(this.#written + 1 - this.firstIndex);
@@ -230,9 +228,8 @@ export class RaftLog {
   }
 
   /**
-   * The write whose last entry this is, and all before it, are durable. A name that no write under
-   * way has is ignored; where several have it, the oldest is meant. True if the durable index
-   * moved.
+   * Marks the write with this last entry, and all earlier writes, as durable. An unknown entry is ignored. If several
+   * pending writes end with it, the oldest is meant. Returns true if the durable index advanced.
    */
   persisted(index: number, term: number): boolean {
     const at = this.#writes.findIndex((write) => write.index === index && write.term === term);
@@ -247,7 +244,7 @@ export class RaftLog {
     return this.#handedOut < Math.min(this.#commit, this.#stable);
   }
 
-  /** Entries to apply: committed, durable here, and not given out before. */
+  /** Returns the entries to apply: committed, locally durable, and not handed out before. */
   takeCommitted(): Entry[] {
     const end = Math.min(this.#commit, this.#stable, this.#handedOut + MAX_COMMITTED_PER_READY);
     if (end <= this.#handedOut) return [];
@@ -257,14 +254,14 @@ export class RaftLog {
     return entries;
   }
 
-  /** An index that is already applied, such as one that a snapshot overtook, changes nothing. */
+  /** Advances the applied index. An older index, such as one that a snapshot has overtaken, is ignored. */
   appliedTo(index: number): void {
     if (index <= this.#applied) return;
     assert(index <= this.#handedOut, `entry ${index} was applied but not given out`);
     this.#applied = index;
   }
 
-  /** Forgets entries up to the index, which must be applied. */
+  /** Discards the entries up to `index`, which must be applied. */
   compact(index: number): void {
     if (index <= this.#baseIndex) return;
     assert(index <= this.#applied, `entry ${index} is not applied and cannot be compacted`);
@@ -276,9 +273,7 @@ export class RaftLog {
     this.#baseTerm = term;
   }
 
-  /**
-   * The state is a snapshot's now. Entries after it stay if the log had the snapshot's last entry.
-   */
+  /** Resets the log to a snapshot. Later entries are kept if the log contained the snapshot's last entry. */
   restore(index: number, term: number): void {
     assert(index > this.#handedOut, 'a snapshot would replace newer state');
     const keep = this.matches(index, term);

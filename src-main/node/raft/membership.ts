@@ -9,8 +9,8 @@ import { confirmReads, flushAppends, maybeCommit } from './replication.ts';
 import { NONE } from './types.ts';
 
 /**
- * A configuration takes effect when its entry is applied (etcd raft), so every leader so far has
- * checked it.
+ * Applies a configuration change. As in etcd's raft, it takes effect when its entry is applied, not when it is
+ * appended.
  */
 export function applyConfChange(core: RaftCore, change: ConfChange): void {
   switchTo(core, applyChange(core.configuration, change));
@@ -20,7 +20,7 @@ export function switchTo(core: RaftCore, configuration: Configuration): void {
   core.configuration = configuration;
   if (core.role !== 'leader') return;
   trackMembers(core);
-  // With fewer voters a lower count may do.
+  // With fewer voters, the existing acknowledgements may now form a quorum.
   maybeCommit(core);
   confirmReads(core);
   if (!core.isVoter) {
@@ -34,8 +34,8 @@ export function switchTo(core: RaftCore, configuration: Configuration): void {
 }
 
 /**
- * The entry that removed this leader is committed. Tell the others, and let the most current one
- * take over.
+ * Steps down after this leader's removal is committed. Sends the commit index to the others and transfers leadership to
+ * the most up-to-date voter.
  */
 function stepDown(core: RaftCore): void {
   flushAppends(core);

@@ -33,8 +33,8 @@ import {
   proposeAsLeader,
   proposeConfChangeAsLeader,
   releaseHeld,
-  stayWakeful,
   stepLeader,
+  suspendIdle,
   tickLeader,
   transferLeader,
 } from './leader.ts';
@@ -58,14 +58,13 @@ import {
 import { isWellFormed, LOCAL_TYPES, RESPONSE_TYPES, VOTE_TYPES } from './validate.ts';
 
 /**
- * One member of one Raft group, without clock, disk or network (Raft thesis; behaviour after etcd's
- * raft).
+ * One member of one Raft group, with no clock, disk or network. It follows the Raft thesis and behaves like etcd's
+ * raft.
  *
- * The driver steps messages and ticks in, and as long as `hasReady` does what each `ready()` says,
- * see Ready. Writes of several Readies may be under way if they reach the disk in order; then
- * `persisted` is called for each Ready with entries, in order, with its last entry's index and
- * term, and messagesAfterPersist of one never go before those of an earlier one, even if it has
- * nothing to write itself.
+ * The driver feeds in messages and ticks, and processes each `ready()` while `hasReady()` is true (see Ready). Writes
+ * of several Readies may be in flight if they reach the disk in order. The driver then calls `persisted` for each Ready
+ * with entries, in order, with the index and term of its last entry. The messagesAfterPersist of a Ready must never be
+ * sent before those of an earlier one, even if it has nothing to write.
  */
 export class RaftNode {
   readonly #core: RaftCore;
@@ -86,7 +85,7 @@ export class RaftNode {
   get isLeader(): boolean {
     return this.#core.role === 'leader';
   }
-  /** NONE while it is not known. */
+  /** The current leader, or NONE if it is unknown. */
   get leader(): RaftId {
     return this.#core.leader;
   }
@@ -104,8 +103,7 @@ export class RaftNode {
   }
 
   /**
-   * Ticks of the driver's clock, the unit of the configuration's timeouts: one, or up to
-   * `ticksAhead` at once.
+   * Advances the logical clock, in which the configured timeouts are measured. `count` must not exceed `ticksAhead`.
    */
   tick(count = 1): void {
     const core = this.#core;
@@ -117,47 +115,43 @@ export class RaftNode {
       return;
     }
     core.electionElapsed += count;
-    // Nobody else could lead, so there is nobody to wait for.
+    // A sole voter has no other leader to wait for.
     const sole = isSoleVoter(core.configuration, core.id);
-    // A node that may not campaign goes on counting: it must not look as if it had just heard a
-    // leader.
+    // A node that cannot campaign keeps counting, so that it does not appear to have a live leader.
     if (sole || core.electionElapsed >= core.electionTimeout) campaignOnTimeout(core);
   }
 
   /**
-   * How many ticks from now the next one is that has an effect, if nothing comes in before; at
-   * least 1. Those before it may be given late, together.
+   * The number of ticks until the next one that has an effect, unless a message arrives first. At least 1. The earlier
+   * ticks may be delivered late and in bulk.
    */
   get ticksAhead(): number {
     const core = this.#core;
     if (!core.held.isEmpty || !core.forwarded.isEmpty) return 1;
     if (core.role === 'leader') return Math.max(1, leaderTicksAhead(core));
-    // It campaigns in every tick.
+    // A sole voter campaigns on every tick.
     if (isSoleVoter(core.configuration, core.id)) return 1;
     return Math.max(1, core.electionTimeout - core.electionElapsed);
   }
 
-  /**
-   * Starts an election without waiting for the timeout; nothing happens if this node cannot lead.
-   */
+  /** Starts an election without waiting for the timeout. Does nothing if this node cannot become leader. */
   campaign(): void {
     campaignOnTimeout(this.#core);
   }
 
-  /** This process does not always get its time when it wants it, as on a busy machine. */
-  hurried(): void {
-    stayWakeful(this.#core);
+  /** Reports that a timer fired late, as on a busy machine. A leader then suspends the idle heartbeat interval. */
+  timerLate(): void {
+    suspendIdle(this.#core);
   }
 
-  /** The driver has found out that this member's process ended. */
+  /** Reports that a member's process has exited. */
   processEnded(id: RaftId): void {
     processEnded(this.#core, id);
   }
 
   /**
-   * A message from a peer, or one of the driver's own about the peer in `from`: UNREACHABLE,
-   * SNAPSHOT_STATUS (reject: it failed) and TRANSFER_LEADER. Those three must not be accepted from
-   * the network.
+   * Handles a message from a peer, or a local message from the driver about the peer in `from`: UNREACHABLE,
+   * SNAPSHOT_STATUS (`reject` means failure) or TRANSFER_LEADER. Those three must not be accepted from the network.
    */
   step(message: Message): void {
     const core = this.#core;
@@ -176,7 +170,7 @@ export class RaftNode {
     } else if (core.role === 'follower') {
       stepFollower(core, message);
     } else if (isFromLeader(message.type)) {
-      // Somebody else has won the term.
+      // Another member has won this term.
       core.becomeFollower(message.term, message.from);
       stepFollower(core, message);
     } else {
@@ -206,7 +200,7 @@ export class RaftNode {
       case MessageType.READ_INDEX: {
         const read = { context: message.readContext, from: message.from };
         const accepted = core.role === 'leader' && core.reads.add(read);
-        if (!accepted) core.answerRead(read.from, read.context, -1);
+        if (!accepted) core.respondToRead(read.from, read.context, -1);
         return true;
       }
       case MessageType.READ_INDEX_RESPONSE: {
@@ -220,32 +214,31 @@ export class RaftNode {
     }
   }
 
-  /** Brings the term up to the message's. False if the message has nothing more to say. */
+  /** Updates the term from a message. Returns false if the message needs no further handling. */
   #settleTerm(message: Message): boolean {
     const core = this.#core;
     const { type, term, from } = message;
-    // A member that was removed must not depose anybody by answers that come late.
+    // Late responses from a removed member must not depose the leader.
     if (RESPONSE_TYPES.has(type) && !isMember(core.configuration, from)) return false;
     if (term === core.term) return true;
     if (term < core.term) {
-      this.#answerOldTerm(message);
+      this.#respondToOldTerm(message);
       return false;
     }
     if (type === MessageType.VOTE || type === MessageType.PRE_VOTE) {
       if (inLease(core, message)) return false;
       if (type === MessageType.PRE_VOTE) return true;
     }
-    // A granted pre-vote carries the term that was asked about, which nobody has entered.
+    // A granted pre-vote carries the requested term, which no member has entered yet.
     if (type === MessageType.PRE_VOTE_RESPONSE && !message.reject) return true;
     core.becomeFollower(term, isFromLeader(type) ? from : NONE);
     return true;
   }
 
   /**
-   * Whoever acts for an old term learns the new one: else a member with a higher term could never
-   * come back.
+   * Sends the current term to a member that uses an old one. Otherwise a member with a higher term could never rejoin.
    */
-  #answerOldTerm(message: Message): void {
+  #respondToOldTerm(message: Message): void {
     const core = this.#core;
     if (isFromLeader(message.type)) {
       core.send({ type: MessageType.APPEND_RESPONSE, to: message.from, reject: true });
@@ -259,7 +252,7 @@ export class RaftNode {
     }
   }
 
-  /** All or nothing. The buffers are kept by reference: they must not change any more. */
+  /** Proposes all payloads or none. The buffers are kept by reference and must not be modified afterwards. */
   propose(data: Buffer[]): ProposeResult {
     if (data.length === 0) return 'ok';
     if (this.isLeader) return proposeAsLeader(this.#core, EntryType.NORMAL, data);
@@ -269,7 +262,7 @@ export class RaftNode {
   proposeConfChange(change: ConfChange): ProposeResult {
     if (this.isLeader) return proposeConfChangeAsLeader(this.#core, change);
     const { configuration } = this.#core;
-    // The leader would drop it, and nobody would hear of it.
+    // The leader would drop an invalid change silently.
     if (!isJoint(configuration) && !isPossible(configuration, change)) return 'invalidConfChange';
     return this.#forward(EntryType.CONF_CHANGE, [encodeConfChange(change)]);
   }
@@ -290,9 +283,9 @@ export class RaftNode {
   }
 
   /**
-   * Asks up to which index a read must wait to be linearizable. True: a readState with this context
-   * follows, with the index, or with -1 if leadership changed or the leader did not answer. False:
-   * no leader, or too many reads.
+   * Requests the index that a linearizable read must wait for. Returns false if there is no leader or too many reads
+   * are pending. Otherwise a later Ready has a readState with this context and the index, or with -1 if leadership
+   * changed or the leader did not respond.
    */
   readIndex(context: number): boolean {
     const core = this.#core;
@@ -304,7 +297,7 @@ export class RaftNode {
     return true;
   }
 
-  /** Index of a snapshot that was taken and is not in place of the state yet. */
+  /** The index of a snapshot that has been accepted but not installed yet. */
   get pendingSnapshot(): number | undefined {
     return this.#core.snapshot?.meta.index;
   }
@@ -324,20 +317,23 @@ export class RaftNode {
     );
   }
 
-  /** A member was not told of a commit, see `holdCommitNotices`: the next append does, or `tellCommit`. */
+  /**
+   * Whether the commit index was withheld from a member (see `holdCommitNotices`). The next append or `flushCommit`
+   * sends it.
+   */
   get holdsCommit(): boolean {
     return this.#core.commitHeld;
   }
 
-  /** With the next Ready every member learns of what is committed. */
-  tellCommit(): void {
+  /** Makes the next Ready send the commit index to every member. */
+  flushCommit(): void {
     const core = this.#core;
     if (!core.commitHeld) return;
-    core.tellCommit = true;
+    core.flushCommit = true;
     core.unsent = true;
   }
 
-  /** Takes and clears what there is to do. */
+  /** Returns the pending work and clears it. */
   ready(): Ready {
     const core = this.#core;
     if (canStartReads(core)) startReads(core);
@@ -375,25 +371,21 @@ export class RaftNode {
   }
 
   /**
-   * The write of the Ready whose last entry has this index and term is durable, with all before it.
-   * What no write under way is named by is ignored, so a truncation or a snapshot in between does
-   * no harm.
+   * Reports that the write of the Ready with this last entry, and all earlier writes, are durable. An entry that
+   * matches no pending write is ignored, so an intervening truncation or snapshot is harmless.
    */
   persisted(index: number, term: number): void {
     if (this.#core.log.persisted(index, term)) acknowledgeSelf(this.#core);
   }
 
-  /**
-   * The state machine holds everything up to the index. Entries that change the configuration
-   * included.
-   */
+  /** Reports that the state machine has applied all entries up to `index`, including configuration changes. */
   applied(index: number): void {
     this.#core.log.appliedTo(index);
     autoLeave(this.#core);
     campaignIfDeferred(this.#core);
   }
 
-  /** The snapshot of an earlier Ready is durable in the log and in place of the state. */
+  /** Reports that the snapshot of an earlier Ready is durable in the log and has replaced the state. */
   snapshotInstalled(meta: SnapshotMeta): void {
     const core = this.#core;
     const pending = core.snapshot;
@@ -409,37 +401,30 @@ export class RaftNode {
     core.send({ type: MessageType.APPEND_RESPONSE, to: pending.from, index: meta.index });
   }
 
-  /**
-   * To call as a CONF_CHANGE entry is applied, in order. What it answers is part of the applied
-   * state.
-   */
+  /** Call this for each CONF_CHANGE entry as it is applied, in order. The result is part of the applied state. */
   applyConfChange(change: ConfChange): ConfState {
     applyConfChange(this.#core, change);
     return this.confState;
   }
 
-  /**
-   * Forgets entries up to the index, which is applied durably. Followers that need them get a
-   * snapshot.
-   */
+  /** Discards the entries up to `index`, which must be durably applied. Followers that need them get a snapshot. */
   compact(index: number): void {
     this.#core.log.compact(index);
   }
 
-  /** What the entries in memory weigh together. */
+  /** The size of the entries in memory. */
   get logBytes(): number {
     return this.#core.log.bytes;
   }
 
-  /** The lowest index to compact to if at most `maxBytes` of entries are to stay in memory. */
+  /** Returns the lowest index to compact to so that at most `maxBytes` of entries stay in memory. */
   indexToKeep(maxBytes: number): number {
     return this.#core.log.indexBefore(maxBytes);
   }
 
   /**
-   * Names a snapshot at an applied index. Its configuration is the present one, so for a snapshot
-   * that stands alone the index is the applied one; for an earlier index it only marks where the
-   * log is cut.
+   * Returns snapshot metadata for an applied index. It carries the current configuration, so a self-contained snapshot
+   * must use the latest applied index. With an earlier index it only marks where the log is truncated.
    */
   snapshotMeta(index: number): SnapshotMeta {
     assert(index <= this.#core.log.applied, `entry ${index} is not applied`);
@@ -449,8 +434,8 @@ export class RaftNode {
   }
 
   /**
-   * Hands leadership over; given up after an election timeout. False if this node does not lead or
-   * it cannot.
+   * Starts a leadership transfer, which is aborted after an election timeout. Returns false if this node is not the
+   * leader or the target cannot become one.
    */
   transferLeader(to: RaftId): boolean {
     return transferLeader(this.#core, to);

@@ -34,7 +34,7 @@ describe('Progress', () => {
   it('was heard lately, also right after a quorum check', () => {
     const progress = probing();
     const seen = [progress.view().recentActive];
-    progress.heartbeatAnswered();
+    progress.heartbeatAcknowledged();
     for (let check = 0; check < 2; check++) {
       progress.startCount();
       seen.push(progress.view().recentActive);

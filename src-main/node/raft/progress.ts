@@ -5,56 +5,49 @@ import type { ProgressView, RaftId } from './types.ts';
 export type ProgressState = ProgressView['state'];
 
 /**
- * What the leader knows of one member (thesis 10.2.1; the states are etcd's).
- * - probe: where the logs agree is not known; one append at a time.
- * - replicate: it follows; appends are pipelined within the window.
- * - snapshot: it needs entries that are gone; a snapshot is on its way and appends wait.
+ * The leader's view of one member (thesis 10.2.1; the states are etcd's).
+ * - probe: the last matching entry is unknown, so only one append is sent at a time.
+ * - replicate: the member keeps up, and appends are pipelined within the in-flight window.
+ * - snapshot: the member needs compacted entries. A snapshot is in flight, and appends are paused.
  */
 export class Progress {
   readonly id: RaftId;
   readonly inflights: Inflights;
   learner: boolean;
   state: ProgressState = 'probe';
-  /**
-   * Highest index known to be durable there and equal to the leader's log. Never goes down in a
-   * term.
-   */
+  /** The highest index known to be durable on the member and to match the leader's log. Never decreases in a term. */
   match = 0;
-  /**
-   * First index of the next append. Always > match; in replicate all in [match + 1, next) are under
-   * way.
-   */
+  /** The first index of the next append. Always > match. In replicate, [match + 1, next) is in flight. */
   next: number;
-  /** Index of the snapshot that is under way; 0 unless the state is snapshot. */
+  /** The index of the in-flight snapshot; 0 unless the state is snapshot. */
   pendingSnapshot = 0;
-  /** Heard from since the last quorum check. */
+  /** The member has responded since the last quorum check. */
   recentActive = false;
-  /** Heard from between the last two quorum checks: right after a check nobody has had time to answer. */
-  #wasActive = false;
-  /** It has not answered the last heartbeat that wanted an answer. */
-  owesAnswer = false;
-  /** It waits longer for the next heartbeat if it is told to. Those of the first release are not known to. */
-  bearsCalm = false;
-  /** It had not answered one when the next one went. */
-  missedHeartbeat = false;
   /**
-   * Probe only: one append is under way, the next one waits for an answer or a heartbeat's answer.
+   * The member responded between the last two quorum checks. Right after a check, no member has had time to respond.
    */
+  #wasActive = false;
+  /** The member has not responded to the last heartbeat that required a response. */
+  responsePending = false;
+  /** The member extends its timeout after an idle heartbeat. Members of the first release may not support that. */
+  supportsIdle = false;
+  /** The member had not responded to a heartbeat when the next one was sent. */
+  missedHeartbeat = false;
+  /** Probe only: an append is in flight, and the next one waits for an append or heartbeat response. */
   probeSent = false;
   /**
-   * Send at the next flush even if there is nothing new: the answer shows where the follower
-   * stands.
+   * The next flush must send an append even without new entries, because the response shows the follower's position.
    */
   nudge = false;
-  /**
-   * Highest commit index that appends have told it; <= next - 1. What gets lost, heartbeats repeat.
-   */
+  /** The highest commit index sent in an append; <= next - 1. Heartbeats repeat it in case it was lost. */
   sentCommit = 0;
-  /** Index of the last entry that it proposed: its client waits until it learns that this is committed. */
+  /**
+   * The index of the member's last forwarded proposal. Its client waits until the member learns that it is committed.
+   */
   proposed = 0;
-  /** It wants to hear of commits at once. */
+  /** The member has watchers, and wants commit notifications immediately. */
   watched = false;
-  /** Highest round of reads that it has confirmed; never goes down in a term. */
+  /** The highest read round that the member has confirmed. Never decreases in a term. */
   readAck = 0;
 
   constructor(id: RaftId, next: number, maxInflightAppends: number, learner: boolean) {
@@ -65,15 +58,14 @@ export class Progress {
     this.inflights = new Inflights(maxInflightAppends);
   }
 
-  /** No entries may be sent now. */
+  /** Whether sending entries is currently paused. */
   get paused(): boolean {
     if (this.state === 'probe') return this.probeSent;
     return this.state === 'snapshot' || this.inflights.full;
   }
 
   becomeProbe(): void {
-    // A snapshot that has arrived moves the start; one that failed does not (pendingSnapshot is 0
-    // then).
+    // Continue after a delivered snapshot. After a failed one, pendingSnapshot is 0.
     this.next = Math.max(this.match + 1, this.pendingSnapshot + 1);
     this.#reset('probe');
   }
@@ -97,7 +89,7 @@ export class Progress {
     this.sentCommit = Math.min(this.sentCommit, this.match);
   }
 
-  /** The member has everything up to the index. False if that was known. */
+  /** Records that the member has all entries up to `index`. Returns false if that was already known. */
   acknowledge(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -107,8 +99,8 @@ export class Progress {
   }
 
   /**
-   * The member refused the append after `rejected`; its log may agree up to `hint`. False for an
-   * answer that later ones have overtaken: answers may be reordered and repeated.
+   * Records that the member rejected the append after index `rejected`, and that its log may match up to `hint`.
+   * Returns false for a stale response, since responses can be reordered and duplicated.
    */
   refuse(rejected: number, hint: number): boolean {
     if (this.state === 'snapshot') return false;
@@ -123,9 +115,7 @@ export class Progress {
     return true;
   }
 
-  /**
-   * Entries up to lastIndex went out, with this commit index; none went if lastIndex is next - 1.
-   */
+  /** Records a sent append with its last index and commit index. For an empty append, lastIndex is next - 1. */
   sent(lastIndex: number, commit: number): void {
     assert(lastIndex >= this.next - 1, 'append that ends before it starts');
     if (this.state === 'replicate') {
@@ -138,25 +128,25 @@ export class Progress {
     this.nudge = false;
   }
 
-  heartbeatAsked(): void {
-    this.missedHeartbeat = this.owesAnswer;
-    this.owesAnswer = true;
+  heartbeatSent(): void {
+    this.missedHeartbeat = this.responsePending;
+    this.responsePending = true;
   }
 
-  heartbeatAnswered(): void {
+  heartbeatAcknowledged(): void {
     this.recentActive = true;
-    this.owesAnswer = false;
+    this.responsePending = false;
     this.missedHeartbeat = false;
     this.probeSent = false;
   }
 
-  /** Each quorum check counts anew. */
+  /** Starts a new quorum check interval. */
   startCount(): void {
     this.#wasActive = this.recentActive;
     this.recentActive = false;
   }
 
-  /** Heard from lately, whenever the last check was. */
+  /** Whether the member has responded recently, regardless of when the last check ran. */
   get isHeard(): boolean {
     return this.recentActive || this.#wasActive;
   }

@@ -1,19 +1,17 @@
 import type { RaftId } from './types.ts';
 
-/** What an empty half of a joint configuration answers: it never holds the other half back. */
+/** The committed index of an empty half of a joint configuration, which never holds the other half back. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 export type VoteResult = 'pending' | 'won' | 'lost';
 
-/**
- * The two majorities that must agree. outgoing is empty unless a joint configuration is in force.
- */
+/** The two sets of voters that must each have a majority. `outgoing` is empty unless the configuration is joint. */
 export interface VoterSets {
   readonly incoming: ReadonlySet<RaftId>;
   readonly outgoing: ReadonlySet<RaftId>;
 }
 
-/** The highest index that a majority of the voters has acknowledged. */
+/** Returns the highest index that a majority of the voters has acknowledged. */
 export function majorityCommitted(
   voters: ReadonlySet<RaftId>,
   acknowledged: (id: RaftId) => number,
@@ -22,11 +20,11 @@ export function majorityCommitted(
   const indices: number[] = [];
   for (const id of voters) indices.push(acknowledged(id));
   indices.sort((a, b) => b - a);
-  // Descending: the entry at floor(n / 2) is reached by floor(n / 2) + 1 voters.
+  // In descending order, floor(n / 2) + 1 voters have reached the index at position floor(n / 2).
   return indices[Math.floor(indices.length / 2)] ?? 0;
 }
 
-/** Joint consensus wants both majorities (thesis 4.3), so the lower of the two counts. */
+/** Joint consensus needs both majorities (thesis 4.3), so this returns the lower index. */
 export function jointCommitted(sets: VoterSets, acknowledged: (id: RaftId) => number): number {
   return Math.min(
     majorityCommitted(sets.incoming, acknowledged),

@@ -2,36 +2,36 @@ import { assert } from '../../base/assert.ts';
 import type { Random } from '../../base/prng.ts';
 import { NONE, type RaftId } from './types.ts';
 
-/** Reads that a leader holds at a time, its own and forwarded ones; further ones are refused. */
+/** The maximum number of local and forwarded reads pending on a leader. Further reads are rejected. */
 export const MAX_PENDING_READS = 8192;
-/** Rounds of heartbeats under way for reads; further reads wait for a place. */
+/** The maximum number of in-flight heartbeat rounds for reads. Further reads wait. */
 export const MAX_READ_ROUNDS = 64;
-/** Reads that a follower has asked its leader for. */
+/** The maximum number of reads that a follower has pending at its leader. */
 export const MAX_FORWARDED_READS = 4096;
 
 export interface PendingRead {
   context: number;
-  /** Who asked; NONE for this node. */
+  /** The requesting member, or NONE for this node. */
   from: RaftId;
 }
 
 export interface ReadRound {
-  /** Number of the round, travels as read_context. Ascending from 1 in each term. */
+  /** The round number, sent as read_context. Starts at 1 in each term. */
   readonly round: number;
-  /** Commit index when the round began: what its reads must see. */
+  /** The commit index when the round started, which its reads must observe. */
   readonly index: number;
   readonly reads: PendingRead[];
 }
 
 /**
- * The leader's side of ReadIndex (thesis 6.4): reads wait until the next Ready starts one round of
- * heartbeats for all of them; once a quorum has answered that round or a later one, this node was
- * leader when it began.
+ * The leader's side of ReadIndex (thesis 6.4). Reads wait until the next Ready starts one heartbeat round for all of
+ * them. When a quorum has responded to that round or a later one, this node is proven to have been leader when it
+ * started.
  */
 export class ReadRounds {
-  /** Not in a round yet. */
+  /** Reads that are not in a round yet. */
   #waiting: PendingRead[] = [];
-  /** Under way, ascending. */
+  /** In-flight rounds, in ascending order. */
   #rounds: ReadRound[] = [];
   /** Number of the newest round of this term; 0 before the first. */
   #newest = 0;
@@ -41,7 +41,7 @@ export class ReadRounds {
   get newest(): number {
     return this.#newest;
   }
-  /** The context for heartbeats: of the newest round under way, 0 if there is none. */
+  /** The read context for heartbeats: the newest in-flight round, or 0 if there is none. */
   get context(): number {
     return this.#rounds.length > 0 ? this.#newest : 0;
   }
@@ -63,7 +63,7 @@ export class ReadRounds {
     this.#waiting = [];
   }
 
-  /** Takes out the rounds up to the given one. */
+  /** Removes and returns the rounds up to the given one. */
   confirm(round: number): ReadRound[] {
     let end = 0;
     while (end < this.#rounds.length && (this.#rounds[end]?.round ?? 0) <= round) end++;
@@ -72,7 +72,7 @@ export class ReadRounds {
     return confirmed;
   }
 
-  /** Takes everything out: this node leads no more, and rounds count from 1 again. */
+  /** Removes and returns all reads when this node loses leadership. Round numbers restart at 1. */
   reset(): PendingRead[] {
     const reads = this.#rounds.flatMap((round) => round.reads).concat(this.#waiting);
     this.#rounds = [];
@@ -84,20 +84,19 @@ export class ReadRounds {
 }
 
 /**
- * The follower's side: reads it has asked its leader for. On the wire each has a number that no
- * earlier life of this node has used, so that an answer from before a restart cannot pass for an
- * answer to a newer question.
+ * The follower's side of ReadIndex: the reads that it has forwarded to the leader. Each gets a wire id that no earlier
+ * process of this node has used, so that a response from before a restart cannot be matched to a newer request.
  */
 export class ForwardedReads {
-  /** By number on the wire, oldest first; at most MAX_FORWARDED_READS. */
+  /** Keyed by wire id, oldest first. At most MAX_FORWARDED_READS. */
   readonly #reads = new Map<number, { context: number; expires: number }>();
-  /** Last number used: a random start and a count. */
+  /** The last wire id: a random base plus a counter. */
   #last: number;
   /** Ticks so far. */
   #now = 0;
 
   constructor(random: Random) {
-    // 31 random bits above 21 bits of count stay a safe integer.
+    // 31 random bits above a 21-bit counter still form a safe integer.
     this.#last = random.below(2 ** 31) * 2 ** 21;
   }
 
@@ -105,7 +104,7 @@ export class ForwardedReads {
     return this.#reads.size === 0;
   }
 
-  /** The number to send, or undefined if too many are under way. */
+  /** Returns the wire id, or undefined if too many reads are pending. */
   add(context: number, ttlTicks: number): number | undefined {
     if (this.#reads.size >= MAX_FORWARDED_READS) return undefined;
     this.#last++;
@@ -113,14 +112,14 @@ export class ForwardedReads {
     return this.#last;
   }
 
-  /** The context it was asked with; undefined if nobody waits for it (any more). */
+  /** Removes a read and returns its context, or undefined if it is not pending. */
   take(wire: number): number | undefined {
     const read = this.#reads.get(wire);
     this.#reads.delete(wire);
     return read?.context;
   }
 
-  /** Takes out what has waited too long: the question or the answer got lost. */
+  /** Removes and returns the expired reads, whose request or response was lost. */
   tick(count = 1): number[] {
     this.#now += count;
     const expired: number[] = [];

@@ -180,7 +180,7 @@ describe('flow control', () => {
     cluster.propose(1);
     cluster.settle();
     expect(cluster.raft(2).commit).toBe(known + 1);
-    cluster.node(1).act((raft) => raft.tellCommit());
+    cluster.node(1).act((raft) => raft.flushCommit());
     cluster.settle();
     expect(up.holdsCommit).toBe(false);
     expect([cluster.raft(2).commit, cluster.raft(3).commit]).toEqual([known + 2, known + 2]);

@@ -6,7 +6,7 @@ import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 import type { Progress } from './progress.ts';
 import { jointCommitted } from './quorum.ts';
 
-/** Appends to the leader's own log; what is sent goes at the next flush. */
+/** Appends entries to the leader's log. The next flush sends them. */
 export function appendEntries(core: RaftCore, type: EntryType, data: readonly Buffer[]): void {
   for (const payload of data) {
     core.log.append({ term: core.term, index: core.log.lastIndex + 1, type, data: payload });
@@ -16,21 +16,20 @@ export function appendEntries(core: RaftCore, type: EntryType, data: readonly Bu
 }
 
 /**
- * Sends each member what it lacks, as far as its window allows. Called once for each Ready, which
- * batches.
+ * Sends each member the entries that it lacks, as far as its window allows. Runs once per Ready, which batches appends.
  */
 export function flushAppends(core: RaftCore): void {
   core.unsent = false;
   core.commitHeld = false;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id) continue;
-    // The window bounds the loop: each turn adds an append to it or ends in a pause.
+    // The loop is bounded: each iteration fills a slot of the window or pauses the member.
     while (sendAppend(core, progress)) {}
   }
-  core.tellCommit = false;
+  core.flushCommit = false;
 }
 
-/** One append or the start of a snapshot, if there is anything to say. True if more may follow. */
+/** Sends one append or starts a snapshot, if there is anything to send. Returns true if more may follow. */
 function sendAppend(core: RaftCore, progress: Progress): boolean {
   if (progress.state === 'snapshot' || (progress.paused && !progress.nudge)) return false;
   const { log } = core;
@@ -40,7 +39,7 @@ function sendAppend(core: RaftCore, progress: Progress): boolean {
     sendSnapshot(core, progress);
     return false;
   }
-  // With a full window an empty append still finds out what got lost.
+  // With a full window, an empty append still detects lost messages.
   const entries = progress.paused ? [] : log.slice(progress.next, core.config.maxBytesPerAppend);
   if (entries.length === 0 && !mustSendEmpty(core, progress)) return false;
   const sent = core.send({
@@ -60,13 +59,13 @@ function mustSendEmpty(core: RaftCore, progress: Progress): boolean {
   if (progress.nudge || progress.state === 'probe') return true;
   if (progress.sentCommit >= Math.min(core.log.commit, progress.next - 1)) return false;
   const isAwaited = progress.watched || progress.proposed > progress.sentCommit;
-  const held = core.config.holdCommitNotices === true && !core.tellCommit && !isAwaited;
+  const held = core.config.holdCommitNotices === true && !core.flushCommit && !isAwaited;
   if (held) core.commitHeld = true;
   return !held;
 }
 
 function sendSnapshot(core: RaftCore, progress: Progress): void {
-  // State is not streamed to a member that does not answer.
+  // Do not stream a snapshot to an unresponsive member.
   if (!progress.recentActive) return;
   const index = core.log.applied;
   const term = core.log.term(index);
@@ -79,14 +78,12 @@ function sendSnapshot(core: RaftCore, progress: Progress): void {
   }
 }
 
-/**
- * The commit index in it never exceeds what the member is known to have (thesis 3.5; etcd raft).
- */
-export function broadcastHeartbeat(core: RaftCore, wantsAnswers = true, calm = false): void {
+/** Sends heartbeats. Their commit index never exceeds what the member is known to have (thesis 3.5; etcd raft). */
+export function broadcastHeartbeat(core: RaftCore, needsResponse = true, calm = false): void {
   for (const progress of core.progress.values()) {
     if (progress.id === core.id) continue;
-    const silent = !wantsAnswers && !progress.owesAnswer;
-    if (!silent) progress.heartbeatAsked();
+    const silent = !needsResponse && !progress.responsePending;
+    if (!silent) progress.heartbeatSent();
     core.send({
       type: MessageType.HEARTBEAT,
       to: progress.id,
@@ -98,9 +95,7 @@ export function broadcastHeartbeat(core: RaftCore, wantsAnswers = true, calm = f
   }
 }
 
-/**
- * Commits what a quorum has, if it is of this term (thesis 3.6.2); older entries follow from it.
- */
+/** Commits the entry that a quorum has, if it is from this term (thesis 3.6.2). Older entries commit with it. */
 export function maybeCommit(core: RaftCore): boolean {
   const before = core.log.commit;
   const index = jointCommitted(core.configuration, (id) => core.progress.get(id)?.match ?? 0);
@@ -113,7 +108,9 @@ export function maybeCommit(core: RaftCore): boolean {
   return true;
 }
 
-/** The local log is durable further on: only now does the leader count itself (thesis 10.2.1). */
+/**
+ * Counts the leader's own log towards the quorum, which it may do only once the entries are durable (thesis 10.2.1).
+ */
 export function acknowledgeSelf(core: RaftCore): void {
   if (core.progress.get(core.id)?.acknowledge(core.log.stable)) maybeCommit(core);
 }
@@ -122,14 +119,14 @@ export function canStartReads(core: RaftCore): boolean {
   return core.role === 'leader' && core.reads.canStart && core.committedInTerm;
 }
 
-/** One round of heartbeats for all reads that wait; a sole voter need not ask anybody. */
+/** Starts one heartbeat round for all waiting reads. A sole voter confirms them without messages. */
 export function startReads(core: RaftCore): void {
   core.reads.start(core.log.commit);
   confirmReads(core);
   if (core.reads.context !== 0) broadcastHeartbeat(core);
 }
 
-/** Answers the rounds that a quorum has confirmed, of which this node is itself a part. */
+/** Responds to the read rounds that a quorum, including this node, has confirmed. */
 export function confirmReads(core: RaftCore): void {
   if (core.reads.context === 0) return;
   const { reads, configuration, id } = core;
@@ -137,6 +134,6 @@ export function confirmReads(core: RaftCore): void {
     member === id ? reads.newest : (core.progress.get(member)?.readAck ?? 0),
   );
   for (const round of reads.confirm(confirmed)) {
-    for (const read of round.reads) core.answerRead(read.from, read.context, round.index);
+    for (const read of round.reads) core.respondToRead(read.from, read.context, round.index);
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EntryType, type Message, MessageType } from '../../proto/raftdeck/raft.ts';
 import { Cluster, localMessage } from './testing/cluster.ts';
-import { describeMessage } from './testing/wording.ts';
+import { describeMessage } from './testing/describe.ts';
 import type { Entry } from './types.ts';
 
 /**

@@ -25,7 +25,9 @@ describe('scenarios of the Raft core', () => {
   it('say where they go wrong', () => {
     const run = (text: string) => () => runScript(parseScript(text));
     expect(run('cluster\n\nfly 1\n')).toThrow('line 3, fly 1: there is no such command');
-    expect(run('cluster\n\ndeliver 1>2\n')).toThrow('line 3, deliver 1>2: nothing is under way');
+    expect(run('cluster\n\ndeliver 1>2\n')).toThrow(
+      'line 3, deliver 1>2: no such message is in flight',
+    );
     expect(run('campaign 9\n')).toThrow('line 1, campaign 9: no node 9');
   });
 

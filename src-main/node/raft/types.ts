@@ -9,7 +9,7 @@ import type {
 
 export type { ConfState, Entry, HardState, Message, SnapshotMeta };
 
-/** A member's Raft id. 0n is none. */
+/** A member's Raft id. 0n means no member. */
 export type RaftId = bigint;
 export const NONE: RaftId = 0n;
 
@@ -17,82 +17,79 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
 export interface RaftConfig {
   id: RaftId;
-  /**
-   * Ticks without a leader before an election; each one is drawn from [electionTicks, 2 *
-   * electionTicks).
-   */
+  /** The minimum election timeout. Each actual timeout is drawn from [electionTicks, 2 * electionTicks). */
   electionTicks: number;
   heartbeatTicks: number;
   /**
-   * Between the heartbeats of a leader whom nobody waits for: they only say that it is alive, and
-   * few of them want an answer. Absent: all heartbeats are alike.
+   * The heartbeat interval of an idle leader. Such heartbeats (`calm` on the wire) only show that it is alive, and few
+   * of them require a response. If absent, the interval is always `heartbeatTicks`.
    */
-  calmHeartbeatTicks?: number;
+  idleHeartbeatTicks?: number;
   /** Pre-vote (thesis 9.6): a rejoining member cannot disturb a working leader. */
   preVote: boolean;
   /** A leader that has not heard from a quorum for an election timeout steps down (thesis 6.2). */
   checkQuorum: boolean;
   maxBytesPerAppend: number;
   maxInflightAppends: number;
-  /** Proposals are refused while more bytes than this are appended and not committed. */
+  /** Proposals are rejected while the uncommitted entries exceed this size. */
   maxUncommittedBytes: number;
-  /** Members with nothing else to hear learn of a commit when the driver calls `tellCommit`, not at once. */
+  /** Delays commit notifications that no append carries until the driver calls `flushCommit`. */
   holdCommitNotices?: boolean;
-  /** Somebody looks at this member's state, so a leader should not hold such notices back from it. */
+  /**
+   * Whether clients are watching this member's state, in which case the leader must not delay its commit notifications.
+   */
   isWatched?: () => boolean;
   random: Random;
 }
 
-/** What a restart finds on disk. A new member starts from an empty one with its configuration. */
+/** The state recovered from disk on a restart. A new member starts with an empty log and its configuration. */
 export interface RaftRestore {
   hardState: HardState;
   confState: ConfState;
-  /** The log starts after this: index and term are 0 for a log that was never compacted. */
+  /** The log starts after this entry. Index and term are 0 if the log was never compacted. */
   snapshot: { index: number; term: number };
-  /** Contiguous, the first at snapshot.index + 1. */
+  /** Contiguous entries, starting at snapshot.index + 1. */
   entries: Entry[];
   /** Applied index of the state machine: snapshot.index <= applied <= hardState.commit. */
   applied: number;
 }
 
 /**
- * What the driver must do, in this order: persist hardState and entries (or the snapshot) with one
- * sync, call `persisted`, send messagesAfterPersist. `messages` go at once, while the sync runs
- * (thesis 10.2.1). Committed entries are handed out only once they are persisted here, so the
- * applied index never runs past the local log.
+ * The work that the driver must do, in this order: persist hardState and entries (or the snapshot) with one sync, call
+ * `persisted`, and send messagesAfterPersist. `messages` are sent immediately, in parallel with the sync (thesis
+ * 10.2.1). Committed entries are handed out only once they are locally persisted, so the applied index never passes the
+ * local log.
  */
 export interface Ready {
   /**
-   * Set when term, vote or commit changed. Write it always, in order; a change of commit alone
-   * needs no sync.
+   * Set when the term, vote or commit index changed. Always write it, in order. A new commit index alone needs no sync.
    */
   hardState: HardState | undefined;
   /**
-   * The write must be synced before messagesAfterPersist go: entries, a snapshot, or a new term or
-   * vote. False: what is there may ride on a later sync, and messagesAfterPersist go as soon as
-   * every earlier Ready is durable.
+   * True if the write has entries, a snapshot, or a new term or vote, and must be synced before messagesAfterPersist
+   * are sent. Otherwise the write may wait for a later sync, and the messages are sent once every earlier Ready is
+   * durable.
    */
   mustSync: boolean;
-  /** To append. The first may be at or before the log's end: what follows it there is replaced. */
+  /** Entries to append. If the first overlaps the log, it replaces that entry and all later ones. */
   entries: Entry[];
   /**
-   * A snapshot from the leader: the driver has its data, installs it in place of the state, then
-   * calls `snapshotInstalled`. Such a Ready has neither entries nor committed, and none come until
-   * it is installed. The mark in the write-ahead log drops every entry there unless the log holds
-   * (index, term) of the snapshot.
+   * A snapshot from the leader. The driver already has its data, replaces the state with it, and calls
+   * `snapshotInstalled`. Until then no Ready has `entries` or `committed`. The snapshot's marker in the write-ahead log
+   * drops all entries there, unless the log contains the snapshot's (index, term).
    */
   snapshot: SnapshotMeta | undefined;
   messages: Message[];
   messagesAfterPersist: Message[];
   committed: Entry[];
   /**
-   * Reads whose index is confirmed: serve each context once applied >= index. Index -1 is refused:
-   * no leader, retry.
+   * Confirmed reads. Serve each context once applied >= index. Index -1 means that the read was rejected and should be
+   * retried.
    */
   readStates: { context: number; index: number }[];
 }
 
-/** How a leader sees one other member (thesis 10.2.1 and etcd's progress states). */
+/** The leader's view of another member (thesis 10.2.1 and etcd's progress states). */
 export interface ProgressView {
   id: RaftId;
   match: number;
@@ -115,9 +112,9 @@ export interface RaftStatus {
   lastIndex: number;
   lastTerm: number;
   confState: ConfState;
-  /** Ticks since a leader was heard, a vote was given or an election began; on a leader, since its last check. */
+  /** Ticks since the last leader message, granted vote or campaign. On a leader, ticks since the last quorum check. */
   electionElapsed: number;
-  /** Ticks after which this term's election begins, as drawn. */
+  /** The effective election timeout, in ticks. */
   electionTimeout: number;
   progress: ProgressView[];
 }
@@ -128,9 +125,7 @@ export type ProposeResult =
   | 'forwarded'
   | 'tooManyUncommitted'
   | 'transferring'
-  /**
-   * An earlier configuration change is not applied yet, or a joint configuration is still in force.
-   */
+  /** An earlier configuration change is not applied yet, or the configuration is still joint. */
   | 'confChangePending'
-  /** The change cannot be applied to the present configuration, such as removing the last voter. */
+  /** The change is invalid for the current configuration, for example because it removes the last voter. */
   | 'invalidConfChange';

@@ -1,7 +1,7 @@
 import { type Message, MessageType } from '../../proto/raftdeck/raft.ts';
 import { NONE } from './types.ts';
 
-/** Reported by the driver about a peer that is named in `from`. They have no term. */
+/** Messages that the driver creates about the peer in `from`. They have no term. */
 export const LOCAL_TYPES: ReadonlySet<MessageType> = new Set([
   MessageType.SNAPSHOT_STATUS,
   MessageType.UNREACHABLE,
@@ -15,7 +15,7 @@ export const RESPONSE_TYPES: ReadonlySet<MessageType> = new Set([
   MessageType.PRE_VOTE_RESPONSE,
 ]);
 
-/** Elections: they carry the commit index as well. */
+/** Election messages, which also carry the commit index. */
 export const VOTE_TYPES: ReadonlySet<MessageType> = new Set([
   MessageType.VOTE,
   MessageType.VOTE_RESPONSE,
@@ -23,10 +23,7 @@ export const VOTE_TYPES: ReadonlySet<MessageType> = new Set([
   MessageType.PRE_VOTE_RESPONSE,
 ]);
 
-/**
- * What later code takes for granted of a message, checked where it comes in. A message that fails
- * is dropped.
- */
+/** Checks the assumptions that later code makes about an incoming message. A message that fails is dropped. */
 export function isWellFormed(message: Message): boolean {
   if (message.from === NONE) return false;
   if (message.type === MessageType.SNAPSHOT) {

@@ -1,16 +1,16 @@
 import type { MethodImplementation } from './service.ts';
 import { RpcStatus } from './status.ts';
 
-/** Calls of one method since this process began. */
+/** The counters of one method since this process started. */
 export interface MethodCount {
   readonly method: MethodImplementation;
   started: number;
-  /** Messages, and their bytes. */
+  /** Message and byte counts. */
   received: number;
   receivedBytes: number;
   sent: number;
   sentBytes: number;
-  /** Calls that have ended, by their status. */
+  /** Finished calls, indexed by status code. */
   readonly ended: Float64Array;
 }
 
@@ -23,7 +23,7 @@ export class CallCounts {
     return this.#counts;
   }
 
-  /** Where that method's calls are counted, whatever carries them. */
+  /** Returns the counters of a method, which all transports share. */
   of(method: MethodImplementation): MethodCount {
     const known = this.#counts.find((count) => count.method.path === method.path);
     if (known !== undefined) return known;

@@ -3,8 +3,8 @@ import type { Logger } from '../../base/logger.ts';
 import { RpcError, RpcStatus } from './status.ts';
 
 /**
- * The status that a call ends with when its handler rejects. Anything but an RpcError is a defect,
- * unless the call was aborted, and is logged.
+ * Converts a handler's rejection to the call's status. Unless the call was aborted, anything but an RpcError is a bug
+ * and is logged.
  */
 export function handlerError(
   logger: Logger,

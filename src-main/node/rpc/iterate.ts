@@ -1,15 +1,15 @@
 import type { RequestStream } from './service.ts';
 
 /**
- * Iterates a stream that is consumed by listeners, one message at a time: the stream is paused
- * while the consumer works. Ends when the client half-closes or `signal` aborts. (A Node stream's
- * own iterator would destroy the whole call at the end, before its status is sent.)
+ * Adapts a listener-based stream to an async iterator, pausing the stream while the consumer works. Iteration ends when
+ * the client half-closes or `signal` aborts. (A Node stream's own iterator would destroy the call at the end, before
+ * its status is sent.)
  */
 export async function* iterate<Request>(
   stream: Pick<RequestStream<Request>, 'onMessage' | 'onEnd' | 'pause' | 'resume'>,
   signal: AbortSignal,
 ): AsyncGenerator<Request> {
-  // Holds what the stream had in hand when it was paused; the stream's own limit bounds it.
+  // Holds messages that were delivered despite the pause. The stream's own limit bounds them.
   const received: Request[] = [];
   let ended = signal.aborted;
   let wake = (): void => {};

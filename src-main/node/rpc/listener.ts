@@ -6,13 +6,13 @@ import type { Logger } from '../../base/logger.ts';
 export interface ListenAddress {
   host: string;
   port: number;
-  /** With TLS. */
+  /** Whether the address uses TLS. */
   secure?: boolean;
 }
 
 /**
- * Makes a server that does TLS. It hands over each connection once the handshake is done and the client may come in,
- * with the common name of its certificate if that is to be believed.
+ * Creates a TLS server. It calls `serve` for each accepted client after the handshake, with the common name of its
+ * certificate if that was verified.
  */
 export type SecureServer = (
   serve: (socket: TLSSocket, commonName: string | undefined) => void,
@@ -26,15 +26,13 @@ export interface ConnectionHandlers {
   http1(socket: Socket): void;
 }
 
-/**
- * RFC 9113, 3.4: every HTTP/2 connection starts so. No HTTP/1.1 method starts with these letters.
- */
+/** The start of every HTTP/2 connection (RFC 9113, 3.4). No HTTP/1.1 method starts with these letters. */
 const HTTP2_PREFACE_START = Buffer.from('PRI ');
 
 /** A client that sends nothing for this long is disconnected. Until then it costs one file descriptor. */
 const SNIFF_TIMEOUT_MS = 30_000;
 
-/** Accepts on several addresses. HTTP/2 is told from HTTP/1.1 by what TLS agreed on (ALPN), else by the first bytes. */
+/** Listens on several addresses, and distinguishes HTTP/2 from HTTP/1.1 by ALPN or else by the first bytes. */
 export class SniffingListener {
   readonly #handlers: ConnectionHandlers;
   readonly #logger: Logger;
@@ -50,7 +48,7 @@ export class SniffingListener {
     this.#secureServer = secureServer;
   }
 
-  /** Binds all or nothing. Throws CodedError<ListenErrorCode>. */
+  /** Binds all addresses or none. Throws CodedError<ListenErrorCode>. */
   async listen(addresses: readonly ListenAddress[]): Promise<ListenAddress[]> {
     const bound: ListenAddress[] = [];
     try {
@@ -62,7 +60,7 @@ export class SniffingListener {
     return bound;
   }
 
-  /** Closes the ports and the sockets that nobody serves yet; the others live on. */
+  /** Closes the ports and the sockets whose protocol is still unknown. Other sockets stay open. */
   stopAccepting(): void {
     for (const server of this.#servers.splice(0)) server.close();
     for (const socket of this.#undecided) socket.destroy();
@@ -82,7 +80,7 @@ export class SniffingListener {
 
   #createServer(secure: boolean): Server {
     if (!secure) return createServer({ noDelay: true }, (socket) => this.#sniff(socket));
-    if (this.#secureServer === undefined) throw new Error('nothing here does TLS');
+    if (this.#secureServer === undefined) throw new Error('TLS is not configured');
     return this.#secureServer((socket, commonName) => {
       if (socket.alpnProtocol === 'h2') this.#handlers.http2(socket, commonName);
       else if (socket.alpnProtocol) this.#handlers.http1(socket);
@@ -96,7 +94,7 @@ export class SniffingListener {
     );
     return new Promise((resolve, reject) => {
       server.once('error', (error) => reject(listenError(host, port, error)));
-      // Exclusive, so that a cluster worker would not silently share the port either.
+      // Bind exclusively, so that even a cluster worker cannot silently share the port.
       server.listen({ host, port, exclusive: true }, () => {
         const address = server.address();
         this.#servers.push(server);
@@ -112,7 +110,7 @@ export class SniffingListener {
   #track(socket: Socket): void {
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
-    // A reset connection is the client's business; without a listener it would end the process.
+    // A connection reset is harmless, but without an error listener it would crash the process.
     socket.on('error', (error) =>
       this.#logger.debug('client connection failed', { error: error.message }),
     );
@@ -127,8 +125,8 @@ export class SniffingListener {
       this.#undecided.delete(socket);
     };
     socket.once('close', decided);
-    // Not put back before it decides: each time the socket would be readable at once again, and
-    // the process would do nothing else.
+    // Keep the bytes here until the protocol is known. Putting them back would make the socket readable again
+    // immediately and cause a busy loop.
     let seen: Buffer = Buffer.alloc(0);
     const onReadable = (): void => {
       const bytes: Buffer | null = socket.read();
@@ -151,7 +149,7 @@ export class SniffingListener {
 function listenError(host: string, port: number, error: NodeJS.ErrnoException): Error {
   if (error.code === 'EADDRINUSE') {
     return new CodedError<ListenErrorCode>('PortInUse', `port ${port} on ${host} is in use`, {
-      hint: 'Stop what listens there, or choose another port.',
+      hint: 'Stop the process that uses the port, or choose another port.',
       cause: error,
     });
   }

@@ -4,16 +4,13 @@ import type { CallCounts } from './call-counts.ts';
 import type { ListenAddress, SecureServer } from './listener.ts';
 import type { ServiceImplementation } from './service.ts';
 
-/**
- * Bytes that a request may have beyond --max-request-bytes on the wire, as in etcd (embed's
- * grpcOverheadBytes).
- */
+/** The bytes by which a request may exceed --max-request-bytes on the wire, as in etcd (embed's grpcOverheadBytes). */
 export const GRPC_OVERHEAD_BYTES = 512 * 1024;
 
 /** Default of `maxQueuedBytesPerStream`. */
 export const DEFAULT_MAX_QUEUED_BYTES_PER_STREAM = 1024 * 1024;
 
-/** Default of `maxStreamsPerConnection`: far more than any client has. */
+/** Default of `maxStreamsPerConnection`: far more than any client uses. */
 export const DEFAULT_MAX_STREAMS_PER_CONNECTION = 100_000;
 
 /** Default of `maxHalfRequestBytes`. */
@@ -21,36 +18,35 @@ export const DEFAULT_MAX_HALF_REQUEST_BYTES = 256 * 1024 * 1024;
 
 export interface RpcServerOptions {
   services: readonly ServiceImplementation[];
-  /** Each is bound; port 0 takes a free one. */
+  /** The addresses to bind. Port 0 selects a free port. */
   listen: readonly ListenAddress[];
   /** For the addresses that are `secure`. */
   secureServer?: SecureServer | undefined;
   /** A larger message ends its call with RESOURCE_EXHAUSTED. Sending is not limited. */
   maxReceiveBytes: number;
-  /** From here on a stream's sink answers false, until half of it has left. */
+  /** Above this backlog a stream's sink returns false, until half of it has been sent. */
   maxQueuedBytesPerStream?: number;
-  /** Calls that one connection may have open at once. */
+  /** The maximum number of concurrent calls per connection. */
   maxStreamsPerConnection?: number;
-  /** What all clients together may have sent of requests that are not whole. */
+  /** The maximum total size of incomplete requests across all clients. */
   maxHalfRequestBytes?: number;
-  /** Answers HTTP/1.1 on the same ports; without it such connections are closed. */
+  /** Handles HTTP/1.1 on the same ports. Without it such connections are closed. */
   http1?: RequestListener;
-  /** Where its calls are counted. */
+  /** The call counters. */
   counts?: CallCounts;
   logger: Logger;
 }
 
-/** Serves gRPC, and HTTP/1.1 beside it. A transport implements it. */
+/** Serves gRPC and HTTP/1.1 on the same ports. */
 export interface RpcServer {
   /**
-   * Resolves with what was bound, in the order of `listen`. Throws CodedError<ListenErrorCode>;
-   * then nothing stays bound.
+   * Resolves with the bound addresses, in the order of `listen`. On failure it unbinds all and throws
+   * CodedError<ListenErrorCode>.
    */
   start(): Promise<ListenAddress[]>;
   /**
-   * Takes no more connections, ends streams with UNAVAILABLE, lets unary calls finish for at most
-   * `graceMs` and then cuts what is left. Resolves when every socket is closed. Calling it twice is
-   * harmless.
+   * Stops accepting connections, ends streams with UNAVAILABLE, and gives unary calls `graceMs` to finish before
+   * aborting them. Resolves when every socket is closed. It is idempotent.
    */
   stop(graceMs: number): Promise<void>;
 }

@@ -1,6 +1,6 @@
 /**
- * gRPC services as handlers see them. h2/ carries their bytes: it deals in encoded messages alone, and each method
- * brings its own codec along.
+ * gRPC services as handlers see them. The transport in h2/ handles only encoded messages, and each method supplies its
+ * own codec.
  */
 import { errorMessage } from '../../base/errors.ts';
 import { RpcError, RpcStatus } from './status.ts';
@@ -15,7 +15,7 @@ export interface MethodDescriptor<Request, Response> {
   readonly responseStream: boolean;
   readonly requestDeserialize: (bytes: Buffer) => Request;
   readonly responseSerialize: (response: Response) => Buffer;
-  /** The serializer may write the next response over the bytes that it answered: streams only. */
+  /** Whether the serializer may overwrite its previous result with the next response. Streams only. */
   readonly reusesResponseBytes?: boolean;
 }
 export type UnaryDescriptor<Request, Response> = MethodDescriptor<Request, Response> & {
@@ -32,45 +32,36 @@ export type BidiDescriptor<Request, Response> = MethodDescriptor<Request, Respon
 };
 
 export interface CallMetadata {
-  /**
-   * The first value under this lower-case name; undefined if there is none. Binary (-bin) values
-   * are decoded.
-   */
+  /** Returns the first value for this lowercase name, or undefined. Binary (-bin) values are decoded. */
   get(name: string): string | Buffer | undefined;
 }
 
 export interface CallContext {
   readonly metadata: CallMetadata;
   /**
-   * Aborted when the client cancels or vanishes, when the deadline passes and, for streams, when
-   * the server stops. What a handler answers afterwards goes nowhere.
+   * Aborted when the client cancels or disconnects, when the deadline passes and, for streams, when the server stops.
+   * Any later response is discarded.
    */
   readonly signal: AbortSignal;
-  /** As `signal.aborted`, but cheaper: a signal is only made for a handler that asks for it. */
+  /** Like `signal.aborted`, but cheaper, because the signal is created on first use. */
   readonly aborted: boolean;
   /** Milliseconds since the epoch; undefined if the client set none. */
   readonly deadline: number | undefined;
-  /** "address:port" of the client: one connection. */
+  /** The client's "address:port", which identifies the connection. */
   readonly peer: string;
-  /** Of the client's certificate, where --client-cert-auth has it verified; undefined for one without a name. */
+  /** The common name of the client's certificate, if --client-cert-auth verified it and it has one. */
   readonly commonName?: string | undefined;
-  /** The client does not read its answers, and many are waiting. Undefined counts as false. */
+  /** Whether the client has many unread responses. Undefined means false. */
   readonly isCongested?: boolean;
 }
 
 /** Messages from the client, in order. Consumed either by `onMessage` or by iterating, not both. */
 export interface RequestStream<Request> extends AsyncIterable<Request> {
-  /**
-   * Messages start to flow with the first call; an exception of the listener ends the call as a
-   * handler's would.
-   */
+  /** Starts the flow of messages. An exception in the listener fails the call like one in a handler. */
   onMessage(listener: (request: Request) => void): void;
   /** The client has sent its last message (half-close). Not called when the call is aborted. */
   onEnd(listener: () => void): void;
-  /**
-   * Takes no further messages off the wire; a few that are already here may still be delivered
-   * after `resume`.
-   */
+  /** Stops reading messages. Those already received are delivered after `resume`. */
   pause(): void;
   resume(): void;
 }
@@ -78,18 +69,17 @@ export interface RequestStream<Request> extends AsyncIterable<Request> {
 /** Messages to the client. */
 export interface ResponseSink<Response> {
   /**
-   * Always takes the message. False: as many bytes as the transport's limit wait for this client,
-   * so the caller should hold back until `onDrain`. After the call has ended it does nothing and
-   * answers true.
+   * Always accepts the message. Returns false if the client's backlog has reached the transport's limit, in which case
+   * the caller should wait for `onDrain`. After the call has ended it does nothing and returns true.
    */
   write(response: Response): boolean;
-  /** Called each time that there is room again after a `write` answered false. One listener. */
+  /** Sets the single listener that is called when the backlog has drained after `write` returned false. */
   onDrain(listener: () => void): void;
 }
 
 /** The sink that a transport gives a stream, for encoded messages. */
 export interface MessageSink extends ResponseSink<Buffer> {
-  /** As `write`, for bytes that are the caller's again when it returns. Where it is missing, they are copied. */
+  /** Like `write`, but the caller may reuse the bytes once it returns. If it is absent, the caller copies them. */
   writeCopy?(message: Buffer): boolean;
 }
 
@@ -110,7 +100,7 @@ export type BidiHandler<Request, Response> = (
   context: CallContext,
 ) => Promise<void>;
 
-/** A method over encoded messages: what a transport calls. */
+/** A method that works on encoded messages, as a transport calls it. */
 export type MethodImplementation =
   | {
       readonly kind: 'unary';
@@ -185,7 +175,7 @@ function decode<Request>(descriptor: MethodDescriptor<Request, never>, bytes: Bu
   try {
     return descriptor.requestDeserialize(bytes);
   } catch (error) {
-    // The status that grpc-go answers to bytes that are no such message.
+    // grpc-go returns this status for an undecodable message.
     throw new RpcError(
       RpcStatus.INTERNAL,
       `grpc: error unmarshalling request: ${errorMessage(error)}`,

@@ -11,7 +11,7 @@ const RETRY_MS = 50;
 /** Entry 1 is the configuration that a founding member writes itself; later entries come from a leader. */
 const FIRST_REPLICATED_INDEX = 2;
 
-/** Requests that can take a permission away. A granted permission replaces the previous one for its range. */
+/** Requests that can remove a permission. A granted permission replaces the previous one for its range. */
 const RESTRICTING: ReadonlySet<RequestKind | undefined> = new Set([
   'authEnable',
   'userDelete',
@@ -86,8 +86,8 @@ export class CatchUp implements CatchUpState {
 }
 
 /**
- * Returns the last entry of the log that stale reads must not ignore. The commit index is not synced to disk, so an
- * entry beyond it may have been in force before a crash: a restart must not bring back a permission that it took away.
+ * Returns the last log entry that stale reads must not ignore. The commit index is not synced to disk, so a later entry
+ * may have been in effect before a crash, and a restart must not restore a permission that it revoked.
  */
 function minimumIndexOf({ entries, snapshot, hardState: { commit } }: RaftRestore): number {
   // A member that starts empty has no earlier state to fall back on.

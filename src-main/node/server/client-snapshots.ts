@@ -11,25 +11,28 @@ import type { StateStore } from '../storage/types.ts';
 import type { WalFiles } from '../wal/files.ts';
 import { withView } from './with-view.ts';
 
-/** Snapshots at once. Each needs as much disk space as the state, and a view of it for some seconds. */
+/**
+ * The maximum number of concurrent snapshots. Each needs as much disk space as the state, and a read view for some
+ * seconds.
+ */
 export const MAX_CLIENT_SNAPSHOTS = 2;
 /** Bytes in one message, as in etcd. */
 export const SNAPSHOT_MESSAGE_BYTES: number = 32 * 1024;
 const READ_BYTES = 8 * SNAPSHOT_MESSAGE_BYTES;
 const PREFIX = 'client-snapshot-';
 
-/** Fills an empty file, and answers how many bytes it has. */
+/** Writes a snapshot into an empty file and returns its size. */
 export type WriteSnapshot = (file: FileHandle, signal: AbortSignal) => Promise<number>;
 
-/** Writes the state that is in a store. */
+/** Returns a writer for the state in a store. */
 export function snapshotOf(store: StateStore, schedule: Schedule): WriteSnapshot {
   return (file, signal) =>
     withView(store, (view) => writeBoltFile(file, etcdBuckets(view, schedule, signal)));
 }
 
 /**
- * The state as an etcd database, for clients that save it. It is first written to a file: its size must be known before
- * the first byte is sent, and a slow client must not keep a view of the state open.
+ * Produces the state as an etcd database for clients that save a snapshot. It is written to a file first, because its
+ * size must be known before the first byte is sent, and a slow client must not keep a read view open.
  */
 export class ClientSnapshots {
   readonly #dir: string;
@@ -51,14 +54,14 @@ export class ClientSnapshots {
     this.#logger = deps.logger;
   }
 
-  /** Removes what an earlier process left when it crashed. Call it before the first snapshot. */
+  /** Removes the files that a crashed process left. Call it before the first snapshot. */
   async removeLeftovers(): Promise<void> {
     for (const name of await this.#files.list(this.#dir)) {
       if (name.startsWith(PREFIX)) await this.#files.remove(join(this.#dir, name));
     }
   }
 
-  /** Throws TooManyRequests, or the disk's error. `signal` ends the writing. */
+  /** Throws TooManyRequests or a disk error. `signal` cancels the write. */
   async open(signal: AbortSignal): Promise<StateSnapshot> {
     if (this.#open >= MAX_CLIENT_SNAPSHOTS) throw nodeError('TooManyRequests');
     this.#open++;
@@ -105,7 +108,7 @@ async function* readChunks(file: FileHandle, bytes: number): AsyncGenerator<Buff
     const block = Buffer.allocUnsafeSlow(length);
     for (let at = 0; at < length; ) {
       const { bytesRead } = await file.read(block, at, length - at, position + at);
-      if (bytesRead === 0) throw new Error('the snapshot file was cut short');
+      if (bytesRead === 0) throw new Error('the snapshot file was truncated');
       at += bytesRead;
     }
     for (let at = 0; at < length; at += SNAPSHOT_MESSAGE_BYTES) {

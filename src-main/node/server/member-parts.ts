@@ -10,7 +10,7 @@ import type { NodeIo } from '../io.ts';
 import type { Role } from '../raft/types.ts';
 import { CatchUp } from './catch-up.ts';
 import { ClientSnapshots, snapshotOf } from './client-snapshots.ts';
-import { DiskRoom } from './disk-room.ts';
+import { DiskGuard } from './disk-guard.ts';
 import { RaftGroup } from './group/group.ts';
 import { Inspector } from './inspect/inspector.ts';
 import { AutoCompactor } from './leader/auto-compaction.ts';
@@ -20,7 +20,7 @@ import { MemberChanges } from './leader/member-changes.ts';
 import { LeadershipTransfer } from './leader/transfer.ts';
 import { Peers } from './peers/peers.ts';
 import { Publisher } from './publisher.ts';
-import { QuotaGate } from './quota-gate.ts';
+import { QuotaGuard } from './quota-guard.ts';
 import type { Opened } from './start/bootstrap.ts';
 import { FirstElection } from './start/first-election.ts';
 import { StateHashes } from './state-hashes.ts';
@@ -29,10 +29,10 @@ export interface MemberDeps extends NodeIo {
   config: NodeConfig;
   opened: Opened;
   logger: Logger;
-  /** What `io` is disturbed by, where clients may do that. */
+  /** The faults injected into the I/O, if fault injection is enabled. */
   faults?: Faults | undefined;
   onFatal(error: unknown): void;
-  /** This member was removed from the cluster: it must stop, and not start again. */
+  /** Called when this member was removed from the cluster. It must stop and not restart. */
   onRemoved(): void;
 }
 
@@ -42,7 +42,7 @@ type LocalParts = ReturnType<typeof createLocalParts>;
 type Duties = ReturnType<typeof createDuties>;
 export type MemberParts = Core & LocalParts & Duties;
 
-/** Makes the parts of one member, and gives each what it needs of the others. Nothing runs yet. */
+/** Creates the components of one member and wires them together, without starting them. */
 export function createParts(deps: MemberDeps, onLeadership: OnLeadership): MemberParts {
   const core = createCore(deps, onLeadership, (call) => answer(duties, call));
   const local = createLocalParts(deps, core);
@@ -50,7 +50,7 @@ export function createParts(deps: MemberDeps, onLeadership: OnLeadership): Membe
   return { ...core, ...local, ...duties };
 }
 
-/** The Raft group and the connections to the other members. */
+/** Creates the Raft group and the peer connections. */
 function createCore(
   deps: MemberDeps,
   onLeadership: OnLeadership,
@@ -86,7 +86,7 @@ function createCore(
   return { inspector, peers, group };
 }
 
-/** What most parts need of the group. */
+/** Returns the dependencies that most components share. */
 function shared({ config, opened, clock, logger, startMs }: MemberDeps, { group }: Core) {
   const propose = (request: InternalRequestBody) => group.propose(request, MEMBER);
   return {
@@ -102,7 +102,7 @@ function shared({ config, opened, clock, logger, startMs }: MemberDeps, { group 
   };
 }
 
-/** What every member does beside its group. */
+/** Creates the components that run on every member. */
 function createLocalParts(deps: MemberDeps, core: Core) {
   const { config, logger, schedule } = deps;
   const { store } = deps.opened;
@@ -110,14 +110,14 @@ function createLocalParts(deps: MemberDeps, core: Core) {
   const common = shared(deps, core);
   const dir = `${config.dataDir}/member`;
   const space = deps.disk.space?.bind(deps.disk, config.dataDir);
-  const disk = space && new DiskRoom({ ...common, space });
+  const disk = space && new DiskGuard({ ...common, space });
   return {
     hashes: new StateHashes(store, schedule),
     clientSnapshots: new ClientSnapshots({
       ...deps.disk,
       ...{ dir, logger, write: snapshotOf(store, schedule) },
     }),
-    quota: new QuotaGate({ ...common, quotaBackendBytes: config.quotaBackendBytes, store, disk }),
+    quota: new QuotaGuard({ ...common, quotaBackendBytes: config.quotaBackendBytes, store, disk }),
     catchUp: new CatchUp({
       ...common,
       restore: deps.opened.restore,
@@ -132,7 +132,7 @@ function createLocalParts(deps: MemberDeps, core: Core) {
     firstElection: new FirstElection({
       ...common,
       raft: () => raft.status(),
-      canAsk: (id) => core.peers.transport.canAsk(id),
+      isReachable: (id) => core.peers.transport.isReachable(id),
       campaign: () => {
         raft.campaign();
         driver.wake();
@@ -141,7 +141,7 @@ function createLocalParts(deps: MemberDeps, core: Core) {
   };
 }
 
-/** The leader's duties, and how the other members reach the leader for them. */
+/** Creates the components for the leader's duties, through which other members also forward requests to the leader. */
 function createDuties(deps: MemberDeps, core: Core, hashes: StateHashes) {
   const { config } = deps;
   const { group, peers } = core;
@@ -177,7 +177,7 @@ function createDuties(deps: MemberDeps, core: Core, hashes: StateHashes) {
       intervalMs: config.corruptCheckIntervalMs,
       calls,
       isLeader,
-      canAsk: (id) => transport.canAsk(id),
+      isReachable: (id) => transport.isReachable(id),
       linearizableRead,
       hashKv: (revision) => hashes.kv(revision),
     }),
@@ -199,13 +199,13 @@ function createAutoCompactor(
     propose({ $case: 'compaction', value: { revision, physical: false } }).then(
       () => logger.info('compacted automatically', { revision }),
       (error: unknown) =>
-        logger.warn('not compacted automatically', { reason: errorMessage(error) }),
+        logger.warn('automatic compaction failed', { reason: errorMessage(error) }),
     );
   };
   return new AutoCompactor(config.autoCompaction, clock, () => opened.state.revision, compact);
 }
 
-/** Another member's question. */
+/** Dispatches a request from another member. */
 function answer({ membership, corruption, leases }: Duties, call: PeerCall): Promise<PeerReply> {
   switch (call.kind) {
     case PeerCall_Kind.MEMBER_PROMOTE:

@@ -25,7 +25,7 @@ import type { RaftGroup } from './group/group.ts';
 import { createParts, type MemberDeps, type MemberParts } from './member-parts.ts';
 import { nodeStatus } from './node-status.ts';
 
-/** One running member, as the API sees it. member-parts.ts makes what it consists of. */
+/** One running member, as the API sees it. member-parts.ts creates its components. */
 export class NodeServer implements Backend, InspectBackend {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -62,7 +62,10 @@ export class NodeServer implements Backend, InspectBackend {
     this.catchUp = this.#parts.catchUp;
   }
 
-  /** Listens for peers and starts Raft. Rejects with PortInUse, or CorruptData if it is to check and finds some. */
+  /**
+   * Listens for peers and starts Raft. Rejects with PortInUse, or with CorruptData if the initial corruption check
+   * fails.
+   */
   async start(): Promise<void> {
     await this.#parts.clientSnapshots.removeLeftovers();
     await this.#parts.peers.start();
@@ -78,8 +81,8 @@ export class NodeServer implements Backend, InspectBackend {
     return !this.#stopping;
   }
 
-  /** For a cluster that starts for the first time: does not wait for an election timeout. Call after start(). */
-  electAtOnce(): void {
+  /** Holds the first election of a new cluster without waiting for an election timeout. Call after start(). */
+  electImmediately(): void {
     this.#parts.firstElection.start();
   }
 
@@ -87,13 +90,13 @@ export class NodeServer implements Backend, InspectBackend {
     return this.#leaderChanges;
   }
 
-  /** Requests that wait for their entry, and those that were given up since the start. */
+  /** The number of requests waiting for their entries, and of those abandoned since startup. */
   get proposals(): { pending: number; failed: number } {
     const { size, failed } = this.#group.proposals;
     return { pending: size, failed };
   }
 
-  /** To the other members, as far as this one has led. */
+  /** Round-trip times to the other members, measured while this member was the leader. */
   get roundTrips(): ReadonlyMap<bigint, LatencyHistogram> {
     return this.#parts.inspector.roundTrips.histograms;
   }
@@ -119,7 +122,7 @@ export class NodeServer implements Backend, InspectBackend {
     const { quota } = this.#parts;
     const body = request as InternalRequestBody;
     const applied = quota.admits(body) ? this.#group.propose(body, asker, caller) : quota.refuse();
-    // The response has the type that belongs to the request.
+    // The response type corresponds to the request type.
     return applied as Promise<unknown> as Promise<{
       response: ApplyResponses[K];
       revision: number;
@@ -224,7 +227,7 @@ export class NodeServer implements Backend, InspectBackend {
     return this.#parts.transfer.to(target, this.#group.requestTimeoutMs, signal);
   }
 
-  /** Before a stop: a successor takes over while everything is still served. */
+  /** Transfers leadership before a shutdown, while requests are still being served. */
   handOver(): Promise<void> {
     return this.#parts.transfer.handOver();
   }
@@ -262,7 +265,7 @@ export class NodeServer implements Backend, InspectBackend {
       this.#parts.leases.demote();
       this.#parts.autoCompactor.stop();
     }
-    // Requests that waited for a leader are proposed now.
+    // Propose the requests that were waiting for a leader.
     this.#group.driver.wake();
   }
 }

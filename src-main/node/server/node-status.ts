@@ -3,7 +3,7 @@ import type { NodeStatus } from '../api/backend.ts';
 import type { StateMachine } from '../apply/types.ts';
 import type { RaftStatus } from '../raft/types.ts';
 
-/** What a member says of itself when it is asked for its status; errors as etcd words them. */
+/** Builds the member's Status response, with etcd's error texts. */
 export function nodeStatus(
   { leader, term, commit }: Pick<RaftStatus, 'leader' | 'term' | 'commit'>,
   { appliedIndex, alarms }: { appliedIndex: number; alarms: ReturnType<StateMachine['alarms']> },
@@ -14,8 +14,8 @@ export function nodeStatus(
     const type = alarm === AlarmType.NOSPACE ? 'NOSPACE' : 'CORRUPT';
     errors.push(`memberID:${memberID} alarm:${type} `);
   }
-  // After a snapshot the state can be ahead of Raft's commit index until the log has its mark. What is applied is
-  // committed.
+  // After a snapshot, the state can be ahead of Raft's commit index until the marker is in the log. Applied entries are
+  // always committed.
   const commitIndex = Math.max(commit, appliedIndex);
   return { leader, raftTerm: term, commitIndex, appliedIndex, isLearner, errors };
 }

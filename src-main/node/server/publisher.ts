@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { InternalRequestBody, StateMachine } from '../apply/types.ts';
 
-/** Between tries to make this member's name and client URLs known. */
+/** The pause between attempts to publish. */
 const RETRY_MS = 200;
 
 export interface PublisherDeps {
@@ -16,7 +16,7 @@ export interface PublisherDeps {
   propose(request: InternalRequestBody): Promise<unknown>;
 }
 
-/** Tells the cluster this member's name and client URLs, until it knows. */
+/** Publishes this member's name and client URLs to the cluster, retrying until they are in the state. */
 export class Publisher {
   readonly #deps: PublisherDeps;
   #stopped = false;
@@ -33,7 +33,7 @@ export class Publisher {
       } catch (error) {
         logger.debug('not published yet', { reason: errorMessage(error) });
       }
-      // A member that joins publishes before it has the state. The entry reaches it with the rest.
+      // A joining member publishes before it has the state. The entry reaches it with the snapshot or the log.
       if (!this.#isKnown()) await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
     }
   }

@@ -1,12 +1,13 @@
 import type { PutRequest, TxnRequest } from '../../proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 
-/** What a lease costs (etcd's quota.go). */
+/** The cost of a lease (etcd's quota.go). */
 const LEASE_OVERHEAD_BYTES = 64;
 const KEY_OVERHEAD_BYTES = 256;
 
 /**
- * Bytes that a request may add to the state; 0 for requests that always pass, such as deletes, compactions and alarms.
+ * Returns the bytes that a request may add to the state, or 0 for requests that are always admitted, such as deletes,
+ * compactions and alarms.
  */
 export function quotaCost(body: InternalRequestBody): number {
   switch (body.$case) {
@@ -25,7 +26,7 @@ function putBytes(put: PutRequest): number {
   return put.key.length + put.value.length + KEY_OVERHEAD_BYTES;
 }
 
-/** The larger of the two branches: which one runs is known only when it is applied. */
+/** Returns the cost of the larger branch, because the branch is chosen only when the transaction is applied. */
 function txnBytes(txn: TxnRequest): number {
   const branch = (ops: TxnRequest['success']) =>
     ops.reduce((sum, { request }) => {

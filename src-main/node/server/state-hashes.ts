@@ -7,10 +7,10 @@ import type { KeyRange } from '../mvcc/types.ts';
 import type { StateStore, StateView } from '../storage/types.ts';
 import { withView } from './with-view.ts';
 
-/** Calls that wait while one is served. Each reads the whole history, so they go one by one. */
+/** The maximum number of queued calls. Each reads the whole history, so they run one at a time. */
 const MAX_WAITING = 32;
 
-/** Hashes and counts over the history, for clients and for the comparison of members. */
+/** Computes hashes and counts over the history, for clients and for the corruption check. */
 export class StateHashes {
   readonly #store: StateStore;
   readonly #schedule: Schedule;
@@ -22,7 +22,7 @@ export class StateHashes {
     this.#schedule = schedule;
   }
 
-  /** 0 is the current revision. Throws Compacted, FutureRev and TooManyRequests. */
+  /** Revision 0 means the current one. Throws Compacted, FutureRev or TooManyRequests. */
   kv(revision: number, signal?: AbortSignal): Promise<KvHash> {
     return this.#queue((view) => hashKv(view, revision, this.#schedule, signal), signal);
   }
@@ -31,7 +31,7 @@ export class StateHashes {
     return this.#queue((view) => hashState(view, this.#schedule, signal), signal);
   }
 
-  /** Keys of a range at a revision that is neither compacted nor in the future. */
+  /** Counts the keys of a range at a revision, which must be neither compacted nor in the future. */
   count(range: KeyRange, revision: number, signal?: AbortSignal): Promise<number> {
     const pacer = new Pacer(this.#schedule, signal);
     return this.#queue((view) => countInSlices(view, range, revision, pacer), signal);

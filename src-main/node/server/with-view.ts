@@ -3,8 +3,8 @@ import { nodeError } from '../errors.ts';
 import type { StateStore, StateView } from '../storage/types.ts';
 
 /**
- * Runs `work` on a view of the present state. Throws TooManyRequests if the store has no free view, or if the state is
- * replaced meanwhile: the client may try again.
+ * Runs `work` on a view of the current state. Throws TooManyRequests, which the client may retry, if the store has no
+ * free view or the state is replaced in the meantime.
  */
 export async function withView<T>(
   store: StateStore,

@@ -20,7 +20,7 @@ export type TableOverlays = Record<TableName, Overlay>;
 
 export interface EnvironmentUsage {
   fileBytes: number;
-  /** Bytes of pages that hold data or describe it; free pages are left out. */
+  /** The size of the data and metadata pages, excluding free pages. */
   usedBytes: number;
 }
 
@@ -37,22 +37,22 @@ interface LmdbStats extends TreeStats {
 }
 
 /**
- * Address space that is reserved for the file. The package enlarges a map by adding a larger one and keeps the smaller
- * ones. Each of them counts the pages it has read as memory of this process, together twice the file. This is twice the
- * largest quota that etcd advises; a file that outgrows it is enlarged in that way. Not on Windows, which would make
- * the file this large.
+ * The address space reserved for the file: twice the largest quota that etcd recommends. The package grows a map by
+ * adding a larger one and keeping the smaller ones, and each counts its touched pages as process memory, in total twice
+ * the file. A file that outgrows this size still grows that way. Windows is excluded, because it would make the file
+ * this large.
  */
 const MAP_BYTES = 16 * 1024 ** 3;
 const SHORT_KEY_BYTES = 64;
-/** A row within its leaf page. */
+/** A row of this size fits in its leaf page. */
 const SHORT_ROW_BYTES = 1_000;
-/** How many rows are looked at to find a short one. */
+/** The number of rows that `prepare` scans to find a short one. */
 const PREPARE_ROWS = 1_000;
 /** LMDB keeps two meta pages at the head of its file. */
 const META_PAGES = 2;
 const BINARY = { encoding: 'binary', keyEncoding: 'binary' } as const;
 const TABLE = { ...BINARY, encoder: ROW_ENCODER };
-// Without overlappingSync a commit is plain LMDB: synced when its promise resolves.
+// Without overlappingSync, a commit is synced when its promise resolves.
 const OPTIONS = {
   ...BINARY,
   noSubdir: true,
@@ -61,46 +61,43 @@ const OPTIONS = {
   ...(process.platform === 'win32' ? {} : { mapSize: MAP_BYTES }),
 } as const;
 /**
- * For a row behind all others: LMDB then leaves the page before it full. Else it would split that page in two halves,
- * and a table that only grows at its end would take twice the space.
+ * Appending a row after all others leaves the previous page full. Otherwise LMDB would split that page in half, and an
+ * append-only table would need twice the space.
  */
 const APPEND = { append: true } as const;
-/** The package takes these options, but its types do not have them. */
+/** The package accepts these options, but its types lack them. */
 interface Appending {
   put(key: Buffer, value: Buffer, options: typeof APPEND): Promise<boolean>;
 }
 
-/** The thread that writes large flushes, and from how many rows on a flush is large. */
+/** The thread that writes large flushes, and the number of rows that makes a flush large. */
 export interface Flushing {
   thread: FlushThread;
   threadRows: number;
 }
 
 /**
- * One LMDB file with our tables. The only place that knows LMDB. Every write is one transaction,
- * run and synced on the package's write thread: the event loop only hands the rows over.
+ * One LMDB file with the node's tables. Every write is one transaction, which runs and syncs on another thread. The
+ * event loop only hands over the rows.
  */
 export class LmdbEnvironment {
   readonly path: string;
   readonly #root: RootDatabase<Buffer, Buffer>;
   readonly #tables: Record<TableName, BinaryDatabase>;
-  /**
-   * Physical key of the row at hand: one root prefix byte (zero) and the key. LMDB copies it at
-   * once.
-   */
+  /** A buffer for the current physical key: a zero root prefix byte and the key. LMDB copies it synchronously. */
   readonly #scratch: Buffer = Buffer.alloc(CHUNK_BYTES + 1);
-  /** Views of its first bytes, by length: short keys are looked up by the million. */
+  /** Cached views of `#scratch` by length, because short keys are looked up millions of times. */
   readonly #shortKeys: Buffer[] = Array.from({ length: SHORT_KEY_BYTES }, (_, bytes) =>
     this.#scratch.subarray(0, bytes),
   );
 
   readonly #flushing: Flushing | undefined;
-  /** The table that is walked over the most, with rows that are lent. */
+  /** The most frequently scanned table, opened so that scans borrow rows instead of copying them. */
   readonly #lentCurrent: LentTable;
 
   constructor(path: string, flushing?: Flushing) {
     this.path = path;
-    // Without a map of one size there, a file that grows under two threads would need care.
+    // Windows has no fixed-size map, so a file that grows under two threads would need coordination.
     this.#flushing = process.platform === 'win32' ? undefined : flushing;
     this.#root = open<Buffer, Buffer>({ path, ...OPTIONS });
     this.#tables = Object.fromEntries(
@@ -112,9 +109,9 @@ export class LmdbEnvironment {
   }
 
   /**
-   * Await this before the first write. LMDB in this package can crash or read beyond a list when a file has no free
-   * pages, as a compacted copy, and its first transaction frees two large values. Writing a short row again frees its
-   * old page and prevents that.
+   * Await this before the first write. This package's LMDB can crash or read past a list if a file has no free pages,
+   * as a compacted copy does, and its first transaction frees two large values. Rewriting a short row frees its old
+   * page and prevents that.
    */
   async prepare(): Promise<void> {
     if ((this.#root.getStats() as LmdbStats).free.treeLeafPageCount > 0) return;
@@ -122,7 +119,7 @@ export class LmdbEnvironment {
     for (const table of [meta, ...Object.values(others)]) {
       for (const { key, value } of table.getRange({ limit: PREPARE_ROWS })) {
         if (value.length > SHORT_ROW_BYTES) continue;
-        // The bytes lie in a page that is about to be replaced.
+        // Copy the bytes, because their page is about to be replaced.
         const [ownKey, ownValue] = [Buffer.from(key), Buffer.from(value)];
         await this.#root.batch(() => void table.put(ownKey, ownValue));
         this.#root.resetReadTxn();
@@ -131,7 +128,7 @@ export class LmdbEnvironment {
     }
   }
 
-  /** At head, or in the view of a read transaction. */
+  /** Reads the latest committed value, or the one in a read transaction. */
   get(table: TableName, key: Uint8Array, transaction?: ReadTransaction): Buffer | undefined {
     const database = this.#tables[table];
     const options = transaction && { transaction };
@@ -141,7 +138,7 @@ export class LmdbEnvironment {
     return row && read(row);
   }
 
-  /** As `get` at head; the bytes are good until the next read. See StateStore.peek. */
+  /** Like `get`, but the bytes are valid only until the next read. See StateStore.peek. */
   peek(table: TableName, key: Uint8Array): Buffer | undefined {
     if (key.length > CHUNK_BYTES) return this.get(table, key);
     return this.#tables[table].getBinaryFast(this.#physical(key));
@@ -155,7 +152,7 @@ export class LmdbEnvironment {
     return new TableCursor(this.#tables[table], bounds, options);
   }
 
-  /** As `scan` with values at head; a row may be good until the next but one alone. */
+  /** Like `scan` with the latest values, but a row may be valid only until the second next one is read. */
   scanLent(table: TableName, bounds: RangeBounds): TableCursor {
     const lent = this.#lentCurrent;
     if (table !== 'current' || lent.isLent) return this.scan(table, bounds, { values: true });
@@ -165,11 +162,13 @@ export class LmdbEnvironment {
   /** Writes all rows in one transaction; durable when it resolves. */
   async write(overlays: Partial<TableOverlays>): Promise<void> {
     if (!(await this.#writeInThread(overlays))) await this.#writeHere(overlays);
-    // Reads from now on must see these rows, since their overlay is dropped.
+    // Later reads must see these rows, because their overlay is about to be dropped.
     this.#root.resetReadTxn();
   }
 
-  /** False if this thread should write: few rows, long keys, or no flush thread. */
+  /**
+   * Returns false if the main thread must write the rows: they are few, have long keys, or there is no flush thread.
+   */
   async #writeInThread(overlays: Partial<TableOverlays>): Promise<boolean> {
     if (this.#flushing === undefined) return false;
     const { thread, threadRows } = this.#flushing;
@@ -198,7 +197,7 @@ export class LmdbEnvironment {
     });
     try {
       const [, ...areWritten] = await Promise.all([committed, ...appended]);
-      assert(!areWritten.includes(false), 'an appended row was not behind the last one');
+      assert(!areWritten.includes(false), 'an appended row was not after the last one');
     } catch (error) {
       throw await rootCause(error);
     }
@@ -211,13 +210,13 @@ export class LmdbEnvironment {
     return { fileBytes: statSync(this.path).size, usedBytes: pages * root.pageSize };
   }
 
-  /** A view that stays as it is now until `done()`. */
+  /** Opens a view that stays unchanged until `done()`. */
   beginRead(): ReadTransaction {
     this.#root.resetReadTxn();
     return this.#root.useReadTransaction();
   }
 
-  /** Writes a copy without free pages, synced, on a thread. `path` must not exist. */
+  /** Writes and syncs a copy without free pages, on a thread. `path` must not exist. */
   async compactTo(path: string): Promise<void> {
     await this.#root.backup(path, true);
     const file = await openFile(path, 'r+');
@@ -233,7 +232,7 @@ export class LmdbEnvironment {
     await this.#root.close();
   }
 
-  /** Notes the promises of rows that LMDB may refuse. */
+  /** Collects the promises of appended rows in `appended`, because LMDB may reject them. */
   #writeTable(table: TableName, overlay: Overlay, appended: Promise<boolean>[]): void {
     const database = this.#tables[table];
     let last: Buffer | undefined;
@@ -266,7 +265,7 @@ export class LmdbEnvironment {
   }
 }
 
-/** Opens a state file, or makes an empty one. */
+/** Opens a state file, or creates an empty one. */
 export function openEnvironment(path: string, flushing?: Flushing): LmdbEnvironment {
   try {
     return new LmdbEnvironment(path, flushing);
@@ -282,7 +281,7 @@ function treePages(stats: TreeStats): number {
   return stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
 }
 
-/** The package rejects with a general error that carries a promise of the real one. */
+/** Unwraps the package's generic error, which carries a promise of the real one. */
 async function rootCause(error: unknown): Promise<unknown> {
   const cause = (error as { commitError?: Promise<unknown> }).commitError;
   if (cause === undefined) return error;

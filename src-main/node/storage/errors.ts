@@ -6,14 +6,14 @@ export const STORAGE_ERROR_CODES = [
   'DataDirInUse',
   /** The folder does not hold a state that this version can open. */
   'StateCorrupt',
-  /** A flush failed: what is in memory can no longer be made durable, so nothing more is taken. */
+  /** A flush failed. The data in memory can no longer be made durable, so the store accepts no more writes. */
   'StateWriteFailed',
   'StateClosed',
-  /** The compacted copy could not be made; the state is as it was. */
+  /** The compacted copy could not be created. The state is unchanged. */
   'DefragmentFailed',
-  /** The imported rows could not be written; the state is as it was. */
+  /** The imported rows could not be written. The state is unchanged. */
   'ImportFailed',
-  /** A write during an import, or too many exports at once. */
+  /** A write during an import, or too many concurrent exports. */
   'StateBusy',
   /** A snapshot stream that is torn, corrupt, foreign or of a newer version. */
   'SnapshotInvalid',
@@ -30,7 +30,7 @@ export function storageError(
 
 export function writeFailed(what: string, cause: unknown): CodedError<StorageErrorCode> {
   return storageError('StateWriteFailed', `${what}: ${errorMessage(cause)}`, {
-    hint: 'Free disk space or repair the disk, then restart: the log replays what is missing.',
+    hint: 'Free disk space or repair the disk, then restart. Missing data is replayed from the log.',
     cause,
   });
 }

@@ -1,9 +1,9 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { SnapshotWriter } from './snapshot-format.ts';
 import { TABLES } from './types.ts';
 import type { ReadView } from './view.ts';
 
-/** The view's rows as a snapshot stream. Between two chunks the event loop runs. */
+/** Returns the view's rows as a snapshot stream, yielding to the event loop between chunks. */
 export function exportRows(view: ReadView): AsyncIterable<Buffer> {
   const chunks = generate(view);
   return {
@@ -27,7 +27,7 @@ async function* generate(view: ReadView): AsyncGenerator<Buffer, undefined> {
         writer.row(table, row);
         for (let chunk = writer.take(); chunk !== undefined; chunk = writer.take()) {
           yield chunk;
-          await nextTurn();
+          await yieldToEventLoop();
           view.check();
         }
       }

@@ -49,7 +49,7 @@ it('fails what waits for it when it ends', async () => {
   const file = { path: join(dir, 'state.mdb'), options: {}, names: [] };
   // From here on the thread does nothing any more, and nobody has heard yet that it ended.
   const ending = thread.end();
-  await expect(thread.write(file, [])).rejects.toThrow('has ended');
+  await expect(thread.write(file, [])).rejects.toThrow('has exited');
   await ending;
 });
 

@@ -4,31 +4,27 @@ import { type Clock, systemClock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { TableName } from './types.ts';
 
-/** What a flush writes: rows as `RowMemory` lays them out, for each table. */
+/** The rows of a flush for each table, in the layout of `RowMemory`. */
 export type FlushPieces = readonly { table: TableName; pieces: readonly Buffer[] }[];
 
 interface Reply {
   id: number;
-  /**
-   * The thread returns this memory, to be used again. Else some megabytes of garbage per flush would wait for a
-   * collection.
-   */
+  /** The buffers that the thread returns for reuse. Otherwise each flush would leave megabytes of garbage. */
   carriers?: ArrayBuffer[];
   error?: { message: string; code?: string };
 }
 
-/** Objects of the thread live for one row only, so it needs little space for young ones. */
+/** The thread's objects live for only one row, so it needs only a small young generation. */
 const YOUNG_MIB = 4;
 /**
- * An idle thread uses 20 MiB, so it ends after this time. A new one starts within a tenth of a second, and nobody waits
- * for that.
+ * An idle thread uses 20 MiB, so it exits after this time. A new one starts within 100 ms, and no request waits for it.
  */
-const REST_MS = 10_000;
+const IDLE_EXIT_MS = 10_000;
 
 /**
- * The thread's program, in plain JavaScript, so that it runs alike from the sources and from the compiled file. It opens
- * the same LMDB files as this thread, which the package allows, and writes each flush in one transaction of its own.
- * The layout of rows is that of `row-memory.ts`.
+ * The thread's source, in plain JavaScript so that it runs both from the sources and from the bundle. It opens the same
+ * LMDB files as the main thread, which the package allows, and writes each flush in one transaction. The row layout is
+ * that of `row-memory.ts`.
  */
 const PROGRAM = `
 const { parentPort, workerData } = require('node:worker_threads');
@@ -44,7 +40,7 @@ function fileOf({ path, options, names }) {
   }
   return file;
 }
-// Appended, a row leaves the page before it full; else LMDB splits that in two halves.
+// An appended row leaves the previous page full. Otherwise LMDB splits that page in half.
 const APPEND = { append: true };
 const lastKey = (table) => [...table.getKeys({ reverse: true, limit: 1 })][0];
 function writePiece(table, carrier, length, last) {
@@ -58,7 +54,7 @@ function writePiece(table, carrier, length, last) {
     if (valueLength < 0) table.remove(key);
     else if (last === undefined || key.compare(last) > 0) {
       const done = table.put(key, bytes.subarray(value, value + valueLength), APPEND);
-      if (done.result === false) throw new Error('a row is not behind the last one');
+      if (done.result === false) throw new Error('an appended row was not after the last one');
       last = key;
     } else table.put(key, bytes.subarray(value, value + valueLength));
     at = (value + Math.max(0, valueLength) + 3) & ~3;
@@ -92,16 +88,16 @@ parentPort.on('message', async ({ id, ...message }) => {
     const carriers = (await work[message.kind](message)) ?? [];
     parentPort.postMessage({ id, carriers }, carriers);
   } catch (error) {
-    const told = { message: String(error?.message ?? error), code: error?.code };
-    parentPort.postMessage({ id, error: told });
+    const failure = { message: String(error?.message ?? error), code: error?.code };
+    parentPort.postMessage({ id, error: failure });
   }
 });`;
 
-const ENDED = 'the thread that writes the state has ended';
-/** What a block of `RowMemory` needs. */
+const ENDED = 'the flush thread has exited';
+/** The size of a `RowMemory` block. */
 const CARRIER_BYTES = 256 * 1024;
 
-/** How the file was opened, so that the thread opens it alike. */
+/** The options with which the file was opened. The thread must use the same ones. */
 export interface FlushFile {
   path: string;
   options: object;
@@ -109,29 +105,29 @@ export interface FlushFile {
 }
 
 export interface FlushThreadOptions {
-  /** The file of the package, for threads have no imports of their own. */
+  /** The path of the lmdb package, because an evaluated worker cannot resolve it. */
   lmdb?: string;
   clock?: Clock;
 }
 
 /**
- * Writes large flushes on a thread. On the node's own thread, ten thousand puts would take 40 ms twice a second, with
- * no request served meanwhile. Here that thread only copies some megabytes. The flush thread ends when it was idle for
- * a while, and the next large flush starts a new one.
+ * Writes large flushes on a worker thread. On the main thread, 10,000 puts would block requests for 40 ms twice a
+ * second; this way it only copies a few megabytes. The worker exits after an idle period, and the next large flush
+ * starts a new one.
  */
 export class FlushThread {
   readonly #lmdb: string;
   readonly #clock: Clock;
   #worker: Worker | undefined;
   #started: Promise<boolean> | undefined;
-  #cancelRest: () => void = () => {};
-  /** Set while the thread is being ended for want of work. */
-  #resting: Promise<void> | undefined;
+  #cancelIdleExit: () => void = () => {};
+  /** Set while the idle thread is being stopped. */
+  #exiting: Promise<void> | undefined;
   readonly #waiting = new Map<number, { resolve(): void; reject(error: Error): void }>();
   #nextId = 1;
-  /** Ending a thread while the package works in it would end the process. */
+  /** Blocks new work after `end`, because terminating a thread that is inside LMDB would crash the process. */
   #hasEnded = false;
-  /** Memory that goes to the thread and back. */
+  /** Buffers that are transferred to the thread and back. */
   #carriers: ArrayBuffer[] = [];
 
   constructor({ lmdb, clock = systemClock }: FlushThreadOptions = {}) {
@@ -143,57 +139,58 @@ export class FlushThread {
     return this.#worker !== undefined;
   }
 
-  /** False if there can be no such thread: the caller then writes by other means. */
+  /** Returns false if the thread cannot be started. The caller must then write the rows itself. */
   async start(): Promise<boolean> {
-    await this.#resting;
-    this.#started ??= this.#ask({ kind: 'start' }).then(
+    await this.#exiting;
+    this.#started ??= this.#request({ kind: 'start' }).then(
       () => true,
       () => false,
     );
     return this.#started;
   }
 
-  /** Durable when it resolves. Only in the turn in which `start` has answered. */
+  /** Resolves when the rows are durable. Call it only in the event-loop tick in which `start` resolved. */
   write(file: FlushFile, flush: FlushPieces): Promise<void> {
     const loaded = flush.map(({ table, pieces }) => ({
       table,
       pieces: pieces.map((piece) => ({ carrier: this.#load(piece), length: piece.length })),
     }));
     const carriers = loaded.flatMap(({ pieces }) => pieces.map(({ carrier }) => carrier));
-    return this.#ask({ kind: 'write', file, flush: loaded }, carriers);
+    return this.#request({ kind: 'write', file, flush: loaded }, carriers);
   }
 
-  /** Lets go of a file, so that it can be closed and removed. */
+  /** Closes the thread's handle of a file, so that the file can be closed and removed. */
   async close(path: string): Promise<void> {
-    await this.#resting;
-    // One that could not start is on its way out, and has no file.
+    await this.#exiting;
+    // A thread that failed to start is exiting and has no open file.
     const hasStarted = await this.#started;
-    if (hasStarted && this.isRunning && !this.#hasEnded) await this.#ask({ kind: 'close', path });
+    if (hasStarted && this.isRunning && !this.#hasEnded)
+      await this.#request({ kind: 'close', path });
   }
 
-  /** Ends the thread. All files must be closed. */
+  /** Stops the thread. All files must be closed first. */
   async end(): Promise<void> {
     this.#hasEnded = true;
-    this.#cancelRest();
-    await this.#resting;
+    this.#cancelIdleExit();
+    await this.#exiting;
     await this.#worker?.terminate();
   }
 
-  #restLater(): void {
-    this.#cancelRest();
-    this.#cancelRest = this.#clock.setTimer(REST_MS, () => {
-      this.#resting = this.#rest().finally(() => {
-        this.#resting = undefined;
+  #exitWhenIdle(): void {
+    this.#cancelIdleExit();
+    this.#cancelIdleExit = this.#clock.setTimer(IDLE_EXIT_MS, () => {
+      this.#exiting = this.#exit().finally(() => {
+        this.#exiting = undefined;
       });
     });
   }
 
-  async #rest(): Promise<void> {
+  async #exit(): Promise<void> {
     const worker = this.#worker;
     if (worker === undefined) return;
-    // Whatever fails there, the thread's end closes the files.
-    await this.#ask({ kind: 'closeAll' }).catch(() => {});
-    this.#cancelRest();
+    // Errors are ignored, because terminating the thread closes the files anyway.
+    await this.#request({ kind: 'closeAll' }).catch(() => {});
+    this.#cancelIdleExit();
     await worker.terminate();
     this.#started = undefined;
     this.#carriers = [];
@@ -207,14 +204,14 @@ export class FlushThread {
     return carrier;
   }
 
-  #ask(message: object, carriers: ArrayBuffer[] = []): Promise<void> {
+  #request(message: object, carriers: ArrayBuffer[] = []): Promise<void> {
     if (this.#hasEnded) return Promise.reject(new Error(ENDED));
-    this.#cancelRest();
+    this.#cancelIdleExit();
     return new Promise((resolve, reject) => {
       const id = this.#nextId++;
       this.#waiting.set(id, { resolve, reject });
       this.#worker ??= this.#launch();
-      // The process must not end before the rows are on the disk, but need not stay for an idle thread.
+      // Keep the process alive until the rows are on disk. An idle thread is unreferenced again.
       this.#worker.ref();
       this.#worker.postMessage({ id, ...message }, carriers);
     });
@@ -225,11 +222,11 @@ export class FlushThread {
       eval: true,
       workerData: { lmdb: this.#lmdb },
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MIB },
-      // Flags of this process, such as a profiler's, are not for the thread.
+      // The process's flags, such as a profiler's, must not apply to the thread.
       execArgv: [],
     });
     worker.on('message', ({ id, carriers, error }: Reply) => {
-      // Those of one large row are let go of.
+      // Oversized buffers for single large rows are not kept.
       if (carriers !== undefined && carriers.length > 0) {
         this.#carriers = carriers.filter(({ byteLength }) => byteLength === CARRIER_BYTES);
       }
@@ -237,7 +234,7 @@ export class FlushThread {
       this.#waiting.delete(id);
       if (this.#waiting.size === 0) {
         worker.unref();
-        this.#restLater();
+        this.#exitWhenIdle();
       }
       if (error === undefined) waiting?.resolve();
       else waiting?.reject(new CodedError(error.code ?? 'Lmdb', error.message));

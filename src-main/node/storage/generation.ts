@@ -5,10 +5,9 @@ import { syncOpened } from '../../base/sync-folder.ts';
 import { storageError } from './errors.ts';
 
 /*
- * A state folder holds numbered LMDB files `state-{generation}.mdb` and the file CURRENT, whose one
- * line names the file in force. A rewritten or imported state is built beside under the next number
- * and takes over when CURRENT is replaced by a rename. So a crash at any point leaves CURRENT on a
- * whole file; all others are removed at the next start.
+ * A state folder holds numbered LMDB files `state-{generation}.mdb`, and the file CURRENT, whose single line names the
+ * active one. A rewritten or imported state is built under the next number and becomes active when CURRENT is replaced
+ * by a rename. After a crash at any point CURRENT names a complete file, and the next start removes all others.
  */
 const POINTER = 'CURRENT';
 const FIRST_GENERATION = 1;
@@ -18,12 +17,11 @@ export function stateFile(dir: string, generation: number): string {
   return join(dir, `state-${String(generation).padStart(6, '0')}.mdb`);
 }
 
-/** The generation in force. In a folder without one, that of a new state; `isNew` then. */
+/** Returns the active generation. For a folder without one it returns the first generation, with `isNew` set. */
 export async function readGeneration(dir: string): Promise<{ generation: number; isNew: boolean }> {
   const files = await readdir(dir);
   if (!files.includes(POINTER)) {
-    // A first start that was cut short leaves at most the first file, and nothing in it was ever
-    // promised.
+    // An interrupted first start leaves at most the first file, which holds no acknowledged data.
     const foreign = files.find((name) => (generationOf(name) ?? 0) > FIRST_GENERATION);
     if (foreign !== undefined) throw pointerLost(dir, foreign);
     return { generation: FIRST_GENERATION, isNew: true };
@@ -38,7 +36,7 @@ export async function readGeneration(dir: string): Promise<{ generation: number;
   return { generation, isNew: false };
 }
 
-/** Puts a generation in force; its file must be synced already. */
+/** Activates a generation. Its file must already be synced. */
 export async function writeGeneration(dir: string, generation: number): Promise<void> {
   const temporary = join(dir, `${POINTER}.tmp`);
   const file = await open(temporary, 'w', 0o600);
@@ -52,7 +50,7 @@ export async function writeGeneration(dir: string, generation: number): Promise<
   await syncFolder(dir);
 }
 
-/** Removes a state file and LMDB's lock file beside it. */
+/** Removes a state file and its LMDB lock file. */
 export async function removeFile(path: string): Promise<void> {
   await rm(path, { force: true });
   await rm(`${path}-lock`, { force: true });
@@ -66,7 +64,7 @@ export async function removeOtherGenerations(dir: string, keep: number): Promise
   }
 }
 
-/** Makes new and changed names in a folder durable; false where the file system has no way to. */
+/** Makes new and renamed entries of a folder durable. Returns false if the file system does not support that. */
 export function syncFolder(dir: string): Promise<boolean> {
   return syncOpened(() => open(dir, 'r'));
 }
@@ -78,6 +76,6 @@ function generationOf(name: string): number | undefined {
 
 function pointerLost(dir: string, file: string) {
   return storageError('StateCorrupt', `${dir} holds ${file} but no file ${POINTER}`, {
-    hint: `If ${file} is the newest whole state, write its name into ${POINTER}; else rejoin.`,
+    hint: `If ${file} is the newest complete state, write its name into ${POINTER}. Otherwise rejoin the cluster.`,
   });
 }

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { errorMessage } from '../../base/errors.ts';
 import type { LmdbEnvironment } from './environment.ts';
 import { storageError } from './errors.ts';
@@ -6,12 +6,11 @@ import { Layer } from './layer.ts';
 import { SnapshotReader } from './snapshot-format.ts';
 
 /**
- * One transaction of an import: enough to make its sync cheap, little enough for memory and the
- * event loop.
+ * The size of one import transaction: large enough to amortize its sync, small enough for memory and the event loop.
  */
 const IMPORT_BATCH_BYTES = 1024 * 1024;
 
-/** Writes a snapshot stream into an empty file. Its rows are sound only if this resolves. */
+/** Writes a snapshot stream into an empty file. The rows are valid only if this resolves. */
 export async function importRows(
   environment: LmdbEnvironment,
   chunks: AsyncIterable<Uint8Array>,
@@ -24,7 +23,7 @@ export async function importRows(
       await environment.write(layer.tables);
     } catch (error) {
       throw storageError('ImportFailed', `the snapshot cannot be stored: ${errorMessage(error)}`, {
-        hint: 'The state is as it was. Free disk space: old and new state are kept for a while.',
+        hint: 'The state is unchanged. Free disk space: the old and new states must both fit temporarily.',
         cause: error,
       });
     }
@@ -36,7 +35,7 @@ export async function importRows(
       layer.set(row.table, row.key, row.value);
       if (layer.memoryBytes >= IMPORT_BATCH_BYTES) await write();
     }
-    await nextTurn();
+    await yieldToEventLoop();
   }
   reader.finish();
   await write();

@@ -1,10 +1,7 @@
 /** Below this length a loop is faster than the native call (measured on Node 20). */
 const LOOP_LIMIT_BYTES = 64;
 
-/**
- * The byte order of every table: negative, zero or positive. Same order as `compareBytes`, for the
- * hot path.
- */
+/** Compares keys in the byte order of the tables. Equivalent to `compareBytes`, but optimized for the hot path. */
 export function compareKeys(a: Uint8Array, b: Uint8Array): number {
   const shorter = Math.min(a.length, b.length);
   if (shorter > LOOP_LIMIT_BYTES) return Buffer.compare(a, b);

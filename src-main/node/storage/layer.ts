@@ -2,10 +2,7 @@ import { Overlay } from './overlay.ts';
 import type { TOMBSTONE } from './row-memory.ts';
 import { TABLES, type TableName } from './types.ts';
 
-/**
- * Callbacks for when a layer is on the disk. They are called in the turn in which that is known, before the next flush
- * starts.
- */
+/** Callbacks for the outcome of a layer's flush. They run synchronously with it, before the next flush starts. */
 export interface LayerWaiter {
   durable(): void;
   failed(error: Error): void;

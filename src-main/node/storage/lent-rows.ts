@@ -1,13 +1,13 @@
 import { ROW_ENCODER } from './row-copies.ts';
 
-/** Longer keys and values get buffers of their own. */
+/** Longer keys and values get their own buffers. */
 const SHORT_BYTES = 64;
 
-/** Memory for one short key or value, with a view for each length, made when it is first needed. */
-class Place {
+/** Reusable memory for one short key or value, with a lazily created view for each length. */
+class Slot {
   readonly #memory: Buffer = Buffer.allocUnsafeSlow(SHORT_BYTES);
   readonly #views: (Buffer | undefined)[] = Array.from({ length: SHORT_BYTES + 1 });
-  /** The same without their first byte. */
+  /** The same views without their first byte. */
   readonly #rests: (Buffer | undefined)[] = Array.from({ length: SHORT_BYTES + 1 });
 
   copy(source: Uint8Array, start: number, bytes: number): Buffer {
@@ -24,17 +24,17 @@ class Place {
 }
 
 /**
- * Rows in reused memory. A walk over ten thousand keys looks at each once, and the buffers that the package makes for
- * them cost more than finding them. So rows are copied into memory that is reused: a row is valid until the next but
- * one is read, since a merge looks one row ahead. For one walk at a time.
+ * Decodes rows into reused memory. In a scan of 10,000 keys, allocating a buffer per row costs more than finding the
+ * rows. A row stays valid until the second next one is read, because a merge reads one row ahead. Supports one scan at
+ * a time.
  */
 export class LentRows {
-  readonly #keys = [new Place(), new Place()] as const;
-  readonly #values = [new Place(), new Place()] as const;
+  readonly #keys = [new Slot(), new Slot()] as const;
+  readonly #values = [new Slot(), new Slot()] as const;
   #at: 0 | 1 = 0;
   #isShort = false;
 
-  /** For the package's table. It reads the key of a row first, then its value. */
+  /** Options for the lmdb table, which reads each row's key before its value. */
   readonly options = {
     keyEncoder: {
       writeKey(key: Uint8Array, target: Uint8Array, start: number): number {
@@ -43,7 +43,7 @@ export class LentRows {
       },
       readKey: (source: Buffer, start: number, end: number): Buffer => {
         this.#isShort = end - start <= SHORT_BYTES;
-        // It may be a pointer, which is passed over: it must not cost the row before it its place.
+        // A long key may be a pointer that the scan skips, so it must not overwrite the previous row's slot.
         if (!this.#isShort) return Buffer.from(source.subarray(start, end));
         this.#at = this.#at === 0 ? 1 : 0;
         return this.#keys[this.#at].copy(source, start, end - start);
@@ -58,8 +58,8 @@ export class LentRows {
     },
   };
 
-  /** What is behind the first byte of the key that was read last. */
-  behindFirst(key: Buffer): Buffer {
+  /** Returns the last read key without its first byte. */
+  withoutFirstByte(key: Buffer): Buffer {
     return key.length > SHORT_BYTES ? key.subarray(1) : this.#keys[this.#at].rest(key.length);
   }
 }

@@ -28,26 +28,26 @@ import type { RangeBounds, Row, StateStore, StateView, StoreSize, TableName } fr
 import { ReadView } from './view.ts';
 import { WriteBuffer } from './write-buffer.ts';
 
-/** Enough rows to make a sync cheap, few enough to hand them over in a few milliseconds. */
+/** Enough rows to amortize a sync, and few enough to hand over in a few milliseconds. */
 const FLUSH_ROWS = 32_768;
 const FLUSH_DELAY_MS = 1_000;
-/** Fewer are handed to LMDB row by row: it takes a millisecond or two, and an idle node needs no thread. */
+/** Smaller flushes are passed to LMDB row by row. That takes 1 to 2 ms, and an idle node then needs no thread. */
 const THREAD_ROWS = 1_500;
-/** Estimated memory of all overlays above which `pressure` asks callers to wait. */
+/** The estimated memory of all overlays above which `pressure` is set. */
 const OVERLAY_LIMIT_BYTES = 64 * 1024 * 1024;
-/** Exports and views at once: each holds a read transaction, and LMDB cannot reuse pages that it sees. */
+/** The maximum number of concurrent exports and views. Each holds a read transaction, whose pages LMDB cannot reuse. */
 export const MAX_VIEWS = 8;
 
 export interface LmdbStoreOptions {
   clock?: Clock;
   flushRows?: number;
   flushDelayMs?: number;
-  /** Rows of a flush from which on a thread writes it. */
+  /** The minimum number of rows for which a flush uses the flush thread. */
   threadRows?: number;
   overlayLimitBytes?: number;
-  /** Told how long each flush took, in milliseconds. */
+  /** Receives the duration of each flush. */
   onFlush?: (ms: number) => void;
-  /** Told once when a flush fails; every later write and flush throws the same error. */
+  /** Called once when a flush fails. Every later write and flush throws the same error. */
   onFailure?: (error: Error) => void;
 }
 
@@ -61,7 +61,7 @@ export class LmdbStateStore implements StateStore {
   #generation: number;
   #usage: EnvironmentUsage;
   #importing = false;
-  /** The last of the operations that replace the file; they run one after the other. */
+  /** The tail of the queue of operations that replace the file. */
   #exclusive: Promise<void> = Promise.resolve();
   #retiring: Promise<void> = Promise.resolve();
   #closing: Promise<void> | undefined;
@@ -101,8 +101,8 @@ export class LmdbStateStore implements StateStore {
   }
 
   /**
-   * Opens the state in `dir`, or makes an empty one. Throws DataDirInUse if another process holds
-   * the folder and StateCorrupt if what is there cannot be opened.
+   * Opens the state in `dir`, or creates an empty one. Throws DataDirInUse if another process holds the folder, and
+   * StateCorrupt if its contents cannot be opened.
    */
   static async open(dir: string, options: LmdbStoreOptions = {}): Promise<LmdbStateStore> {
     await mkdir(dir, { recursive: true, mode: 0o700 });
@@ -131,7 +131,7 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** Set while the overlay is too large: callers that write much should await it first. */
+  /** Set while the overlay is too large. Bulk writers should await it first. */
   get pressure(): Promise<void> | undefined {
     return this.#buffer.pressure;
   }
@@ -188,27 +188,23 @@ export class LmdbStateStore implements StateStore {
   }
 
   /**
-   * Rows in memory are counted as if each needed room of its own; an overwrite or a delete frees
-   * its old room only when it is flushed. So both figures may be high for some tens of
-   * milliseconds, but not low. Costs no I/O.
+   * Returns the size without any I/O. Rows in memory count as additional space, because an overwrite or delete frees
+   * the old space only when it is flushed. Both numbers may therefore be too high until then, but never too low.
    */
   size(): StoreSize {
     const inUseBytes = this.#usage.usedBytes + this.#buffer.dataBytes;
     return { fileBytes: Math.max(this.#usage.fileBytes, inUseBytes), inUseBytes };
   }
 
-  /**
-   * Needs as much free disk space as is in use. Until it is done flushes rest, so that `pressure`
-   * may be set.
-   */
+  /** Needs as much free disk space as is in use. Flushes are paused until it finishes, so `pressure` may be set. */
   async defragment(): Promise<void> {
     await this.flush();
     await this.#runExclusive(() => this.#defragment());
   }
 
   /**
-   * The view is that of the call, not of the first chunk. It is held until the stream ends or is
-   * returned, and for so long the file cannot reuse pages. Throws StateBusy above MAX_VIEWS.
+   * Exports the state as of this call, not as of the first chunk. The view is held, and blocks page reuse, until the
+   * stream ends or is returned. Throws StateBusy above MAX_VIEWS.
    */
   exportSnapshot(): AsyncIterable<Buffer> {
     return exportRows(this.#startView());
@@ -221,9 +217,8 @@ export class LmdbStateStore implements StateStore {
   }
 
   /**
-   * From the call on writes are refused with StateBusy, since they would be lost. Reads see the old
-   * state until the swap. A stream that is torn, corrupt or foreign is SnapshotInvalid, and the old
-   * state stays.
+   * During the import, writes are rejected with StateBusy because they would be lost. Reads see the old state until the
+   * swap. A torn, corrupt or foreign stream throws SnapshotInvalid and leaves the old state in place.
    */
   async importSnapshot(
     chunks: AsyncIterable<Uint8Array>,
@@ -239,7 +234,7 @@ export class LmdbStateStore implements StateStore {
     }
   }
 
-  /** Flushes, if it still can, and gives the folder free. */
+  /** Flushes, unless an earlier flush has failed, and releases the folder's lock. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -255,7 +250,7 @@ export class LmdbStateStore implements StateStore {
     return new MergedRange(overlays, stored, bounds.reverse === true, this.#buffer.epoch);
   }
 
-  /** Ready once everything written so far is on disk. */
+  /** Returns a view that becomes ready once everything written so far is on disk. */
   #startView(): ReadView {
     this.#assertUsable();
     if (this.#views.size >= MAX_VIEWS || this.#buffer.isFull) {
@@ -271,7 +266,7 @@ export class LmdbStateStore implements StateStore {
     return view;
   }
 
-  /** One at a time, and no flush runs meanwhile. */
+  /** Runs `work` after earlier exclusive operations, with flushes paused. */
   #runExclusive(work: () => Promise<void>): Promise<void> {
     const result = this.#exclusive.then(async () => {
       this.#assertUsable();
@@ -302,7 +297,7 @@ export class LmdbStateStore implements StateStore {
       await environment?.close();
       await removeFile(path);
       throw storageError('DefragmentFailed', `defragmentation failed: ${errorMessage(error)}`, {
-        hint: 'The state is as it was. Compacting needs as much free disk space as is in use.',
+        hint: 'The state is unchanged. Defragmentation needs as much free disk space as the data uses.',
         cause: error,
       });
     }
@@ -329,13 +324,12 @@ export class LmdbStateStore implements StateStore {
   }
 
   /**
-   * Puts the new file in force. After a failure here nobody knows which file is: the store gives
-   * up.
+   * Activates the new file. After a failure here it is unknown which file is active, so the store fails permanently.
    */
   async #swap(
     environment: LmdbEnvironment,
     generation: number,
-    inTheSameTurn: () => void = () => {},
+    onSwap: () => void = () => {},
   ): Promise<void> {
     try {
       await writeGeneration(this.#dir, generation);
@@ -350,7 +344,7 @@ export class LmdbStateStore implements StateStore {
     this.#environment = environment;
     this.#generation = generation;
     this.#usage = environment.usage();
-    inTheSameTurn();
+    onSwap();
     if (!this.#isViewed(old)) this.#retire(old);
     await this.#retiring;
   }
@@ -366,12 +360,12 @@ export class LmdbStateStore implements StateStore {
     if (!this.#isViewed(environment)) this.#retire(environment);
   }
 
-  /** Closes and removes a file that was replaced and that nobody reads any more. */
+  /** Closes and removes a replaced file that no view reads any more. */
   #retire(environment: LmdbEnvironment): void {
     this.#retiring = this.#retiring
       .then(() => environment.close())
       .then(() => removeFile(environment.path))
-      // Only disk space is lost: the next start removes it.
+      // A failure only wastes disk space until the next start removes the file.
       .catch(() => {});
   }
 

@@ -17,9 +17,7 @@ interface Step {
   pointer: Pointer;
 }
 
-/**
- * Follows a long key to the node that holds its row; undefined if a pointer on the way is missing.
- */
+/** Follows a long key's pointers and returns the physical key of its row, or undefined if a pointer is missing. */
 export function findLongRow(get: PhysicalGet, key: Uint8Array): Buffer | undefined {
   let prefix = ROOT_PREFIX;
   let rest = key;
@@ -33,11 +31,11 @@ export function findLongRow(get: PhysicalGet, key: Uint8Array): Buffer | undefin
 }
 
 /**
- * Collects what the long keys of one flush change in one table. Nothing is written before `changes`
- * is put into the flush's transaction; reads see what was collected so far.
+ * Collects the changes that the long keys of one flush make to one table. Nothing is written until the flush applies
+ * `changes`, but reads see the changes collected so far.
  */
 export class LongKeyWriter {
-  /** By the physical key's bytes as latin1; undefined is a deletion. */
+  /** Keyed by the physical key as latin1. An undefined value is a deletion. */
   readonly #changes = new Map<string, Buffer | undefined>();
   readonly #get: PhysicalGet;
 
@@ -51,7 +49,7 @@ export class LongKeyWriter {
 
   put(key: Uint8Array, value: Buffer): void {
     const steps: Step[] = [];
-    /** The first step that had to be made anew. */
+    /** The first step whose pointer had to be created. */
     let firstNew = Number.POSITIVE_INFINITY;
     let prefix = ROOT_PREFIX;
     let rest = key;
@@ -69,7 +67,7 @@ export class LongKeyWriter {
     const isNew = this.#read(row) === undefined;
     this.#write(row, value);
     if (!isNew) return;
-    // The new row counts in the last node, and each new pointer in the node above it.
+    // Count the new row in the last node, and each new pointer in its parent node.
     for (let i = steps.length - 1; i >= 0; i--) {
       const step = steps[i] as Step;
       step.pointer.rows++;
@@ -94,7 +92,7 @@ export class LongKeyWriter {
     const row = rowKey(prefix, rest);
     if (this.#read(row) === undefined) return;
     this.#write(row, undefined);
-    // A node that lost its last row goes, and with it its pointer in the node above.
+    // Remove a node that has lost its last row, together with its pointer in the parent node.
     for (let i = steps.length - 1; i >= 0; i--) {
       const step = steps[i] as Step;
       step.pointer.rows--;

@@ -4,7 +4,7 @@ import type { OverlayCursor } from './overlay-cursor.ts';
 import { TOMBSTONE } from './row-memory.ts';
 import type { StoredRow, TableCursor } from './table-cursor.ts';
 
-/** Counts every change of the store, so that an iterator that outlived its turn is caught. */
+/** Counts the changes to the store, to detect an iterator that is used after a write. */
 export interface Epoch {
   value: number;
 }
@@ -15,8 +15,8 @@ interface Source {
 }
 
 /**
- * Rows of several overlays over LMDB as one ordered view. For a key that several hold the first
- * source wins: they are given newest first.
+ * Merges several overlays and LMDB into one ordered view. The sources are given newest first, and the first one that
+ * has a key wins.
  */
 export class MergedRange implements IterableIterator<StoredRow> {
   readonly #stored: TableCursor;
@@ -68,7 +68,7 @@ export class MergedRange implements IterableIterator<StoredRow> {
       }
       const order = compareKeys(source.head.key, best.head.key) * this.#direction;
       if (order < 0) best = source;
-      // The older row of the same key is hidden for good.
+      // Skip the older row with the same key.
       else if (order === 0) source.head = source.next();
     }
     const head = best?.head;

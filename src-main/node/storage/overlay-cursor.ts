@@ -1,4 +1,4 @@
-import type { OverlayValue, RowMemory, RowPlace } from './row-memory.ts';
+import type { OverlayValue, RowAddress, RowMemory } from './row-memory.ts';
 import { leafIndex, lowerBound } from './row-order.ts';
 import type { RangeBounds } from './types.ts';
 
@@ -7,17 +7,17 @@ export interface OverlayEntry {
   value: OverlayValue;
 }
 
-/** Walks an overlay that does not change meanwhile. */
+/** Iterates over an overlay, which must not change in the meantime. */
 export class OverlayCursor {
   readonly #rows: RowMemory;
-  readonly #leaves: readonly (readonly RowPlace[])[];
+  readonly #leaves: readonly (readonly RowAddress[])[];
   readonly #reverse: boolean;
   readonly #stop: Uint8Array | undefined;
   readonly #stopInclusive: boolean;
   #leafAt = 0;
   #at = 0;
 
-  constructor(rows: RowMemory, leaves: readonly (readonly RowPlace[])[], bounds: RangeBounds) {
+  constructor(rows: RowMemory, leaves: readonly (readonly RowAddress[])[], bounds: RangeBounds) {
     this.#rows = rows;
     this.#leaves = leaves;
     this.#reverse = bounds.reverse === true;
@@ -47,14 +47,14 @@ export class OverlayCursor {
     return { key: this.#rows.key(place), value: this.#rows.value(place) };
   }
 
-  #isPast(place: RowPlace): boolean {
+  #isPast(place: RowAddress): boolean {
     if (this.#stop === undefined) return false;
     const order = this.#rows.compare(place, this.#stop);
     if (order === 0) return !this.#stopInclusive;
     return this.#reverse ? order < 0 : order > 0;
   }
 
-  #isAt(place: RowPlace | undefined, bound: Uint8Array): boolean {
+  #isAt(place: RowAddress | undefined, bound: Uint8Array): boolean {
     return place !== undefined && this.#rows.compare(place, bound) === 0;
   }
 
@@ -78,7 +78,7 @@ export class OverlayCursor {
     this.#at = last.length - 1;
     if (bound === undefined) return;
     this.#leafAt = leafIndex(this.#rows, this.#leaves, bound);
-    const leaf = this.#leaves[this.#leafAt] as readonly RowPlace[];
+    const leaf = this.#leaves[this.#leafAt] as readonly RowAddress[];
     this.#at = lowerBound(this.#rows, leaf, bound);
     if (!(inclusive && this.#isAt(leaf[this.#at], bound))) this.#stepBack();
   }

@@ -1,40 +1,39 @@
 import { OverlayCursor } from './overlay-cursor.ts';
-import { type OverlayValue, RowMemory, type RowPlace, type TOMBSTONE } from './row-memory.ts';
+import { type OverlayValue, type RowAddress, RowMemory, type TOMBSTONE } from './row-memory.ts';
 import { leafIndex, lowerBound } from './row-order.ts';
 import type { RangeBounds } from './types.ts';
 
-/** Entries of a leaf before it is split in two. Small enough that an insert moves little memory. */
+/** The maximum entries of a leaf before it is split. Small enough that an insert moves little memory. */
 const LEAF_LIMIT = 128;
-/** Up to so many entries each write goes to its place at once: overwrites of a few keys stay few. */
+/**
+ * Up to this many entries, each write is inserted in order immediately, so that overwrites of a few keys do not pile
+ * up.
+ */
 const SMALL_ENTRIES = 256;
-/** What an entry costs besides its bytes: its place in an order. */
+/** The memory that an entry needs beyond its bytes: its slot in a leaf. */
 const ENTRY_OVERHEAD_BYTES = 8;
 
 /**
- * Writes of one table that are not in LMDB yet. Those in order are a B+-tree of two levels, since a
- * few thousand leaves fit one array; ascending inserts, as revisions make them, only append.
+ * The writes to one table that are not in LMDB yet. Sorted entries form a two-level B+ tree, since a few thousand
+ * leaves fit in one array. Ascending inserts, such as revisions, only append.
  *
- * Finding the place of a key among thousands waits for memory a dozen times, and while keys are only
- * written nobody needs their order, LMDB included. So what comes out of order waits as it came, and
- * is put in order when somebody reads a range.
+ * Finding a key's position among thousands costs a dozen cache misses, and neither writers nor LMDB need the order.
+ * Out-of-order writes are therefore kept unsorted until a range is read.
  */
 export class Overlay {
   readonly #rows = new RowMemory();
-  /**
-   * Never holds an empty leaf; empty only when nothing was written. Ordered by each leaf's first
-   * key.
-   */
-  readonly #leaves: RowPlace[][] = [];
-  /** Newer than the leaves, oldest first. A key may come several times. */
-  #unsorted: RowPlace[] = [];
-  /** The newest of each key among them, for the first `#namedCount` of them: made when a key is looked up. */
-  readonly #named = new Map<string, RowPlace>();
+  /** Ordered by each leaf's first key. No leaf is empty. */
+  readonly #leaves: RowAddress[][] = [];
+  /** Writes newer than the leaves, oldest first. A key may occur several times. */
+  #unsorted: RowAddress[] = [];
+  /** The newest write of each key among the first `#namedCount` unsorted ones. Built lazily on lookups. */
+  readonly #named = new Map<string, RowAddress>();
   #namedCount = 0;
   #size = 0;
   #dataBytes = 0;
   #longestKeyBytes = 0;
 
-  /** Entries, tombstones included; more while keys that were written again are out of order. */
+  /** The number of entries, including tombstones. Overwritten keys count repeatedly while they are unsorted. */
   get size(): number {
     return this.#size;
   }
@@ -49,7 +48,7 @@ export class Overlay {
     return this.#rows.usedBytes + this.#size * ENTRY_OVERHEAD_BYTES;
   }
 
-  /** Of all that were ever written. */
+  /** The length of the longest key ever written. */
   get longestKeyBytes(): number {
     return this.#longestKeyBytes;
   }
@@ -59,7 +58,7 @@ export class Overlay {
     const unsorted = this.#unsorted;
     if (unsorted.length > 0) {
       for (; this.#namedCount < unsorted.length; this.#namedCount++) {
-        const place = unsorted[this.#namedCount] as RowPlace;
+        const place = unsorted[this.#namedCount] as RowAddress;
         this.#named.set(nameOf(this.#rows.key(place)), place);
       }
       const place = this.#named.get(nameOf(key));
@@ -72,11 +71,11 @@ export class Overlay {
     return this.#rows.value(found);
   }
 
-  /** Copies both. */
+  /** Copies the key and the value. */
   set(key: Uint8Array, value: Uint8Array | typeof TOMBSTONE): void {
     if (key.length > this.#longestKeyBytes) this.#longestKeyBytes = key.length;
     const place = this.#rows.add(key, value);
-    if (this.#unsorted.length === 0 && (this.#size < SMALL_ENTRIES || this.#isBehindAll(key))) {
+    if (this.#unsorted.length === 0 && (this.#size < SMALL_ENTRIES || this.#isAfterAll(key))) {
       this.#insert(key, place);
       return;
     }
@@ -84,15 +83,15 @@ export class Overlay {
     this.#added(place);
   }
 
-  /** Entries in order, tombstones included. */
+  /** Returns a cursor over the entries in order, including tombstones. */
   scan(bounds: RangeBounds): OverlayCursor {
     this.#sort();
     return new OverlayCursor(this.#rows, this.#leaves, bounds);
   }
 
-  /** Every entry, in any order but that the newest of a key comes last. */
+  /** Visits every entry. The only guaranteed order is that the newest write of a key comes last. */
   forEach(visit: (key: Buffer, value: OverlayValue) => void): void {
-    const visitAll = (places: readonly RowPlace[]) => {
+    const visitAll = (places: readonly RowAddress[]) => {
       for (const place of places) visit(this.#rows.key(place), this.#rows.value(place));
     };
     for (const leaf of this.#leaves) visitAll(leaf);
@@ -117,14 +116,14 @@ export class Overlay {
     }
   }
 
-  #isBehindAll(key: Uint8Array): boolean {
+  #isAfterAll(key: Uint8Array): boolean {
     const last = this.#leaves.at(-1)?.at(-1);
     return last === undefined || this.#rows.compare(last, key) < 0;
   }
 
-  #insert(key: Uint8Array, place: RowPlace): void {
-    if (this.#isBehindAll(key)) {
-      // An ascending run leaves full leaves behind.
+  #insert(key: Uint8Array, place: RowAddress): void {
+    if (this.#isAfterAll(key)) {
+      // Ascending inserts fill each leaf completely.
       const last = this.#leaves.at(-1);
       if (last === undefined || last.length >= LEAF_LIMIT) this.#leaves.push([place]);
       else last.push(place);
@@ -132,7 +131,7 @@ export class Overlay {
       return;
     }
     const leafAt = leafIndex(this.#rows, this.#leaves, key);
-    const leaf = this.#leaves[leafAt] as RowPlace[];
+    const leaf = this.#leaves[leafAt] as RowAddress[];
     const at = lowerBound(this.#rows, leaf, key);
     const found = leaf[at];
     if (found !== undefined && this.#rows.compare(found, key) === 0) {
@@ -145,13 +144,13 @@ export class Overlay {
     if (leaf.length > LEAF_LIMIT) this.#leaves.splice(leafAt + 1, 0, leaf.splice(leaf.length >> 1));
   }
 
-  #added(place: RowPlace): void {
+  #added(place: RowAddress): void {
     this.#size++;
     this.#dataBytes += this.#rows.dataBytes(place);
   }
 }
 
-/** Each byte is one character: different keys have different names. */
+/** Converts a key to a unique string, one character per byte. */
 function nameOf(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

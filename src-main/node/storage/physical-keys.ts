@@ -1,16 +1,14 @@
 /*
- * How keys of any length map to LMDB keys of at most 1978 bytes, in the same byte order.
+ * Maps keys of any length to LMDB keys of at most 1978 bytes, preserving their byte order.
  *
- * A table is a tree of nodes inside one LMDB database. Rows of the root node start with ROOT, rows
- * of any other node with CHILD and the node's id (8 bytes, big-endian). What follows is
- *   - the rest of the key, if that is at most CHUNK_BYTES long: the row's value is the user's;
- *   - else the next CHUNK_BYTES bytes and one zero byte: a pointer. Its value is the id of the
- *     child node that holds the rests of all keys that start so, and the number of rows in it
- *     (two 8-byte big-endian integers).
- * A pointer is CHUNK_BYTES + 1 long and so cannot be taken for a row; it sorts right behind the key
- * that ends where it begins, and before every key that differs within the chunk. So a walk that
- * enters children where it meets their pointers sees keys in byte order. The row NEXT_ID holds the
- * next free node id of the table.
+ * A table is a tree of nodes inside one LMDB database. Rows of the root node start with ROOT, and rows of other nodes
+ * with CHILD and the node's id (8 bytes, big-endian). The prefix is followed by either
+ *   - the rest of the key, if it is at most CHUNK_BYTES long. The row's value is the user's value; or
+ *   - the next CHUNK_BYTES bytes and a zero byte, which form a pointer. Its value is the id of the child node that
+ *     holds the rest of all keys with this start, and that node's row count (two 8-byte big-endian integers).
+ * A pointer is CHUNK_BYTES + 1 long, so it cannot be mistaken for a row. It sorts directly after the key that ends with
+ * its chunk, and before every greater key that differs within the chunk. A scan that enters each child at its pointer
+ * therefore sees the keys in byte order. The row NEXT_ID_KEY holds the table's next free node id.
  */
 const ROOT = 0x00;
 const CHILD = 0x01;
@@ -43,7 +41,7 @@ export function rowKey(prefix: Uint8Array, rest: Uint8Array): Buffer {
   return key;
 }
 
-/** `rest` is longer than CHUNK_BYTES; its first chunk names the pointer. */
+/** `rest` must be longer than CHUNK_BYTES. Its first chunk identifies the pointer. */
 export function pointerKey(prefix: Uint8Array, rest: Uint8Array): Buffer {
   const key = Buffer.allocUnsafe(prefix.length + CHUNK_BYTES + 1);
   key.set(prefix, 0);
@@ -56,7 +54,7 @@ export function isPointer(prefix: Uint8Array, key: Uint8Array): boolean {
   return key.length - prefix.length > CHUNK_BYTES;
 }
 
-/** First key behind every row of the node. */
+/** Returns the first key after all rows of the node. */
 export function nodeEnd(prefix: Uint8Array): Buffer {
   const end = Buffer.from(prefix);
   for (let i = end.length - 1; i >= 0; i--) {

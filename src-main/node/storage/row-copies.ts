@@ -1,15 +1,18 @@
 /*
- * Rows as they come out of LMDB. The package copies each into a buffer of its own, and V8 keeps those
- * of up to 64 bytes in its heap, which costs next to nothing. A larger one is an allocation by itself,
- * at three times the price of the whole look-up, and a view of a small one moves its bytes out of the
- * heap, which costs as much. So large values go into Node's pool, and parts of small rows are copied.
+ * Copies rows out of LMDB cheaply. V8 keeps buffers of up to 64 bytes on its heap, which costs almost nothing. A larger
+ * buffer is a separate allocation that costs three times as much as the lookup, and so does a view of a small one,
+ * which moves its bytes off the heap. Large values therefore go into Node's buffer pool, and parts of small rows are
+ * copied.
  */
 const HEAP_BYTES = 64;
 const { slice } = Uint8Array.prototype as unknown as {
   slice: { call(bytes: Buffer, from: number, to?: number): Buffer };
 };
 
-/** For the package's tables. `decode` is handed a buffer that the next row overwrites, whose `length` is the row's. */
+/**
+ * The encoder for lmdb tables. `decode` receives a shared buffer with the row's `length`, which the next row
+ * overwrites.
+ */
 export const ROW_ENCODER = {
   encode: (value: Uint8Array): Uint8Array => value,
   decode(shared: Buffer): Buffer {
@@ -21,7 +24,7 @@ export const ROW_ENCODER = {
   },
 };
 
-/** What is behind the first bytes of a key that the package has read. */
-export function keyBehind(key: Buffer, bytes: number): Buffer {
+/** Returns a key from lmdb without its first `bytes` bytes. */
+export function keySuffix(key: Buffer, bytes: number): Buffer {
   return key.length <= HEAP_BYTES ? slice.call(key, bytes) : key.subarray(bytes);
 }

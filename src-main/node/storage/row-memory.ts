@@ -1,18 +1,20 @@
-/** A deleted key that still hides an older row below. */
+/** Marks a deleted key, which hides an older row in a lower layer. */
 export const TOMBSTONE = null;
 export type OverlayValue = Buffer | typeof TOMBSTONE;
 
-/** Where a row is: which block, and its word there. A small integer, so that an order of rows holds no objects. */
-export type RowPlace = number;
+/**
+ * A row's address: its block and its word offset. It is a small integer, so that sorted lists of rows hold no objects.
+ */
+export type RowAddress = number;
 
 const WORD_BYTES = 4;
 /**
- * Length of the key, length of the value, and a zero byte; the bytes of both follow. The zero makes an LMDB key of the
- * bytes from there on (`physical-keys.ts`), which spares a copy of each key at its flush.
+ * A row is the key length, the value length, a zero byte, the key and the value. The zero byte is the root prefix of an
+ * LMDB key (`physical-keys.ts`), so a flush need not copy each key.
  */
 const LENGTHS_BYTES = 2 * WORD_BYTES;
 const HEADER_BYTES = LENGTHS_BYTES + 1;
-/** In place of a value's length: the key was deleted. */
+/** The value length of a deleted key. */
 const TOMBSTONE_LENGTH = -1;
 
 const BLOCK_WORDS = 64 * 1024;
@@ -25,29 +27,29 @@ const LOOP_LIMIT_BYTES = 64;
 interface Block {
   bytes: Buffer;
   words: Int32Array;
-  /** Bytes that hold rows, once the next block has begun. */
+  /** The used size, set when the next block is started. */
   end: number;
 }
 
 /**
- * Rows one behind the other in a few large blocks, which are written once and never moved. Ten thousand puts a second that
- * wait for their flush as objects of their own would be copied by each garbage collection: a sixth of the time of a busy
- * node went there. What is read is a view of a block, which stays valid as long as somebody holds it.
+ * Stores rows consecutively in a few large blocks that are written once and never moved. As separate objects, rows that
+ * wait for a flush were copied by every garbage collection, which took a sixth of a busy node's time. Reads return
+ * views of a block, which stay valid as long as they are referenced.
  */
 export class RowMemory {
   readonly #blocks: Block[] = [];
   #current: Block = { bytes: Buffer.alloc(0), words: new Int32Array(0), end: 0 };
-  /** The first free byte of the current block, on a whole word. */
+  /** The first free byte of the current block, word-aligned. */
   #end = 0;
   #usedBytes = 0;
 
-  /** Bytes of all rows that were ever added, with what describes them. */
+  /** The size of all rows ever added, including their headers. */
   get usedBytes(): number {
     return this.#usedBytes;
   }
 
-  /** Copies both. */
-  add(key: Uint8Array, value: Uint8Array | typeof TOMBSTONE): RowPlace {
+  /** Copies the key and the value. */
+  add(key: Uint8Array, value: Uint8Array | typeof TOMBSTONE): RowAddress {
     const valueBytes = value === TOMBSTONE ? 0 : value.length;
     const bytes = HEADER_BYTES + key.length + valueBytes;
     if (this.#end + bytes > this.#current.bytes.length) this.#grow(bytes);
@@ -64,14 +66,14 @@ export class RowMemory {
     return (this.#blocks.length - 1) * BLOCK_WORDS + word;
   }
 
-  key(place: RowPlace): Buffer {
+  key(place: RowAddress): Buffer {
     const { bytes, words } = this.#blockOf(place);
     const word = place % BLOCK_WORDS;
     const start = word * WORD_BYTES + HEADER_BYTES;
     return bytes.subarray(start, start + (words[word] as number));
   }
 
-  value(place: RowPlace): OverlayValue {
+  value(place: RowAddress): OverlayValue {
     const { bytes, words } = this.#blockOf(place);
     const word = place % BLOCK_WORDS;
     const length = words[word + 1] as number;
@@ -80,22 +82,22 @@ export class RowMemory {
     return bytes.subarray(start, start + length);
   }
 
-  /** All rows in the order in which they were added, as `FlushThread` reads them. */
+  /** Returns all rows in insertion order, as `FlushThread` reads them. */
   pieces(): Buffer[] {
     return this.#blocks.map(({ bytes, end }, i) =>
       bytes.subarray(0, i === this.#blocks.length - 1 ? this.#end : end),
     );
   }
 
-  /** Bytes of key and value together. */
-  dataBytes(place: RowPlace): number {
+  /** Returns the combined size of a row's key and value. */
+  dataBytes(place: RowAddress): number {
     const { words } = this.#blockOf(place);
     const word = place % BLOCK_WORDS;
     return (words[word] as number) + Math.max(0, words[word + 1] as number);
   }
 
-  /** The row's key against another one, in the order of `compareKeys`. */
-  compare(place: RowPlace, key: Uint8Array): number {
+  /** Compares a row's key with another key, in the order of `compareKeys`. */
+  compare(place: RowAddress, key: Uint8Array): number {
     const { bytes, words } = this.#blockOf(place);
     const word = place % BLOCK_WORDS;
     const length = words[word] as number;
@@ -109,11 +111,11 @@ export class RowMemory {
     return length - key.length;
   }
 
-  #blockOf(place: RowPlace): Block {
+  #blockOf(place: RowAddress): Block {
     return this.#blocks[Math.floor(place / BLOCK_WORDS)] as Block;
   }
 
-  /** Blocks start small, since most tables hold next to nothing; a row that fits none has one for itself. */
+  /** Adds a block. Blocks start small because most tables are nearly empty. An oversized row gets its own block. */
   #grow(bytes: number): void {
     const twice = Math.max(FIRST_BLOCK_BYTES, 2 * this.#current.bytes.length);
     const wanted = Math.max(Math.min(twice, MAX_BLOCK_BYTES), bytes);

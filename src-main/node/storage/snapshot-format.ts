@@ -9,19 +9,19 @@ import { TABLES, type TableName } from './types.ts';
  */
 const MAGIC: Buffer = Buffer.from('RDSTATE\n', 'latin1');
 const VERSION = 1;
-/** Where the number of a table stands in a row: this one ends the stream. */
+/** This value in place of a row's table number ends the stream. */
 const END = 0xff;
 const ROW_HEADER_BYTES = 9;
 const TRAILER_BYTES = 13;
 export const SNAPSHOT_CHUNK_BYTES: number = 256 * 1024;
-/** A row above this is taken for a corrupt length before memory is spent on it. */
+/** A larger row is treated as a corrupt length before memory is allocated for it. */
 const MAX_ROW_BYTES = 256 * 1024 * 1024;
 
 export interface SnapshotRow extends StoredRow {
   table: TableName;
 }
 
-/** Gathers bytes into chunks of at most SNAPSHOT_CHUNK_BYTES and keeps the CRC over all of them. */
+/** Collects bytes into chunks of at most SNAPSHOT_CHUNK_BYTES, and computes the CRC over all of them. */
 export class SnapshotWriter {
   readonly #full: Buffer[] = [];
   #chunk: Buffer = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
@@ -52,18 +52,18 @@ export class SnapshotWriter {
     this.#rows++;
   }
 
-  /** A full chunk, if there is one. */
+  /** Returns a full chunk, if there is one. */
   take(): Buffer | undefined {
     return this.#full.shift();
   }
 
-  /** Ends the stream; answers the chunks that are left. */
+  /** Ends the stream and returns the remaining chunks. */
   finish(): Buffer[] {
     const trailer = Buffer.alloc(TRAILER_BYTES);
     trailer[0] = END;
     trailer.writeBigUInt64LE(BigInt(this.#rows), 1);
     this.#write(trailer.subarray(0, TRAILER_BYTES - 4));
-    // The CRC is kept per chunk: what is in the open one is not counted yet.
+    // The CRC is updated per full chunk, so it does not cover the open one yet.
     const open = this.#chunk.subarray(0, this.#used);
     trailer.writeUInt32LE(crc32(open, this.#crc), TRAILER_BYTES - 4);
     this.#write(trailer.subarray(TRAILER_BYTES - 4));
@@ -87,8 +87,7 @@ export class SnapshotWriter {
 }
 
 /**
- * Reads a stream of any chunking back. Its rows count only once `finish` has found the whole stream
- * sound.
+ * Parses a snapshot stream with any chunking. The rows are valid only once `finish` has verified the complete stream.
  */
 export class SnapshotReader {
   #pending: Buffer[] = [];
@@ -106,7 +105,7 @@ export class SnapshotReader {
     this.#pendingBytes += chunk.length;
   }
 
-  /** The next whole row, or undefined until more is pushed. */
+  /** Returns the next complete row, or undefined until more data is pushed. */
   next(): SnapshotRow | undefined {
     this.#tables ??= this.#readHeader();
     if (this.#tables === undefined) return undefined;
@@ -208,7 +207,7 @@ function isAfter(last: { table: number; key: Buffer }, table: number, key: Buffe
 }
 
 function invalid(what: string) {
-  return storageError('SnapshotInvalid', `the state snapshot is refused: ${what}`, {
-    hint: 'The state is as it was. Send or export the snapshot again.',
+  return storageError('SnapshotInvalid', `the state snapshot is invalid: ${what}`, {
+    hint: 'The state is unchanged. Send or export the snapshot again.',
   });
 }

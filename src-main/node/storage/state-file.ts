@@ -2,10 +2,10 @@ import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs
 import { storageError } from './errors.ts';
 
 /*
- * LMDB's own format, as far as it has to be checked before LMDB opens a file: the package ends the
- * whole process when it fails to open one. Two meta pages, of which each holds (after a page header
- * of 24 bytes) magic, version, an address, the map size, the trees of free pages and of tables (48
- * bytes each; the first begins with the page size), the last page's number and the transaction's.
+ * Validates an LMDB file before it is opened, because the package crashes the process if it fails to open one. The file
+ * starts with two meta pages. After a 24-byte page header, each holds the magic, the version, an address, the map size,
+ * the free-page and table trees (48 bytes each; the first begins with the page size), the last page number and the
+ * transaction id.
  */
 const MAGIC = 0xbeefc0de;
 const VERSION = 2;
@@ -16,7 +16,7 @@ const PAGE_SIZE_AT = 48;
 const LAST_PAGE_AT = 144;
 const MIN_PAGE_BYTES = 256;
 const MAX_PAGE_BYTES = 65_536;
-/** Far above any quota. A file that claims more is not made that long, even if only by a hole. */
+/** Far above any quota. A file that claims more is not extended, not even sparsely. */
 const MAX_STATE_BYTES = 2 ** 40;
 
 /** Throws StateCorrupt for a file that LMDB could not open. */
@@ -30,11 +30,10 @@ export function checkStateFile(path: string): void {
     if (first === undefined || second === undefined) {
       throw stateCorrupt(`${path} is not a state file`);
     }
-    // Touching a page behind the end would end the process, too: a file that was cut short gets
-    // empty pages, which LMDB refuses with an error when it meets them. A sound file is shorter
-    // only by free pages.
+    // Reading past the end of the file would also crash the process. A truncated file is extended with empty pages,
+    // which LMDB rejects with an error. An intact file is shorter only by free pages.
     const bytes = (Math.max(lastPage(first), lastPage(second)) + 1) * pageBytes;
-    if (bytes > MAX_STATE_BYTES) throw stateCorrupt(`${path} says that it has ${bytes} bytes`);
+    if (bytes > MAX_STATE_BYTES) throw stateCorrupt(`${path} claims a size of ${bytes} bytes`);
     if (fstatSync(file).size < bytes) ftruncateSync(file, bytes);
   } finally {
     closeSync(file);
@@ -51,7 +50,7 @@ function lastPage(meta: Buffer): number {
   return Number(meta.readBigUInt64LE(LAST_PAGE_AT));
 }
 
-/** A meta page's beginning; undefined if it is none. */
+/** Returns the start of a meta page, or undefined if it is invalid. */
 function readMeta(file: number, at: number): Buffer | undefined {
   const meta = Buffer.alloc(META_BYTES);
   if (readSync(file, meta, 0, META_BYTES, at) !== META_BYTES) return undefined;

@@ -10,10 +10,10 @@ import {
   ROOT_PREFIX,
   rowKey,
 } from './physical-keys.ts';
-import { keyBehind } from './row-copies.ts';
+import { keySuffix } from './row-copies.ts';
 import type { RangeBounds } from './types.ts';
 
-/** A table whose rows are lent, to one cursor at a time. */
+/** A table whose rows use reused memory, available to one cursor at a time. */
 export interface LentTable {
   readonly database: BinaryDatabase;
   readonly rows: LentRows;
@@ -22,11 +22,11 @@ export interface LentTable {
 
 export interface StoredRow {
   key: Buffer;
-  /** Empty if the cursor was asked for keys alone. */
+  /** Empty if the cursor reads only keys. */
   value: Buffer;
 }
 
-/** A bound relative to one node: what is left of it below the node. */
+/** A bound relative to one node: the part of the key below that node. */
 interface Bound {
   rest: Uint8Array;
   inclusive: boolean;
@@ -34,7 +34,7 @@ interface Bound {
 
 interface Frame {
   prefix: Buffer;
-  /** The bytes of the key that lead to this node from the one above. */
+  /** The key bytes that lead from the parent to this node. */
   chunk: Buffer;
   lower: Bound | undefined;
   upper: Bound | undefined;
@@ -43,13 +43,13 @@ interface Frame {
 
 const NOTHING: Buffer = Buffer.alloc(0);
 
-/** Walks one table in key order, entering the nodes of long keys where it meets their pointers. */
+/** Scans one table in key order, descending into the nodes of long keys at their pointers. */
 export class TableCursor {
   readonly #database: BinaryDatabase;
   readonly #values: boolean;
   readonly #reverse: boolean;
   readonly #transaction: ReadTransaction | undefined;
-  /** Until it is given back. */
+  /** Set until the cursor returns the table. */
   #lent: LentTable | undefined;
   readonly #frames: Frame[] = [];
 
@@ -86,7 +86,7 @@ export class TableCursor {
         this.#frames.pop();
         continue;
       }
-      // The package makes an object for each row, and it is ours.
+      // The package creates a new object for each row, so it can be modified.
       const row = this.#values
         ? (result.value as StoredRow)
         : { key: result.value as Buffer, value: NOTHING };
@@ -110,8 +110,8 @@ export class TableCursor {
 
   #keyOf(frame: Frame, physical: Buffer): Buffer {
     const isRoot = this.#frames.length === 1;
-    if (isRoot && this.#lent !== undefined) return this.#lent.rows.behindFirst(physical);
-    const rest = keyBehind(physical, frame.prefix.length);
+    if (isRoot && this.#lent !== undefined) return this.#lent.rows.withoutFirstByte(physical);
+    const rest = keySuffix(physical, frame.prefix.length);
     if (isRoot) return rest;
     return Buffer.concat([...this.#frames.map(({ chunk }) => chunk), rest]);
   }
@@ -148,9 +148,7 @@ export class TableCursor {
   }
 }
 
-/**
- * A long bound starts or ends inside the node its pointer names: the pointer itself is always met.
- */
+/** A long bound lies inside the node that its pointer leads to, so the pointer itself is always included. */
 function physicalBound(prefix: Buffer, bound: Bound): { key: Buffer; inclusive: boolean } {
   if (bound.rest.length <= CHUNK_BYTES) {
     return { key: rowKey(prefix, bound.rest), inclusive: bound.inclusive };
@@ -159,8 +157,8 @@ function physicalBound(prefix: Buffer, bound: Bound): { key: Buffer; inclusive: 
 }
 
 /**
- * What is left of a bound inside the node that `chunk` leads to; undefined if the whole node lies
- * within.
+ * Returns the part of a bound inside the node that `chunk` leads to, or undefined if the whole node is within the
+ * bound.
  */
 function below(bound: Bound | undefined, chunk: Buffer): Bound | undefined {
   if (bound === undefined || bound.rest.length <= CHUNK_BYTES) return undefined;

@@ -26,63 +26,65 @@ export interface RangeBounds {
 }
 
 export interface StoreSize {
-  /** Bytes of the file, as quota and Status.dbSize mean it: what is allocated in the database file. */
+  /** The allocated size of the database file, as the quota and Status.dbSize use it. */
   fileBytes: number;
   /** Bytes of pages that hold data: Status.dbSizeInUse. */
   inUseBytes: number;
 }
 
 /**
- * Everything as it was at one moment, while writes go on. It is read from disk and may be read over many turns of the
- * event loop. As long as it is held the file cannot reuse pages that are freed meanwhile, so hold it for seconds.
- * Throws whatever has become of it: StateClosed, or StateBusy if an import has replaced the state.
+ * A point-in-time view that is unaffected by later writes. It reads from disk and may span many event-loop ticks. While
+ * it is held the file cannot reuse freed pages, so hold it only for seconds. Reads throw StateClosed, or StateBusy if
+ * an import has replaced the state.
  */
 export interface StateView {
   get(table: TableName, key: Uint8Array): Buffer | undefined;
-  /** Lazily ordered rows. Several ranges may be read at a time. */
+  /** Iterates over rows in order, lazily. Several ranges may be open at a time. */
   range(table: TableName, bounds: RangeBounds): Iterable<Row>;
-  /** Lets go of it. Does nothing the second time. */
+  /** Releases the view. It is idempotent. */
   end(): void;
 }
 
 /**
- * State of one node: a memory overlay over LMDB, read as one ordered view. Writes are synchronous into the overlay
- * and reach the disk together, in one LMDB transaction, when flushed. Whatever a caller wrote between two flushes is
- * on disk wholly or not at all; the applied index is one of the rows written. Buffers handed out stay valid and must
- * not be changed; buffers handed in must not be changed afterwards.
+ * The state of one node: a memory overlay over LMDB, read as one ordered view. Writes go synchronously into the overlay
+ * and reach the disk in one LMDB transaction per flush. The writes between two flushes, including the applied index,
+ * are therefore atomic. Returned buffers stay valid and must not be modified, and neither must buffers that were passed
+ * in.
  */
 export interface StateStore {
   get(table: TableName, key: Uint8Array): Buffer | undefined;
   /**
-   * As `get` without a copy: the bytes are good until the next read. Only `length`, the bytes by index, and `buffer`
-   * with `byteOffset` may be used, since a row may stand in a larger buffer that says it is as short.
+   * Like `get` without a copy: the bytes are valid until the next read. Use only `length`, indexing, and `buffer` with
+   * `byteOffset`, because the result may be a larger buffer with an overridden `length`.
    */
   peek(table: TableName, key: Uint8Array): Buffer | undefined;
   put(table: TableName, key: Uint8Array, value: Uint8Array): void;
   delete(table: TableName, key: Uint8Array): void;
-  /** Lazily ordered rows. The iterator must be finished within the turn; writes during it are not allowed. */
+  /**
+   * Iterates over rows in order, lazily. Finish within the current event-loop tick, and do not write during the
+   * iteration.
+   */
   range(table: TableName, bounds: RangeBounds): Iterable<Row>;
-  /** The same, but each row may be written over as soon as the next one is asked for. */
+  /** Like `range`, but each row may be overwritten when the next one is read. */
   lend(table: TableName, bounds: RangeBounds): Iterable<Row>;
-  /** The same, keys alone. */
+  /** Like `range`, for keys only. */
   keys(table: TableName, bounds: RangeBounds): Iterable<Buffer>;
-  /** Marks that what was written so far belongs together (the end of one applied batch); may start a background flush. */
+  /** Ends an atomic batch of writes. May start a background flush. */
   endBatch(): void;
-  /** Set while more is held in memory than should be: whoever writes waits for it, so that memory stays bounded. */
+  /** Set while too much is buffered in memory. Writers must await it to keep memory bounded. */
   readonly pressure?: Promise<void> | undefined;
   /** Everything written so far is on disk when it resolves. */
   flush(): Promise<void>;
   size(): StoreSize;
-  /** Rewrites the file without free pages. Reads and writes wait only as long as the swap needs. */
+  /** Rewrites the file without free pages. Reads and writes wait only for the final swap. */
   defragment(): Promise<void>;
-  /** All rows as of now, in bounded chunks, while writes go on. */
+  /** Streams all rows as of this call in bounded chunks, while writes continue. */
   exportSnapshot(): AsyncIterable<Buffer>;
-  /** A view of all rows as of the call. Throws StateBusy above a limit of exports and views at once. */
+  /** Opens a view of all rows as of this call. Throws StateBusy if too many exports and views are open. */
   openView(): Promise<StateView>;
   /**
-   * Replaces everything by an exported snapshot, atomically: a crash leaves the old state or the new. Refuses a torn or
-   * foreign stream. `replaced` is called in the turn from which on the new state is read: whoever keeps something of
-   * the old one in memory reads it anew there.
+   * Atomically replaces the state with an exported snapshot: a crash leaves the old or the new state. Rejects a torn or
+   * foreign stream. `replaced` is called synchronously with the swap, so that callers can reload any cached state.
    */
   importSnapshot(chunks: AsyncIterable<Uint8Array>, replaced?: () => void): Promise<void>;
   close(): Promise<void>;

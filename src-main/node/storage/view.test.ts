@@ -62,7 +62,7 @@ describe('a view', () => {
     }
     expect(pairs).toBe(2);
     view.end();
-    expect(() => view.get('current', LONG)).toThrow('let go');
+    expect(() => view.get('current', LONG)).toThrow('released');
   });
 
   it('outlives a defragmentation, and the old file goes with it', async () => {

@@ -3,7 +3,7 @@ import type { LmdbEnvironment, ReadTransaction } from './environment.ts';
 import type { TableCursor } from './table-cursor.ts';
 import type { RangeBounds, Row, StateView, TableName } from './types.ts';
 
-/** One reader's hold on a file: its read transaction, and the cursors that read now. */
+/** One reader's view of a file: its read transaction and its open cursors. */
 export class ReadView implements StateView {
   /** Set once the transaction is held. */
   environment: LmdbEnvironment | undefined;
@@ -22,7 +22,7 @@ export class ReadView implements StateView {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    // A view that nobody reads must not end the process when it fails.
+    // The failure of an unread view must not crash the process as an unhandled rejection.
     this.ready.catch(() => {});
   }
 
@@ -57,7 +57,7 @@ export class ReadView implements StateView {
 
   check(): void {
     if (this.#failure !== undefined) throw this.#failure;
-    assert(!this.#ended, 'a view that was let go is read');
+    assert(!this.#ended, 'a released view is read');
   }
 
   fail(error: Error): void {
@@ -66,7 +66,7 @@ export class ReadView implements StateView {
     this.end();
   }
 
-  /** The transaction goes last: its cursors have to be closed first. */
+  /** Releases the view. The cursors must be closed before their transaction. */
   end(): void {
     if (this.#ended) return;
     this.#ended = true;

@@ -5,38 +5,33 @@ import type { OverlayCursor } from './overlay-cursor.ts';
 import type { OverlayValue, TOMBSTONE } from './row-memory.ts';
 import type { RangeBounds, TableName } from './types.ts';
 
-/** Layers that wait for their flush. Who asks for more flushes at once waits for a place. */
+/** The maximum number of layers waiting for a flush. Further flush requests wait. */
 export const MAX_SEALED_LAYERS = 8;
 
 export interface WriteBufferOptions {
   clock: Clock;
-  /** Rows after which the end of a batch starts a background flush. */
+  /** The number of rows at which the end of a batch starts a background flush. */
   flushRows: number;
-  /** Milliseconds after which a smaller buffer is flushed, too. */
+  /** The delay after which a smaller buffer is flushed. */
   flushDelayMs: number;
   /** Estimated memory above which `pressure` is set. */
   limitBytes: number;
-  /**
-   * Makes a layer durable in one transaction. Rejects with the error that the buffer then keeps.
-   */
+  /** Makes a layer durable in one transaction. A rejection fails the buffer permanently. */
   write(layer: Layer): Promise<void>;
   onFailure(error: Error): void;
 }
 
 /**
- * The writes that are not on disk yet, and when they get there. Writes go to the active layer. A
- * flush seals it at a batch's end and writes it while a fresh one takes new writes; one flush runs
- * at a time, oldest layer first.
+ * Buffers the writes that are not on disk yet and schedules their flushes. Writes go to the active layer. A flush seals
+ * it at the end of a batch and writes it while a new layer takes further writes. One flush runs at a time, oldest layer
+ * first.
  */
 export class WriteBuffer {
   readonly #options: WriteBufferOptions;
   #active = new Layer();
   /** Oldest first: the first one is being flushed if `#running` is set. */
   #sealed: Layer[] = [];
-  /**
-   * Writes since the last boundary: until the batch ends the active layer must not be sealed on our
-   * own account.
-   */
+  /** A batch is in progress, so a background flush must not seal the active layer. */
   #batchOpen = false;
   #flushDue = false;
   #cancelTimer: (() => void) | undefined;
@@ -84,7 +79,7 @@ export class WriteBuffer {
     return value;
   }
 
-  /** Cursors over the layers that hold something of the table, newest first. */
+  /** Returns cursors over the layers that have rows of the table, newest first. */
   scan(table: TableName, bounds: RangeBounds): OverlayCursor[] {
     const cursors: OverlayCursor[] = [];
     for (const layer of [...this.#sealed, this.#active]) {
@@ -111,7 +106,7 @@ export class WriteBuffer {
     });
   }
 
-  /** Whoever flushes says that what was written so far belongs together. */
+  /** Ends the current batch and resolves once it is durable. */
   async flush(): Promise<void> {
     while (this.isFull) {
       await new Promise<void>((durable, failed) => {
@@ -125,8 +120,7 @@ export class WriteBuffer {
   }
 
   /**
-   * Ends the batch, seals what was written so far and tells the waiter when it is durable: at once
-   * if it is.
+   * Ends the batch, seals the active layer, and notifies the waiter when it is durable: immediately if it already is.
    */
   afterFlush(waiter: LayerWaiter): void {
     this.#batchOpen = false;
@@ -137,7 +131,7 @@ export class WriteBuffer {
     else newest.waiters.push(waiter);
   }
 
-  /** Resolves when no flush runs; none is started until `resume`. Writes go on, into memory. */
+  /** Resolves when no flush is running. None starts until `resume`, but writes to memory continue. */
   async pause(): Promise<void> {
     this.#paused = true;
     await this.#running;
@@ -148,7 +142,7 @@ export class WriteBuffer {
     this.#next();
   }
 
-  /** Forgets everything: the state below was replaced. Only while paused. */
+  /** Drops all buffered writes after the underlying state was replaced. Call it only while paused. */
   drop(): void {
     this.epoch.value++;
     for (const layer of this.#sealed.splice(0)) {
@@ -160,7 +154,7 @@ export class WriteBuffer {
     this.#notePressure();
   }
 
-  /** From now on nothing is flushed any more. Rows in memory can still be read. */
+  /** Stops flushing permanently. The rows in memory can still be read. */
   fail(error: Error): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
@@ -177,7 +171,7 @@ export class WriteBuffer {
     this.#cancelTimer = undefined;
   }
 
-  /** Starts a flush of the active layer, or leaves that to the one that runs. */
+  /** Starts a flush of the active layer, or defers it until the running one has finished. */
   #flushInBackground(): void {
     if (this.#running !== undefined || this.#paused) this.#flushDue = true;
     else this.#seal();
@@ -208,7 +202,7 @@ export class WriteBuffer {
     });
   }
 
-  /** Never rejects: a failure is kept, and told to whoever waits. */
+  /** Never rejects: a failure is stored and reported to the waiters. */
   async #flushSealed(): Promise<void> {
     for (;;) {
       const layer = this.#sealed[0];
@@ -221,7 +215,7 @@ export class WriteBuffer {
       }
       this.epoch.value++;
       this.#sealed.shift();
-      // In this turn, so that an export sees LMDB as it is now and not with the next layer.
+      // Notify synchronously, so that an export sees LMDB before the next layer is written.
       for (const waiter of layer.waiters) waiter.durable();
       this.#notePressure();
     }

@@ -1,12 +1,12 @@
 import { CodedError, errorMessage } from '../../base/errors.ts';
 
-/** What the write-ahead log can refuse with. */
+/** The errors of the write-ahead log. */
 export const WAL_ERROR_CODES = [
-  /** Damage in data that was synced: not the torn end of a crash. */
+  /** Synced data is damaged, as opposed to a tail torn by a crash. */
   'WalCorrupt',
-  /** A file that is not a segment of ours, or one of a newer version. */
+  /** A file is not a log segment, or has a newer version. */
   'WalForeign',
-  /** There is no log to open, or one where a new one was to be made. */
+  /** There is no log to open (WalMissing), or one exists where a new one should be created (WalExists). */
   'WalMissing',
   'WalExists',
   /** An I/O error: nothing more is written until the node restarts. */
@@ -36,7 +36,7 @@ export function writeFailed(file: string, cause: unknown): CodedError<WalErrorCo
     'WalWriteFailed',
     `write-ahead log ${file} cannot be written: ${errorMessage(cause)}`,
     {
-      hint: 'Free disk space or repair the disk, then restart. What was acknowledged is safe.',
+      hint: 'Free disk space or repair the disk, then restart. Acknowledged writes are safe.',
       cause,
     },
   );

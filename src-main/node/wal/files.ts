@@ -2,11 +2,11 @@ import { fdatasync, fdatasyncSync, writeSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { onceFree } from '../../base/held-file.ts';
 import { syncOpened } from '../../base/sync-folder.ts';
-import { SyncPlace } from './sync-place.ts';
+import { SyncPolicy } from './sync-policy.ts';
 
 /** A segment that is open for writing. */
 export interface WalFile {
-  /** Answers how many bytes were written, which may be fewer. */
+  /** Returns the number of bytes written, which may be fewer than requested. */
   write(bytes: Uint8Array, position: number): Promise<number>;
   /** fdatasync: contents and length are durable when it resolves. */
   datasync(): Promise<void>;
@@ -14,10 +14,10 @@ export interface WalFile {
   close(): Promise<void>;
 }
 
-/** The log's whole contact with the disk, so that tests can make it fail. */
+/** All disk access of the log, as an interface so that tests can inject failures. */
 export interface WalFiles {
   makeFolder(dir: string): Promise<void>;
-  /** Names in a folder; empty if there is none. */
+  /** Returns the names in a folder, or an empty list if it does not exist. */
   list(dir: string): Promise<string[]>;
   read(path: string): Promise<Buffer>;
   create(path: string): Promise<WalFile>;
@@ -30,20 +30,20 @@ export interface WalFiles {
 
 async function openFile(path: string, flags: string): Promise<WalFile> {
   const handle = await open(path, flags, 0o600);
-  const place = new SyncPlace();
+  const place = new SyncPolicy();
   const sync = () =>
     new Promise<void>((resolve, reject) => {
       fdatasync(handle.fd, (error) => (error === null ? resolve() : reject(error)));
     });
   return {
-    // Into the page cache, which takes less than the way to another thread and back.
+    // A synchronous write to the page cache is faster than a round trip to the thread pool.
     async write(bytes, position) {
       place.wrote(bytes.length);
       return writeSync(handle.fd, bytes, 0, bytes.length, position);
     },
     async datasync() {
       const startedMs = performance.now();
-      if (place.isHere) fdatasyncSync(handle.fd);
+      if (place.isInline) fdatasyncSync(handle.fd);
       else await sync();
       place.synced(performance.now() - startedMs);
     },
@@ -72,7 +72,7 @@ export const systemFiles: WalFiles = {
   syncFolder: (dir) => syncOpened(() => open(dir, 'r')),
 };
 
-/** Writes all of it, however little the disk takes at a time. */
+/** Writes all bytes, continuing after short writes. */
 export async function writeAll(file: WalFile, bytes: Uint8Array, position: number): Promise<void> {
   for (let at = 0; at < bytes.length; ) {
     const written = await file.write(bytes.subarray(at), position + at);

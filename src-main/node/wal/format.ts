@@ -19,7 +19,7 @@ const ENTRY_FIXED_BYTES = 16;
 const HARD_STATE_BYTES = 24;
 const SNAPSHOT_FIXED_BYTES = 16;
 const METADATA_BYTES = 16;
-/** One append. Above this the caller has lost its own limits. */
+/** The maximum size of one append. A larger one means that the caller's limits have failed. */
 export const MAX_RECORD_BYTES: number = 512 * 1024 * 1024;
 
 const ITEM_METADATA = 1;
@@ -36,8 +36,8 @@ export type WalItem =
 const SEGMENT_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
 /**
- * `index` says where group 0 stood when the segment was begun: for people, recovery does not read
- * it.
+ * Returns a segment's file name. `index` is group 0's last index when the segment was started. It is informational, and
+ * recovery ignores it.
  */
 export function segmentName(sequence: number, index: number): string {
   const hex = (value: number) => value.toString(16).padStart(16, '0');
@@ -58,7 +58,7 @@ export function encodeSegmentHeader(sequence: number): Buffer {
   return header;
 }
 
-/** The record that holds a metadata item (at the head of a segment) and what each batch has. */
+/** Encodes the batches as one record, preceded by the metadata item if it starts a segment. */
 export function encodeRecord(
   batches: readonly WalBatch[],
   sequence: number,
@@ -87,8 +87,8 @@ export function encodeRecord(
 }
 
 /**
- * The record at `offset`, padding and all, if there is a whole and sound one. Its CRC also covers
- * where it stands, so that neither a copy elsewhere nor what an old file left behind counts.
+ * Returns the record at `offset` with its padding, if it is complete and valid. The CRC also covers the record's
+ * position, so neither a copy elsewhere nor the remains of an old file are accepted.
  */
 export function recordAt(segment: Buffer, offset: number, sequence: number): Buffer | undefined {
   const end = recordEnd(segment, offset);
@@ -98,7 +98,10 @@ export function recordAt(segment: Buffer, offset: number, sequence: number): Buf
   return record;
 }
 
-/** Where a record at `offset` would end by its header; undefined if there is no header or no room. */
+/**
+ * Returns the end of the record at `offset` according to its header, or undefined if there is no header or it does not
+ * fit.
+ */
 export function recordEnd(segment: Buffer, offset: number): number | undefined {
   if (offset + RECORD_HEADER_BYTES > segment.length) return undefined;
   if (segment.readUInt32LE(offset) !== RECORD_MAGIC) return undefined;
@@ -107,9 +110,7 @@ export function recordEnd(segment: Buffer, offset: number): number | undefined {
   return end > segment.length ? undefined : end;
 }
 
-/**
- * The items of a sound record, in the order in which they were written. Entry data is copied out.
- */
+/** Yields the items of a valid record in write order. Entry data is copied. */
 export function* decodeRecord(record: Buffer): Iterable<WalItem> {
   const end = RECORD_HEADER_BYTES + record.readUInt32LE(4);
   let at = RECORD_HEADER_BYTES;
@@ -193,7 +194,7 @@ function writeBatch(
 ): number {
   const group = batch.group ?? 0;
   let at = start;
-  // The mark comes first: entries of the same batch follow the snapshot.
+  // The snapshot marker comes first, because entries of the same batch follow the snapshot.
   if (batch.snapshot !== undefined && confState !== undefined) {
     at = writeItemHeader(record, at, ITEM_SNAPSHOT, group, SNAPSHOT_FIXED_BYTES + confState.length);
     writeU64(record, batch.snapshot.term, at);
@@ -240,13 +241,13 @@ function writeItemHeader(
   return at + ITEM_HEADER_BYTES;
 }
 
-/** Over everything but the CRC field, begun with the record's place. */
+/** Computes the CRC of the record's position and of all its bytes except the CRC field. */
 function recordCrc(record: Buffer, sequence: number, offset: number): number {
   const header = headerCrc(record.subarray(0, RECORD_HEADER_BYTES), sequence, offset);
   return crc32(record.subarray(RECORD_HEADER_BYTES), header);
 }
 
-/** The CRC of a record up to its items: with theirs it gives the whole. */
+/** Computes the CRC of a record's position and header. Continuing it over the items gives the record's CRC. */
 export function headerCrc(header: Buffer, sequence: number, offset: number): number {
   const place = Buffer.allocUnsafe(16);
   writeU64(place, sequence, 0);
@@ -254,13 +255,13 @@ export function headerCrc(header: Buffer, sequence: number, offset: number): num
   return crc32(header.subarray(0, 12), crc32(place));
 }
 
-/** Terms and indexes are exact as numbers up to 2^53; two halves are faster than a bigint. */
+/** Terms and indexes are exact numbers up to 2^53, and two 32-bit halves are faster than a bigint. */
 function writeU64(buffer: Buffer, value: number, at: number): void {
   buffer.writeUInt32LE(value >>> 0, at);
   buffer.writeUInt32LE(Math.floor(value / 2 ** 32), at + 4);
 }
 
-/** Throws for a number that would not be exact: nobody has written it. */
+/** Throws for a number beyond 2^53, which `writeU64` cannot have written. */
 function readU64(buffer: Buffer, at: number): number {
   const value = buffer.readUInt32LE(at) + buffer.readUInt32LE(at + 4) * 2 ** 32;
   if (value > Number.MAX_SAFE_INTEGER) throw new Error('a number beyond 2^53');

@@ -12,13 +12,12 @@ function emptyMark(): WalSnapshotMark {
   return { index: 0, term: 0, confState };
 }
 
-/** What the log says of one group, as its items are read in order. */
+/** Rebuilds one group's state by replaying its log items in order. */
 export class GroupReplay {
   #hardState: HardState = { term: 0, vote: 0n, commit: 0 };
   #snapshot = emptyMark();
   /**
-   * Contiguous. May begin after a hole while released segments are missing; a later mark has to
-   * cover the hole.
+   * Contiguous entries. They may start after a gap left by released segments, which a later snapshot marker must cover.
    */
   #entries: Entry[] = [];
 
@@ -27,15 +26,14 @@ export class GroupReplay {
   }
 
   /**
-   * Raft's rule for a snapshot (thesis 5.3): what follows an entry of the same index and term
-   * stays, else all goes.
+   * Applies Raft's snapshot rule (thesis 5.3): later entries are kept if the log has an entry with the snapshot's index
+   * and term. Otherwise all entries are dropped.
    */
   snapshot(mark: WalSnapshotMark): void {
-    // The head of each segment repeats the mark in force; a first one at 0 carries the members.
+    // Each segment starts by repeating the current marker. An initial marker at index 0 carries the members.
     if (mark.index < this.#snapshot.index) return;
     const first = this.#entries[0]?.index ?? 0;
-    // A mark before the first entry says nothing of the entries: there is a hole that a later mark
-    // covers.
+    // A marker before the first entry does not affect the entries: a later marker covers the gap.
     if (mark.index > this.#snapshot.index && mark.index >= first) {
       const same = this.#entries[mark.index - first]?.term === mark.term;
       this.#entries = same ? this.#entries.slice(mark.index - first + 1) : [];
@@ -43,7 +41,7 @@ export class GroupReplay {
     this.#snapshot = mark;
   }
 
-  /** An entry at or before the last one replaces it and everything after. */
+  /** An entry at or before the last one replaces the entry at its index and all later ones. */
   entry(entry: Entry): void {
     const first = this.#entries[0]?.index ?? entry.index;
     const last = first + this.#entries.length - 1;
@@ -53,7 +51,7 @@ export class GroupReplay {
     this.#entries.push(entry);
   }
 
-  /** Undefined if entries between the mark and the first one are missing. */
+  /** Returns undefined if entries are missing between the marker and the first entry. */
   finish(): WalGroupState | undefined {
     const first = this.#entries[0];
     if (first !== undefined && first.index !== this.#snapshot.index + 1) return undefined;

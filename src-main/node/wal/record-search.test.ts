@@ -2,17 +2,17 @@ import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../base/prng.ts';
 import { encodeRecord } from './format.ts';
-import { nextRecord, RangeSums } from './record-search.ts';
+import { nextRecord, RangeCrc } from './record-search.ts';
 import { run } from './testing/support.ts';
 
 const record = (offset: number, last = 3) =>
   encodeRecord([{ entries: run(1, last, 1) }], 1, offset, Buffer.alloc(4096));
 
-describe('RangeSums', () => {
+describe('RangeCrc', () => {
   it('gives what zlib gives, for any range and beginning', () => {
     const random = seededRandom(1);
     const bytes = Buffer.from(Array.from({ length: 20_000 }, () => random.below(256)));
-    const sums = new RangeSums(bytes);
+    const sums = new RangeCrc(bytes);
     for (let i = 0; i < 2000; i++) {
       const start = random.below(bytes.length + 1);
       const end = start + random.below(bytes.length - start + 1);

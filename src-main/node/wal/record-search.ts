@@ -2,12 +2,12 @@ import { crc32 } from 'node:zlib';
 import { ALIGNMENT_BYTES, headerCrc, RECORD_HEADER_BYTES, recordEnd } from './format.ts';
 
 /**
- * Offset of the first sound record at or after `from`. What is searched may be user data that looks
- * like one record header after the other, each with a length up to the end: to sum up every one of
- * them anew would take hours for one value of a client. So the sums come from those of prefixes.
+ * Returns the offset of the first valid record at or after `from`. The content may be user data that looks like many
+ * record headers, each extending to the end. Checksumming each of them separately would take hours for one crafted
+ * value, so the CRCs are derived from prefix CRCs.
  */
 export function nextRecord(content: Buffer, from: number, sequence: number): number | undefined {
-  const sums = new RangeSums(content);
+  const sums = new RangeCrc(content);
   for (let at = from; at < content.length; at += ALIGNMENT_BYTES) {
     const end = recordEnd(content, at);
     if (end === undefined) continue;
@@ -18,25 +18,25 @@ export function nextRecord(content: Buffer, from: number, sequence: number): num
   return undefined;
 }
 
-/** Sums of prefixes are kept at every so many bytes. */
+/** The distance between stored prefix CRCs. */
 const STEP_BYTES = 4096;
 /** The polynomial of zlib's CRC-32, bits reversed. */
 const POLYNOMIAL = 0xedb88320;
 const WORD_BITS = 32;
 
-/** CRC-32 of any range of a buffer in time that hardly grows with the range's length. */
-export class RangeSums {
+/** Computes the CRC-32 of any range of a buffer in nearly constant time. */
+export class RangeCrc {
   readonly #bytes: Buffer;
-  /** Of the first i * STEP_BYTES bytes. Grows as far as it is asked for. */
+  /** Element i is the CRC of the first i * STEP_BYTES bytes. Filled on demand. */
   readonly #prefixes: number[] = [0];
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
   }
 
-  /** What crc32(bytes.subarray(start, end), previous) gives. */
+  /** Returns crc32(bytes.subarray(start, end), previous). */
   crc(start: number, end: number, previous: number): number {
-    // Summing is linear: the prefix up to `start` is taken out of the one up to `end`.
+    // CRC is linear, so the prefix up to `start` can be removed from the prefix up to `end`.
     const before = (this.#prefix(start) ^ previous) >>> 0;
     return (this.#prefix(end) ^ this.#advance(before, end - start)) >>> 0;
   }
@@ -63,7 +63,7 @@ export class RangeSums {
 
 const advances: Uint32Array[] = [];
 
-/** Advances a CRC over 2^power zero bytes: what a lone bit becomes, for each bit. */
+/** Returns the matrix that advances a CRC over 2^power zero bytes. */
 function advanceOver(power: number): Uint32Array {
   advances[power] ??= power === 0 ? advanceOverByte() : squared(advanceOver(power - 1));
   return advances[power];
@@ -73,12 +73,12 @@ function advanceOverByte(): Uint32Array {
   let matrix = new Uint32Array(WORD_BITS);
   matrix[0] = POLYNOMIAL;
   for (let bit = 1; bit < WORD_BITS; bit++) matrix[bit] = 2 ** (bit - 1);
-  // That was one zero bit: three times doubled it is a byte.
+  // The matrix advances by one zero bit. Squaring it three times gives one byte.
   for (let i = 0; i < 3; i++) matrix = squared(matrix);
   return matrix;
 }
 
-/** A matrix over single bits, one word for each column. */
+/** Multiplies a vector by a bit matrix that has one word per column. */
 function times(matrix: Uint32Array, vector: number): number {
   let product = 0;
   for (let rest = vector, bit = 0; rest !== 0; rest >>>= 1, bit++) {

@@ -17,26 +17,26 @@ import { GroupReplay } from './group-state.ts';
 import { nextRecord } from './record-search.ts';
 import type { WalGroupState, WalMetadata, WalRecovery } from './types.ts';
 
-/** One file of the log and what it holds. */
+/** One file of the log. */
 export interface Segment {
   path: string;
   sequence: number;
-  /** Bytes up to the end of the last whole record. */
+  /** The offset of the end of the last complete record. */
   bytes: number;
-  /** Highest index of each group's entries in it. */
+  /** The highest entry index of each group in this segment. */
   lastIndexes: Map<number, number>;
 }
 
 export interface Recovered {
   recovery: WalRecovery;
-  /** Oldest first; the last one is to be appended to. At least one. */
+  /** At least one segment, oldest first. Appends go to the last one. */
   segments: Segment[];
-  /** The last whole record of the last segment: the one that may never have been synced. */
+  /** The last complete record of the last segment, which may never have been synced. */
   lastRecord: { position: number; bytes: Buffer };
-  /** What the last segment has behind it: torn bytes, and room that was never used. */
+  /** The bytes after that record: a torn write and unused preallocated space. */
   tailBytes: number;
-  /** The last file if a crash cut its making short: it holds nothing and goes. */
-  stillborn: string | undefined;
+  /** The last file, if a crash interrupted its creation. It holds no data and is removed. */
+  incompleteSegment: string | undefined;
 }
 
 export function noteItem(segment: Segment, item: WalItem): void {
@@ -45,7 +45,7 @@ export function noteItem(segment: Segment, item: WalItem): void {
   segment.lastIndexes.set(item.group, Math.max(before, item.entry.index));
 }
 
-/** Segment files by sequence, oldest first. */
+/** Returns the segment files in sequence order. */
 export async function listSegments(
   files: WalFiles,
   dir: string,
@@ -57,19 +57,19 @@ export async function listSegments(
   return found.sort((a, b) => a.sequence - b.sequence);
 }
 
-/** Reads the whole log. Changes nothing; throws WalCorrupt, WalForeign or WalMissing. */
+/** Reads the complete log without changing it. Throws WalCorrupt, WalForeign or WalMissing. */
 export async function recover(files: WalFiles, dir: string): Promise<Recovered> {
   const found = await listSegments(files, dir);
   if (found.length === 0) {
     throw walError('WalMissing', `${dir} holds no write-ahead log`, {
-      hint: 'Put the log back, or remove the data folder and let the member rejoin.',
+      hint: 'Restore the log, or remove the data folder and let the member rejoin.',
     });
   }
   const replay = new Replay();
   const segments: Segment[] = [];
   let tornBytes = 0;
   let tailBytes = 0;
-  let stillborn: string | undefined;
+  let incompleteSegment: string | undefined;
   let lastRecord = { position: 0, bytes: Buffer.alloc(0) };
   for (const [i, { path, sequence }] of found.entries()) {
     const expected = (found[0]?.sequence ?? 0) + i;
@@ -78,16 +78,16 @@ export async function recover(files: WalFiles, dir: string): Promise<Recovered> 
     const content = await files.read(path);
     const segment: Segment = { path, sequence, bytes: 0, lastIndexes: new Map() };
     if (!hasHeader(content, segment, isLast)) {
-      if (found.length === 1) throw corrupt(path, 0, 'it holds no whole record');
-      stillborn = path;
+      if (found.length === 1) throw corrupt(path, 0, 'it holds no complete record');
+      incompleteSegment = path;
       tornBytes += content.length;
       break;
     }
     const { torn, lastRecordAt } = readRecords(content, segment, isLast, replay);
     tornBytes += torn;
     if (segment.bytes === SEGMENT_HEADER_BYTES && isLast && segments.length > 0) {
-      // Its first record, which repeats the state, never got whole: the segment does not count yet.
-      stillborn = path;
+      // The first record, which repeats the state, was never completed, so the segment does not count.
+      incompleteSegment = path;
       tornBytes += SEGMENT_HEADER_BYTES;
     } else {
       segments.push(segment);
@@ -97,11 +97,17 @@ export async function recover(files: WalFiles, dir: string): Promise<Recovered> 
     }
   }
   const last = segments.at(-1);
-  if (last === undefined) throw corrupt(found[0]?.path ?? dir, 0, 'it holds no whole record');
-  return { recovery: replay.finish(last, tornBytes), segments, lastRecord, tailBytes, stillborn };
+  if (last === undefined) throw corrupt(found[0]?.path ?? dir, 0, 'it holds no complete record');
+  return {
+    recovery: replay.finish(last, tornBytes),
+    segments,
+    lastRecord,
+    tailBytes,
+    incompleteSegment,
+  };
 }
 
-/** False for the last segment if a crash cut its header short. */
+/** Returns false if this is the last segment and a crash truncated its header. */
 function hasHeader(content: Buffer, segment: Segment, isLast: boolean): boolean {
   const { path, sequence } = segment;
   const head = content.subarray(0, SEGMENT_HEADER_BYTES);
@@ -113,7 +119,7 @@ function hasHeader(content: Buffer, segment: Segment, isLast: boolean): boolean 
     const text = `${path} is of version ${version}, this node reads ${SEGMENT_VERSION}`;
     throw walError('WalForeign', text, { hint: 'Start the newer version that wrote it.' });
   }
-  // What a crash leaves: nothing, the beginning of the header, or room that was never written.
+  // A crash leaves nothing, the start of the header, or space that was never written.
   const torn = head.every((byte, i) => byte === 0 || byte === encodeSegmentHeader(sequence)[i]);
   if (torn && isLast && nextRecord(content, 0, sequence) === undefined) return false;
   if (!isOurs && !torn) {
@@ -124,7 +130,7 @@ function hasHeader(content: Buffer, segment: Segment, isLast: boolean): boolean 
   throw corrupt(path, 0, 'its header does not match');
 }
 
-/** Answers how many bytes at the end are torn, and where the last whole record begins. */
+/** Replays the records. Returns the number of torn bytes at the end and the offset of the last complete record. */
 function readRecords(
   content: Buffer,
   segment: Segment,
@@ -144,17 +150,17 @@ function readRecords(
   segment.bytes = at;
   if (at === content.length) return { torn: 0, lastRecordAt };
   if (!isLast) throw corrupt(path, at, 'a damaged record, and later segments follow');
-  // An append starts only after the one before was synced. So a sound record behind an unsound one
-  // proves that synced data was damaged later; cutting it off could lose what was acknowledged.
+  // An append starts only after the previous one was synced. A valid record after an invalid one therefore proves that
+  // synced data was damaged later, and truncating it could lose acknowledged writes.
   const next = nextRecord(content, at + ALIGNMENT_BYTES, sequence);
   if (next !== undefined) {
-    throw corrupt(path, at, `a damaged record, and a sound one follows at byte ${next}`);
+    throw corrupt(path, at, `a damaged record, and a valid one follows at byte ${next}`);
   }
-  return { torn: lengthWithoutRoom(content, at) - at, lastRecordAt };
+  return { torn: lengthWithoutZeros(content, at) - at, lastRecordAt };
 }
 
-/** The log writes zeros ahead: behind its last record they say nothing. */
-function lengthWithoutRoom(content: Buffer, from: number): number {
+/** Returns the length without the preallocated zeros after the last record. */
+function lengthWithoutZeros(content: Buffer, from: number): number {
   let end = content.length;
   while (end > from && content[end - 1] === 0) end--;
   return end;
@@ -167,7 +173,7 @@ function replayRecord(record: Buffer, at: number, segment: Segment, replay: Repl
       noteItem(segment, item);
     }
   } catch (error) {
-    // Its CRC is right: somebody else wrote it.
+    // The CRC matches, so the record is not torn: other software wrote it.
     throw corrupt(segment.path, at, errorMessage(error));
   }
 }
@@ -194,7 +200,7 @@ class Replay {
   }
 
   finish(last: Segment, tornBytes: number): WalRecovery {
-    if (this.#metadata === undefined) throw corrupt(last.path, 0, 'it holds no whole record');
+    if (this.#metadata === undefined) throw corrupt(last.path, 0, 'it holds no complete record');
     const groups = new Map<number, WalGroupState>();
     for (const [group, replay] of this.#groups) {
       const state = replay.finish();

@@ -5,7 +5,7 @@ export interface WalMetadata {
   memberId: bigint;
 }
 
-/** The log may start after this: everything up to index is in the state store. */
+/** A snapshot marker: the state store has all entries up to `index`, so the log may start after it. */
 export interface WalSnapshotMark {
   index: number;
   term: number;
@@ -15,7 +15,7 @@ export interface WalSnapshotMark {
 export interface WalBatch {
   group?: number;
   hardState?: HardState | undefined;
-  /** Replaces whatever the log holds from entries[0].index on. */
+  /** Replaces the log's entries starting at entries[0].index. */
   entries?: Entry[];
   snapshot?: WalSnapshotMark;
 }
@@ -36,11 +36,14 @@ export interface WalRecovery {
 
 /** One node's write-ahead log: append-only segments, each record with its CRC, one fdatasync per batch. */
 export interface WriteAheadLog {
-  /** Durable when it resolves. One append at a time: the caller batches what arrives meanwhile. Rejects on any I/O error, and then for ever. */
+  /**
+   * Resolves when the batches are durable. Only one append may run at a time, so the caller batches what arrives
+   * meanwhile. After an I/O error, this and all later appends reject.
+   */
   append(batches: WalBatch[]): Promise<void>;
-  /** Drops the segments that hold nothing after each group's last snapshot mark. */
+  /** Removes the segments that hold no entry after any group's last snapshot marker. */
   releaseSegments(): Promise<void>;
-  /** Of the segments on disk. */
+  /** Returns the size and number of the segments on disk. */
   size(): { bytes: number; segments: number };
   close(): Promise<void>;
 }

@@ -33,7 +33,7 @@ const unsynced: WalFiles = {
 
 /** A log of one segment whose records end at `ends`. */
 async function smallLog(): Promise<{ path: string; content: Buffer; ends: number[] }> {
-  const wal = await createWal(dir, metadata, [{ snapshot: mark(0, 0) }], { roomBytes: 0 });
+  const wal = await createWal(dir, metadata, [{ snapshot: mark(0, 0) }], { preallocateBytes: 0 });
   const path = join(dir, (await segments())[0] as string);
   const ends = [(await readFile(path)).length];
   for (let i = 1; i <= 4; i++) {

@@ -62,7 +62,7 @@ function textOf({ metadata: owner, groups, tornBytes }: WalRecovery): string {
 /** `rollsOver`: a segment begins before the last append, with a record that repeats the state. */
 async function logEndingWith(last: WalBatch[], rollsOver: boolean): Promise<Log> {
   const files = new MemoryFiles();
-  const options = { files, segmentBytes: rollsOver ? 1 : 1e6, roomBytes: 0 };
+  const options = { files, segmentBytes: rollsOver ? 1 : 1e6, preallocateBytes: 0 };
   const initial = [0, 1].map((group) => ({ group, snapshot: mark(0, 0) }));
   const wal = await createWal(DIR, metadata, initial, options);
   await wal.append(FIRST);

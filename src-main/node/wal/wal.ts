@@ -13,30 +13,29 @@ import type {
   WriteAheadLog,
 } from './types.ts';
 
-/** A segment that has grown to this is followed by a new one. */
+/** The size at which a new segment is started. */
 export const SEGMENT_BYTES: number = 64 * 1024 * 1024;
-/** Appends up to this size share one buffer; a larger one gets its own. */
+/** Appends up to this size share one buffer. A larger one gets its own. */
 const SCRATCH_BYTES = 256 * 1024;
 /**
- * Zeros that are written behind a record once it has used up those before, for the records to come.
- * A sync that need not make a longer file durable takes two thirds of the time, and seldom waits for
- * other files of the disk.
+ * The zeros preallocated after a record that has used up the previous ones. A sync that does not grow the file takes
+ * two thirds of the time, and rarely waits for other files on the disk.
  */
-export const ROOM_BYTES: number = 1024 * 1024;
-const ZEROS: Buffer = Buffer.alloc(ROOM_BYTES);
+export const PREALLOCATE_BYTES: number = 1024 * 1024;
+const ZEROS: Buffer = Buffer.alloc(PREALLOCATE_BYTES);
 
 export interface WalOptions {
   files?: WalFiles;
   segmentBytes?: number;
-  /** ROOM_BYTES if not set, which is also the most; 0 is none. */
-  roomBytes?: number;
+  /** The preallocation size. PREALLOCATE_BYTES is the default and the maximum, and 0 disables it. */
+  preallocateBytes?: number;
 }
 
-/** What the head of every segment repeats of a group, so that older segments can go. */
+/** The state of a group that each segment repeats at its start, so that older segments can be removed. */
 interface GroupHead {
   hardState: HardState | undefined;
   snapshot: WalSnapshotMark | undefined;
-  /** Of the entries: for the segment's name. */
+  /** The last entry index, for the segment's name. */
   lastIndex: number;
 }
 
@@ -45,9 +44,9 @@ export async function walExists(dir: string, options: WalOptions = {}): Promise<
 }
 
 /**
- * Makes a new log whose first record is `initial`; durable when it resolves. A log that was made
- * for the same member and holds no entry and no vote yet is replaced: it is what a first start
- * leaves that was cut short. Any other one is WalExists.
+ * Creates a log whose first record is `initial`, and resolves when it is durable. An existing log of the same member
+ * without entries or a vote is left over from an interrupted first start, and is replaced. Any other log throws
+ * WalExists.
  */
 export async function createWal(
   dir: string,
@@ -63,19 +62,22 @@ export async function createWal(
 }
 
 /**
- * Opens an existing log, cutting off a torn tail. Throws WalCorrupt, WalForeign or WalMissing and
- * then changes nothing.
+ * Opens an existing log and truncates a torn tail. Throws WalCorrupt, WalForeign or WalMissing without changing
+ * anything.
  */
 export async function openWal(
   dir: string,
   options: WalOptions = {},
 ): Promise<{ wal: WriteAheadLog; recovery: WalRecovery }> {
   const files = options.files ?? systemFiles;
-  const { recovery, segments, lastRecord, tailBytes, stillborn } = await recover(files, dir);
+  const { recovery, segments, lastRecord, tailBytes, incompleteSegment } = await recover(
+    files,
+    dir,
+  );
   for (const name of await files.list(dir)) {
     if (name.endsWith('.wal.tmp')) await files.remove(join(dir, name));
   }
-  if (stillborn !== undefined) await files.remove(stillborn);
+  if (incompleteSegment !== undefined) await files.remove(incompleteSegment);
   const log = new SegmentedLog(dir, recovery.metadata, files, options);
   await closeIfFails(log, log.resume(segments, recovery, lastRecord, tailBytes));
   return { wal: log, recovery };
@@ -119,15 +121,15 @@ class SegmentedLog implements WriteAheadLog {
   readonly #metadata: WalMetadata;
   readonly #files: WalFiles;
   readonly #segmentBytes: number;
-  readonly #roomBytes: number;
+  readonly #preallocateBytes: number;
   readonly #groups = new Map<number, GroupHead>();
   readonly #scratch: Buffer = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   /** Oldest first; the last one is open in `#file`. */
   #segments: Segment[] = [];
   #file: WalFile | undefined;
-  /** How far the last segment is written, zeros included; never below its `bytes`. */
+  /** The written length of the last segment, including preallocated zeros. Never below its `bytes`. */
   #written = 0;
-  /** The file that an I/O error is about. */
+  /** The file to name in an I/O error. */
   #target: string;
   #writing: Promise<void> | undefined;
   #releasing: Promise<void> = Promise.resolve();
@@ -140,7 +142,7 @@ class SegmentedLog implements WriteAheadLog {
     this.#metadata = metadata;
     this.#files = files;
     this.#segmentBytes = options.segmentBytes ?? SEGMENT_BYTES;
-    this.#roomBytes = options.roomBytes ?? ROOM_BYTES;
+    this.#preallocateBytes = options.preallocateBytes ?? PREALLOCATE_BYTES;
   }
 
   size(): { bytes: number; segments: number } {
@@ -153,9 +155,9 @@ class SegmentedLog implements WriteAheadLog {
   }
 
   /**
-   * What was read from the log will be treated as durable, so it must be. All records but the last are: each append
-   * ended before the next began. The last one may be only in the page cache if the process died. After a sync that
-   * failed, the kernel considers its pages clean and would not write them again. So the last record is written anew.
+   * Reopens the last segment. Everything read from the log will be treated as durable, which is true for all records
+   * but the last, because each append finished before the next began. The last one may be only in the page cache, and
+   * after a failed sync the kernel considers its pages clean. It is therefore written and synced again.
    */
   async resume(
     segments: Segment[],
@@ -174,7 +176,7 @@ class SegmentedLog implements WriteAheadLog {
       const file = await this.#files.open(path);
       this.#file = file;
       await writeAll(file, lastRecord.bytes, lastRecord.position);
-      // Nothing of the tail may be left for a later recovery to stumble over.
+      // Remove the tail completely, so that it cannot confuse a later recovery.
       if (tailBytes > 0) await file.truncate(bytes);
       this.#written = bytes;
       await file.datasync();
@@ -193,14 +195,14 @@ class SegmentedLog implements WriteAheadLog {
       const record = encodeRecord(batches, segment.sequence, segment.bytes, this.#scratch);
       const file = this.#file as WalFile;
       await writeAll(file, record, segment.bytes);
-      await this.#makeRoom(file, segment.bytes + record.length);
+      await this.#preallocate(file, segment.bytes + record.length);
       await file.datasync();
       segment.bytes += record.length;
       this.#note(segment, batches);
     });
   }
 
-  /** May run beside an append. If it fails the files stay and the log goes on. */
+  /** May run concurrently with an append. If it fails, the files remain and the log keeps working. */
   releaseSegments(): Promise<void> {
     const result = this.#releasing.then(() => this.#release());
     this.#releasing = result.catch(() => {});
@@ -212,34 +214,34 @@ class SegmentedLog implements WriteAheadLog {
     this.#closed = true;
     await this.#writing?.catch(() => {});
     await this.#releasing;
-    // The zeros behind the last record are cut off, as the next start would do.
-    if (this.#failure === undefined) await this.#dropRoom().catch(() => {});
+    // Truncate the preallocated zeros, as the next start would.
+    if (this.#failure === undefined) await this.#dropPreallocated().catch(() => {});
     await this.#file?.close();
   }
 
-  /** Goes to the disk with the sync of the record that ends at `end`. */
-  async #makeRoom(file: WalFile, end: number): Promise<void> {
+  /** Preallocates space after the record that ends at `end`. That record's sync makes it durable. */
+  async #preallocate(file: WalFile, end: number): Promise<void> {
     if (end <= this.#written) return;
     this.#written = end;
-    if (this.#roomBytes === 0) return;
+    if (this.#preallocateBytes === 0) return;
     try {
-      await writeAll(file, ZEROS.subarray(0, this.#roomBytes), end);
-      this.#written = end + this.#roomBytes;
+      await writeAll(file, ZEROS.subarray(0, this.#preallocateBytes), end);
+      this.#written = end + this.#preallocateBytes;
     } catch {
-      // The disk may be nearly full. This record has its place already, and the next one will fail.
+      // The disk may be nearly full. This record is already written, and the next one will fail.
     }
   }
 
-  async #dropRoom(): Promise<void> {
+  async #dropPreallocated(): Promise<void> {
     const segment = this.#segments.at(-1);
     if (segment === undefined) return;
-    // Whatever `#written` says: a full disk may have taken a part of the zeros.
+    // Ignore `#written`: a full disk may have accepted part of the zeros.
     await this.#file?.truncate(segment.bytes);
     this.#written = segment.bytes;
   }
 
   async #release(): Promise<void> {
-    // From the oldest on and one by one: recovery wants an unbroken row of files.
+    // Remove the oldest first, one at a time, because recovery needs a contiguous sequence.
     while (!this.#closed && this.#segments.length > 1) {
       const [oldest] = this.#segments as [Segment];
       if (!this.#isReleasable(oldest)) return;
@@ -267,13 +269,13 @@ class SegmentedLog implements WriteAheadLog {
   }
 
   /**
-   * Makes a segment whose first record repeats metadata, hard states and marks, and takes `initial`
-   * in, too. It gets its name only once it is synced, so that no half-made segment is ever found.
+   * Creates a segment whose first record repeats the metadata, hard states and snapshot markers, followed by `initial`.
+   * It is renamed only after its sync, so that recovery never finds a partial segment.
    */
   async #startSegment(sequence: number, initial: WalBatch[]): Promise<void> {
-    // Zeros in the middle of the log would be damage.
+    // Recovery would treat zeros in the middle of the log as corruption.
     if (this.#segments.length > 0) {
-      await this.#dropRoom();
+      await this.#dropPreallocated();
       await this.#file?.datasync();
     }
     const lastIndex = this.#groups.get(0)?.lastIndex ?? 0;
@@ -306,7 +308,7 @@ class SegmentedLog implements WriteAheadLog {
     await old?.close();
   }
 
-  /** Remembers what later segments have to repeat and which indexes this one holds. */
+  /** Records the state that later segments must repeat, and the indexes that this segment holds. */
   #note(segment: Segment, batches: readonly WalBatch[]): void {
     for (const { group = 0, hardState, snapshot, entries } of batches) {
       const head = this.#groups.get(group) ?? {
@@ -327,14 +329,12 @@ class SegmentedLog implements WriteAheadLog {
     }
   }
 
-  /**
-   * One at a time; after the first I/O error none any more: what the kernel kept of it is unknown.
-   */
+  /** Runs one write at a time. After an I/O error it rejects all writes, because it is unknown what the kernel kept. */
   #exclusive(work: () => Promise<void>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#closed)
       return Promise.reject(walError('WalClosed', `the log ${this.#dir} is closed`));
-    assert(this.#writing === undefined, 'two appends at once');
+    assert(this.#writing === undefined, 'two concurrent appends');
     const result = work().then(
       () => {
         this.#writing = undefined;

@@ -5,8 +5,8 @@ import { guardHolds, type KeyState, stepKey } from './key-model.ts';
 import { keyOpsOf, modIs } from './key-ops.ts';
 import { agrees, type KeyTruth, keysAt, type Truth } from './truth.ts';
 
-/** What an answer says that the state at its revision contradicts; undefined if it is right. */
-export function wrongAnswer(operation: KvOperation, truth: Truth): string | undefined {
+/** Returns how a response contradicts the state at its revision, or undefined if it is correct. */
+export function wrongResponse(operation: KvOperation, truth: Truth): string | undefined {
   if (!operation.outcome.ok) return undefined;
   const { revision } = operation.outcome.output;
   const wrote = effectsOf(operation).length > 0;
@@ -18,7 +18,7 @@ export function wrongAnswer(operation: KvOperation, truth: Truth): string | unde
   for (const [key, op] of keyOpsOf(operation, [])) {
     const state = truth.stateAt(key, base);
     if (stepKey(state, op).length === 0) {
-      return `it cannot answer so where ${name(key)} holds ${describeState(state)} at revision ${base}`;
+      return `this response is impossible when ${name(key)} holds ${describeState(state)} at revision ${base}`;
     }
   }
   return (
@@ -28,7 +28,7 @@ export function wrongAnswer(operation: KvOperation, truth: Truth): string | unde
   );
 }
 
-/** A transaction may read an old revision beside what it does. */
+/** Checks a transaction's reads of old revisions. */
 function wrongPast(operation: KvOperation, truth: Truth): string | undefined {
   if (operation.kind !== 'txn' || !operation.outcome.ok) return undefined;
   const { succeeded, steps } = operation.outcome.output;
@@ -42,7 +42,7 @@ function wrongPast(operation: KvOperation, truth: Truth): string | undefined {
   return undefined;
 }
 
-/** Why a read cannot come from the state at `revision`. */
+/** Returns why a read cannot come from the state at `revision`, or undefined if it can. */
 export function wrongRead(
   operation: Extract<KvOperation, { kind: 'get' | 'range' }>,
   truth: Truth,
@@ -67,7 +67,7 @@ export function wrongRead(
   return undefined;
 }
 
-/** With several keys compared, a failure needs one that differs: only all keys together tell. */
+/** Checks that a failed transaction has a failing compare, which can only be decided across all of its keys. */
 function wrongBranch(operation: KvOperation, truth: Truth, base: number): string | undefined {
   if (operation.kind !== 'txn' || !operation.outcome.ok) return undefined;
   const { succeeded } = operation.outcome.output;

@@ -4,9 +4,9 @@ import { modIs } from './key-ops.ts';
 import type { Revision, Truth } from './truth.ts';
 
 /**
- * Who made the revisions that only delete, for which there is no answer: a deletion's name is not its own, so that
- * several calls may come into question for several revisions. Each gets one that would have done exactly this to the
- * state before it; the assignment is a matching, so that no call is used twice. `truth` must be exact.
+ * Finds the writers of delete-only revisions that no response claims. A deletion has no unique value, so several calls
+ * may fit several revisions. Each revision gets a call that would have had exactly this effect on the previous state,
+ * by bipartite matching so that no call is used twice. `truth` must be exact.
  */
 export function writersOfDeletions(
   truth: Truth,
@@ -24,7 +24,7 @@ export function writersOfDeletions(
     orphans,
   };
 
-  /** Finds one for `entry`, moving others to their second choice where that helps (Kuhn's algorithm). */
+  /** Assigns a call to `entry`, reassigning others if necessary (Kuhn's algorithm). */
   function assign(entry: Revision, tried: Set<KvOperation>): boolean {
     for (const operation of lost) {
       if (tried.has(operation) || !deletesExactly(operation, entry, truth)) continue;

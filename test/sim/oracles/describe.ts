@@ -1,6 +1,6 @@
 import type { KeyValue, Operation } from '../history.ts';
 
-/** One line that says what an operation did, when, and what came of it. */
+/** Formats an operation, its timing and its outcome on one line. */
 export function describeOperation(operation: Operation): string {
   const { id, client, member, key, kind, invokedMs, returnedMs, outcome } = operation;
   const until = Number.isFinite(returnedMs) ? ms(returnedMs) : 'never';

@@ -14,17 +14,17 @@ export function isKv(operation: Operation): operation is KvOperation {
   return KV_KINDS.has(operation.kind);
 }
 
-/** It reads, and other than a linearizable read may lag behind. */
+/** Returns true for a serializable read, which may be stale. */
 export function isSerializable(operation: KvOperation): boolean {
   return (operation.kind === 'get' || operation.kind === 'range') && operation.input.serializable;
 }
 
-/** The revision that it read: its header's unless it asked for one of the past. */
+/** Returns the revision that a read observed: the requested one, or else its header's. */
 export function readRevision(asked: number, header: number): number {
   return asked === 0 ? header : asked;
 }
 
-/** What an answered operation wrote, at the revision of its answer; empty if it wrote nothing. */
+/** Returns the writes of a successful operation, at the revision of its response. */
 export function effectsOf(operation: KvOperation): Effect[] {
   const { key, outcome } = operation;
   if (!outcome.ok) return [];
@@ -49,7 +49,7 @@ export function effectsOf(operation: KvOperation): Effect[] {
   }
 }
 
-/** Whatever it may write if it takes effect: of a transaction both branches. */
+/** Returns everything that an operation may write, including both branches of a transaction. */
 export function possibleEffects(operation: KvOperation): Effect[] {
   const { key } = operation;
   switch (operation.kind) {
@@ -83,12 +83,14 @@ const put = (key: string, value: string, lease: string): Effect => ({
 });
 const deletion = (key: string): Effect => ({ type: 'delete', key, value: '', lease: '0' });
 
-/** One way to write a lease's id: clients pad it with zeros, answers may not. */
+/** Normalizes a lease id, which clients pad with zeros and responses may not. */
 export function leaseId(hex: string): string {
   return hex.replace(/^0+(?=.)/, '');
 }
 
-/** Whether [start, end) holds the key; end '' is the one key, '\0' the rest of the key space. */
+/**
+ * Returns true if [start, end) contains the key. An end of '' means the single key, and '\0' the end of the keyspace.
+ */
 export function inRange(key: string, start: string, end: string): boolean {
   if (end === '') return key === start;
   return key >= start && (end === '\0' || key < end);

@@ -11,7 +11,7 @@ import { checkWatches } from './watch.ts';
 
 export type { Violation } from './violation.ts';
 
-/** Every oracle over one recorded run. What a run did not record, such as logs, is not judged. */
+/** Runs every oracle on a recorded run. Data that the run did not record, such as logs, is not checked. */
 export function checkHistory(history: History): Violation[] {
   const truth = new Truth(history);
   return [

@@ -1,6 +1,6 @@
 import type { Model } from './wing-gong.ts';
 
-/** What one key holds, as far as it is known; an undefined number is one that no answer has told yet. */
+/** The known state of one key. A number is undefined until a response reveals it. */
 export interface Held {
   value: string;
   mod: number | undefined;
@@ -8,7 +8,7 @@ export interface Held {
   version: number | undefined;
 }
 
-/** 'any': nothing is known of it, as where a window of a history begins. */
+/** 'any' means that nothing is known, as at the start of a window of a history. */
 export type KeyState = Held | 'absent' | 'any';
 
 export type Comparison = '=' | '!=' | '<' | '>';
@@ -19,25 +19,25 @@ export type Guard =
 
 export type Action =
   | { kind: 'put'; value: string; before?: KeyState | undefined }
-  /** `answer` is undefined if no answer came. */
+  /** `answer` is undefined if no response arrived. */
   | { kind: 'get'; answer: KeyState | undefined }
   | { kind: 'delete'; deleted: boolean | undefined; before?: KeyState | undefined };
 
-/** What a call does to one key: etcd's transaction, of which a put, a get and a delete are the simplest. */
+/** The effect of a call on one key, as an etcd transaction. Put, get and delete are its simplest cases. */
 export interface KeyOp {
   guards: readonly Guard[];
   /** The transaction compares other keys too, so it may fail although the guards here hold. */
   foreignGuards: boolean;
-  /** Which branch ran, if an answer told. */
+  /** Which branch ran, if a response showed it. */
   succeeded: boolean | undefined;
-  /** Revision of its writes, if an answer told. */
+  /** The revision of its writes, if a response showed it. */
   revision: number | undefined;
   success: readonly Action[];
   failure: readonly Action[];
 }
 
 export function keyModel(initial: KeyState): Model<KeyState, KeyOp> {
-  // Lists that are appended to grow long: a number stands for each in the names of states.
+  // Appended lists grow long, so state keys use a number for each value.
   const numbers = new Map<string, number>();
   const numberOf = (value: string): number => {
     const known = numbers.get(value);
@@ -77,7 +77,7 @@ export function stepKey(state: KeyState, op: KeyOp): KeyState[] {
 export function guardHolds(state: KeyState, guard: Guard): Holds {
   if (state === 'any') return 'unknown';
   if (guard.target === 'value') {
-    // etcd: a comparison of the value of a key that is not there fails, whatever is asked.
+    // In etcd, any comparison of the value of a missing key fails.
     return state === 'absent' ? false : compares(state.value, guard.is, guard.operand);
   }
   const held = state === 'absent' ? 0 : state[guard.target];
@@ -90,7 +90,7 @@ function compares<T>(held: T, is: Comparison, operand: T): boolean {
   return is === '<' ? held < operand : held > operand;
 }
 
-/** A guard for equality that held tells what the key holds. */
+/** Refines the state with an equality guard that held. */
 function learn(state: KeyState, guard: Guard): KeyState {
   if (guard.is !== '=') return state;
   if (guard.target === 'value') {
@@ -102,7 +102,7 @@ function learn(state: KeyState, guard: Guard): KeyState {
   return { ...state, [guard.target]: guard.operand };
 }
 
-/** The state after the actions, or undefined if they cannot have answered so. */
+/** Returns the state after the actions, or undefined if their responses are impossible. */
 function run(
   state: KeyState,
   actions: readonly Action[],
@@ -144,7 +144,7 @@ function afterPut(before: KeyState, value: string, mod: number | undefined): Key
   return { value, mod, create: before.create, version };
 }
 
-/** What is known once both are true, or undefined if they contradict each other. */
+/** Combines two descriptions of a state. Returns undefined if they contradict each other. */
 export function meet(a: KeyState, b: KeyState): KeyState | undefined {
   if (a === 'any') return b;
   if (b === 'any') return a;

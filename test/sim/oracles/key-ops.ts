@@ -6,8 +6,8 @@ import { shown } from './truth.ts';
 const PLAIN = { guards: [], foreignGuards: false, failure: [] };
 
 /**
- * What the operation does to each key, with what its answer says about it. A range touches every one of `keys` that
- * it spans, because it also says what is not there.
+ * Returns the operation's effect on each key, together with its response. A range covers all of `keys` within its
+ * bounds, because it also shows which keys are absent.
  */
 export function keyOpsOf(operation: KvOperation, keys: Iterable<string>): Map<string, KeyOp> {
   const { key, outcome } = operation;
@@ -81,7 +81,7 @@ function actions(key: string, steps: readonly TxnStep[], outputs: TxnStepOutput[
       const deleted = output?.kind === 'delete' ? output.deleted > 0 : undefined;
       return [{ kind: 'delete', deleted }];
     }
-    // What it shows is of the past.
+    // A read of a past revision does not constrain the current state.
     if (step.revision !== undefined && step.revision > 0) return [];
     return [{ kind: 'get', answer: output?.kind === 'get' ? shown(output.kv) : undefined }];
   });

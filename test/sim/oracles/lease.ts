@@ -4,10 +4,12 @@ import { effectsOf, isKv, leaseId } from './effects.ts';
 import type { Truth } from './truth.ts';
 import { Findings, type Violation } from './violation.ts';
 
-/** Beyond its TTL and an election time-out, within which a lease without a client must be gone once a leader stays. */
+/** How long an abandoned lease may outlive its TTL plus an election timeout under a stable leader. */
 export const EXPIRY_BOUND_MS = 10_000;
 
-/** A lease never ends early, ends some time, takes its keys with it, and is not spoken of as alive afterwards. */
+/**
+ * Checks that a lease never expires early, expires eventually, deletes its keys, and is not reported alive afterwards.
+ */
 export function checkLeases(history: History, truth: Truth): Violation[] {
   const findings = new Findings('lease');
   const calls = callsByLease(history);
@@ -38,12 +40,12 @@ function callsByLease({ operations }: History): Map<string, LeaseOperation[]> {
 
 interface Refresh {
   operation: LeaseOperation;
-  /** The lease's whole time began anew no sooner than this. */
+  /** The earliest time at which the TTL restarted. */
   fromMs: number;
   ttlMs: number;
 }
 
-/** Grants and keep-alives that said that the lease lives. */
+/** Returns the grants and keep-alives that reported the lease as alive. */
 function refreshes(operations: readonly LeaseOperation[]): Refresh[] {
   return operations.flatMap((operation) => {
     if (operation.kind !== 'leaseGrant' && operation.kind !== 'leaseKeepAlive') return [];
@@ -54,8 +56,8 @@ function refreshes(operations: readonly LeaseOperation[]): Refresh[] {
 }
 
 /**
- * The refresh that holds longest of those that were asked for by `atMs`, and until when. The clock of the leader may
- * run fast: its TTL is then shorter in true time.
+ * Returns the longest-lasting refresh requested by `atMs`, and when it runs out. The leader's clock may run fast, which
+ * shortens the TTL in true time.
  */
 function holdsUntil(
   operations: readonly LeaseOperation[],
@@ -71,7 +73,7 @@ function holdsUntil(
   return best;
 }
 
-/** Someone may have revoked it by then: then it may be gone however long its time was. */
+/** Returns true if a client may have revoked the lease by then, regardless of its TTL. */
 function mayBeRevoked(operations: readonly LeaseOperation[], atMs: number): boolean {
   return operations.some(
     ({ kind, invokedMs, outcome }) =>
@@ -95,7 +97,7 @@ function checkEarly(
   }
 }
 
-/** A lease whose time has not run out is not said to be gone. */
+/** Checks that an unexpired lease is never reported as gone. */
 function checkAlive(
   { maxClockDrift }: History,
   operations: readonly LeaseOperation[],
@@ -103,7 +105,7 @@ function checkAlive(
   findings: Findings,
 ): void {
   for (const operation of operations) {
-    if (!saysGone(operation) || mayBeRevoked(operations, operation.returnedMs)) continue;
+    if (!reportsGone(operation) || mayBeRevoked(operations, operation.returnedMs)) continue;
     const earlier = operations.filter(({ returnedMs }) => returnedMs < operation.invokedMs);
     const held = holdsUntil(earlier, operation.invokedMs, maxClockDrift);
     if (held === undefined || operation.returnedMs >= held.untilMs) continue;
@@ -113,14 +115,14 @@ function checkAlive(
   }
 }
 
-function saysGone(operation: LeaseOperation): boolean {
+function reportsGone(operation: LeaseOperation): boolean {
   if (operation.kind !== 'leaseKeepAlive' && operation.kind !== 'leaseTimeToLive') return false;
   if (!operation.outcome.ok) return false;
   const { ttlSeconds } = operation.outcome.output;
   return operation.kind === 'leaseKeepAlive' ? ttlSeconds <= 0 : ttlSeconds < 0;
 }
 
-/** What is gone answers 0 to a keep-alive and -1, or 0, to a question for its time. */
+/** Checks that a deleted lease returns a TTL of 0 for a keep-alive, and -1 or 0 for TimeToLive. */
 function checkDead(
   { electionTimeoutMs }: History,
   operations: readonly LeaseOperation[],
@@ -134,9 +136,9 @@ function checkDead(
   for (const operation of operations) {
     if (operation.kind !== 'leaseKeepAlive' && operation.kind !== 'leaseTimeToLive') continue;
     if (!operation.outcome.ok || operation.outcome.output.ttlSeconds <= 0) continue;
-    // The leader may apply the end a little later than the member where it was seen first.
+    // The leader may apply the deletion slightly later than the first member that did.
     const end = ends.find((atMs) => atMs + electionTimeoutMs < operation.invokedMs);
-    if (end === undefined || mayBeGrantedAnew(operations, events, end, operation.returnedMs)) {
+    if (end === undefined || mayBeGrantedAgain(operations, events, end, operation.returnedMs)) {
       continue;
     }
     findings.add('dead', `it was gone at ${end} ms: ${describeOperation(operation)}`, [
@@ -145,7 +147,7 @@ function checkDead(
   }
 }
 
-function mayBeGrantedAnew(
+function mayBeGrantedAgain(
   operations: readonly LeaseOperation[],
   events: readonly LeaseEvent[],
   afterMs: number,
@@ -175,7 +177,7 @@ function checkEventually(
   let ttlMs = 0;
   for (const { kind, outcome, returnedMs, input } of operations) {
     if (kind !== 'leaseGrant' && kind !== 'leaseKeepAlive') continue;
-    // One without an answer may have been heard until its client gave up; one that never ended, at any time.
+    // A call without a response may have been processed until it timed out, or at any time if it never returned.
     if (outcome.ok || outcome.error === 'unknown') fromMs = Math.max(fromMs, returnedMs);
     if (outcome.ok) ttlMs = Math.max(ttlMs, outcome.output.ttlSeconds * 1_000);
     else if ('ttlSeconds' in input) ttlMs = Math.max(ttlMs, input.ttlSeconds * 1_000);
@@ -192,7 +194,7 @@ function checkEventually(
   );
 }
 
-/** A new leader gives every lease its whole time again. */
+/** Returns the time of the last change of leader, which restarts every TTL. */
 function lastLeaderChange({ observations }: History): number {
   let highestTerm = 0;
   let sinceMs = 0;
@@ -204,7 +206,7 @@ function lastLeaderChange({ observations }: History): number {
   return sinceMs;
 }
 
-/** A lease takes with it exactly the keys that are attached to it. */
+/** Checks that a lease deletes exactly its attached keys. */
 function checkKeys(gone: LeaseEvent, truth: Truth, findings: Findings): void {
   const { revision, keys, atMs } = gone;
   const lease = leaseId(gone.lease);
@@ -222,7 +224,7 @@ function checkKeys(gone: LeaseEvent, truth: Truth, findings: Findings): void {
   }
 }
 
-/** Nothing is attached to a lease that is not there. */
+/** Checks that no key is attached to a lease that does not exist. */
 function checkAttachments(history: History, findings: Findings): void {
   for (const operation of history.operations) {
     if (!isKv(operation) || !operation.outcome.ok) continue;

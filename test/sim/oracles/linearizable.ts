@@ -11,21 +11,21 @@ import { type Call, linearize } from './wing-gong.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** A call on one key, with the operation that it is part of; none for the end of a lease. */
+/** A call on one key, with its operation. The deletion of a lease has no operation. */
 export interface KeyCall extends Call<KeyOp> {
   operation: KvOperation | undefined;
 }
 
 /**
- * Register, compare-and-swap, append and transaction histories are linearizable: by the order of revisions, and
- * by a search per key that does not look at header revisions. What the one finds the other should find too, where
- * both have the evidence.
+ * Checks that register, compare-and-swap, append and transaction histories are linearizable, in two ways: by the order
+ * of revisions, and by a per-key search that ignores header revisions. Where both have the evidence, they should find
+ * the same violations.
  */
 export function checkLinearizable(history: History, truth: Truth): Violation[] {
   return [...checkRevisionOrder(history, truth), ...searchKeys(history, truth)];
 }
 
-/** The search alone: linearizability is compositional, so each key is searched by itself. */
+/** Runs only the search. Linearizability is compositional, so each key is searched separately. */
 export function searchKeys(history: History, truth: Truth): Violation[] {
   const findings = new Findings('linearizable');
   const callsOf = keyCalls(history, truth);
@@ -41,7 +41,7 @@ export function searchKeys(history: History, truth: Truth): Violation[] {
     const ids = window.calls.flatMap(({ operation }) => operation?.id ?? []);
     const lines = window.calls.map((call) => `\n  ${describeCall(call)}`).join('');
     const from = window.initial === 'any' ? 'whatever it held before' : 'from no key';
-    const message = `${name}: no order of these explains their answers, ${from}:${lines}`;
+    const message = `${name}: no order of these explains their responses, ${from}:${lines}`;
     findings.add('search', message, ids);
   }
   return findings.list;
@@ -53,7 +53,7 @@ function describeCall({ operation, complete, invoke }: KeyCall): string {
   return `${describeOperation(operation)}${optional}`;
 }
 
-/** Every key's calls. A call without an answer becomes what the order of revisions shows that it was. */
+/** Returns the calls of each key. The order of revisions determines the effect of a call without a response. */
 export function keyCalls(history: History, truth: Truth): Map<string, KeyCall[]> {
   const operations = history.operations.filter(isKv);
   const callsOf = new Map<string, KeyCall[]>();
@@ -76,7 +76,7 @@ export function keyCalls(history: History, truth: Truth): Map<string, KeyCall[]>
     if (!takesPart(operation)) continue;
     const revision = revisionOf.get(operation.id);
     if (!operation.outcome.ok && revision === undefined) {
-      if (truth.isExact || (droppable && isTold(operation, truth))) continue;
+      if (truth.isExact || (droppable && isIdentifiable(operation, truth))) continue;
     }
     const call = timesOf(operation, revision, seenBy);
     for (const [key, op] of keyOpsOf(operation, keys)) {
@@ -111,7 +111,7 @@ function takesPart(operation: KvOperation): boolean {
   return true;
 }
 
-/** What is known of a call without an answer whose write has a place among the revisions, or has none. */
+/** Completes a call without a response from the revision attributed to it, if any. */
 function attributed(operation: KvOperation, op: KeyOp, revision: number | undefined): KeyOp {
   const mustSucceed = revision !== undefined && writesOnlyIfItSucceeds(operation);
   return { ...op, revision, succeeded: mustSucceed ? true : op.succeeded };
@@ -129,11 +129,11 @@ function timesOf(
 ): { invoke: number; complete: number } {
   const invoke = operation.invokedMs;
   if (operation.outcome.ok) return { invoke, complete: operation.returnedMs };
-  // Once its revision or a later one is out it must have taken effect.
+  // The call must have taken effect once its revision or a later one is visible.
   return { invoke, complete: revision === undefined ? NEVER : Math.max(invoke, seenBy(revision)) };
 }
 
-/** When a revision was out at the latest: answered, or applied by a member. */
+/** Returns a function for the latest time at which a revision became visible: in a response, or applied by a member. */
 function firstSeen(operations: readonly KvOperation[], truth: Truth): (revision: number) => number {
   const answers = operations.flatMap(({ outcome, returnedMs }) =>
     outcome.ok ? [{ revision: outcome.output.revision, returnedMs }] : [],
@@ -159,7 +159,7 @@ function firstSeen(operations: readonly KvOperation[], truth: Truth): (revision:
   };
 }
 
-/** A value that was read tells at which revision its put, whose answer was lost, took effect. */
+/** Derives the revision of a put with a lost response from reads of its value. */
 function learnFromReads(operations: readonly KvOperation[], revisionOf: Map<number, number>): void {
   const lost = new Map<string, number>();
   for (const operation of operations) {
@@ -185,7 +185,9 @@ function shownBy({ outcome }: KvOperation): KeyValue[] {
   return output.steps.flatMap((step) => (step.kind === 'get' ? (step.kv ?? []) : []));
 }
 
-/** Whether a value tells who put it. Only then does a value that is nowhere mean that its put never happened. */
+/**
+ * Returns true if each value identifies its put. Only then does an unobserved value prove that the put never happened.
+ */
 function namesAreUnique(operations: readonly KvOperation[]): boolean {
   const seen = new Set<string>();
   for (const operation of operations) {
@@ -198,8 +200,8 @@ function namesAreUnique(operations: readonly KvOperation[]): boolean {
   return true;
 }
 
-/** Whatever it wrote would show among the revisions under its own name. */
-function isTold(operation: KvOperation, truth: Truth): boolean {
-  if (operation.kind === 'delete') return truth.isDeletionTold(operation.key);
+/** Returns true if any write of the operation would be identifiable among the revisions. */
+function isIdentifiable(operation: KvOperation, truth: Truth): boolean {
+  if (operation.kind === 'delete') return truth.isDeletionIdentifiable(operation.key);
   return possibleEffects(operation).every(({ type }) => type === 'put');
 }

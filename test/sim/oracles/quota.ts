@@ -4,9 +4,9 @@ import { effectsOf, isKv } from './effects.ts';
 import { Findings, type Violation } from './violation.ts';
 
 /**
- * No put is accepted once another was refused for want of space, until somebody may have asked to disarm the alarm:
- * whoever is full tells the others before it refuses. Nor between the moment at which every member had the NOSPACE alarm applied and the moment at which
- * the first was asked to disarm it. A put that was under way at either end may have come before or after.
+ * Checks that no put is accepted after another was rejected with NoSpace, or after the NOSPACE alarm was applied, until
+ * a client may have requested to disarm it. A full member raises the alarm before it rejects a put. A put that overlaps
+ * either end of that period may be ordered on either side.
  */
 export function checkQuota(history: History): Violation[] {
   const findings = new Findings('quota');
@@ -23,7 +23,7 @@ export function checkQuota(history: History): Violation[] {
   return findings.list;
 }
 
-/** After the first disarming a member that lags may refuse by an alarm of the past. */
+/** Checks only until the first disarm, after which a lagging member may still reject puts because of the old alarm. */
 function checkRefusals(operations: readonly Operation[], findings: Findings): void {
   const disarms = operations.filter(({ kind }) => kind === 'alarmDisarm');
   const until = Math.min(...disarms.map(({ invokedMs }) => invokedMs));
@@ -37,13 +37,15 @@ function checkRefusals(operations: readonly Operation[], findings: Findings): vo
   }
 }
 
-/** Spans in which the alarm was surely in force: it is in the state as soon as one member has applied it. */
+/**
+ * Returns the periods in which the alarm was certainly active. It is part of the state once one member has applied it.
+ */
 function alarmed({ observations, operations }: History): { from: number; until: number }[] {
   const disarms = operations
     .filter((one): one is Operation & { kind: 'alarmDisarm' } => one.kind === 'alarmDisarm')
     .map(({ invokedMs, returnedMs, outcome }) => ({
       invokedMs,
-      // One without an answer may take effect at any later time.
+      // A disarm without a response may take effect at any later time.
       endedMs: outcome.ok ? returnedMs : Number.POSITIVE_INFINITY,
       never: !outcome.ok && outcome.error === 'definite',
     }))
@@ -52,7 +54,7 @@ function alarmed({ observations, operations }: History): { from: number; until: 
   let until = Number.NEGATIVE_INFINITY;
   for (const { atMs, alarms } of [...observations].sort((a, b) => a.atMs - b.atMs)) {
     if (atMs < until || !alarms.some(({ alarm }) => alarm === 'NOSPACE')) continue;
-    // A member that lags may show an alarm that is disarmed: only one that nobody could have disarmed counts.
+    // A lagging member may show a disarmed alarm, so count only an alarm that cannot have been disarmed.
     if (disarms.some(({ invokedMs }) => invokedMs <= atMs)) {
       const open = disarms.some((one) => one.invokedMs <= atMs && one.endedMs >= atMs);
       if (open || !isFresh(observations, atMs, disarms)) continue;
@@ -64,7 +66,7 @@ function alarmed({ observations, operations }: History): { from: number; until: 
   return spans;
 }
 
-/** The same member was seen without the alarm after the last disarm: this one was raised anew. */
+/** Returns true if the member was seen without the alarm after the last disarm, so that this alarm is new. */
 function isFresh(
   observations: History['observations'],
   atMs: number,

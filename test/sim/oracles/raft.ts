@@ -7,7 +7,7 @@ import type {
 } from '../history.ts';
 import { Findings, type Violation } from './violation.ts';
 
-/** The paper's safety rules (Raft thesis, figure 3.2) on what was seen of the members. */
+/** Checks Raft's safety properties (thesis, figure 3.2) on the observations of the members. */
 export function checkRaft(history: History): Violation[] {
   const findings = new Findings('raft');
   checkElections(history, findings);
@@ -39,7 +39,7 @@ function checkElections({ observations, logs }: History, findings: Findings): vo
 
 interface Known {
   entry: LogEntry;
-  /** Term of the entry before it; undefined if it was the first of a log. */
+  /** The term of the preceding entry, or undefined for the first entry of a log. */
   previousTerm: number | undefined;
   where: string;
 }
@@ -88,8 +88,8 @@ function compareEntries(
 }
 
 /**
- * Leader completeness: an entry that was committed in a term is in the log of every leader of a later one. An entry
- * counts as committed in the term of the member that showed it so: that is late enough never to accuse wrongly.
+ * Leader completeness: an entry committed in a term is in the log of every later leader. An entry counts as committed
+ * in the term of the member that showed it as such, which is late enough to avoid false positives.
  */
 function checkCompleteness({ logs }: History, findings: Findings): void {
   const committed = new Map<number, { entry: LogEntry; inTerm: number; where: string }>();
@@ -143,7 +143,10 @@ function checkApplied(applied: readonly AppliedEntry[], findings: Findings): voi
   }
 }
 
-/** Equal states have equal sums: at one applied index, and at one revision with one compaction. */
+/**
+ * Checks that states have equal hashes at the same revision and compaction, and equal revisions at the same applied
+ * index.
+ */
 function checkHashes({ observations, final }: History, findings: Findings): void {
   const known = new Map<string, { hash: number; where: string }>();
   const see = (name: string, hash: number, where: string): void => {
@@ -177,9 +180,9 @@ function checkHashes({ observations, final }: History, findings: Findings): void
 }
 
 /**
- * applied <= commit <= last index; term, commit and applied of a member never go back in one life. Over a restart it
- * may forget what nobody was told: a term that it heard of is its own before it is on the disk. What it may not forget
- * is judged where its messages are heard.
+ * Checks that applied <= commit <= last index, and that term, commit and applied never decrease within one process. A
+ * restart may lose state that was never sent to others, such as a term that is not durable yet. promises.ts checks the
+ * state that a member must not lose.
  */
 function checkCounters({ observations }: History, findings: Findings): void {
   const lastOf = new Map<string, MemberObservation>();

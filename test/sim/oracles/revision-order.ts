@@ -1,21 +1,21 @@
 import type { History, KvOperation } from '../history.ts';
-import { wrongAnswer } from './answers.ts';
+import { wrongResponse } from './answers.ts';
 import { describeOperation } from './describe.ts';
 import { effectsOf, isKv, isSerializable, possibleEffects } from './effects.ts';
 import type { Truth } from './truth.ts';
 import { Findings, type Violation } from './violation.ts';
 
-/** An operation with its place in the one order of revisions. */
+/** An operation with its position in the total order of revisions. */
 interface Placed {
   operation: KvOperation;
   revision: number;
-  /** It made this revision, and no other operation did. */
+  /** Whether this operation created the revision. */
   wrote: boolean;
 }
 
 /**
- * Linearizability by revisions, which order all writes totally: what was answered before something else was called
- * has no higher revision, every answer is right for the state at its revision, and every write has its writer.
+ * Checks linearizability using revisions, which order all writes. An operation that returned before another was invoked
+ * has no higher revision, every response matches the state at its revision, and every write has a writer.
  */
 export function checkRevisionOrder(history: History, truth: Truth): Violation[] {
   const findings = new Findings('linearizable');
@@ -24,7 +24,7 @@ export function checkRevisionOrder(history: History, truth: Truth): Violation[] 
   checkRealTime(placed, findings);
   for (const operation of operations) {
     if (isSerializable(operation)) continue;
-    const wrong = wrongAnswer(operation, truth);
+    const wrong = wrongResponse(operation, truth);
     if (wrong !== undefined) {
       findings.add('answer', `${wrong}: ${describeOperation(operation)}`, [operation.id]);
     }
@@ -66,13 +66,13 @@ function checkRealTime(placed: readonly Placed[], findings: Findings): void {
     if (excess > 0 || (excess === 0 && !later.wrote)) continue;
     const rule = later.wrote ? 'write order' : 'stale read';
     const message =
-      `revision ${later.revision} after revision ${highest.revision} had been answered: ` +
+      `revision ${later.revision} after revision ${highest.revision} had been returned: ` +
       `${describeOperation(highest.operation)}; then ${describeOperation(later.operation)}`;
     findings.add(rule, message, [highest.operation.id, later.operation.id]);
   }
 }
 
-/** What was answered is what the members did, and what they did somebody had asked for. */
+/** Checks that the responses match what the members applied, and that every applied write was requested. */
 function checkApplied({ untrue, orphans }: Truth, findings: Findings): void {
   for (const { entry, applied } of untrue) {
     const { writer, lease, revision } = entry;
@@ -83,7 +83,7 @@ function checkApplied({ untrue, orphans }: Truth, findings: Findings): void {
   }
   for (const { revision, effects } of orphans) {
     const keys = effects.map(({ key }) => JSON.stringify(key)).join();
-    findings.add('origin', `nobody can have deleted ${keys} at revision ${revision}`);
+    findings.add('origin', `no client can have deleted ${keys} at revision ${revision}`);
   }
 }
 
@@ -123,7 +123,7 @@ function checkOrigins(operations: readonly KvOperation[], truth: Truth, findings
   }
 }
 
-/** The key was attached to a lease before the revision, so that the lease may have taken it. */
+/** Returns true if the key may have had a lease before the revision, whose expiry could have deleted it. */
 function mayExpire(truth: Truth, key: string, revision: number): boolean {
   const before = truth.stateAt(key, revision - 1);
   if (before === 'absent') return false;

@@ -5,8 +5,8 @@ import type { Truth } from './truth.ts';
 import { Findings, type Violation } from './violation.ts';
 
 /**
- * Revisions never go back: for a member from start to start as soon as it has applied again what it had, for a
- * client by the headers of its answers, for compaction nowhere.
+ * Checks that revisions never decrease: for a member across restarts, once it has reapplied its entries; for a client,
+ * in its response headers; and for compactions.
  */
 export function checkRevisions(history: History, truth: Truth): Violation[] {
   const findings = new Findings('revisions');
@@ -33,10 +33,10 @@ function checkMembers(observations: readonly MemberObservation[], findings: Find
         `${at}: compacted ${now.compactRevision} above its revision ${now.revision}`,
       );
     }
-    // A member id that comes back with an empty folder is another member.
+    // A member with the same name and a new id is a different member.
     const name = `${now.member} ${now.memberId}`;
     const before = lastOf.get(name);
-    // Before a restarted member has applied what it had applied, its revision may be that of an earlier entry.
+    // Until a restarted member has reapplied its entries, its revision may be that of an earlier entry.
     if (before !== undefined && now.applied >= before.applied) {
       if (now.revision < before.revision) {
         findings.add('member', `${at}: revision ${now.revision} after ${before.revision}`);
@@ -50,7 +50,7 @@ function checkMembers(observations: readonly MemberObservation[], findings: Find
   }
 }
 
-/** A client's answers: linearizable ones by all that it has seen, serializable ones are allowed to lag. */
+/** Checks that a client's linearizable responses are not older than anything it has seen. Serializable ones may lag. */
 function checkClients(operations: readonly Operation[], findings: Findings): void {
   const lastOf = new Map<number, Operation>();
   const inOrder = [...operations].sort((a, b) => a.returnedMs - b.returnedMs);
@@ -61,14 +61,16 @@ function checkClients(operations: readonly Operation[], findings: Findings): voi
     const { revision } = operation.outcome.output;
     if (revision > seen) lastOf.set(operation.client, operation);
     if (before === undefined || revision >= seen || isSerializable(operation)) continue;
-    // A client has one call under way at a time; one whose calls overlap has no order of its own.
+    // A client with overlapping calls has no order of its own.
     if (before.returnedMs > operation.invokedMs) continue;
     const message = `revision ${revision} after ${seen}: ${describeOperation(before)}; ${describeOperation(operation)}`;
     findings.add('client', message, [before.id, operation.id]);
   }
 }
 
-/** What was compacted before a read was asked for is refused by it, at whatever member and in a transaction, too. */
+/**
+ * Checks that a read of a revision compacted before its invocation is rejected, on any member and in transactions too.
+ */
 function checkCompacted(operations: readonly Operation[], findings: Findings): void {
   const compactions = operations.filter(
     (one): one is Operation & { kind: 'compact' } => one.kind === 'compact' && one.outcome.ok,
@@ -90,7 +92,7 @@ function checkCompacted(operations: readonly Operation[], findings: Findings): v
   }
 }
 
-/** The oldest revision that it asked for by number and that was read; undefined if there is none. */
+/** Returns the oldest explicitly requested revision that was read, if any. */
 function oldestRead(operation: KvOperation): number | undefined {
   const { kind, input } = operation;
   if (kind === 'get' || kind === 'range') return input.revision > 0 ? input.revision : undefined;
@@ -101,7 +103,7 @@ function oldestRead(operation: KvOperation): number | undefined {
   return past.length > 0 ? Math.min(...past) : undefined;
 }
 
-/** Where every write is known no number between is left out. */
+/** Checks that no revision is skipped, if every write is known. */
 function checkDense(history: History, truth: Truth, findings: Findings): void {
   const mayHide = history.operations.some(
     (operation) =>

@@ -8,8 +8,8 @@ import { Findings, type Violation } from './violation.ts';
 type Read = Extract<KvOperation, { kind: 'get' | 'range' }>;
 
 /**
- * A serializable read may be old, and nothing else: what it shows is the state at its header's revision, whole, and
- * nothing that nobody had asked for yet when it was answered.
+ * Checks that a serializable read is at most stale: it shows the exact state at its header's revision, and no write
+ * that had not been invoked when it returned.
  */
 export function checkSerializableReads(history: History, truth: Truth): Violation[] {
   const findings = new Findings('serializable-reads');
@@ -29,7 +29,7 @@ export function checkSerializableReads(history: History, truth: Truth): Violatio
   return findings.list;
 }
 
-/** Each revision was written by something that had been called before a read answered it. */
+/** Checks that no read returns a revision whose write was invoked later. */
 function checkFuture(reads: readonly Read[], truth: Truth, findings: Findings): void {
   const writes = [...truth.revisions.values()].flatMap(({ revision, writer }) =>
     writer === undefined ? [] : [{ revision, writer }],
@@ -52,7 +52,7 @@ function checkFuture(reads: readonly Read[], truth: Truth, findings: Findings): 
   }
 }
 
-/** The newest earlier revision at which the read would be right; undefined if it mixes several. */
+/** Returns the newest earlier revision at which the read would be correct, or undefined if it mixes several. */
 function otherRevision(read: Read, truth: Truth, before: number): number | undefined {
   const end = read.kind === 'range' ? read.input.end : '';
   const changes = truth.keys

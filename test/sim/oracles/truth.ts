@@ -10,48 +10,48 @@ import { writersOfDeletions } from './deletions.ts';
 import { type Effect, effectsOf, inRange, isKv, leaseId, possibleEffects } from './effects.ts';
 import { type Held, type KeyState, meet } from './key-model.ts';
 
-/** What a key held at a revision, with its lease; 'any' where the history does not tell. */
+/** The state of a key at a revision, with its lease. 'any' if the history does not determine it. */
 export type KeyTruth = (Held & { lease: string | undefined }) | 'absent' | 'any';
 
 /** All that is known of one revision. */
 export interface Revision {
   revision: number;
   effects: Effect[];
-  /** The key-values of a watch, for what no answer tells. */
+  /** The key-values from watches, for details that no response shows. */
   watched: Map<string, KeyValue>;
-  /** Who wrote it: by its answer, or because nobody else could have. */
+  /** The writer, known from its response or because no other operation fits. */
   writer: KvOperation | undefined;
-  /** A lease that went took the keys with it. */
+  /** The lease whose deletion removed the keys. */
   lease: string | undefined;
   /** When a member applied it; undefined if that was not recorded. */
   appliedMs?: number;
-  /** It had no other effects than these. */
+  /** Whether `effects` lists all of the revision's effects. */
   isComplete: boolean;
 }
 
 /**
- * The one order of all writes as the history tells it: answers first, then the ends of leases, then what members
- * applied, if that was recorded, then watches for what is still not known. Reads are judged by it and add nothing to it.
+ * The total order of writes, reconstructed from the history. The sources, by priority, are responses, lease deletions,
+ * recorded applied writes, and watches. Reads are checked against it and do not contribute to it.
  */
 export class Truth {
   readonly revisions = new Map<number, Revision>();
-  /** Highest revision that anything speaks of. */
+  /** The highest revision that the history mentions. */
   readonly lastRevision: number;
-  /** Answered writes that claim a revision that another one has. */
+  /** Successful writes that claim the revision of another write. */
   readonly rivals: { operation: KvOperation; revision: number }[] = [];
-  /** Answered writes, and ends of leases, whose members applied something else: what they applied. */
+  /** Successful writes and lease deletions for which the members applied something else, with what they applied. */
   readonly untrue: { entry: Revision; applied: Effect[] }[] = [];
-  /** Deletions that were applied, and that none of those without an answer can have asked for. */
+  /** Applied deletions that no call with an unknown outcome can have requested. */
   readonly orphans: Revision[] = [];
-  /** The members' own history tells of every revision: what has no revision there never took effect. */
+  /** The members' applied writes cover every revision, so an operation without a revision never took effect. */
   readonly isExact: boolean;
   readonly #timelines = new Map<string, { from: number; state: KeyTruth }[]>();
 
   /** Keys that anything in the history may have written. */
   readonly #named = new Set<string>();
-  /** Those that may be attached to a lease, so that they may go without anybody deleting them. */
+  /** Keys that may be attached to a lease, and so may disappear without a delete. */
   readonly #leased = new Set<string>();
-  /** Those that a transaction without an answer may have deleted. */
+  /** Keys that a transaction without a response may have deleted. */
   readonly #deletedInTxn = new Set<string>();
 
   constructor(history: History) {
@@ -75,7 +75,7 @@ export class Truth {
     this.orphans.push(...orphans);
   }
 
-  /** All that is known of the key after `revision` was applied. */
+  /** Returns the known state of a key after `revision` was applied. */
   stateAt(key: string, revision: number): KeyTruth {
     const timeline = this.#timelines.get(key);
     if (timeline === undefined) return 'absent';
@@ -89,7 +89,7 @@ export class Truth {
     return timeline[low - 1]?.state ?? 'absent';
   }
 
-  /** Revisions from which on the key may have been another. */
+  /** Returns the revisions at which the key may have changed. */
   changesOf(key: string): number[] {
     return (this.#timelines.get(key) ?? []).map(({ from }) => from);
   }
@@ -98,7 +98,7 @@ export class Truth {
     return [...this.#timelines.keys()];
   }
 
-  /** Nothing of the writes up to here is unknown. */
+  /** Whether all writes are known. */
   get isComplete(): boolean {
     for (let at = 2; at <= this.lastRevision; at++) {
       if (this.revisions.get(at)?.isComplete !== true) return false;
@@ -106,15 +106,15 @@ export class Truth {
     return true;
   }
 
-  /** A watch of every key that there is: what it does not tell did not happen. */
+  /** Returns true if the watch covers all keys and event types, so that anything it did not report did not happen. */
   seesAll({ spec }: WatchStream): boolean {
     if (spec.noPut || spec.noDelete) return false;
     for (const key of this.#named) if (!inRange(key, spec.key, spec.end)) return false;
     return true;
   }
 
-  /** Whether a deletion of the key that took effect shows among the revisions as that and no other's. */
-  isDeletionTold(key: string): boolean {
+  /** Returns true if an effective delete of the key is unambiguously identifiable among the revisions. */
+  isDeletionIdentifiable(key: string): boolean {
     return !this.#leased.has(key) && !this.#deletedInTxn.has(key);
   }
 
@@ -187,7 +187,7 @@ export class Truth {
     if (whole) for (const entry of told) entry.isComplete = true;
   }
 
-  /** Finds who wrote what no answer claims: the one operation without an answer that could have. */
+  /** Attributes each unclaimed revision to the only operation without a response that could have written it. */
   #attribute(operations: readonly KvOperation[]): void {
     const byEffect = new Map<string, KvOperation[]>();
     for (const operation of operations) {
@@ -202,14 +202,14 @@ export class Truth {
       const [first, ...others] = entry.effects.map((effect) => byEffect.get(effectName(effect)));
       const candidates = new Set(first?.filter((one) => others.every((all) => all?.includes(one))));
       const hasPut = entry.effects.some(({ type }) => type === 'put');
-      // A deletion may also be the end of a lease; a value was put by nobody but its writer.
+      // A deletion may also come from a lease, whereas a value can only come from its writer.
       if (hasPut && candidates.size === 1) entry.writer = [...candidates][0];
     }
   }
 
   /**
-   * Deletions without an answer are all alike but for when they were asked for: the first that was asked for made
-   * the first revision. If any assignment to the revisions is possible, this one is.
+   * Attributes deletions without a response, which differ only in their invocation time, to revisions in that order. If
+   * any assignment is possible, this one is.
    */
   #attributeDeletions(operations: readonly KvOperation[]): void {
     const lostOf = new Map<string, KvOperation[]>();
@@ -222,7 +222,7 @@ export class Truth {
           if (effect.type === 'delete') this.#deletedInTxn.add(effect.key);
         }
     }
-    // A transaction may be the one that deleted it: then nobody can tell.
+    // If a transaction may have deleted the key, the writer cannot be determined.
     for (const key of this.#deletedInTxn) lostOf.delete(key);
     for (const lost of lostOf.values()) lost.sort((a, b) => b.invokedMs - a.invokedMs);
     const revisions = [...this.revisions.values()].sort((a, b) => a.revision - b.revision);
@@ -281,7 +281,7 @@ const isSame = (some: readonly Effect[], others: readonly Effect[]) =>
 const wholeName = (effect: Effect) => `${effectName(effect)}\n${effect.lease}`;
 const effectName = ({ type, key, value }: Effect) => `${type} ${key}\n${value}`;
 
-/** Keys that something without an answer may have changed: a write, or a lease. */
+/** Returns the keys that a lease or a write without a response may have changed. */
 function uncertainKeys(operations: readonly KvOperation[], history: History): Set<string> {
   const keys = new Set<string>();
   for (const operation of operations) {
@@ -308,7 +308,7 @@ function lastRevision(history: History, revisions: ReadonlyMap<number, Revision>
   return last;
 }
 
-/** Whether an answer shows what the key held. What is not known of it is not held against the answer. */
+/** Returns true if a response matches the key's state. Unknown details always match. */
 export function agrees(state: KeyTruth, kv: KeyValue | undefined): boolean {
   if (state === 'any') return true;
   if (state === 'absent' || kv === undefined) return state === 'absent' && kv === undefined;
@@ -322,7 +322,7 @@ export function shown(kv: KeyValue | undefined): KeyState {
   return { value, mod, create, version };
 }
 
-/** Every key of [start, end) that holds something, or may, at the revision. */
+/** Returns the keys in [start, end) that exist, or may exist, at the revision. */
 export function keysAt(truth: Truth, start: string, end: string, revision: number): string[] {
   return truth.keys.filter(
     (key) => inRange(key, start, end) && truth.stateAt(key, revision) !== 'absent',

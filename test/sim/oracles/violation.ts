@@ -1,16 +1,16 @@
-/** A promise that a recorded run breaks. */
+/** A guarantee that a recorded run violates. */
 export interface Violation {
-  /** File of the oracle. */
+  /** The name of the oracle's file. */
   oracle: string;
-  /** Name of the promise within it. */
+  /** The name of the guarantee within that oracle. */
   rule: string;
-  /** For a human: what was seen, and what should have been. */
+  /** A description of the observed and the expected behaviour. */
   message: string;
-  /** Ids of the operations that show it, if any do. */
+  /** The ids of the operations that show the violation, if any. */
   operations: number[];
 }
 
-/** One oracle's collector, so that every rule is reported in the same form. */
+/** Collects one oracle's violations in a uniform format. */
 export class Findings {
   readonly #oracle: string;
   readonly list: Violation[] = [];

@@ -5,8 +5,9 @@ import { agrees, type Truth } from './truth.ts';
 import { Findings, type Violation } from './violation.ts';
 
 /**
- * What etcd promises a watcher (its API guarantees, and its robustness tests' nine properties): ordered, unique,
- * atomic, reliable, resumable, bookmarkable, prev_kv, is-create, filter. Each rule here has one of these names.
+ * Checks etcd's watch guarantees (from its API guarantees and the nine properties of its robustness tests): ordered,
+ * unique, atomic, reliable, resumable, bookmarkable, prev_kv, is-create and filter. Each rule here has one of these
+ * names.
  */
 export function checkWatches(history: History, truth: Truth): Violation[] {
   const findings = new Findings('watch');
@@ -19,7 +20,7 @@ export function checkWatches(history: History, truth: Truth): Violation[] {
 
 type EventsItem = Extract<WatchItem, { kind: 'events' }>;
 
-/** Reads one watch's items in order and keeps what it must have seen by now. */
+/** Processes one watch's items in order, and tracks which events it must have received. */
 class Follower {
   readonly #history: History;
   readonly #truth: Truth;
@@ -27,17 +28,17 @@ class Follower {
   readonly #revisions: readonly number[];
   readonly #watch: WatchStream;
   readonly #findings: Findings;
-  /** Everything up to here has come or did not concern it; undefined while its start is not known. */
+  /** All relevant events up to this revision have arrived. Undefined while the start revision is unknown. */
   #covered: number | undefined;
   /** Highest revision of an event since the last start. */
   #last = 0;
   #lastProgress = 0;
-  /** The stream began anew and no events came since. */
+  /** The stream was resumed, and no events have arrived since. */
   #resumed = false;
   #compacted = false;
-  /** Events by revision and key that came since their revision was last asked for. */
+  /** The keys received for each revision since that revision was last requested. */
   readonly #seen = new Map<number, Set<string>>();
-  /** Events of a response that goes on in the next. */
+  /** The events of a fragmented response that is still incomplete. */
   #fragments: WatchedEvent[] = [];
 
   constructor(
@@ -82,7 +83,7 @@ class Follower {
     this.#last = 0;
     this.#lastProgress = 0;
     this.#covered = startRevision > 0 ? startRevision - 1 : undefined;
-    // What is asked for again may come again.
+    // Revisions that are requested again may arrive again.
     for (const revision of [...this.#seen.keys()]) {
       if (revision >= startRevision) this.#seen.delete(revision);
     }
@@ -159,7 +160,7 @@ class Follower {
     this.#expectWhole(revision, keys);
   }
 
-  /** Whether the revision is due: nothing before it is missing, and it is not from before the start. */
+  /** Checks that no earlier revision is missing, and that this one is not before the start. */
   #place(revision: number, atMs: number): void {
     if (revision <= this.#lastProgress) {
       const message = `revision ${revision} came after the progress ${this.#lastProgress} (${atMs} ms)`;
@@ -175,7 +176,7 @@ class Follower {
     this.#resumed = false;
   }
 
-  /** Reports every revision after what is covered, up to this one, that concerns it and did not come. */
+  /** Reports every relevant revision up to `until` that is not covered and did not arrive. */
   #expectAll(until: number, rule: string, complaint: string): void {
     if (this.#covered === undefined || until <= this.#covered) return;
     const isAll = this.#truth.seesAll(this.#watch);
@@ -183,7 +184,7 @@ class Follower {
     let expected = this.#covered + 1;
     for (; at < this.#revisions.length && (this.#revisions[at] as number) <= until; at++) {
       const revision = this.#revisions[at] as number;
-      // Every revision has an event, so that who sees all sees every number.
+      // Every revision has an event, so a watch of all keys must see every revision.
       if (isAll && revision > expected) this.#missing(expected, rule, complaint);
       expected = revision + 1;
       if (this.#seen.has(revision) || this.#concerned(revision).length === 0) continue;

@@ -3,21 +3,21 @@ import type { KeyCall } from './linearizable.ts';
 import { linearize } from './wing-gong.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** Above this many calls a window is shown as it is: trying each call would take too long. */
+/** A window with more calls is not minimized further, because trying each call would take too long. */
 const MAX_CALLS_TO_THIN = 60;
-/** A search for a smaller window that is not over by then does not find one. */
+/** The step limit of each search for a smaller window. */
 const MAX_WINDOW_STEPS = 50_000;
 
 export interface Window {
-  /** In order of invocation. Those whose answer does not count any more are complete at Infinity. */
+  /** The calls in invocation order. Those whose response no longer counts complete at Infinity. */
   calls: KeyCall[];
-  /** What the key held at its start. */
+  /** The key's state at the start of the window. */
   initial: KeyState;
 }
 
 /**
- * The shortest part of an illegal history that is illegal by itself. Each step only allows more than the one before,
- * so that what is left is a violation and not an artefact of cutting.
+ * Returns the shortest part of an illegal history that is illegal on its own. Each step only relaxes the constraints,
+ * so the result is a real violation and not an artifact of cutting.
  */
 export function smallestWindow(calls: readonly KeyCall[], initial: KeyState): Window {
   const isIllegal = (some: readonly KeyCall[], from: KeyState): boolean =>
@@ -33,12 +33,12 @@ export function smallestWindow(calls: readonly KeyCall[], initial: KeyState): Wi
   return window;
 }
 
-/** Ascending, each once, none infinite. */
+/** Returns the distinct finite times in ascending order. */
 function times(all: number[]): number[] {
   return [...new Set(all.filter(Number.isFinite))].sort((a, b) => a - b);
 }
 
-/** The first index at which a predicate holds that holds from some index on. */
+/** Returns the first index at which a monotonic predicate holds. */
 function firstIndex<T>(list: readonly T[], holds: (item: T) => boolean): number {
   let low = 0;
   let high = list.length;
@@ -50,7 +50,7 @@ function firstIndex<T>(list: readonly T[], holds: (item: T) => boolean): number 
   return low;
 }
 
-/** The history as it was known at a time: what was not answered yet may or may not have taken effect. */
+/** Returns the history as known at a time, when pending calls may or may not have taken effect. */
 function until(calls: readonly KeyCall[], atMs: number): KeyCall[] {
   return calls.flatMap((call) => {
     if (call.invoke > atMs) return [];
@@ -67,7 +67,7 @@ function until(calls: readonly KeyCall[], atMs: number): KeyCall[] {
   });
 }
 
-/** The history from a time on: what was under way then may have taken effect before. */
+/** Returns the history from a time on. Calls in flight at that time may have taken effect earlier. */
 function since(calls: readonly KeyCall[], atMs: number): KeyCall[] {
   return calls.flatMap((call) => {
     if (call.complete < atMs) return [];
@@ -75,7 +75,7 @@ function since(calls: readonly KeyCall[], atMs: number): KeyCall[] {
   });
 }
 
-/** Leaves out reads, and lets writes be optional, as long as no order is found all the same. */
+/** Removes reads and makes writes optional, as long as the history stays illegal. */
 function thin(
   { calls, initial }: Window,
   isIllegal: (some: readonly KeyCall[], from: KeyState) => boolean,
@@ -88,7 +88,7 @@ function thin(
     const weaker = writes ? [...others, { ...call, complete: NEVER }] : others;
     if (isIllegal(weaker, initial)) left = weaker;
   }
-  // What was called after the last answer that counts cannot have helped.
+  // Calls invoked after the last relevant response cannot matter.
   const last = Math.max(...left.map(({ complete }) => complete).filter(Number.isFinite));
   return left.filter(({ invoke }) => invoke <= last);
 }

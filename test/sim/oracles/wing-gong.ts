@@ -1,42 +1,44 @@
 /**
- * Linearizability of one object's history: the search of Wing and Gong ("Testing and verifying concurrent objects",
- * 1993) with the memory of Lowe ("Testing for linearizability", 2017). A point of the search is the set of calls that
- * have taken effect and the state they led to; a point that failed once is not tried again.
+ * Checks the linearizability of one object's history, using the search of Wing and Gong ("Testing and verifying
+ * concurrent objects", 1993) with the memoization of Lowe ("Testing for linearizability", 2017). A search point is the
+ * set of calls that have taken effect and the resulting state. A point that failed is not tried again.
  */
 
 export interface Call<Op> {
-  /** When it was called and when its answer came, on one clock. Calls that touch at one instant are concurrent. */
+  /** The invocation time, on the same clock as `complete`. Calls that share an instant are concurrent. */
   invoke: number;
-  /** Infinity: its outcome is unknown. It may take effect at any time after `invoke`, or never. */
+  /**
+   * The response time, or Infinity for an unknown outcome, which may take effect at any time after `invoke` or never.
+   */
   complete: number;
   op: Op;
 }
 
 export interface Model<State, Op> {
   initial: State;
-  /** The states that the call may lead to, given what it answered; none if it cannot have answered so here. */
+  /** Returns the states that the call may lead to, given its response. Empty if that response is impossible here. */
   step(state: State, op: Op): readonly State[];
-  /** Two states with one key are the same state. */
+  /** Returns a key that is equal for equal states. */
   key(state: State): string;
 }
 
 export interface Verdict {
   outcome: 'linearizable' | 'violation' | 'undecided';
-  /** Indices of calls in the order in which they took effect: all of them, or as far as the search came. */
+  /** The indices of the calls in linearization order: all of them, or as far as the search got. */
   order: number[];
-  /** How often the model was asked: the cost. */
+  /** The number of model steps, which measures the cost. */
   steps: number;
 }
 
-/** Steps of the model: enough for tens of thousands of calls; a search beyond is lost in unknown outcomes. */
+/** Enough model steps for tens of thousands of calls. A longer search is stuck on unknown outcomes. */
 export const MAX_SEARCH_STEPS = 3_000_000;
 
-/** A state that was reached, and how. */
+/** A reached state and the path to it. */
 interface Point<State> {
   state: State;
   /** Bit i: unknown call i has taken effect. */
   used: bigint;
-  /** The call whose effect led here, and from where; undefined at the root. */
+  /** The call that led here, and the previous point. Undefined at the root. */
   via: number | undefined;
   from: Point<State> | undefined;
 }
@@ -49,18 +51,18 @@ interface Taken {
   mask: bigint;
 }
 
-/** The points with the same definite calls taken, those with few unknown ones first. */
+/** The points that share the same definite calls, those with the fewest unknown calls first. */
 interface Frame<State> extends Taken {
   points: Point<State>[];
-  /** How many of the points were looked at. */
+  /** The number of points already expanded. */
   seen: number;
   /** The definite calls that may take effect next, the most promising last. */
   candidates: number[];
-  /** The first answer that is still to be given: what was called later cannot take effect yet. */
+  /** The time of the earliest outstanding response. Calls invoked later cannot take effect yet. */
   firstAnswer: number;
-  /** Where to go from the point looked at, the most promising last. */
+  /** The successors of the current point, the most promising last. */
   open: { candidate: number; point: Point<State> }[];
-  /** The point whose unknown calls are still to be tried: only when nothing else helped. */
+  /** The point whose unknown calls remain to be tried, which happens only if no definite call works. */
   unknownFrom: Point<State> | undefined;
 }
 
@@ -80,8 +82,8 @@ class Search<State, Op> {
   readonly #definite: number[];
   readonly #unknown: number[];
   /**
-   * Points that were reached, by definite calls and state: the sets of unknown calls used. One with more of them
-   * used cannot lead further than one with fewer, because an unknown call never needs to take effect.
+   * The sets of unknown calls used by the reached points, keyed by definite calls and state. A superset cannot lead
+   * further than its subset, because an unknown call never has to take effect.
    */
   readonly #reached = new Map<string, bigint[]>();
   #steps = 0;
@@ -108,7 +110,7 @@ class Search<State, Op> {
       const next = top.open.pop();
       if (next !== undefined) this.#descend(stack, top, next.candidate, next.point);
       else if (top.unknownFrom !== undefined) this.#tryUnknown(top, top.unknownFrom);
-      else if (top.seen < top.points.length) this.#look(top);
+      else if (top.seen < top.points.length) this.#expand(top);
       else stack.pop();
     }
     return this.#verdict('violation', deepest.point);
@@ -132,7 +134,7 @@ class Search<State, Op> {
     return states.map((state) => ({ state, used: from.used, via: call, from }));
   }
 
-  /** Whatever was called before every answer that is still to be given may take effect next. */
+  /** Creates a frame. Any call invoked before all outstanding responses may take effect next. */
   #frame(taken: Taken, point: Point<State>): Frame<State> {
     const candidates: number[] = [];
     let firstAnswer = Number.POSITIVE_INFINITY;
@@ -149,8 +151,8 @@ class Search<State, Op> {
     return { ...taken, candidates, firstAnswer, ...rest };
   }
 
-  /** Finds where the definite calls lead from the next point. */
-  #look(frame: Frame<State>): void {
+  /** Expands the frame's next point with each candidate definite call. */
+  #expand(frame: Frame<State>): void {
     const from = frame.points[frame.seen++] as Point<State>;
     frame.unknownFrom = from;
     for (const candidate of frame.candidates) {

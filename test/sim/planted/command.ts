@@ -11,14 +11,14 @@ const PAGE = 'docs/testing.md';
 export interface PlantArguments {
   /** Name of a bug, or "all". */
   name: string;
-  /** Undefined: the one that is recorded; if it does not do any more, as many as are worth the time. */
+  /** If undefined, the recorded seed is tried first, and then the default range. */
   seeds: { from: number; to: number } | undefined;
   steps: number;
-  /** Writes down what was found, where the test and the page take it from. */
+  /** Records the results for the test and the documentation. */
   isRecording: boolean;
 }
 
-/** Puts bugs into the simulator, one after the other, and looks for a seed that finds each. */
+/** Plants each bug in turn and searches for a seed that detects it. */
 export async function runPlanted(args: PlantArguments): Promise<number> {
   const bugs = PLANTED.filter(({ name }) => args.name === 'all' || args.name === name);
   if (bugs.length === 0) {
@@ -44,7 +44,7 @@ export async function runPlanted(args: PlantArguments): Promise<number> {
   return unexpected === 0 ? 0 : 1;
 }
 
-/** With the seed that is recorded, which is quick; undefined if that one does not find it any more. */
+/** Retries the recorded seed, which is quick. Returns undefined if it no longer detects the bug. */
 async function huntAgain(
   bug: PlantedBug,
   known: RecordedCatch | undefined,
@@ -54,7 +54,7 @@ async function huntAgain(
   if (known === undefined) return undefined;
   const { seed, steps, cpuSeconds } = known;
   const result = await hunt(planted, plain, { from: seed, to: seed, steps });
-  // Recorded is what all seeds up to this one take.
+  // Keep the recorded CPU time, which covers all seeds up to this one.
   return isExpected(bug, result) ? { ...result, cpuMs: cpuSeconds * 1_000 } : undefined;
 }
 

@@ -1,13 +1,13 @@
 import type { Edit } from './types.ts';
 
-/** The source with all edits made. Throws if one of them does not match exactly once. */
+/** Returns the source with all edits applied. Throws if an edit does not match exactly once. */
 export function applyEdits(what: string, source: string, edits: readonly Edit[]): string {
   let edited = source;
   for (const { file, find, replace } of edits) {
     const parts = edited.split(find);
     if (parts.length !== 2) {
       throw new Error(
-        `${what}: the code has moved on: plant it anew. ` +
+        `${what}: the code has moved on, so the edit must be updated. ` +
           `In ${file} this is there ${parts.length - 1} times:\n${find}`,
       );
     }
@@ -16,7 +16,7 @@ export function applyEdits(what: string, source: string, edits: readonly Edit[])
   return edited;
 }
 
-/** By file, in order. */
+/** Groups the edits by file, preserving their order. */
 export function editsByFile(edits: readonly Edit[]): Map<string, Edit[]> {
   const files = new Map<string, Edit[]>();
   for (const edit of edits) {

@@ -4,11 +4,11 @@ import type { Violation } from '../recorder.ts';
 import { editSources } from './plugin.ts';
 import type { PlantedBug } from './types.ts';
 
-/** Without news for so long a run is taken for one that never ends. */
+/** A run without output for this long is considered hung. */
 const SILENCE_MS = 180_000;
 const MAX_ERROR_CHARS = 2_000;
 
-/** What a bundle with a bug says of each seed. */
+/** The result that a bundle with a planted bug prints for each seed. */
 export interface SeedOutcome {
   seed: number;
   cpuMs: number;
@@ -21,11 +21,11 @@ export interface Catch {
 }
 
 export interface Hunt {
-  /** Undefined if no seed of the range found it. */
+  /** Undefined if no seed in the range detected the bug. */
   found: Catch | undefined;
-  /** Seeds that were run. */
+  /** The number of seeds that were run. */
   seeds: number;
-  /** CPU time of all of them. */
+  /** The total CPU time. */
   cpuMs: number;
 }
 
@@ -35,9 +35,9 @@ export interface Range {
   steps: number;
 }
 
-/** Bundles the simulator with the bug in it, or as it is; answers the file to run. */
+/** Bundles the simulator, with or without a bug, and returns the file to run. */
 export async function buildPlanted(bug: PlantedBug | undefined): Promise<string> {
-  // The simulator itself does without Vite.
+  // Imported lazily, because normal simulator runs do not need Vite.
   const { build } = await import('vite');
   const root = process.cwd();
   const outDir = `dist/sim-planted/${bug?.name ?? 'none'}`;
@@ -50,7 +50,7 @@ export async function buildPlanted(bug: PlantedBug | undefined): Promise<string>
   return `${outDir}/search.js`;
 }
 
-/** Runs seeds with the bug until one finds it that passes without the bug. */
+/** Runs seeds until one fails with the bug and passes without it. */
 export async function hunt(planted: string, plain: string, range: Range): Promise<Hunt> {
   const total: Hunt = { found: undefined, seeds: 0, cpuMs: 0 };
   for (let { from } = range; from <= range.to; ) {
@@ -65,7 +65,7 @@ export async function hunt(planted: string, plain: string, range: Range): Promis
   return total;
 }
 
-/** One process that runs seeds until one of them finds a violation. */
+/** Runs seeds in a child process until one finds a violation. */
 function runSeeds(file: string, { from, to, steps }: Range): Promise<Hunt> {
   const args = ['--enable-source-maps', file, from, to, steps].map(String);
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });

@@ -7,7 +7,7 @@ import { STATE_BUGS } from './state.ts';
 import type { PlantedBug } from './types.ts';
 import { WATCH_BUGS } from './watch.ts';
 
-/** Every bug that the simulator is known to find, or known not to. */
+/** Every planted bug, including those that the simulator is known to miss. */
 export const PLANTED: readonly PlantedBug[] = [
   ...RAFT_BUGS,
   ...READ_BUGS,

@@ -8,7 +8,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   {
     name: 'old-leaders-revocation-honoured',
     breaks:
-      'A leader that was paused has its successor end a lease that was renewed there (etcd 15247)',
+      'A paused leader makes its successor revoke a lease that was renewed there (etcd 15247)',
     violates: ['lease: never early'],
     edits: [
       {
@@ -20,7 +20,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'old-leader-renews',
-    breaks: 'A leader that was paused or cut off renews leases without proving that it still leads',
+    breaks: 'A paused or partitioned leader renews leases without confirming its leadership',
     violates: ['lease: never early', 'lease: dead', 'lease: alive'],
     edits: [
       {
@@ -49,7 +49,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'keep-alive-races-revocation',
-    breaks: 'A keep-alive renews a lease whose revocation is under way',
+    breaks: 'A keep-alive renews a lease whose revocation is in progress',
     violates: ['lease: never early', 'lease: dead'],
     edits: [
       {
@@ -66,7 +66,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'lease-not-extended-on-leader-change',
-    breaks: 'A new leader counts the time of a lease from before it led, so that it ends early',
+    breaks: 'A new leader counts lease time from before its election, so the lease expires early',
     violates: ['lease: never early'],
     edits: [
       {
@@ -78,8 +78,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'ttl-reset-on-leader-change',
-    breaks:
-      'A new leader gives a long lease its whole time again, whatever was used up (etcd 9888)',
+    breaks: 'A new leader resets a long lease to its full TTL (etcd 9888)',
     violates: ['lease: eventually', 'lease: prolonged'],
     edits: [
       {
@@ -103,7 +102,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'key-stays-with-its-old-lease',
-    breaks: 'A key that was put under another lease still goes with the first one',
+    breaks: 'A key that moved to another lease is still deleted with the first one',
     violates: [
       'lease: outlives',
       'linearizable: answer',
@@ -120,7 +119,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'lease-leaves-a-key',
-    breaks: 'The end of a lease leaves the last of its keys',
+    breaks: 'Revoking a lease deletes only its first key',
     violates: ['lease: outlives', 'linearizable: answer', 'linearizable: applied'],
     edits: [
       {

@@ -58,7 +58,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
         find: 'return { group, hardState, ...(snapshot === undefined ? {} : { snapshot }) };',
         replace: 'return { group, ...(snapshot === undefined ? {} : { snapshot }) };',
       },
-      // Else nearly every record says it anew, because the commit index has moved.
+      // Without this edit nearly every record repeats the hard state, because the commit index has changed.
       {
         file: 'src-main/node/raft/node.ts',
         find: 'state.vote === handed.vote && state.commit === handed.commit;',
@@ -68,13 +68,13 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'torn-tail-not-cut',
-    breaks: 'After a crash the log goes on behind the torn record instead of in its place',
+    breaks: 'After a crash the log appends after the torn record instead of replacing it',
     violates: LOST,
     edits: [
       {
         file: `${WAL}/recover.ts`,
-        find: '  return { torn: lengthWithoutRoom(content, at) - at, lastRecordAt };',
-        replace: `  const torn = lengthWithoutRoom(content, at) - at;
+        find: '  return { torn: lengthWithoutZeros(content, at) - at, lastRecordAt };',
+        replace: `  const torn = lengthWithoutZeros(content, at) - at;
   segment.bytes = at + Math.ceil(torn / ALIGNMENT_BYTES) * ALIGNMENT_BYTES;
   return { torn, lastRecordAt };`,
       },
@@ -88,7 +88,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'torn-tail-believed',
-    breaks: "The last record's checksum is not compared, so that a torn one is taken for whole",
+    breaks: 'The checksum of the last record is not verified, so a torn record is accepted',
     violates: LOST,
     edits: [
       {
@@ -112,7 +112,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'failed-sync-taken-for-done',
-    breaks: 'An fdatasync that fails is tried again and then believed (PostgreSQL, 2018)',
+    breaks: 'A failed fdatasync is retried and then trusted (PostgreSQL, 2018)',
     violates: LOST,
     edits: [
       {
@@ -125,7 +125,8 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'segment-released-too-early',
-    breaks: 'A log segment goes although the newest mark does not cover all of its entries',
+    breaks:
+      'A log segment is removed although the latest snapshot mark does not cover all of its entries',
     violates: LOST,
     edits: [
       {
@@ -138,7 +139,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'log-compacted-before-state-is-durable',
-    breaks: 'Log entries go before the state that holds their outcome is on the disk',
+    breaks: 'Log entries are removed before the state that includes them is durable',
     violates: LOST,
     edits: [
       {
@@ -155,7 +156,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'snapshot-marked-before-import',
-    breaks: 'The log says that a snapshot is installed before the state holds it',
+    breaks: 'The log marks a snapshot as installed before the state contains it',
     violates: LOST,
     edits: [
       {
@@ -170,7 +171,7 @@ export const LOG_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'folder-mark-not-synced',
-    breaks: 'The file that marks a data folder is synced and its name is not',
+    breaks: 'The marker file of a data folder is synced, but its directory entry is not',
     violates: LOST,
     edits: [
       {

@@ -17,8 +17,7 @@ const SPLIT = [
 export const MEMBER_BUGS: readonly PlantedBug[] = [
   {
     name: 'removed-member-still-voting',
-    breaks:
-      'Members that do not lead go on with the old configuration, in which removed members vote',
+    breaks: 'Followers keep the old configuration, in which removed members still vote',
     violates: SPLIT,
     edits: [
       {
@@ -77,7 +76,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'two-voters-change-at-once',
-    breaks: 'Changes of two voters take effect at once, without a joint configuration (thesis 4.1)',
+    breaks: 'Two voters change in one step, without a joint configuration (thesis 4.1)',
     violates: SPLIT,
     missed:
       'the API changes one voter at a time, so that no configuration is ever joint here; the tests and scenarios of the Raft core change several',
@@ -91,7 +90,8 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'snapshot-named-by-older-index',
-    breaks: 'A snapshot is named when it is asked for, and holds the state of when it is sent',
+    breaks:
+      'A snapshot has the index from when it was requested, but the state from when it was sent',
     violates: ['fatal', 'state machine safety', 'state hash'],
     edits: [
       {
@@ -120,7 +120,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   {
     name: 'snapshot-racing-defragment',
     breaks:
-      "A defragmentation that runs beside the import of a snapshot brings the old state back (planted in the simulator's store, which stands for LMDB)",
+      'A defragmentation during a snapshot import restores the old state (planted in the simulated store)',
     violates: ['refused', 'state hash', 'state machine safety', 'fatal', 'revision goes back'],
     edits: [
       {

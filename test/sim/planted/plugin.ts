@@ -3,7 +3,7 @@ import type { Plugin } from 'vite';
 import { applyEdits, editsByFile } from './edits.ts';
 import type { Edit } from './types.ts';
 
-/** Makes edits while the simulator is bundled. The build fails if one of them does not match. */
+/** Applies edits while the simulator is bundled. The build fails if an edit does not match. */
 export function editSources(what: string, edits: readonly Edit[], root: string): Plugin {
   const left = editsByFile(edits);
   return {

@@ -23,7 +23,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'vote-not-persisted',
-    breaks: 'A vote and its term are answered before they are on the disk',
+    breaks: 'A vote is sent before it and its term are durable',
     violates: [
       'kept: term',
       'one vote',
@@ -41,7 +41,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'two-votes-in-a-term',
-    breaks: 'A member votes for whoever asks, also a second time in one term',
+    breaks: 'A member votes for a second candidate in the same term',
     violates: ['one vote', 'election safety'],
     edits: [
       {
@@ -85,7 +85,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
         find: '      if (this.matches(entry.index, entry.term)) continue;\n',
         replace: '',
       },
-      // As the original bug had no assertion behind it, this one has none either.
+      // The original bug was not caught by assertions, so disable them here too.
       {
         file: `${RAFT}/log.ts`,
         find: 'assert(index <= this.lastIndex, `commit of',
@@ -172,7 +172,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
         find: "    assert(index > this.#handedOut, 'a snapshot would replace newer state');\n",
         replace: '',
       },
-      // The one who takes the data in would have none left for it.
+      // Otherwise the receiver would discard the snapshot's data.
       {
         file: 'src-main/node/server/group/snapshots.ts',
         find: '        if (meta.index <= this.#state.appliedIndex) settle();\n',
@@ -207,7 +207,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'ack-before-sync-on-single-member',
-    breaks: 'A single member answers a put before it is on its disk (etcd 14370)',
+    breaks: 'A single member acknowledges a put before it is durable (etcd 14370)',
     violates: [
       'commitment',
       'linearizable: origin',

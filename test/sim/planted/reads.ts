@@ -23,7 +23,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'stale-read-after-pause',
-    breaks: 'A leader that was paused or cut off answers reads by itself, without asking a quorum',
+    breaks: 'A paused or partitioned leader serves reads without confirming its leadership',
     violates: STALE,
     edits: [
       {
@@ -31,7 +31,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
         find: '  core.reads.start(core.log.commit);\n  confirmReads(core);\n',
         replace: `  core.reads.start(core.log.commit);
   for (const round of core.reads.confirm(core.reads.newest)) {
-    for (const read of round.reads) core.answerRead(read.from, read.context, round.index);
+    for (const read of round.reads) core.respondToRead(read.from, read.context, round.index);
   }
 `,
       },
@@ -39,7 +39,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'readindex-before-commit-in-term',
-    breaks: 'A new leader answers reads before it has committed an entry of its term (thesis 6.4)',
+    breaks: 'A new leader serves reads before it has committed an entry of its term (thesis 6.4)',
     violates: STALE,
     edits: [
       {
@@ -63,7 +63,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'late-answer-to-a-read-believed',
-    breaks: 'The answer to a round of reads that was given up counts for the next one',
+    breaks: 'The response to an abandoned read round is accepted for the next round',
     violates: STALE,
     edits: [
       {

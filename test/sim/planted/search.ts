@@ -3,14 +3,14 @@ import { runSeed } from '../run.ts';
 import type { SeedOutcome } from './hunt.ts';
 
 /**
- * What is found without a bug, too, and so proves nothing: a search that is given up, and a term that a crash took
- * before it was on the disk.
+ * Returns true for findings that also occur without a bug: an abandoned search, and a term lost in a crash before it
+ * was durable.
  */
 function isNoise({ property, detail }: Violation): boolean {
   return property === 'linearizable: undecided' || /: term \d+ after \d+$/.test(detail);
 }
 
-/** The entry of a bundle with a bug: runs seeds until one finds a violation. One line of JSON for each. */
+/** The entry point of a bundle with a bug. Runs seeds until one finds a violation, and prints a JSON line for each. */
 async function search(from: number, to: number, steps: number): Promise<void> {
   for (let seed = from; seed <= to; seed++) {
     const { violations, cpuMs } = await runSeed({ seed, steps });

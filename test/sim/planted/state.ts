@@ -33,8 +33,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'data-apart-from-applied-index',
-    breaks:
-      'The applied index is on the disk before the data that it speaks of (etcd 3.5.0 to 3.5.2)',
+    breaks: 'The applied index reaches the disk before its data (etcd 3.5.0 to 3.5.2)',
     violates: [...DIVERGED, ...WRONG_ANSWER, 'revision goes back'],
     edits: [
       {
@@ -70,7 +69,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'hash-depends-on-compaction-progress',
-    breaks: 'The sum over the history depends on how far a compaction has come (etcd 15919)',
+    breaks: 'The hash of the history depends on the progress of a compaction (etcd 15919)',
     violates: ['state hash', 'corrupt alarm', 'raft: equal hashes'],
     edits: [
       {
@@ -193,7 +192,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'cas-compares-wrong-revision',
-    breaks: 'A compare of the modification revision looks at the revision of creation',
+    breaks: 'A compare of the modification revision uses the creation revision',
     violates: WRONG_ANSWER,
     edits: [
       {
@@ -259,11 +258,11 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'quota-alarm-not-replicated',
-    breaks: 'A member that is full refuses by itself and tells nobody',
+    breaks: 'A full member rejects writes without raising the alarm',
     violates: ['quota: no put past an alarm', 'quota: no put past a refusal'],
     edits: [
       {
-        file: `${SERVER}/quota-gate.ts`,
+        file: `${SERVER}/quota-guard.ts`,
         find: '    await this.#raiseAlarm();\n',
         replace: '',
       },
@@ -271,8 +270,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'alarm-ignored-in-apply',
-    breaks:
-      'Puts that were proposed before an alarm was known to their member are applied behind it',
+    breaks: 'Puts proposed before their member knew of an alarm are applied after it',
     violates: ['quota: no put past a refusal', 'quota: no put past an alarm'],
     edits: [
       {

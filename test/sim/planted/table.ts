@@ -5,14 +5,17 @@ export interface RecordedCatch {
   seed: number;
   steps: number;
   property: string;
-  /** Of all seeds from 1 up to this one. */
+  /** The CPU time of all seeds from 1 up to this one. */
   cpuSeconds: number;
 }
 
-/** Where etcd had the bug. The manual cites no issues. */
+/** Matches etcd issue numbers, which the manual omits. */
 const ISSUE = / \(etcd \d+\)/;
 
-/** The planted bugs and what caught them, as Markdown; without the seeds, which change with the code. */
+/**
+ * Formats the planted bugs and the properties that caught them as Markdown. Seeds are omitted, because they change with
+ * the code.
+ */
 export function describeCatches(
   bugs: readonly PlantedBug[],
   catches: Readonly<Record<string, RecordedCatch>>,

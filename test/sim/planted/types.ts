@@ -1,4 +1,4 @@
-/** One textual change of a product source. `find` is there exactly once. */
+/** A textual change to a product source file. `find` must occur exactly once. */
 export interface Edit {
   /** Path from the root of the project. */
   file: string;
@@ -6,17 +6,17 @@ export interface Edit {
   replace: string;
 }
 
-/** A bug that is put into the simulator's bundle, to see whether the simulator finds it. */
+/** A bug that is planted in the simulator's bundle, to test whether the simulator detects it. */
 export interface PlantedBug {
   /** In kebab case. */
   name: string;
-  /** What it breaks, in one sentence; with the bug of history that it is modelled on, if there is one. */
+  /** One sentence on what it breaks, with the historical bug that it is modelled on, if any. */
   breaks: string;
-  /** Properties, as the simulator names them, of which one must be the first that is found violated. */
+  /** The simulator's property names. The first violation must be one of them. */
   violates: readonly string[];
-  /** Why no seed finds it, for one that is known not to be found. */
+  /** Why no seed detects the bug, if it is known to be missed. */
   missed?: string;
-  /** Events of the safety phase, where the default does not do. */
+  /** The number of events in the safety phase, if the default is not enough. */
   steps?: number;
   edits: readonly Edit[];
 }

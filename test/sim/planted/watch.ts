@@ -16,8 +16,7 @@ const LOSES = [
 export const WATCH_BUGS: readonly PlantedBug[] = [
   {
     name: 'progress-ahead-of-events',
-    breaks:
-      'A progress notification says that events were delivered which are still to come (etcd 15220)',
+    breaks: 'A progress notification covers events that have not been delivered yet (etcd 15220)',
     violates: ['watch: bookmarkable', 'watch: reliable', 'watch: resumable'],
     edits: [
       {
@@ -29,7 +28,7 @@ export const WATCH_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'progress-rewinds-future-watch',
-    breaks: 'A watch of a future revision is told of a progress before its start',
+    breaks: 'A watch of a future revision gets a progress notification from before its start',
     violates: ['watch: bookmarkable', 'watch: ordered', 'watch: resumable', 'watch: reliable'],
     edits: [
       {
@@ -41,7 +40,7 @@ export const WATCH_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'watch-loses-events-after-snapshot',
-    breaks: 'After a snapshot was installed watchers go on with what comes next (etcd 3.0)',
+    breaks: 'Watchers skip the events that an installed snapshot covers (etcd 3.0)',
     violates: LOSES,
     edits: [
       {
@@ -53,7 +52,7 @@ export const WATCH_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'watch-loses-events-when-slow',
-    breaks: 'A watcher whose client was slow goes on with what comes next',
+    breaks: 'A watcher with a slow client skips the events that it missed',
     violates: LOSES,
     edits: [
       {
@@ -78,7 +77,7 @@ export const WATCH_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'watch-loses-events-at-compaction',
-    breaks: 'A watcher whose next revision is compacted goes on behind it instead of being told',
+    breaks: 'A watcher whose next revision is compacted skips ahead instead of being cancelled',
     violates: LOSES,
     edits: [
       {
@@ -129,7 +128,7 @@ export const WATCH_BUGS: readonly PlantedBug[] = [
   {
     name: 'prev-kv-of-another-key',
     breaks: "A replayed event's previous value is that of the transaction's first key",
-    // The row of another key need not have what is looked for in it.
+    // The row of another key may lack the expected fields.
     violates: ['watch: prev_kv', 'uncaught error'],
     edits: [
       {

@@ -8,14 +8,11 @@ export interface ChaosOptions {
   voters: number;
   steps: number;
   spares?: number;
-  /** Members come and go. */
+  /** Whether to include membership changes. */
   conf?: boolean;
 }
 
-/**
- * Relative weights of what may happen next; drawn for each seed, so that seeds differ in kind
- * (swarm testing).
- */
+/** The relative weights of the next action. Each seed draws its own, so that runs differ in kind (swarm testing). */
 interface Weights {
   deliver: number;
   tick: number;
@@ -31,7 +28,7 @@ interface Weights {
   heal: number;
   transfer: number;
   campaign: number;
-  /** Somebody takes a member's process for gone. */
+  /** A follower is notified that its leader's process has exited. */
   ended: number;
   conf: number;
 }
@@ -47,7 +44,7 @@ export class Chaos {
   readonly #o: ChaosOptions;
   readonly #weights: Weights;
   readonly #total: number;
-  /** In 1000. */
+  /** Per 1,000 messages. */
   readonly #loss: number;
   readonly #duplication: number;
 
@@ -61,7 +58,7 @@ export class Chaos {
       checkQuorum: draw.below(4) !== 0,
       maxInflightAppends: pick([1, 2, 4, 16]),
       maxBytesPerAppend: pick([1, 128, 1024]),
-      calmHeartbeatTicks: 2 + 2 * (seed % 2),
+      idleHeartbeatTicks: 2 + 2 * (seed % 2),
     };
     this.cluster = new Cluster({ seed, voters, spares, config });
     this.#loss = pick([0, 20, 100, 300]);
@@ -135,7 +132,7 @@ export class Chaos {
   #deliver(): void {
     const { packets, random } = this.cluster;
     if (packets.length === 0) return;
-    // Mostly from the front, so that reordering is not all there is.
+    // Prefer the oldest packets, so that not every delivery is reordered.
     const at = random.below(random.below(2) === 0 ? packets.length : Math.min(4, packets.length));
     const lose = random.below(1000) < this.#loss;
     this.cluster.deliver(at, lose, !lose && random.below(1000) < this.#duplication);
@@ -198,7 +195,7 @@ export class Chaos {
     else cluster.changeMembers(leader.id, { changes, explicitJoint: kind === 1 });
   }
 
-  /** Faults end: one leader, everyone at the same state, new proposals and reads come through. */
+  /** Removes all faults and checks convergence: one leader, equal states, and working proposals and reads. */
   #converge(): void {
     const { cluster } = this;
     cluster.heal();
@@ -228,7 +225,7 @@ export class Chaos {
     const members = this.#members();
     if (leader === undefined) return false;
     if (leader.up.confState.votersOutgoing.length > 0) {
-      // Nobody but the proposer leaves a configuration that was made joint explicitly.
+      // Only the proposer leaves an explicitly joint configuration.
       this.cluster.changeMembers(leader.id, {});
       return false;
     }
@@ -253,9 +250,10 @@ export class Chaos {
   }
 }
 
-/** A driver may leave out ticks that `ticksAhead` says have no effect. */
+/** Ticks once and checks `ticksAhead`, on which a driver relies to defer ticks without an effect. */
 function tickAsAnnounced(raft: RaftNode): void {
   const isIdle = raft.ticksAhead > 1 && !raft.hasReady();
   raft.tick();
-  if (isIdle && raft.hasReady()) throw new Error(`node ${raft.id} acts before it said it would`);
+  if (isIdle && raft.hasReady())
+    throw new Error(`node ${raft.id} acted earlier than ticksAhead announced`);
 }

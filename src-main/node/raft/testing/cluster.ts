@@ -9,7 +9,7 @@ export interface ClusterOptions {
   seed?: number;
   voters?: number;
   learners?: number;
-  /** Nodes that are up but members of nothing yet. */
+  /** Running nodes that are not members yet. */
   spares?: number;
   /** Terms of the entries that each node's log starts with. */
   logs?: readonly (readonly number[])[];
@@ -39,19 +39,16 @@ export function localMessage(type: MessageType, from: RaftId, reject = false): M
   };
 }
 
-/**
- * Members and the network between them. Nothing moves by itself: a test, or chaos, decides each
- * step.
- */
+/** Raft members and the network between them. Nothing happens automatically: a test or Chaos decides each step. */
 export class Cluster {
   readonly random: Random;
   readonly oracle = new Oracle();
   readonly nodes: SimNode[] = [];
-  /** Under way. */
+  /** In-flight packets. */
   packets: Packet[] = [];
-  /** Links that lose everything, as "from>to". */
+  /** Links that drop every packet, as "from>to". */
   readonly cuts = new Set<string>();
-  /** Drops packets for which it answers true. */
+  /** A packet is dropped if this returns true. */
   filter: (message: Message) => boolean = () => false;
   #payload = 0;
 
@@ -152,13 +149,13 @@ export class Cluster {
       this.filter(message) ||
       this.cuts.has(`${message.from}>${message.to}`);
     if (!lost) to.receive(packet);
-    // A driver knows how its stream ended.
+    // A real driver reports the outcome of its snapshot stream.
     if (message.type === MessageType.SNAPSHOT && from.raft !== undefined) {
       from.act((raft) => raft.step(localMessage(MessageType.SNAPSHOT_STATUS, message.to, lost)));
     }
   }
 
-  /** Delivers, syncs and applies until nothing moves. */
+  /** Delivers, syncs and applies until the cluster is idle. */
   settle(maxRounds = 1000): void {
     for (let round = 0; round < maxRounds; round++) {
       const packets = this.packets;
@@ -177,7 +174,7 @@ export class Cluster {
     throw new Error('the cluster does not settle');
   }
 
-  /** Settles while messages of that type are taken off the network instead of delivered. */
+  /** Settles the cluster, but moves messages of the given type to `taken` instead of delivering them. */
   settleWithout(type: MessageType, taken: Message[]): void {
     for (let round = 0; round < 100; round++) {
       const kept = this.packets.filter((packet) => packet.message.type === type);
@@ -206,7 +203,7 @@ export class Cluster {
     if (!until()) throw new Error(`not reached within ${maxTicks} ticks: ${this.describe()}`);
   }
 
-  /** Makes the node leader by its campaign and settles. */
+  /** Makes the node campaign and settles the cluster. Throws if it is not elected. */
   elect(id: number): SimNode {
     const node = this.node(id);
     node.act((raft) => raft.campaign());

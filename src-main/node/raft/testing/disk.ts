@@ -1,9 +1,6 @@
 import type { ConfState, Entry, HardState, Message, Ready, SnapshotMeta } from '../types.ts';
 
-/**
- * What a state machine holds: enough to check that everyone applies the same. Replaced, never
- * changed.
- */
+/** An immutable state machine summary, sufficient to check that all members apply the same entries. */
 export interface AppState {
   readonly applied: number;
   readonly confState: ConfState;
@@ -11,14 +8,14 @@ export interface AppState {
   readonly digest: number;
 }
 
-/** The log as a write-ahead log has it. */
+/** The contents of a write-ahead log. */
 export interface LogImage {
   hardState: HardState;
   base: { index: number; term: number };
   entries: Entry[];
 }
 
-/** One write on its way to the disk. Writes become durable in order. */
+/** A pending write. Writes become durable in order. */
 export interface WriteOp {
   hardState: HardState | undefined;
   entries: Entry[];
@@ -26,7 +23,7 @@ export interface WriteOp {
   mustSync: boolean;
   after: Message[];
   afterSent: boolean;
-  /** The state that comes with a snapshot's mark. */
+  /** The state that accompanies a snapshot marker. */
   install: { meta: SnapshotMeta; state: AppState } | undefined;
 }
 
@@ -55,8 +52,7 @@ export function applyOp(
   image: LogImage,
   op: Pick<WriteOp, 'hardState' | 'entries' | 'mark'>,
 ): void {
-  // The hard state comes first: a commit index must never be newer on disk than entries that rest
-  // on it.
+  // The hard state is written before the entries of the same write.
   if (op.hardState !== undefined) image.hardState = op.hardState;
   const first = op.entries[0];
   if (first !== undefined) {
@@ -75,7 +71,7 @@ export function applyOp(
   }
 }
 
-/** A write that a crash cut short: some of its entries made it, and nothing after them. */
+/** Returns a write torn by a crash: only its first entries reach the disk. */
 export function tornOp(
   op: WriteOp,
   entries: number,

@@ -4,11 +4,11 @@ import { jointVote } from '../quorum.ts';
 import type { ConfState, Entry, RaftId } from '../types.ts';
 import { imageLast, imageTerm, type LogImage } from './disk.ts';
 
-/** What the oracle looks at of a node. */
+/** The parts of a node that the oracle inspects. */
 export interface Observed {
   readonly id: RaftId;
   readonly durable: LogImage;
-  /** The log with all writes, durable or not: what the node has in memory. */
+  /** The in-memory log, including writes that are not durable yet. */
   readonly mirror: LogImage;
 }
 
@@ -20,19 +20,19 @@ function check(condition: boolean, message: () => string): void {
   if (!condition) throw new SafetyViolation(message());
 }
 
-/** The properties of figure 3.2 of the thesis, over the whole life of one simulated cluster. */
+/** Checks the safety properties of figure 3.2 of the thesis over the lifetime of one simulated cluster. */
 export class Oracle {
   readonly #leaders = new Map<number, RaftId>();
-  /** By index * 2^20 + term: what every log with such an entry must have there and right before. */
+  /** Keyed by index * 2^20 + term: the contents and preceding term that every log with this entry must have. */
   readonly #entries = new Map<number, { data: Buffer; type: number; prevTerm: number }>();
   /** By index: term of the committed entry, and the term in which it was first seen committed. */
   readonly #committed: { term: number; seenIn: number }[] = [];
   readonly #confStates = new Map<number, string>();
   readonly #digests = new Map<number, number>();
-  /** Highest index that any node has seen committed, ever. */
+  /** The highest index that any node has ever seen committed. */
   maxCommit = 0;
 
-  /** Election safety, and leader completeness at the moment of election. */
+  /** Checks election safety, and leader completeness at the moment of election. */
   leader(node: Observed, term: number): void {
     const known = this.#leaders.get(term);
     check(
@@ -54,8 +54,8 @@ export class Oracle {
   }
 
   /**
-   * Log matching, by induction over every entry that gets onto a disk or onto the network. What did
-   * neither before a crash may differ: nobody has seen it.
+   * Checks log matching, by induction over every entry that reaches a disk or the network. Entries that reached neither
+   * before a crash may differ, because no other node has seen them.
    */
   entries(id: RaftId, prevTerm: number, entries: readonly Entry[]): void {
     let before = prevTerm;
@@ -74,7 +74,7 @@ export class Oracle {
     }
   }
 
-  /** A node's commit index moved from `before` to `after`. */
+  /** Checks that a node's commit index may advance from `before` to `after`. */
   committed(
     node: Observed & { confState: ConfState; term: number },
     before: number,
@@ -94,7 +94,7 @@ export class Oracle {
     this.maxCommit = Math.max(this.maxCommit, after);
   }
 
-  /** What a leader newly commits is durable at a quorum. */
+  /** Checks that an entry that a leader commits is durable on a quorum. */
   durableAtQuorum(
     nodes: readonly Observed[],
     confState: ConfState,
@@ -112,7 +112,7 @@ export class Oracle {
     );
   }
 
-  /** State machine safety. */
+  /** Checks state machine safety. */
   applied(id: RaftId, index: number, digest: number, confState: ConfState): void {
     const known = this.#digests.get(index);
     check(
@@ -128,7 +128,7 @@ export class Oracle {
     this.#confStates.set(index, conf);
   }
 
-  /** Entries are handed out only once they are durable here. */
+  /** Checks that entries are handed out only once they are locally durable. */
   handedOut(node: Observed, entries: readonly Entry[]): void {
     const last = entries.at(-1);
     if (last === undefined) return;
@@ -138,7 +138,7 @@ export class Oracle {
     );
   }
 
-  /** Nothing is promised before it is durable. Called as a message reaches the network. */
+  /** Checks that a message promises nothing that is not durable. Called when the message reaches the network. */
   sent(node: Observed, message: Message): void {
     const { hardState } = node.durable;
     const votedFor = (id: RaftId) =>
@@ -162,8 +162,7 @@ export class Oracle {
         );
         return;
       case MessageType.APPEND_RESPONSE:
-        // One of an earlier term was true when it was written, and its leader's successor has been
-        // told.
+        // An acknowledgement from an earlier term was true when it was written, and no longer binds this node.
         check(
           message.reject ||
             message.term < hardState.term ||

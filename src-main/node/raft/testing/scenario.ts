@@ -1,16 +1,16 @@
 import type { RaftId } from '../types.ts';
-import { changesOf } from './change-words.ts';
+import { changesOf } from './change-text.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
+import { describeEntry, describeMembers, describeMessage, describeNode } from './describe.ts';
 import { parseCommand, type Script } from './script.ts';
 import type { Packet, SimNode } from './sim-node.ts';
-import { describeEntry, describeMembers, describeMessage, describeNode } from './wording.ts';
 
 type Command = (words: string[], settings: Map<string, string>) => void;
 
 const MAX_ROUNDS = 1_000;
 
-/** What is told of a node when it changes. */
-interface Seen {
+/** The node state whose changes are printed. */
+interface NodeState {
   role: string;
   leader: RaftId;
   commit: number;
@@ -20,7 +20,7 @@ interface Seen {
   refusedReads: number;
 }
 
-/** Runs the commands of a scenario; answers what each of them prints. */
+/** Runs the commands of a scenario and returns the output of each. */
 export function runScript({ steps }: Script): string[][] {
   const scenario = new Scenario();
   return steps.map(({ command, line }) => {
@@ -32,17 +32,17 @@ export function runScript({ steps }: Script): string[][] {
   });
 }
 
-/** A cluster that is told what to do line by line, and tells what comes of it: messages sent and what changed. */
+/** A cluster that executes commands line by line, and prints the resulting messages and state changes. */
 class Scenario {
   #cluster = new Cluster();
   #printed: string[] = [];
-  #seen = new Map<RaftId, Seen>();
-  /** Messages that were told of already. */
-  #told = new Set<Packet>();
+  #seen = new Map<RaftId, NodeState>();
+  /** Messages that have already been printed. */
+  #printedPackets = new Set<Packet>();
   readonly #commands: Record<string, Command> = {
     cluster: (_, settings) => this.#found(settings),
     campaign: ([id]) => this.#node(id).act((raft) => raft.campaign()),
-    // Without a word of how: for all that the scenario is not about.
+    // Elects without printing the messages, for scenarios that are not about elections.
     elect: ([id]) => {
       this.#node(id).act((raft) => raft.campaign());
       this.#settle();
@@ -52,20 +52,20 @@ class Scenario {
     tick: ([id, times]) => this.#tick(id, Number(times ?? 1)),
     propose: ([id, ...texts]) => {
       const data = texts.map((text) => Buffer.from(text));
-      this.#answer(this.#node(id).act((raft) => raft.propose(data)));
+      this.#print(this.#node(id).act((raft) => raft.propose(data)));
     },
     change: ([id], settings) => {
       const changes = changesOf(settings);
       const explicitJoint = settings.get('joint') === 'explicit';
-      this.#answer(this.#cluster.changeMembers(BigInt(id ?? 0), { changes, explicitJoint }));
+      this.#print(this.#cluster.changeMembers(BigInt(id ?? 0), { changes, explicitJoint }));
     },
     transfer: ([id, to]) => {
       const node = this.#node(id);
-      this.#answer(node.act((raft) => raft.transferLeader(BigInt(to ?? 0))) ? 'ok' : 'refused');
+      this.#print(node.act((raft) => raft.transferLeader(BigInt(to ?? 0))) ? 'ok' : 'refused');
     },
-    read: ([id]) => this.#answer(this.#node(id).read() ? 'ok' : 'refused'),
+    read: ([id]) => this.#print(this.#node(id).read() ? 'ok' : 'refused'),
     deliver: (words) => this.#move(words, {}),
-    // It arrives, and is still under way.
+    // Delivers the message and keeps a duplicate in flight.
     repeat: (words) => this.#move(words, { keep: true }),
     lose: (words) => this.#move(words, { lose: true }),
     sync: ([id]) => this.#node(id).sync(),
@@ -108,7 +108,7 @@ class Scenario {
     const act = this.#commands[name];
     if (act === undefined) throw new Error('there is no such command');
     act(words, settings);
-    this.#tell();
+    this.#printChanges();
     return this.#printed.length > 0 ? this.#printed : ['nothing'];
   }
 
@@ -132,9 +132,9 @@ class Scenario {
     };
     this.#cluster = new Cluster(options);
     this.#seen.clear();
-    this.#told.clear();
-    // What nodes are before anything happened is no news.
-    for (const node of this.#cluster.nodes) this.#seen.set(node.id, seenOf(node));
+    this.#printedPackets.clear();
+    // The initial state is not printed as a change.
+    for (const node of this.#cluster.nodes) this.#seen.set(node.id, stateOf(node));
     this.#printed.push(
       ...this.#cluster.nodes.map(
         ({ id, terms }) => `${id}: ${terms.length > 0 ? `log of terms ${terms.join()}` : 'empty'}`,
@@ -146,7 +146,7 @@ class Scenario {
     return this.#cluster.node(Number(id));
   }
 
-  #answer(answer: string): void {
+  #print(answer: string): void {
     this.#printed.push(answer);
   }
 
@@ -159,23 +159,23 @@ class Scenario {
 
   #crash(id: string | undefined): void {
     const node = this.#node(id);
-    // Nothing that is under way to the disk makes it: what survives is not left to chance here.
+    // Drop all pending writes, so that the outcome of the crash is deterministic.
     node.writes = [];
     this.#cluster.crash(node.id);
   }
 
-  /** "1>2", or "1>2 VOTE": all that is under way there, in order. */
+  /** Delivers or drops, in order, all in-flight messages that match "1>2" or "1>2 VOTE". */
   #move([link, type]: string[], { lose = false, keep = false }): void {
     const { packets } = this.#cluster;
     const chosen = packets.filter(({ message }) => {
       const text = describeMessage(message);
       return text.startsWith(`${link} `) && (type === undefined || text.includes(` ${type} `));
     });
-    if (chosen.length === 0) throw new Error('nothing is under way there');
+    if (chosen.length === 0) throw new Error('no such message is in flight');
     for (const packet of chosen) this.#cluster.deliver(packets.indexOf(packet), lose, keep);
   }
 
-  /** Delivers, syncs and applies round by round until nothing moves, except what is held back. */
+  /** Delivers, syncs and applies in rounds until only the held-back messages remain. */
   #settle(goes: (text: string) => boolean = () => true): void {
     const cluster = this.#cluster;
     for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -190,7 +190,7 @@ class Scenario {
         if (node.writes.length > 0) node.sync();
         if (node.toApply.length > 0) node.apply();
       }
-      this.#tell();
+      this.#printChanges();
       if (this.#moving(goes).length === 0 && cluster.running.every(({ idle }) => idle)) return;
     }
     throw new Error('it does not settle');
@@ -200,20 +200,20 @@ class Scenario {
     return this.#cluster.packets.filter(({ message }) => goes(describeMessage(message)));
   }
 
-  /** Messages that were sent since the last time, and what changed at the nodes. */
-  #tell(): void {
+  /** Prints the messages and state changes since the last call. */
+  #printChanges(): void {
     const { packets, nodes } = this.#cluster;
     for (const packet of packets) {
-      if (this.#told.has(packet)) continue;
-      this.#told.add(packet);
+      if (this.#printedPackets.has(packet)) continue;
+      this.#printedPackets.add(packet);
       this.#printed.push(describeMessage(packet.message));
     }
-    for (const node of nodes) this.#tellOf(node);
+    for (const node of nodes) this.#printChangesOf(node);
   }
 
-  #tellOf(node: SimNode): void {
+  #printChangesOf(node: SimNode): void {
     const before = this.#seen.get(node.id);
-    const now = seenOf(node);
+    const now = stateOf(node);
     this.#seen.set(node.id, now);
     const news: string[] = [];
     const changed = (name: 'role' | 'leader' | 'commit' | 'members', text: string) => {
@@ -237,7 +237,7 @@ class Scenario {
   }
 }
 
-function seenOf(node: SimNode): Seen {
+function stateOf(node: SimNode): NodeState {
   const { raft, installs, refusedReads } = node;
   const status = raft?.status();
   return {

@@ -1,10 +1,10 @@
-/** A command of a scenario with what it printed. */
+/** A scenario command with its expected output. */
 export interface Step {
-  /** Comments and blank lines before it, kept as they are. */
+  /** The preceding comments and blank lines, kept verbatim. */
   before: string[];
   command: string;
   expected: string[];
-  /** Where the command stands, counted from 1. */
+  /** The 1-based line number of the command. */
   line: number;
 }
 
@@ -17,8 +17,8 @@ export interface Script {
 const SEPARATOR = '----';
 
 /**
- * Reads a scenario: a command on a line, a line of four dashes, what the command prints up to the next blank line.
- * Lines that begin with # are comments. A command without dashes below is one whose output is not known yet.
+ * Parses a scenario. Each step is a command line, a line of four dashes, and the output up to the next blank line.
+ * Lines that start with # are comments. A command without dashes has no recorded output yet.
  */
 export function parseScript(text: string): Script {
   const lines = text.split('\n');
@@ -42,7 +42,7 @@ export function parseScript(text: string): Script {
   return { steps, after: before };
 }
 
-/** The script with what the commands print now. */
+/** Formats the script with new outputs. */
 export function formatScript({ steps, after }: Script, outputs: readonly string[][]): string {
   const lines = steps.flatMap(({ before, command }, i) => {
     const output = outputs[i] ?? [];
@@ -51,7 +51,7 @@ export function formatScript({ steps, after }: Script, outputs: readonly string[
   return [...lines, ...after].join('\n');
 }
 
-/** "add=4 text 1>2" as words in order and settings by name. */
+/** Splits a command such as "add=4 text 1>2" into positional arguments and named settings. */
 export function parseCommand(command: string): {
   name: string;
   words: string[];

@@ -14,7 +14,7 @@ import {
 } from './disk.ts';
 import type { Observed, Oracle } from './oracle.ts';
 
-/** A message as the simulated network has it: a snapshot's data comes along. */
+/** A message on the simulated network. A snapshot message carries its data. */
 export interface Packet {
   message: Message;
   state: AppState | undefined;
@@ -38,14 +38,13 @@ export interface SimNodeOptions {
   config: SimConfig;
   confState: ConfState;
   /**
-   * Where the log starts: 1 for first members of a cluster that others join, 0 for those. The first
-   * configuration is in no entry, so whoever joins must begin with a snapshot, and with a log that
-   * starts after 1 it has to.
+   * The base of the log: 1 for founding members of a cluster that others join, 0 for joining nodes. No entry holds the
+   * initial configuration, so a joining node must start from a snapshot, and a base of 1 forces that.
    */
   base: 0 | 1;
-  /** Terms of the entries that are in its log from the start. */
+  /** The terms of the initial log entries. */
   log: readonly number[];
-  /** It has seen at least this term. */
+  /** The minimum initial term. */
   term: number;
   oracle: Oracle;
   /** All nodes, for checks across them. */
@@ -53,16 +52,13 @@ export interface SimNodeOptions {
   send(packet: Packet): void;
 }
 
-/**
- * One member with its disk and its state machine, driven as the product's driver does it, but step
- * by step.
- */
+/** One member with its disk and state machine, driven like the real one but step by step. */
 export class SimNode implements Observed {
   readonly id: RaftId;
   readonly #o: SimNodeOptions;
-  /** Undefined while it is down. */
+  /** Undefined while the node is down. */
   raft: RaftNode | undefined;
-  /** How often it was started. */
+  /** The number of starts. */
   lives = 0;
   readonly durable: LogImage;
   mirror: LogImage;
@@ -70,11 +66,11 @@ export class SimNode implements Observed {
   durableApp: AppState;
   writes: WriteOp[] = [];
   toApply: Entry[] = [];
-  /** Read contexts and the index that each must at least get. */
+  /** The minimum acceptable index for each pending read context. */
   readonly reads = new Map<number, number>();
   readonly confirmedReads: { context: number; index: number }[] = [];
   refusedReads = 0;
-  /** Snapshots installed in all lives. */
+  /** The number of snapshots installed across all restarts. */
   installs = 0;
   #lastContext = 0;
   #seenCommit = 0;
@@ -121,10 +117,7 @@ export class SimNode implements Observed {
     this.drain();
   }
 
-  /**
-   * Loses what was not durable, but of the writes under way any number, and a part of one, may have
-   * made it.
-   */
+  /** Loses everything that is not durable. Any prefix of the pending writes, and part of the next one, may survive. */
   crash(random: Random): void {
     const survive = random.below(this.writes.length + 1);
     for (const op of this.writes.slice(0, survive)) this.#makeDurable(op);
@@ -148,7 +141,7 @@ export class SimNode implements Observed {
     this.drain();
   }
 
-  /** Any call on the node, and what follows from it. */
+  /** Calls the node and processes the resulting Readies. */
   act<T>(call: (raft: RaftNode) => T): T {
     const result = call(this.up);
     this.drain();
@@ -185,12 +178,12 @@ export class SimNode implements Observed {
     }
     this.writes.push(opOf(ready, install));
     this.#release();
-    for (const state of ready.readStates) this.#readAnswered(state.context, state.index);
+    for (const state of ready.readStates) this.#readCompleted(state.context, state.index);
   }
 
-  #readAnswered(context: number, index: number): void {
+  #readCompleted(context: number, index: number): void {
     const atLeast = this.reads.get(context);
-    if (atLeast === undefined) throw new Error(`answer to a read nobody asked: ${context}`);
+    if (atLeast === undefined) throw new Error(`response to an unknown read: ${context}`);
     this.reads.delete(context);
     if (index === -1) {
       this.refusedReads++;
@@ -207,12 +200,12 @@ export class SimNode implements Observed {
       this.#o.send({ message, state: undefined });
       return;
     }
-    // As the product does it: what is streamed is the state of now, and the message names that.
+    // Like the real driver, stream the current state and update the message to match.
     const snapshot = this.up.snapshotMeta(this.app.applied);
     this.#o.send({ message: { ...message, snapshot }, state: this.app });
   }
 
-  /** Sends what waits for nothing but earlier writes. */
+  /** Sends the messages that wait only for earlier writes. */
   #release(): void {
     for (const op of this.writes) {
       if (op.mustSync) return;
@@ -241,7 +234,7 @@ export class SimNode implements Observed {
     applyOp(this.durable, op);
   }
 
-  /** The oldest writes reach the disk. */
+  /** Makes the oldest writes durable. */
   sync(count = this.writes.length): void {
     const raft = this.up;
     const done = this.writes.splice(0, count);
@@ -287,7 +280,7 @@ export class SimNode implements Observed {
     this.durableApp = this.app;
   }
 
-  /** Cuts the log as the product does: only what the durable state holds. */
+  /** Compacts the log like the real driver: only up to the durable state. */
   compact(index: number): void {
     const raft = this.up;
     if (index > this.durableApp.applied || index <= this.mirror.base.index) return;

@@ -1,16 +1,16 @@
-import { ACCEPT_DELAY_MS_PER_OFFENCE, MAX_ACCEPT_DELAY_MS, OFFENCE_FADES_MS } from './limits.ts';
+import { ACCEPT_DELAY_MS_PER_OFFENCE, MAX_ACCEPT_DELAY_MS, OFFENCE_DECAY_MS } from './limits.ts';
 
-/** Offences that cause no delay: any client may have a defect. */
+/** The number of protocol violations that cause no delay, since any client can have a bug. */
 const FREE_OFFENCES = 3;
 
 /**
- * Delays new connections while clients keep breaking the protocol. Else a client that is thrown out and reconnects at
- * once could keep the node busy. Existing connections are not affected, and an innocent new client is delayed once, for
- * a moment.
+ * Delays new connections while clients keep violating the protocol. Otherwise a client that reconnects immediately
+ * after each disconnect could keep the node busy. Existing connections are unaffected, and a well-behaved new client
+ * sees one short delay.
  */
 export class AcceptThrottle {
   readonly #nowMs: () => number;
-  /** Recent offences; each counts less as time goes by. */
+  /** The number of recent violations, decaying exponentially. */
   #level = 0;
   #atMs = 0;
 
@@ -18,13 +18,13 @@ export class AcceptThrottle {
     this.#nowMs = nowMs;
   }
 
-  /** Call when a connection was ended because of its client. */
+  /** Call this when a connection was closed for a protocol violation. */
   onOffence(): void {
     this.#level = this.#levelNow() + 1;
     this.#atMs = this.#nowMs();
   }
 
-  /** For how long a new connection waits, in milliseconds. */
+  /** The current delay for a new connection. */
   get waitMs(): number {
     const level = this.#levelNow();
     return level <= FREE_OFFENCES
@@ -34,6 +34,6 @@ export class AcceptThrottle {
 
   #levelNow(): number {
     if (this.#level === 0) return 0;
-    return this.#level * Math.exp((this.#atMs - this.#nowMs()) / OFFENCE_FADES_MS);
+    return this.#level * Math.exp((this.#atMs - this.#nowMs()) / OFFENCE_DECAY_MS);
   }
 }

@@ -455,10 +455,10 @@ describe('errors of the connection', () => {
   });
 
   const idle: { what: string; most: number; onRequest: ConnectionOptions['onRequest'] }[] = [
-    { what: 'reset', most: limits.MAX_RESETS_PER_TURN, onRequest: () => {} },
+    { what: 'reset', most: limits.MAX_RESETS_PER_TICK, onRequest: () => {} },
     {
       what: 'refused',
-      most: limits.REFUSALS_BEFORE_REST,
+      most: limits.REFUSALS_BEFORE_PAUSE,
       onRequest: (stream) => stream.end([{ name: ':status', value: '404' }]),
     },
   ];
@@ -505,13 +505,13 @@ describe('errors of the connection', () => {
   });
 
   it('ends with a client that has vanished after the handshake', async () => {
-    const client = await open(await bare({ keepalive: { idleMs: 10, answerMs: 10 } }));
+    const client = await open(await bare({ keepalive: { idleMs: 10, responseMs: 10 } }));
     expect((await client.ofType(FrameType.PING)).flags).toBe(0);
     await client.closed;
   });
 
   it('stays with a client that has nothing to say but that it is there', async () => {
-    const client = await open(await bare({ keepalive: { idleMs: 10, answerMs: 60_000 } }));
+    const client = await open(await bare({ keepalive: { idleMs: 10, responseMs: 60_000 } }));
     for (let asked = 0; asked < 3; asked++) {
       const { payload } = await client.ofType(FrameType.PING);
       client.send(FrameType.PING, Flag.ACK, 0, payload);

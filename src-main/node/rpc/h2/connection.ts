@@ -30,18 +30,18 @@ const PING_PAYLOAD = Buffer.alloc(8);
 
 export interface ConnectionOptions {
   readonly logger: Logger;
-  /** Calls that are open at once. The client is told, and has further ones wait; those that come all the same are refused. */
+  /** The maximum number of concurrent calls. The limit is announced to the client, and excess streams are refused. */
   readonly maxStreams: number;
-  /** Of the client's certificate, if it was verified. */
+  /** The common name of the client's certificate, if it was verified. */
   readonly commonName?: string | undefined;
-  /** A new request; sets the stream's listener. Throws StreamError for a malformed one. */
+  /** Handles a new request and sets the stream's listener. Throws StreamError if the request is malformed. */
   readonly onRequest: (stream: H2Stream, fields: readonly HeaderField[]) => void;
-  /** Calls `flush` of the connection at the end of this turn. */
+  /** Schedules the connection's `flush` for the end of this event-loop tick. */
   readonly schedule: (connection: H2Connection) => void;
   readonly onClose: (connection: H2Connection) => void;
-  /** The connection is being ended because the client broke the protocol. */
+  /** Called when the connection is closed for a protocol violation. */
   readonly onOffence?: () => void;
-  /** Of all connections of the server. */
+  /** The total for all connections of the server. */
   readonly unsent?: Unsent;
   /** Default: PREFACE_TIMEOUT_MS. */
   readonly prefaceTimeoutMs?: number;
@@ -49,7 +49,7 @@ export interface ConnectionOptions {
   readonly keepalive?: KeepaliveTimes;
 }
 
-/** The server's side of one HTTP/2 connection (RFC 9113). Knows nothing of gRPC. */
+/** The server side of one HTTP/2 connection (RFC 9113). It is independent of gRPC. */
 export class H2Connection {
   readonly unsent: Unsent;
   readonly commonName: string | undefined;
@@ -64,16 +64,16 @@ export class H2Connection {
   readonly #guards = new AbuseGuards();
   readonly #streams = new StreamTable();
   readonly #keepalive: Keepalive;
-  /** What streams have queued piece by piece since the last flush. */
+  /** The bytes that streaming responses have queued since the last flush. */
   #streamedBytes = 0;
-  /** What has arrived since the last flush. */
+  /** The bytes received since the last flush. */
   #readBytes = 0;
   readonly #pace = new ReadPace(() => this.#needsFlush());
   #block: HeaderBlock | undefined;
   #settingsSeen = false;
   readonly #closing: LingeringClose;
   #flushScheduled = false;
-  /** For the preface. */
+  /** The timeout for the client preface. */
   #timer: NodeJS.Timeout;
 
   constructor(socket: Socket, options: ConnectionOptions) {
@@ -122,27 +122,27 @@ export class H2Connection {
     socket.resume();
   }
 
-  /** Sends what the turn has brought together. Called once by whoever was asked to schedule it. */
+  /** Sends the output of this event-loop tick. The scheduler calls it once per `schedule`. */
   flush(): void {
     this.#flushScheduled = false;
     this.#streamedBytes = 0;
     this.#readBytes = 0;
     if (this.#socket.destroyed || this.#socket.writableEnded) return;
     this.#sender.flush();
-    this.#pace.turn();
-    if (this.#reader.isPaused && !this.#pace.isResting) this.#read(() => this.#reader.resume());
+    this.#pace.startTick();
+    if (this.#reader.isPaused && !this.#pace.isPaused) this.#read(() => this.#reader.resume());
     if (this.#closing.begun) return;
-    const isFull = this.#socket.writableLength > limits.MAX_UNREAD_ANSWER_BYTES;
-    if (isFull || this.#reader.isPaused || this.#pace.isResting) this.#socket.pause();
+    const isFull = this.#socket.writableLength > limits.MAX_UNREAD_RESPONSE_BYTES;
+    if (isFull || this.#reader.isPaused || this.#pace.isPaused) this.#socket.pause();
     else if (this.#socket.isPaused()) this.#socket.resume();
     if (this.#streams.closedToNew && this.#streams.size === 0) this.#end(false);
   }
 
-  /** Takes no new streams and closes once those in progress are done. */
+  /** Stops accepting streams, and closes the connection when the open ones have finished. */
   shutdown(): void {
     if (this.#streams.closedToNew) return;
     this.#streams.closedToNew = true;
-    this.#sender.output.goAway(this.#streams.lastId, ErrorCode.NO_ERROR, 'the server shuts down');
+    this.#sender.output.goAway(this.#streams.lastId, ErrorCode.NO_ERROR, 'server is shutting down');
     this.#needsFlush();
   }
 
@@ -183,8 +183,8 @@ export class H2Connection {
       return;
     }
     this.#keepalive.beat();
-    // So much at once means that more is waiting. Node would read all of it before it looks at another socket: up to 32
-    // times as much in a turn. TLS hands it over in smaller pieces.
+    // A full chunk means that more data is waiting. Node would read up to 32 such chunks in one event-loop tick before
+    // it serves another socket. TLS delivers smaller pieces, so the bytes are summed.
     this.#readBytes += chunk.length;
     if (this.#readBytes >= limits.READ_CHUNK_BYTES) {
       this.#socket.pause();
@@ -203,7 +203,7 @@ export class H2Connection {
         this.#fail(error.code, error.message);
         return;
       }
-      this.#options.logger.error('an HTTP/2 connection failed by a defect', {
+      this.#options.logger.error('internal error on an HTTP/2 connection', {
         peer: this.#peer,
         error: errorMessage(error),
         stack: error instanceof Error ? error.stack : undefined,
@@ -276,8 +276,8 @@ export class H2Connection {
         this.#onWindowUpdate(id, bytes.readUInt32BE(start) & 0x7fff_ffff);
         break;
       default:
-        // PRIORITY has no meaning any more; a client's GOAWAY says that it will close when it has
-        // its answers; unknown types are extensions to be ignored (RFC 9113, 4.1).
+        // PRIORITY is deprecated, a client's GOAWAY only announces that it will close after its responses, and unknown
+        // types are extensions that must be ignored (RFC 9113, 4.1).
         this.#guards.control();
     }
   }
@@ -287,8 +287,8 @@ export class H2Connection {
     if (!this.#receiveWindow.receive(frameBytes)) {
       throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, 'the window is exceeded');
     }
-    // The streams' windows bound what is held; were this one held back too, half-sent messages
-    // could block each other.
+    // The stream windows already bound buffered data. Withholding connection credit too could deadlock partly sent
+    // messages.
     const increment = this.#receiveWindow.release(frameBytes);
     if (increment > 0) {
       this.#sender.output.windowUpdate(0, increment);
@@ -305,7 +305,7 @@ export class H2Connection {
       throw new StreamError(id, ErrorCode.STREAM_CLOSED, 'DATA after END_STREAM');
     }
     if (!stream.receiveWindow.receive(frameBytes)) {
-      // Else a client that breaks the rules could go on with the next stream.
+      // This is a connection error, because a misbehaving client could otherwise continue on the next stream.
       throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, "a stream's window is exceeded");
     }
     const dataBytes = data.end - data.start;
@@ -345,7 +345,7 @@ export class H2Connection {
   }
 
   #onHeaders(id: number, endStream: boolean, bytes: Buffer, start: number, end: number): void {
-    // The block is decoded even if the stream is refused: the next one depends on the same table.
+    // Decode the block even if the stream is refused, because the next block depends on the same HPACK table.
     const { fields, truncated } = this.#decoder.decode(bytes, start, end);
     const known = this.#streams.get(id);
     if (known) {
@@ -363,7 +363,7 @@ export class H2Connection {
       this.#onLateFrame(id);
       return;
     }
-    // The client learns from GOAWAY that streams beyond it were not looked at, and retries.
+    // GOAWAY has notified the client that later streams are not processed, so it will retry them.
     if (this.#streams.closedToNew) {
       this.#guards.control();
       return;
@@ -383,13 +383,13 @@ export class H2Connection {
     if (endStream && !stream.closed) stream.listener?.onEnd();
   }
 
-  /** The client made us end a call before its request was whole. */
+  /** Handles a call that had to be rejected before its request was complete. */
   #onRefusal(): void {
     this.#guards.refusal();
     if (this.#pace.onRefusal()) this.#pauseReader();
   }
 
-  /** What was read already waits with what was not; `flush` goes on with it. */
+  /** Stops parsing the data that has already been read. `flush` resumes it. */
   #pauseReader(): void {
     this.#reader.pause();
     this.#needsFlush();
@@ -426,7 +426,7 @@ export class H2Connection {
     this.#needsFlush();
   }
 
-  /** Whether the client is still there. */
+  /** Sends a PING to check that the client is alive. */
   #ping(): void {
     this.#sender.output.frameHeader(PING_PAYLOAD.length, FrameType.PING, 0, 0);
     this.#sender.output.bytesOf(PING_PAYLOAD, 0, PING_PAYLOAD.length);
@@ -443,7 +443,7 @@ export class H2Connection {
 
   #onWindowUpdate(id: number, increment: number): void {
     if (id === 0) {
-      if (increment === 0) throw protocolError('WINDOW_UPDATE by nothing');
+      if (increment === 0) throw protocolError('WINDOW_UPDATE with a zero increment');
       if (!this.#sender.window.increase(increment)) {
         throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, 'a window beyond 2^31-1');
       }
@@ -456,7 +456,7 @@ export class H2Connection {
       return;
     }
     if (increment === 0) {
-      throw new StreamError(id, ErrorCode.PROTOCOL_ERROR, 'WINDOW_UPDATE by nothing');
+      throw new StreamError(id, ErrorCode.PROTOCOL_ERROR, 'WINDOW_UPDATE with a zero increment');
     }
     if (!stream.sendWindow.increase(increment)) {
       throw new StreamError(id, ErrorCode.FLOW_CONTROL_ERROR, 'a window beyond 2^31-1');
@@ -464,7 +464,7 @@ export class H2Connection {
     if (stream.queuedBytes > 0) this.#sender.schedule(stream);
   }
 
-  /** A frame for a stream that has ended. That is normal when a reset or an answer crosses it. */
+  /** Handles a frame for a closed stream, which is normal when it crosses a reset or a response. */
   #onLateFrame(id: number): void {
     this.#streams.requireKnown(id);
     this.#guards.control();
@@ -472,12 +472,12 @@ export class H2Connection {
 
   #onResponseSent(stream: H2Stream): void {
     this.#streams.remove(stream);
-    // RFC 9113, 8.1: asks a client that still sends to stop, without failing the answer.
+    // Asks a client that is still sending to stop, without failing the response (RFC 9113, 8.1).
     if (!stream.remoteClosed) this.#sender.output.resetStream(stream.id, ErrorCode.NO_ERROR);
     else this.#guards.callFinished();
   }
 
-  /** Connection error (RFC 9113, 5.4.1). */
+  /** Closes the connection with a connection error (RFC 9113, 5.4.1). */
   #fail(code: ErrorCode, message: string): void {
     this.#options.logger.debug('an HTTP/2 connection was closed', {
       peer: this.#peer,

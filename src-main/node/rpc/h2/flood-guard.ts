@@ -1,13 +1,13 @@
 /**
- * Limits frames that cause work and bring nothing, per span of time. Useful traffic that such frames normally come with
- * earns credit, up to one budget.
+ * Limits, per time window, frames that cause work without making progress. The useful traffic that normally accompanies
+ * such frames earns credit, up to one budget.
  */
 export class FloodGuard {
   readonly #budget: number;
   readonly #windowMs: number;
   readonly #nowMs: () => number;
   #windowStartMs: number;
-  /** May be negative by what was earned: at least -budget. */
+  /** Negative when credit was earned, but never below -budget. */
   #spent = 0;
 
   constructor(budget: number, windowMs: number, nowMs: () => number) {
@@ -17,11 +17,11 @@ export class FloodGuard {
     this.#windowStartMs = nowMs();
   }
 
-  /** False once the budget of this window is exceeded. */
+  /** Returns false once the budget of this window is exceeded. */
   spend(): boolean {
     this.#spent += 1;
     if (this.#spent <= this.#budget) return true;
-    // The clock is asked only here, so the guard costs nothing while all is well.
+    // The clock is read only over budget, so the guard costs nothing in normal operation.
     const now = this.#nowMs();
     if (now - this.#windowStartMs < this.#windowMs) return false;
     this.#windowStartMs = now;

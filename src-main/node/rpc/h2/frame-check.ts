@@ -1,8 +1,8 @@
 import { ConnectionError, ErrorCode, Flag, FrameType, StreamError } from './frames.ts';
 
 /**
- * Checks what a frame's header alone tells: whether its type belongs on this stream and whether the
- * payload can have this size (RFC 9113, section 6). Throws ConnectionError or StreamError.
+ * Validates a frame header: whether the type is allowed on this stream, and whether the payload size is valid (RFC
+ * 9113, section 6). Throws ConnectionError or StreamError.
  */
 export function checkFrame(type: number, flags: number, id: number, payloadBytes: number): void {
   switch (type) {
@@ -11,7 +11,7 @@ export function checkFrame(type: number, flags: number, id: number, payloadBytes
       onStream(id);
       break;
     case FrameType.HEADERS:
-      if ((id & 1) === 0) throw protocolError('HEADERS on a stream that no client opens');
+      if ((id & 1) === 0) throw protocolError('HEADERS on an even-numbered stream');
       break;
     case FrameType.RST_STREAM:
       onStream(id);
@@ -20,7 +20,7 @@ export function checkFrame(type: number, flags: number, id: number, payloadBytes
     case FrameType.PRIORITY:
       onStream(id);
       if (payloadBytes === 5) break;
-      throw new StreamError(id, ErrorCode.FRAME_SIZE_ERROR, 'PRIORITY of another size');
+      throw new StreamError(id, ErrorCode.FRAME_SIZE_ERROR, 'PRIORITY has an invalid size');
     case FrameType.SETTINGS:
       onConnection(id);
       size((flags & Flag.ACK) === 0 || payloadBytes === 0, 'SETTINGS with ACK');
@@ -48,13 +48,13 @@ export function protocolError(message: string): ConnectionError {
 }
 
 function onStream(id: number): void {
-  if (id === 0) throw protocolError('a frame of a stream on stream 0');
+  if (id === 0) throw protocolError('a stream-level frame on stream 0');
 }
 
 function onConnection(id: number): void {
-  if (id !== 0) throw protocolError('a frame of the connection on a stream');
+  if (id !== 0) throw protocolError('a connection-level frame on a stream');
 }
 
 function size(right: boolean, what: string): void {
-  if (!right) throw new ConnectionError(ErrorCode.FRAME_SIZE_ERROR, `${what} of another size`);
+  if (!right) throw new ConnectionError(ErrorCode.FRAME_SIZE_ERROR, `${what} has an invalid size`);
 }

@@ -20,7 +20,7 @@ export const FrameType = {
 } as const;
 
 export const Flag = {
-  /** Of SETTINGS and PING. */
+  /** For SETTINGS and PING. */
   ACK: 0x1,
   END_STREAM: 0x1,
   END_HEADERS: 0x4,
@@ -52,7 +52,7 @@ export const ErrorCode = {
 } as const;
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
-/** The peer broke the protocol so that the connection cannot go on: GOAWAY and close. */
+/** A protocol violation that is fatal to the connection: send GOAWAY and close. */
 export class ConnectionError extends StacklessError {
   override readonly name = 'ConnectionError';
   readonly code: ErrorCode;
@@ -63,7 +63,7 @@ export class ConnectionError extends StacklessError {
   }
 }
 
-/** The peer broke the protocol on one stream: RST_STREAM. */
+/** A protocol violation on one stream: send RST_STREAM. */
 export class StreamError extends StacklessError {
   override readonly name = 'StreamError';
   readonly code: ErrorCode;
@@ -76,7 +76,7 @@ export class StreamError extends StacklessError {
   }
 }
 
-/** The payload is `bytes` from `start` up to `end`, valid until the callee returns or kept as a view. */
+/** Receives a frame whose payload is `bytes[start, end)`. The listener may keep a view of it. */
 export type FrameListener = (
   type: number,
   flags: number,
@@ -86,19 +86,19 @@ export type FrameListener = (
   end: number,
 ) => void;
 
-/** Cuts a byte stream into whole frames, behind the client's preface, however the bytes arrive. */
+/** Splits the byte stream after the client preface into frames, regardless of chunk boundaries. */
 export class FrameReader {
   readonly #listener: FrameListener;
   readonly #maxFrameBytes: number;
-  /** Bytes that do not make a whole frame yet: at most one frame. */
+  /** The bytes of an incomplete frame. */
   #partial: Buffer[] = [];
   #partialBytes = 0;
-  /** How many bytes are needed before it is worth looking again. */
+  /** The number of bytes needed before parsing can make progress. */
   #neededBytes = CLIENT_PREFACE.length;
   #prefaceSeen: boolean;
   #paused = false;
 
-  /** `from` is who sends: a server has no preface. */
+  /** `from` is the sending side. A server sends no preface. */
   constructor(
     listener: FrameListener,
     maxFrameBytes: number,
@@ -110,7 +110,7 @@ export class FrameReader {
     if (from === 'server') this.#neededBytes = FRAME_HEADER_BYTES;
   }
 
-  /** For the listener: what follows the frame at hand waits for `resume`. */
+  /** Lets the listener defer the frames after the current one until `resume`. */
   pause(): void {
     this.#paused = true;
   }
@@ -119,16 +119,16 @@ export class FrameReader {
     return this.#paused;
   }
 
-  /** Throws as `push` does. */
+  /** Throws the same errors as `push`. */
   resume(): void {
     this.#paused = false;
     this.#take(this.#joined());
   }
 
-  /** Throws ConnectionError, and whatever the listener throws; then the reader is of no more use. */
+  /** Throws ConnectionError or any error of the listener, after which the reader is unusable. */
   push(chunk: Buffer): void {
     let rest = chunk;
-    // Only the frame that was cut is put together: a chunk holds many.
+    // Copy only the frame that spans two chunks, because a chunk holds many frames.
     while (this.#partialBytes > 0 && !this.#paused) {
       const missingBytes = this.#neededBytes - this.#partialBytes;
       if (rest.length < missingBytes) break;
@@ -160,7 +160,7 @@ export class FrameReader {
     this.#keep(used === 0 ? bytes : bytes.subarray(used));
   }
 
-  /** Answers how many bytes made whole frames. */
+  /** Delivers the complete frames and returns the number of bytes consumed. */
   #consume(bytes: Buffer): number {
     let at = 0;
     if (!this.#prefaceSeen) {
@@ -198,7 +198,7 @@ export class FrameReader {
   }
 }
 
-/** The payload of a DATA or HEADERS frame without its padding; undefined if that is malformed. */
+/** Returns the payload of a DATA or HEADERS frame without its padding, or undefined if the padding is malformed. */
 export function unpadded(
   flags: number,
   bytes: Buffer,

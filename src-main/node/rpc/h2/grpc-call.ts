@@ -16,18 +16,18 @@ import { MessageReader, messagePrefix, wholeMessage } from './message-reader.ts'
 import { BufferedRequests } from './request-stream.ts';
 import type { H2Stream, StreamListener } from './stream.ts';
 
-/** What the calls of one server share. */
+/** The state that all calls of one server share. */
 export interface CallEnvironment {
   readonly logger: Logger;
   readonly maxReceiveBytes: number;
   readonly maxQueuedBytesPerStream: number;
-  /** Streaming calls in progress, so that a stopping server can end them. */
+  /** The streaming calls in progress, so that the server can cancel them on shutdown. */
   readonly streams: Set<GrpcCall>;
   readonly halfRequests: HalfRequests;
 }
 
 export interface CallRequest {
-  /** Of the method that is called. */
+  /** The counters of the called method. */
   readonly count: MethodCount;
   readonly fields: readonly HeaderField[];
   /** grpc-encoding. */
@@ -36,10 +36,10 @@ export interface CallRequest {
   readonly timeoutMs: number | undefined;
 }
 
-/** Longer timers would fire at once. */
+/** Node fires timers with a longer delay immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** One gRPC call on its stream: ends once, by its handler, the client, its deadline or a stop. */
+/** One gRPC call on its stream. It ends exactly once: by its handler, the client, its deadline or a shutdown. */
 export class GrpcCall implements StreamListener, CallContext {
   readonly deadline: number | undefined;
   readonly peer: string;
@@ -49,21 +49,21 @@ export class GrpcCall implements StreamListener, CallContext {
   readonly #count: MethodCount;
   readonly #fields: readonly HeaderField[];
   readonly #encoding: string;
-  /** Only made for what `wholeMessage` does not take. */
+  /** Created only for input that `wholeMessage` cannot handle. */
   #reader: MessageReader | undefined;
-  /** Of a request that is not whole, as `halfRequests` knows it. */
+  /** The size of the incomplete request, as last reported to `halfRequests`. */
   #heldBytes = 0;
   #metadata: CallMetadata | undefined;
-  /** Only made if the handler looks at the signal. */
+  /** Created only if the handler reads `signal`. */
   #abort: AbortController | undefined;
   #aborted = false;
   #open = true;
   #headersSent = false;
   #timer: NodeJS.Timeout | undefined;
-  /** The one request of a call that takes no stream of them. */
+  /** The single request of a call that is not client-streaming. */
   #request: Buffer | undefined;
   readonly #requests: BufferedRequests | undefined;
-  /** Of the last message that was streamed, and that one's length. */
+  /** The prefix of the last streamed message, and that message's length. */
   #prefix: Buffer | undefined;
   #prefixedBytes = 0;
   #drainWanted = false;
@@ -99,7 +99,7 @@ export class GrpcCall implements StreamListener, CallContext {
       fail: (error) => this.#fail(error),
     });
     this.#requests = requests;
-    // After the constructor, as the handler may answer at once.
+    // Run the handler after the constructor returns, because it may respond synchronously.
     queueMicrotask(() => {
       if (this.#open) this.#run(() => method.invoke(requests, this.#sink(), this));
     });
@@ -130,7 +130,7 @@ export class GrpcCall implements StreamListener, CallContext {
     return this.#abort.signal;
   }
 
-  /** Ends the call from outside; its handler sees the signal. */
+  /** Ends the call with an error and aborts the handler's signal. */
   end(error: RpcError): void {
     this.#sendError(error);
     this.#abortSignal(error);
@@ -144,7 +144,7 @@ export class GrpcCall implements StreamListener, CallContext {
         this.#requests.hold(bytes.length);
       } else {
         this.#onRequestBytes(bytes);
-        // The size limit bounds what one request holds.
+        // The message size limit already bounds the memory of one request.
         this.#stream.releaseCredit(bytes.length);
       }
       this.#holdRequest(this.#reader?.heldBytes ?? 0);
@@ -294,7 +294,7 @@ export class GrpcCall implements StreamListener, CallContext {
 
   #queueMessage(message: Buffer): void {
     this.#sendHeaders();
-    // Messages of a stream are often of one size.
+    // The messages of a stream often have the same size.
     if (this.#prefix === undefined || this.#prefixedBytes !== message.length) {
       this.#prefix = messagePrefix(message.length);
       this.#prefixedBytes = message.length;
@@ -327,7 +327,7 @@ export class GrpcCall implements StreamListener, CallContext {
     this.#abort?.abort(reason);
   }
 
-  /** False: the call had ended before. */
+  /** Returns false if the call had already ended. */
   #close(status: RpcStatus): boolean {
     if (!this.#open) return false;
     this.#count.ended[status] = (this.#count.ended[status] as number) + 1;
@@ -340,7 +340,7 @@ export class GrpcCall implements StreamListener, CallContext {
   }
 }
 
-/** A handler that throws before it has made its promise fails its call and nothing else. */
+/** Turns a synchronous exception of a handler into a rejection, so that it fails only its own call. */
 function started<Result>(invoke: () => Promise<Result>): Promise<Result> {
   try {
     return invoke();

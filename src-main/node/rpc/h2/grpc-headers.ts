@@ -7,12 +7,12 @@ import type { HeaderField } from './hpack/static-table.ts';
 const STATUS_200: HeaderField = { name: ':status', value: '200' };
 const CONTENT_TYPE: HeaderField = { name: 'content-type', value: 'application/grpc' };
 
-/** Before the first message. */
+/** Sent before the first message. */
 export const RESPONSE_HEADERS: ConstantHeaders = { fields: [STATUS_200, CONTENT_TYPE] };
-/** After the last one, when all went well. */
+/** Sent after the last message of a successful call. */
 export const OK_TRAILERS: ConstantHeaders = { fields: [{ name: 'grpc-status', value: '0' }] };
 
-/** Percent-encoded octets of grpc-message that are sent; a longer one is cut. */
+/** The maximum length of a percent-encoded grpc-message. Longer ones are truncated. */
 const MAX_MESSAGE_OCTETS = 8 * 1024;
 
 export function errorTrailers(error: RpcError): HeaderField[] {
@@ -27,7 +27,7 @@ export function trailersOnly(error: RpcError): HeaderField[] {
   return [STATUS_200, CONTENT_TYPE, ...errorTrailers(error)];
 }
 
-/** What a client that does not speak gRPC is told. */
+/** Returns the response for a client that does not speak gRPC. */
 export function httpError(status: number, message: string): HeaderField[] {
   return [
     { name: ':status', value: String(status) },
@@ -42,7 +42,7 @@ const ENCODED = /[^\x20-\x24\x26-\x7e]/;
 function percentEncode(message: string): string {
   if (!ENCODED.test(message) && message.length <= MAX_MESSAGE_OCTETS) return message;
   let encoded = '';
-  // By character, so that none is cut in half.
+  // Iterate by code point, so that truncation never splits a character.
   for (const character of message) {
     let part = character;
     if (ENCODED.test(character)) {
@@ -66,7 +66,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   n: 1e-6,
 };
 
-/** Milliseconds of a grpc-timeout. Throws RpcError for one that is malformed. */
+/** Parses a grpc-timeout value. Throws RpcError if it is malformed. */
 export function parseTimeoutMs(value: string): number {
   const match = /^(\d{1,8})([HMSmun])$/.exec(value);
   const unitMs = UNIT_MS[match?.[2] ?? ''];
@@ -76,7 +76,7 @@ export function parseTimeoutMs(value: string): number {
   return Number(match[1]) * unitMs;
 }
 
-/** The fields of a request that the transport itself looks at. */
+/** The request headers that the transport itself uses. */
 export interface RequestHead {
   method: string;
   path: string;
@@ -86,9 +86,9 @@ export interface RequestHead {
   encoding: string;
 }
 
-/** Token characters without capitals (RFC 9110, 5.6.2 and RFC 9113, 8.2.1). */
+/** Token characters without uppercase letters (RFC 9110, 5.6.2 and RFC 9113, 8.2.1). */
 const FIELD_NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;
-/** RFC 9113, 8.2.2: what belongs to HTTP/1.1 connections makes a request malformed. */
+/** HTTP/1.1 connection-specific headers make a request malformed (RFC 9113, 8.2.2). */
 const CONNECTION_SPECIFIC = new Set([
   'connection',
   'keep-alive',
@@ -97,7 +97,7 @@ const CONNECTION_SPECIFIC = new Set([
   'upgrade',
 ]);
 
-/** Undefined if the request is malformed (RFC 9113, 8.1.1). `:authority` may say what it likes. */
+/** Returns undefined if the request is malformed (RFC 9113, 8.1.1). The value of `:authority` is ignored. */
 export function parseRequestHead(fields: readonly HeaderField[]): RequestHead | undefined {
   const head: RequestHead = {
     method: '',
@@ -135,7 +135,7 @@ export function isGrpcContentType(value: string): boolean {
   return /^application\/grpc(?:$|[+;])/i.test(value);
 }
 
-/** Looks fields up as they are asked for: most handlers ask for one or none. */
+/** Looks up fields lazily, because most handlers read at most one. */
 export class HeaderMetadata implements CallMetadata {
   readonly #fields: readonly HeaderField[];
 

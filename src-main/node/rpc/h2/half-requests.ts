@@ -7,8 +7,9 @@ export interface HalfRequest {
 }
 
 /**
- * Limits the memory for incomplete requests. Each one is bounded by its size and its window, but a client may begin
- * thousands, on any number of connections. If all together hold too much, those of the connection that holds most fail.
+ * Limits the memory for incomplete requests. Each is bounded by its size and its window, but a client can start
+ * thousands on any number of connections. If the total exceeds the limit, the calls of the connection that holds the
+ * most fail.
  */
 export class HalfRequests {
   readonly #maxBytes: number;
@@ -19,7 +20,7 @@ export class HalfRequests {
     this.#maxBytes = maxBytes;
   }
 
-  /** What the call holds now; 0 once its request is whole or over. */
+  /** Sets the bytes that a call holds. Pass 0 once its request is complete or aborted. */
   hold(call: HalfRequest, bytes: number): void {
     this.#bytes += bytes - (this.#held.get(call) ?? 0);
     if (bytes === 0) this.#held.delete(call);
@@ -33,7 +34,7 @@ export class HalfRequests {
     const [most] = [...byPeer].reduce((a, b) => (b[1] > a[1] ? b : a));
     const error = new RpcError(
       RpcStatus.RESOURCE_EXHAUSTED,
-      'too many requests at once that are not whole: send fewer large ones at a time',
+      'too many incomplete requests: send fewer large requests at a time',
     );
     for (const call of [...this.#held.keys()]) if (call.peer === most) call.end(error);
   }

@@ -1,26 +1,26 @@
 export interface KeepaliveTimes {
   /** After this much silence the client gets a PING. */
   readonly idleMs: number;
-  /** Time for its answer. */
-  readonly answerMs: number;
+  /** How long the client has to acknowledge the PING. */
+  readonly responseMs: number;
 }
 
 /**
- * Finds clients that vanished without closing, also while data waits to be sent to them: there TCP's own keep-alive
- * sends no probes, and retries for a quarter of an hour.
+ * Detects clients that vanished without closing, even while data is waiting to be sent. In that state TCP keep-alive
+ * sends no probes, and retransmission continues for about 15 minutes.
  */
 export class Keepalive {
   readonly #times: KeepaliveTimes;
-  readonly #ask: () => void;
+  readonly #ping: () => void;
   readonly #lost: () => void;
   #timer: NodeJS.Timeout | undefined;
   #heard = false;
-  /** A PING was sent and is not answered yet. */
-  #asked = false;
+  /** A PING is awaiting its acknowledgement. */
+  #pingPending = false;
 
   constructor(times: KeepaliveTimes, ask: () => void, lost: () => void) {
     this.#times = times;
-    this.#ask = ask;
+    this.#ping = ask;
     this.#lost = lost;
   }
 
@@ -31,8 +31,8 @@ export class Keepalive {
   /** Call for every chunk that arrives. It must be cheap. */
   beat(): void {
     this.#heard = true;
-    if (!this.#asked) return;
-    this.#asked = false;
+    if (!this.#pingPending) return;
+    this.#pingPending = false;
     this.stop();
     this.start();
   }
@@ -47,8 +47,8 @@ export class Keepalive {
       this.start();
       return;
     }
-    this.#asked = true;
-    this.#ask();
-    this.#timer = setTimeout(this.#lost, this.#times.answerMs);
+    this.#pingPending = true;
+    this.#ping();
+    this.#timer = setTimeout(this.#lost, this.#times.responseMs);
   }
 }

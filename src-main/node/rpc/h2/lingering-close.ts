@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import { LINGER_MS, MAX_LINGER_BYTES } from './limits.ts';
 
 /**
- * Closes a connection after our last frame. It waits for the client to close first: closing with unread input would
- * reset the connection, and the last answers would be lost. Time and bytes for that are limited.
+ * Closes a connection after the last frame, waiting for the client to close first. Closing with unread input would
+ * reset the connection and lose the last responses. The wait is limited in time and bytes.
  */
 export class LingeringClose {
   readonly #socket: Socket;
@@ -15,12 +15,15 @@ export class LingeringClose {
     this.#socket = socket;
   }
 
-  /** Input is ignored from now on. */
+  /** Whether closing has started, after which input is ignored. */
   get begun(): boolean {
     return this.#begun;
   }
 
-  /** `failed`: the client may not read what is still to be sent, so the time limit starts now. */
+  /**
+   * Starts closing. After a failure the client may never read the remaining output, so the time limit starts
+   * immediately.
+   */
   begin(failed: boolean): void {
     this.#begun = true;
     // Without reading, the client's close would not be noticed.
@@ -38,7 +41,7 @@ export class LingeringClose {
     if (this.#unreadBytes > MAX_LINGER_BYTES) this.#socket.destroy();
   }
 
-  /** The socket is closed. */
+  /** Call this when the socket has closed. */
   end(): void {
     this.#begun = true;
     clearTimeout(this.#timer);

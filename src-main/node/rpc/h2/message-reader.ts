@@ -1,12 +1,9 @@
 import { gunzipSync, inflateSync } from 'node:zlib';
 import { RpcError, RpcStatus } from '../status.ts';
 
-/** One octet that tells compression, and the length in four. */
+/** A one-byte compression flag and a four-byte length. */
 export const MESSAGE_PREFIX_BYTES = 5;
-/**
- * The message, if these bytes are exactly one that is not compressed, as nearly every request is.
- * A view.
- */
+/** Returns a view of the message if `data` is exactly one uncompressed message, as nearly every request is. */
 export function wholeMessage(data: Buffer, maxBytes: number): Buffer | undefined {
   if (data.length < MESSAGE_PREFIX_BYTES || data[0] !== 0) return undefined;
   const length = data.readUInt32BE(1);
@@ -14,7 +11,7 @@ export function wholeMessage(data: Buffer, maxBytes: number): Buffer | undefined
   return data.subarray(MESSAGE_PREFIX_BYTES);
 }
 
-/** What goes before a message of so many bytes. */
+/** Returns the gRPC prefix for a message of this size. */
 export function messagePrefix(messageBytes: number): Buffer {
   const prefix = Buffer.allocUnsafe(MESSAGE_PREFIX_BYTES);
   prefix[0] = 0;
@@ -22,28 +19,28 @@ export function messagePrefix(messageBytes: number): Buffer {
   return prefix;
 }
 
-/** So many small pieces of a message are made one: each costs a hundred bytes beside its own. */
+/** This many small pieces of a message are merged, because each Buffer has about 100 bytes of overhead. */
 const MERGE_PIECES = 64;
-/** A piece above this is never moved before its message is whole. */
+/** A larger piece is never copied before its message is complete. */
 const MERGE_BELOW_BYTES = 1024;
 
-/** A message as it came off the wire. One that is compressed is opened when it is taken. */
+/** A message as received. A compressed one is decompressed only when it is consumed. */
 export type WireMessage = Buffer | CompressedMessage;
 
 export interface CompressedMessage {
-  /** The octet before its length; any but 0. */
+  /** The nonzero compression flag. */
   flag: number;
   payload: Buffer;
 }
 
-/** Cuts what arrives on a stream into gRPC messages. */
+/** Splits the data of a stream into gRPC messages. */
 export class MessageReader {
   readonly #maxBytes: number;
   /** grpc-encoding of the request. */
   readonly #encoding: string;
-  /** Of a message that is not yet whole: at most its prefix and `maxBytes`, and one frame. */
+  /** The pieces of an incomplete message: at most its prefix, `maxBytes` and one frame. */
   #partial: Buffer[] = [];
-  /** How many small pieces stand at the end of `#partial`; below MERGE_PIECES. */
+  /** The number of small pieces at the end of `#partial`. Always below MERGE_PIECES. */
   #small = 0;
   #partialBytes = 0;
   #neededBytes = MESSAGE_PREFIX_BYTES;
@@ -53,17 +50,17 @@ export class MessageReader {
     this.#encoding = encoding;
   }
 
-  /** A message has begun and is not yet whole. */
+  /** Whether a message is incomplete. */
   get midMessage(): boolean {
     return this.#partialBytes > 0;
   }
 
-  /** Of a message that is not yet whole. */
+  /** The buffered size of the incomplete message. */
   get heldBytes(): number {
     return this.#partialBytes;
   }
 
-  /** Throws RpcError, after which the reader is of no more use. Messages are views where possible. */
+  /** Delivers the completed messages, as views where possible. Throws RpcError, after which the reader is unusable. */
   push(data: Buffer, onMessage: (message: WireMessage) => void): void {
     let bytes = data;
     if (this.#partialBytes > 0) {
@@ -102,9 +99,8 @@ export class MessageReader {
   }
 
   /**
-   * The message itself. A few bytes may stand for a thousand times as many, so of those that wait
-   * none is opened. At once, so that they keep their order; the limit bounds the time that it takes.
-   * Throws RpcError.
+   * Returns the decompressed message. Queued messages stay compressed, because they can expand a thousandfold.
+   * Decompression is synchronous to preserve their order, and the size limit bounds its time. Throws RpcError.
    */
   open(message: WireMessage): Buffer {
     if (Buffer.isBuffer(message)) return message;
@@ -124,7 +120,7 @@ export class MessageReader {
       );
     }
     try {
-      // Zlib wants a limit of at least 1.
+      // Zlib requires a limit of at least 1.
       return decompress(payload, { maxOutputLength: Math.max(1, this.#maxBytes) });
     } catch (error) {
       if (error instanceof RangeError && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE') {
@@ -140,7 +136,7 @@ export class MessageReader {
   }
 }
 
-/** As grpc-go words it. */
+/** Uses grpc-go's error text. */
 function tooLarge(bytes: number, maxBytes: number): RpcError {
   return new RpcError(
     RpcStatus.RESOURCE_EXHAUSTED,

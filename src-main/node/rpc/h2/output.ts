@@ -3,12 +3,12 @@ import { type ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType } from './frames.ts
 import { MAX_FRAME_BYTES } from './limits.ts';
 import { MESSAGE_PREFIX_BYTES } from './message-reader.ts';
 
-/** Frames are gathered in chunks of this size, so that a turn's frames make one write. */
+/** Frames are collected in chunks of this size, so that one event-loop tick makes one write. */
 const CHUNK_BYTES = 16 * 1024;
-/** Payload from here on is handed to the socket as it is instead of being copied. */
+/** Payloads of at least this size are passed to the socket without being copied. */
 export const COPY_BELOW_BYTES: number = 8 * 1024;
 
-/** Frames of one connection that wait for the end of the turn. */
+/** Buffers the frames of one connection until the end of the event-loop tick. */
 export class FrameOutput {
   #chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   /** The part of the chunk that is not yet in `#parts`. */
@@ -16,7 +16,7 @@ export class FrameOutput {
   #end = 0;
   #parts: Buffer[] = [];
   #partsBytes = 0;
-  /** Where the DATA frame begins that stands last in the chunk, if messages of its stream may join it; else -1. */
+  /** The offset of the last DATA frame in the chunk if more messages of its stream can be added to it, otherwise -1. */
   #openFrame = -1;
   #openStream = 0;
 
@@ -46,12 +46,15 @@ export class FrameOutput {
     this.#chunk.writeUInt16BE(value, at);
   }
 
-  /** Whether a message that has so many bytes with its prefix fits into the chunk, in a frame of its own. */
+  /** Returns true if a message of this size, including its prefix, fits into the chunk as a separate frame. */
   holds(bytes: number): boolean {
     return this.#end + FRAME_HEADER_BYTES + bytes <= this.#chunk.length;
   }
 
-  /** A gRPC message as DATA: in the frame before, if that is of its stream too. It must fit into a frame. */
+  /**
+   * Writes a gRPC message as DATA, extending the previous frame if it has the same stream. The message must fit in a
+   * frame.
+   */
   message(streamId: number, message: Buffer): void {
     const bytes = MESSAGE_PREFIX_BYTES + message.length;
     if (!this.#extendFrame(streamId, bytes)) {
@@ -60,7 +63,7 @@ export class FrameOutput {
       this.#openStream = streamId;
     }
     const at = this.#reserve(MESSAGE_PREFIX_BYTES);
-    // Not compressed, and the length.
+    // The prefix: the "uncompressed" flag and the length.
     this.#chunk[at] = 0;
     this.#chunk.writeUInt32BE(message.length, at + 1);
     this.bytesOf(message, 0, message.length);
@@ -77,7 +80,7 @@ export class FrameOutput {
     return true;
   }
 
-  /** Payload that the caller does not change any more. */
+  /** Appends payload, which the caller must not modify afterwards. */
   bytesOf(source: Buffer, start: number, end: number): void {
     const length = end - start;
     if (length < COPY_BELOW_BYTES) {
@@ -90,7 +93,7 @@ export class FrameOutput {
     this.#partsBytes += length;
   }
 
-  /** HEADERS, with CONTINUATION frames where the block is larger than a frame may be. */
+  /** Writes HEADERS, plus CONTINUATION frames if the block exceeds the frame size. */
   headers(streamId: number, block: Buffer, endStream: boolean, maxFrameBytes: number): void {
     const first = Math.min(block.length, maxFrameBytes);
     const endHeaders = first === block.length ? Flag.END_HEADERS : 0;
@@ -147,7 +150,7 @@ export class FrameOutput {
       for (const part of parts) socket.write(part);
       socket.uncork();
     }
-    // What the kernel has taken whole may be written over.
+    // The chunk can be reused once the kernel has taken all of it.
     if (socket.writableLength === 0) {
       this.#start = 0;
       this.#end = 0;

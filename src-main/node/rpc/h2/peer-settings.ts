@@ -2,7 +2,7 @@ import { DEFAULT_WINDOW_BYTES, MAX_WINDOW_BYTES } from './flow.ts';
 import { ConnectionError, ErrorCode, Setting } from './frames.ts';
 import * as limits from './limits.ts';
 
-/** What we announce. */
+/** Returns the settings that the server announces. */
 export function serverSettings(maxStreams: number): (readonly [id: number, value: number])[] {
   return [
     [Setting.HEADER_TABLE_SIZE, limits.HEADER_TABLE_BYTES],
@@ -17,12 +17,12 @@ const SETTING_BYTES = 6;
 const LARGEST_FRAME_BYTES = 2 ** 24 - 1;
 
 export interface SettingsChange {
-  /** By which the send window of every stream changes (RFC 9113, 6.9.2). */
+  /** The change to the send window of every stream (RFC 9113, 6.9.2). */
   windowDelta: number;
   headerTableBytes: number | undefined;
 }
 
-/** The client's SETTINGS, as far as they concern us. */
+/** The client's SETTINGS that affect the server. */
 export class PeerSettings {
   /** Send window of a new stream. */
   initialWindowBytes = DEFAULT_WINDOW_BYTES;
@@ -30,7 +30,7 @@ export class PeerSettings {
   /** Throws ConnectionError. */
   apply(bytes: Buffer, start: number, end: number): SettingsChange {
     if ((end - start) % SETTING_BYTES !== 0) {
-      throw new ConnectionError(ErrorCode.FRAME_SIZE_ERROR, 'SETTINGS of another size');
+      throw new ConnectionError(ErrorCode.FRAME_SIZE_ERROR, 'SETTINGS has an invalid size');
     }
     const before = this.initialWindowBytes;
     let headerTableBytes: number | undefined;
@@ -38,7 +38,7 @@ export class PeerSettings {
       const value = bytes.readUInt32BE(at + 2);
       switch (bytes.readUInt16BE(at)) {
         case Setting.HEADER_TABLE_SIZE:
-          // The least must be told to the decoder even if it is raised again at once.
+          // The smallest size must be announced to the peer's decoder, even if it is raised again immediately.
           headerTableBytes = Math.min(value, headerTableBytes ?? value);
           break;
         case Setting.ENABLE_PUSH:
@@ -51,7 +51,7 @@ export class PeerSettings {
           this.initialWindowBytes = value;
           break;
         case Setting.MAX_FRAME_SIZE:
-          // Our frames are of the least size that every peer takes.
+          // The value is only validated: the server always sends frames of the minimum size.
           if (value < limits.MAX_FRAME_BYTES || value > LARGEST_FRAME_BYTES) {
             throw invalid('MAX_FRAME_SIZE', value);
           }

@@ -1,69 +1,71 @@
 import {
   FREE_HALF_REQUEST_BYTES,
-  MAX_RESETS_PER_TURN,
-  REFUSALS_BEFORE_REST,
-  REST_MS,
+  MAX_RESETS_PER_TICK,
+  READ_PAUSE_MS,
+  REFUSALS_BEFORE_PAUSE,
 } from './limits.ts';
 
 /**
- * Decides how fast one client is read. A client that costs more than others waits for them, and at last is not read for
- * a while.
+ * Throttles reading from one client. An expensive client first yields to the others, and is then paused for a while.
  */
 export class ReadPace {
   readonly #wake: () => void;
-  /** In this turn of the event loop. */
+  /** Resets in this event-loop tick. */
   #resets = 0;
-  /** Since the last rest. */
+  /** Rejected streams since the last pause. */
   #refusals = 0;
   #halfRequestBytes = 0;
-  #isResting = false;
+  #isPaused = false;
 
-  /** `wake` is called at the end of each rest. */
+  /** `wake` is called at the end of each pause. */
   constructor(wake: () => void) {
     this.#wake = wake;
   }
 
-  /** Nothing is read. */
-  get isResting(): boolean {
-    return this.#isResting;
+  /** Whether reading is paused. */
+  get isPaused(): boolean {
+    return this.#isPaused;
   }
 
-  /** A new turn has begun. */
-  turn(): void {
+  /** Starts a new event-loop tick. */
+  startTick(): void {
     this.#resets = 0;
   }
 
-  /** The client has reset a call. True: what it sent behind that waits for the next turn. */
+  /** Counts a stream reset. Returns true if the client's remaining input must wait for the next event-loop tick. */
   onReset(): boolean {
     this.#resets += 1;
-    return this.#resets >= MAX_RESETS_PER_TURN;
+    return this.#resets >= MAX_RESETS_PER_TICK;
   }
 
-  /** The client made us end a call before its request was whole. True: what it sent behind that waits for the rest's end. */
+  /**
+   * Counts a stream rejected before its request was complete. Returns true if the remaining input must wait for a
+   * pause.
+   */
   onRefusal(): boolean {
     this.#refusals += 1;
-    if (this.#refusals < REFUSALS_BEFORE_REST) return false;
+    if (this.#refusals < REFUSALS_BEFORE_PAUSE) return false;
     this.#refusals = 0;
-    this.#rest();
+    this.#pause();
     return true;
   }
 
-  /** So many bytes more, or less, are kept of requests that are not whole. */
+  /** Adjusts the buffered size of incomplete requests by a positive or negative amount. */
   hold(bytes: number): void {
     this.#halfRequestBytes += bytes;
   }
 
-  /** As much was read as there can be at once. */
+  /** Call this after a read of the maximum size. */
   onFullChunk(): void {
-    if (this.#halfRequestBytes > FREE_HALF_REQUEST_BYTES) this.#rest();
+    if (this.#halfRequestBytes > FREE_HALF_REQUEST_BYTES) this.#pause();
   }
 
-  #rest(): void {
-    if (this.#isResting) return;
-    this.#isResting = true;
+  #pause(): void {
+    if (this.#isPaused) return;
+    this.#isPaused = true;
     setTimeout(() => {
-      this.#isResting = false;
+      this.#isPaused = false;
       this.#wake();
-    }, REST_MS);
+    }, READ_PAUSE_MS);
   }
 }

@@ -3,18 +3,18 @@ import type { RequestStream } from '../service.ts';
 import type { WireMessage } from './message-reader.ts';
 
 export interface RequestsHost {
-  /** Its signal ends an iteration; only read if there is one. */
+  /** Its signal ends an iteration. It is read only if the stream is iterated. */
   readonly context: { readonly signal: AbortSignal };
-  /** Throws for one that is malformed. */
+  /** Decompresses a message. Throws if it is malformed. */
   open(message: WireMessage): Buffer;
   releaseCredit(bytes: number): void;
-  /** A listener threw. */
+  /** Called when a listener throws. */
   fail(error: unknown): void;
 }
 
 /**
- * Messages of a client that streams. While nobody takes them they stay here and their flow control
- * credit is held back, so that the stream's window bounds them.
+ * Buffers the messages of a client stream. Flow control credit is withheld until they are consumed, so the stream's
+ * window bounds the buffer.
  */
 export class BufferedRequests implements RequestStream<Buffer> {
   readonly #host: RequestsHost;
@@ -23,7 +23,7 @@ export class BufferedRequests implements RequestStream<Buffer> {
   #paused = false;
   #delivering = false;
   #ended = false;
-  #endTold = false;
+  #endDelivered = false;
   #failed = false;
   #onMessage: ((message: Buffer) => void) | undefined;
   #onEnd: (() => void) | undefined;
@@ -39,7 +39,7 @@ export class BufferedRequests implements RequestStream<Buffer> {
 
   onEnd(listener: () => void): void {
     this.#onEnd = listener;
-    if (this.#endTold) queueMicrotask(listener);
+    if (this.#endDelivered) queueMicrotask(listener);
   }
 
   pause(): void {
@@ -60,13 +60,13 @@ export class BufferedRequests implements RequestStream<Buffer> {
     this.#deliver();
   }
 
-  /** So many bytes came off the wire; their credit goes back once everything here is taken. */
+  /** Records received bytes. Their credit is returned once the buffer is empty. */
   hold(bytes: number): void {
     this.#heldBytes += bytes;
     this.#releaseIfIdle();
   }
 
-  /** The client has half-closed. */
+  /** Call this when the client has half-closed. */
   end(): void {
     this.#ended = true;
     this.#deliver();
@@ -77,7 +77,7 @@ export class BufferedRequests implements RequestStream<Buffer> {
   }
 
   #deliver(): void {
-    // A listener may resume or be fed while it runs; the outer loop goes on with it.
+    // A listener may call `resume` or `push` while it runs. The outer loop handles the new messages.
     if (this.#delivering) return;
     this.#delivering = true;
     try {
@@ -88,8 +88,8 @@ export class BufferedRequests implements RequestStream<Buffer> {
         if (message) this.#onMessage?.(this.#host.open(message));
       }
       this.#waiting.splice(0, at);
-      if (this.#ended && !this.#endTold && this.#flowing && this.#waiting.length === 0) {
-        this.#endTold = true;
+      if (this.#ended && !this.#endDelivered && this.#flowing && this.#waiting.length === 0) {
+        this.#endDelivered = true;
         this.#onEnd?.();
       }
     } catch (error) {

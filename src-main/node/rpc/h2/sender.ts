@@ -8,14 +8,14 @@ import { COPY_BELOW_BYTES, FrameOutput } from './output.ts';
 import type { H2Stream, ResponseHeaders } from './stream.ts';
 
 export interface SenderEvents {
-  /** Asks for `flush` to be called at the end of this turn. */
+  /** Requests a call of `flush` at the end of this event-loop tick. */
   needsFlush(): void;
   onDataSent(): void;
-  /** The whole response of the stream is out. */
+  /** The stream's complete response has been sent. */
   onResponseSent(stream: H2Stream): void;
 }
 
-/** The sending half of a connection: one socket write a turn, streams in turns. */
+/** The sending half of a connection. It makes one socket write per event-loop tick and serves streams round-robin. */
 export class Sender {
   readonly output = new FrameOutput();
   readonly window = new SendWindow(DEFAULT_WINDOW_BYTES);
@@ -24,7 +24,7 @@ export class Sender {
   readonly #events: SenderEvents;
   /** Streams with something to send, except those that wait for their own window. */
   #ready: H2Stream[] = [];
-  /** Whose DATA went out in this flush. */
+  /** The streams whose DATA was sent in this flush. */
   #sent: H2Stream[] = [];
 
   constructor(socket: Socket, events: SenderEvents) {
@@ -47,23 +47,23 @@ export class Sender {
   flush(): void {
     const more = this.#pump();
     this.output.flushTo(this.#socket);
-    // With a full socket its 'drain' brings us back.
-    if (more && this.#hasRoom()) this.#events.needsFlush();
+    // If the socket is full, its 'drain' event schedules the next flush.
+    if (more && this.#hasCapacity()) this.#events.needsFlush();
     const sent = this.#sent;
     if (sent.length === 0) return;
     this.#sent = [];
     for (const stream of sent) if (!stream.closed) stream.listener?.onSent();
   }
 
-  /** The same in the middle of a turn. Who sent is told by the flush at its end. */
+  /** Flushes in the middle of an event-loop tick. The streams are notified by the flush at the end of the tick. */
   flushEarly(): void {
     this.#pump();
     this.output.flushTo(this.#socket);
   }
 
   /**
-   * One gRPC message behind what is framed already; a full chunk goes to the socket. False: others wait for their turn, or
-   * it is too large for a window or for a copy.
+   * Frames one gRPC message directly, and writes a full chunk to the socket. Returns false if other streams are
+   * waiting, or if the message is too large for a window or for copying.
    */
   writeNow(stream: H2Stream, message: Buffer): boolean {
     const bytes = MESSAGE_PREFIX_BYTES + message.length;
@@ -71,7 +71,7 @@ export class Sender {
     if (this.#ready.length > 0 || message.length >= COPY_BELOW_BYTES) return false;
     if (bytes > sendWindow.availableBytes || bytes > this.window.availableBytes) return false;
     if (!this.output.holds(bytes)) this.output.flushTo(this.#socket);
-    if (!this.#hasRoom()) return false;
+    if (!this.#hasCapacity()) return false;
     sendWindow.availableBytes -= bytes;
     this.window.availableBytes -= bytes;
     this.output.message(stream.id, message);
@@ -79,18 +79,18 @@ export class Sender {
     return true;
   }
 
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     return this.#socket.writableLength + this.output.bytes < MAX_SOCKET_QUEUE_BYTES;
   }
 
-  /** One frame a stream and round. True: it stopped for want of room in the socket's queue. */
+  /** Sends one frame per stream per round. Returns true if it stopped because the socket's queue is full. */
   #pump(): boolean {
     for (let progress = true; progress && this.#ready.length > 0; ) {
       progress = false;
       const round = this.#ready;
       this.#ready = [];
       for (const [i, stream] of round.entries()) {
-        if (!this.#hasRoom()) {
+        if (!this.#hasCapacity()) {
           this.#ready = round.slice(i).concat(this.#ready);
           return true;
         }
@@ -101,7 +101,7 @@ export class Sender {
     return false;
   }
 
-  /** True: something was sent. Puts the stream back into `#ready` if it has more. */
+  /** Returns true if anything was sent. Requeues the stream in `#ready` if it has more. */
   #emit(stream: H2Stream): boolean {
     let progress = false;
     if (stream.headers) {
@@ -116,7 +116,7 @@ export class Sender {
     if (stream.queuedBytes > 0) {
       if (this.#data(stream)) progress = true;
       if (stream.queuedBytes > 0) {
-        // WINDOW_UPDATE schedules a stream whose own window is spent.
+        // A stream whose own window is exhausted is rescheduled by WINDOW_UPDATE.
         if (stream.sendWindow.availableBytes > 0) this.#ready.push(stream);
         else stream.scheduled = false;
         return progress;
@@ -135,7 +135,7 @@ export class Sender {
     this.output.headers(stream.id, block, endStream, MAX_FRAME_BYTES);
   }
 
-  /** A small message as one DATA frame. False: a window or a frame does not hold it. */
+  /** Sends a small message as one DATA frame. Returns false if it does not fit into a window or a frame. */
   #message(stream: H2Stream, message: Buffer): boolean {
     const bytes = MESSAGE_PREFIX_BYTES + message.length;
     const { sendWindow } = stream;
@@ -148,7 +148,7 @@ export class Sender {
     return true;
   }
 
-  /** One DATA frame. False: a window is spent. */
+  /** Sends one DATA frame. Returns false if a window is exhausted. */
   #data(stream: H2Stream): boolean {
     const { sendWindow } = stream;
     // Larger frames, where the peer allows them, would only let one stream hold up the others.

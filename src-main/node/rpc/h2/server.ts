@@ -12,6 +12,7 @@ import {
 import { RpcError, RpcStatus } from '../status.ts';
 import { AcceptThrottle } from './accept-throttle.ts';
 import { H2Connection } from './connection.ts';
+import { FlushScheduler } from './flush-scheduler.ts';
 import { ErrorCode, StreamError } from './frames.ts';
 import { type CallEnvironment, GrpcCall } from './grpc-call.ts';
 import {
@@ -25,15 +26,14 @@ import {
 import { HalfRequests } from './half-requests.ts';
 import type { HeaderField } from './hpack/static-table.ts';
 import type { H2Stream } from './stream.ts';
-import { TurnScheduler } from './turn-scheduler.ts';
 import { Unsent } from './unsent.ts';
 
-/** An HTTP/1.1 client that neither sends nor reads for so long amid a request is cut. */
+/** An HTTP/1.1 client that neither sends nor reads for this long during a request is disconnected. */
 const HTTP1_IDLE_TIMEOUT_MS = 30_000;
-/** Between two requests it has longer, or its next one might meet a connection that is just closed. */
+/** The timeout between requests is longer, so that the next request does not race with the close. */
 const HTTP1_KEEP_ALIVE_MS = 120_000;
 
-/** Serves the services on our own HTTP/2 over node:net, and HTTP/1.1 on the same ports. */
+/** Creates a server for gRPC, on our own HTTP/2 over node:net, and for HTTP/1.1 on the same ports. */
 export function createH2Server(options: RpcServerOptions): RpcServer {
   return new H2Server(options);
 }
@@ -45,9 +45,9 @@ class H2Server implements RpcServer {
   readonly #environment: CallEnvironment;
   readonly #methods = new Map<string, MethodCount>();
   readonly #connections = new Set<H2Connection>();
-  /** Of HTTP/1.1, between two requests. Node's server knows them only if it listens itself. */
+  /** Idle HTTP/1.1 connections. Node's server tracks them only when it does the listening. */
   readonly #idle = new Set<Socket>();
-  readonly #scheduler = new TurnScheduler();
+  readonly #scheduler = new FlushScheduler();
   readonly #unsent = new Unsent();
   readonly #throttle = new AcceptThrottle();
   #stopped: Promise<void> | undefined;
@@ -100,14 +100,13 @@ class H2Server implements RpcServer {
 
   async #stop(graceMs: number): Promise<void> {
     this.#listener.stopAccepting();
-    // Streams live as long as their clients want, so waiting for them would always take the whole
-    // grace period.
+    // Streams last as long as their clients want, so waiting for them would always use up the grace period.
     const goodbye = new RpcError(RpcStatus.UNAVAILABLE, 'the server is shutting down');
     for (const call of [...this.#environment.streams]) call.end(goodbye);
     for (const connection of this.#connections) connection.shutdown();
     for (const socket of this.#idle) socket.destroy();
     const hardStop = setTimeout(() => {
-      this.#options.logger.warn('calls were cut at stop', { graceMs });
+      this.#options.logger.warn('calls were aborted at shutdown', { graceMs });
       this.#listener.destroySockets();
     }, graceMs);
     await this.#listener.allClosed();
@@ -142,7 +141,10 @@ class H2Server implements RpcServer {
     this.#connections.add(connection);
   }
 
-  /** A client's calls mostly have the same fields, and then they are the very same object: see HpackDecoder. */
+  /**
+   * Caches the parsed headers. Consecutive calls mostly have equal fields, for which HpackDecoder returns the same
+   * object.
+   */
   #headOf(fields: readonly HeaderField[]): RequestHead | undefined {
     if (this.#lastFields !== fields) {
       this.#lastHead = parseRequestHead(fields);
@@ -179,7 +181,7 @@ class H2Server implements RpcServer {
   }
 }
 
-/** In the words of gRPC for Go, which clients of etcd may look for. */
+/** Returns grpc-go's error text, which etcd clients may match. */
 function whyUnknown(path: string, known: Iterable<string>): string {
   const [, service, method] = /^\/(.+)\/([^/]*)$/.exec(path) ?? [];
   if (service === undefined) return `malformed method name: ${JSON.stringify(path)}`;

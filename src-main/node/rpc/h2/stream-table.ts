@@ -2,12 +2,12 @@ import { IdTable } from '../../../base/id-table.ts';
 import { protocolError } from './frame-check.ts';
 import type { H2Stream } from './stream.ts';
 
-/** The streams in progress of a connection, and which ids were ever in use. */
+/** The open streams of a connection, and the range of ids that have been used. */
 export class StreamTable {
   readonly #streams = new IdTable<H2Stream>();
-  /** Highest stream that was taken on; higher ones are idle. */
+  /** The highest accepted stream id. Higher ids are idle. */
   lastId = 0;
-  /** GOAWAY is sent: the client may have opened streams beyond `lastId` that are not looked at. */
+  /** GOAWAY was sent. The client may have opened streams beyond `lastId`, which are ignored. */
   closedToNew = false;
 
   get size(): number {
@@ -26,13 +26,13 @@ export class StreamTable {
     this.#streams.set(stream.id, stream);
   }
 
-  /** The stream is over; what it had queued is dropped. */
+  /** Removes a finished stream and drops its queued output. */
   remove(stream: H2Stream): void {
     this.#streams.delete(stream.id);
     stream.discard();
   }
 
-  /** Removes the stream and tells its listener that nobody waits for the answer. */
+  /** Removes the stream and notifies its listener that the response is no longer wanted. */
   abort(stream: H2Stream): void {
     this.remove(stream);
     stream.listener?.onAbort();

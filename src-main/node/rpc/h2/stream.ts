@@ -5,28 +5,28 @@ import { STREAM_RECEIVE_WINDOW_BYTES } from './limits.ts';
 import { messagePrefix } from './message-reader.ts';
 import type { Unsent } from './unsent.ts';
 
-/** Who serves a request: told in order what arrives on its stream. */
+/** Receives the events of one request's stream, in order. */
 export interface StreamListener {
-  /** A view into what was read; the credit for it is the listener's to give back. */
+  /** Receives a view of the input. The listener must release its flow control credit. */
   onData(bytes: Buffer): void;
   /** The client has half-closed. */
   onEnd(): void;
-  /** The client reset the stream or the connection is lost; nothing further is called or sent. */
+  /** The client reset the stream or the connection was lost. Nothing more is called or sent. */
   onAbort(): void;
-  /** Queued bytes have gone out; `queuedBytes` has shrunk. */
+  /** Queued bytes have been sent, and `queuedBytes` has decreased. */
   onSent(): void;
 }
 
-/** In the place of a chunk that was sent. */
+/** Replaces a chunk that has been sent. */
 const SENT = Buffer.alloc(0);
 
 export type ResponseHeaders = ConstantHeaders | readonly HeaderField[];
 
-/** What a stream wants of its connection. */
+/** The connection, as a stream uses it. */
 export interface StreamHost {
   readonly commonName?: string | undefined;
   readonly unsent: Unsent;
-  /** `queuedBytes` have been added to what the stream has to send. */
+  /** Schedules the stream for sending, after it has queued `queuedBytes` more bytes. */
   schedule(stream: H2Stream, queuedBytes?: number): void;
   writeNow(stream: H2Stream, message: Buffer): boolean;
   releaseCredit(stream: H2Stream, bytes: number): void;
@@ -34,8 +34,8 @@ export interface StreamHost {
 }
 
 /**
- * One request and its answer. Nothing is sent at once: the connection takes what is queued at the
- * end of the turn, as far as the windows allow.
+ * One request and its response. Output is queued, and the connection sends it at the end of the event-loop tick, as far
+ * as the windows allow.
  */
 export class H2Stream {
   readonly id: number;
@@ -48,25 +48,25 @@ export class H2Stream {
   remoteClosed = false;
   /** Both sides are done, or the stream was reset. */
   closed = false;
-  /** Stands in the connection's list of streams with something to send. */
+  /** The stream is in the connection's send queue. */
   scheduled = false;
 
   /** Header blocks to send; undefined when sent or not yet given. */
   headers: ResponseHeaders | undefined;
-  /** The one message of a response that is complete; it is framed when it is sent. */
+  /** The single message of a complete response. It is framed when it is sent. */
   message: Buffer | undefined;
   trailers: ResponseHeaders | undefined;
-  /** Nothing can be added any more. */
+  /** The response is complete, and nothing can be added. */
   #ended = false;
-  /** An answer has begun that is more than its end. */
-  #answered = false;
+  /** The response has more than trailers. */
+  #responded = false;
   #chunks: Buffer[] | undefined;
-  /** Index of the first chunk that is not wholly sent, and how much of it is. */
+  /** The index of the first chunk that is not completely sent, and the bytes sent of it. */
   #head = 0;
   #headOffset = 0;
   #queuedBytes = 0;
-  /** Of `respond`, until the stream is over. */
-  #answerBytes = 0;
+  /** The size of the message passed to `respond`, until the stream closes. */
+  #responseBytes = 0;
 
   constructor(id: number, peer: string, initialSendWindowBytes: number, host: StreamHost) {
     this.id = id;
@@ -80,27 +80,27 @@ export class H2Stream {
     return this.#queuedBytes;
   }
 
-  /** Of the client's certificate. */
+  /** The common name of the client's certificate. */
   get commonName(): string | undefined {
     return this.#host.commonName;
   }
 
-  /** Its client has too much waiting, on this stream or on others. */
+  /** Whether the client has too many unsent responses, on this stream or others. */
   get isCongested(): boolean {
-    return this.#host.unsent.isTooMuch;
+    return this.#host.unsent.isOverLimit;
   }
 
   get ended(): boolean {
     return this.#ended;
   }
 
-  /** Its request was turned down before it was whole: the client makes us reset it. */
+  /** Whether the request was rejected before it was complete, which forces a reset. */
   get isRefused(): boolean {
-    return this.#ended && !this.#answered && !this.remoteClosed;
+    return this.#ended && !this.#responded && !this.remoteClosed;
   }
 
   sendHeaders(headers: ResponseHeaders): void {
-    this.#answered = true;
+    this.#responded = true;
     this.headers = headers;
     this.#host.schedule(this);
   }
@@ -112,28 +112,28 @@ export class H2Stream {
   }
 
   /**
-   * Frames and copies a small gRPC message at once, where nothing has to go before it. False: it has to be queued, and
-   * nothing was done.
+   * Frames and copies a small gRPC message immediately if nothing is queued before it. Returns false, with no effect,
+   * if the message must be queued.
    */
   writeNow(message: Buffer): boolean {
     if (this.#queuedBytes > 0 || this.scheduled || this.#ended || this.closed) return false;
     return this.#host.writeNow(this, message);
   }
 
-  /** The whole response at once, of one gRPC message: nothing was sent before, nothing follows. */
+  /** Sends a complete response with a single gRPC message. */
   respond(headers: ResponseHeaders, message: Buffer, trailers: ResponseHeaders): void {
     if (this.#ended || this.closed) return;
     this.#ended = true;
-    this.#answered = true;
+    this.#responded = true;
     this.headers = headers;
     this.message = message;
-    this.#answerBytes = message.length;
+    this.#responseBytes = message.length;
     this.#host.unsent.add(message.length);
     this.trailers = trailers;
     this.#host.schedule(this);
   }
 
-  /** Queues `message` as bytes, to be sent piece by piece. For the connection alone. */
+  /** Queues `message` as bytes, to be sent in pieces. Only the connection calls this. */
   queueMessage(message: Buffer): void {
     this.message = undefined;
     this.#queue(messagePrefix(message.length));
@@ -146,7 +146,7 @@ export class H2Stream {
     this.#queuedBytes += bytes.length;
   }
 
-  /** Ends the response; what is queued goes before it. */
+  /** Ends the response after the queued output. */
   end(trailers: ResponseHeaders): void {
     if (this.#ended || this.closed) return;
     this.#ended = true;
@@ -154,20 +154,17 @@ export class H2Stream {
     this.#host.schedule(this);
   }
 
-  /** So many bytes more, or less, are kept of a request until it is whole. */
+  /** Adjusts the buffered size of the incomplete request by a positive or negative amount. */
   hold(bytes: number): void {
     this.#host.hold(bytes);
   }
 
-  /** Lets the client send so many bytes more. */
+  /** Allows the client to send this many more bytes. */
   releaseCredit(bytes: number): void {
     if (!this.closed && !this.remoteClosed) this.#host.releaseCredit(this, bytes);
   }
 
-  /**
-   * Takes `bytes` off the queue, which must hold as many, and hands them over piece by piece. For
-   * the connection alone.
-   */
+  /** Dequeues `bytes` bytes, which must be available, and passes them on in pieces. Only the connection calls this. */
   take(bytes: number, piece: (chunk: Buffer, start: number, end: number) => void): void {
     this.#queuedBytes -= bytes;
     const chunks = this.#chunks ?? [];
@@ -180,22 +177,22 @@ export class H2Stream {
       left -= end - start;
       this.#headOffset = end;
       if (end < chunk.length) break;
-      // A stream that is never quite empty must not keep what it has sent.
+      // Release the chunk, because a stream that never drains completely would otherwise retain it.
       chunks[this.#head] = SENT;
       this.#headOffset = 0;
       this.#head += 1;
     }
-    // Moving what remains is worth it once half of the array is spent.
+    // Compact the array once half of it has been sent.
     if (this.#head === 0 || this.#head * 2 < chunks.length) return;
     chunks.splice(0, this.#head);
     this.#head = 0;
   }
 
-  /** Forgets what is queued. For the connection alone. */
+  /** Drops the queued output. Only the connection calls this. */
   discard(): void {
     this.closed = true;
-    this.#host.unsent.add(-this.#answerBytes);
-    this.#answerBytes = 0;
+    this.#host.unsent.add(-this.#responseBytes);
+    this.#responseBytes = 0;
     this.headers = undefined;
     this.message = undefined;
     this.trailers = undefined;

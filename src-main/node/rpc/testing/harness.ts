@@ -5,7 +5,7 @@ import { createH2Server } from '../h2/server.ts';
 import type { RpcServer, RpcServerOptions } from '../server.ts';
 import type { ServiceImplementation } from '../service.ts';
 
-// A codec as simple as can be: the message is its UTF-8 text; "\0" is not decodable.
+// A minimal codec: a message is its UTF-8 text, and "\0" is undecodable.
 export const decode = (bytes: Buffer): string => {
   if (bytes.length === 1 && bytes[0] === 0) throw new Error('not text');
   return bytes.toString();
@@ -45,7 +45,7 @@ export function track(server: RpcServer): void {
   running.push({ server, clients: [] });
 }
 
-/** Starts a server, and a client of it. */
+/** Starts a server and a client connected to it. */
 export async function serve(
   methods: ServiceImplementation['methods'],
   options: Partial<RpcServerOptions> = {},
@@ -111,7 +111,7 @@ export function get(port: number, path: string): Promise<{ statusCode: number; b
   });
 }
 
-/** A promise with its handle, to wait for what a handler sees. */
+/** Returns a promise with its resolver, for waiting on an event inside a handler. */
 export function signalled<T>() {
   let resolve: (value: T) => void = () => {};
   const promise = new Promise<T>((done) => {

@@ -1,10 +1,12 @@
 import type { Entry } from '../../../proto/raftdeck/raft.ts';
 
-/** Entries and bytes applied in one turn, so that heartbeats and reads go on during a long catch-up. */
+/**
+ * The most entries and bytes applied per event-loop tick, so that heartbeats and reads continue during a long catch-up.
+ */
 const SLICE_ENTRIES = 512;
 const SLICE_BYTES = 4 * 1024 * 1024;
 
-/** Committed entries that wait to be applied. Bounded by what Raft lets be uncommitted and by the log itself. */
+/** Committed entries that wait to be applied. Raft's limit on uncommitted bytes and the log size bound the queue. */
 export class ApplyQueue {
   #entries: Entry[] = [];
   #head = 0;
@@ -22,7 +24,7 @@ export class ApplyQueue {
     }
   }
 
-  /** The next slice, at least one entry if there is any. */
+  /** Returns the next slice, with at least one entry unless the queue is empty. */
   take(): Entry[] {
     const start = this.#head;
     let bytes = 0;

@@ -4,7 +4,7 @@ import { CommitNotices, NOTICE_DELAY_MS } from './commit-notices.ts';
 
 function setUp() {
   const clock = new FakeClock();
-  const raft = { holdsCommit: false, lastIndex: 1, told: 0, tellCommit: () => void raft.told++ };
+  const raft = { holdsCommit: false, lastIndex: 1, told: 0, flushCommit: () => void raft.told++ };
   const notices = new CommitNotices(raft, clock, () => {});
   return { clock, raft, notices };
 }

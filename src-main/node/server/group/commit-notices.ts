@@ -2,15 +2,15 @@ import type { Clock } from '../../../base/clock.ts';
 import type { RaftNode } from '../../raft/index.ts';
 
 /**
- * How long a commit waits for an append that can carry it. A client that puts one key after another causes the next
- * append sooner than that. A notice of its own would wake each follower, and the leader with the answer, while both
- * work on the next put.
+ * How long a new commit index waits for an append that can carry it. A client that puts keys sequentially causes the
+ * next append sooner. A separate message would wake each follower, and its response the leader, while both are working
+ * on the next put.
  */
 export const NOTICE_DELAY_MS = 2;
 
-type HoldingRaft = Pick<RaftNode, 'holdsCommit' | 'lastIndex' | 'tellCommit'>;
+type HoldingRaft = Pick<RaftNode, 'holdsCommit' | 'lastIndex' | 'flushCommit'>;
 
-/** Tells the followers what is committed if no append does so in time. */
+/** Sends the commit index to the followers if no append carries it in time. */
 export class CommitNotices {
   readonly #raft: HoldingRaft;
   readonly #clock: Clock;
@@ -23,18 +23,18 @@ export class CommitNotices {
     this.#wake = wake;
   }
 
-  /** To be called after each run. */
+  /** Call this after each run of the driver. */
   check(): void {
     if (!this.#raft.holdsCommit || this.#cancelTimer !== undefined) return;
     const { lastIndex } = this.#raft;
     this.#cancelTimer = this.#clock.setTimer(NOTICE_DELAY_MS, () => {
       this.#cancelTimer = undefined;
-      // An append has already told them.
+      // An append has already carried the commit index.
       if (this.#raft.lastIndex !== lastIndex) {
         this.check();
         return;
       }
-      this.#raft.tellCommit();
+      this.#raft.flushCommit();
       this.#wake();
     });
   }

@@ -25,7 +25,7 @@ import { Ticker } from './ticker.ts';
 import { type Persist, WalWriter } from './wal-writer.ts';
 
 export interface DriverOptions {
-  /** Which Raft group of the node this is. */
+  /** The number of the Raft group on this node. */
   group: number;
   raft: RaftNode;
   wal: WriteAheadLog;
@@ -40,31 +40,29 @@ export interface DriverOptions {
   /** Sends to other members. SNAPSHOT messages are handed to `sendSnapshot` instead. */
   send(messages: Message[]): void;
   sendSnapshot(message: Message): void;
-  /** Whether there is a connection to that member. */
+  /** Returns true if the member is connected. */
   isConnected(id: bigint): boolean;
-  /**
-   * Puts the data of a snapshot that Raft accepted in place of the state. Calls `replaced` in the turn of the exchange.
-   */
+  /** Replaces the state with a snapshot that Raft has accepted. Calls `replaced` synchronously with the swap. */
   installSnapshot(meta: SnapshotMeta, replaced: () => void): Promise<void>;
-  /** The snapshot is in place, and the log has a mark of it. */
+  /** Called when the snapshot is installed and its marker is in the log. */
   onInstalled(meta: SnapshotMeta): void;
   onLeadership(leader: bigint, role: Role, term: number): void;
   onApplied(index: number): void;
-  /** The node cannot go on: a failed write, a failed apply. */
+  /** Called when the node cannot continue, such as after a failed write or apply. */
   onFatal(error: unknown): void;
 }
 
 /**
- * After this many election timeouts without a leader, linearizable reads are refused. An election needs two at most, so
- * this happens only in a minority or in a cluster that cannot agree.
+ * After this many election timeouts without a leader, linearizable reads are rejected. An election needs at most two,
+ * so this happens only in a minority or in a cluster that cannot agree.
  */
 const LEADERLESS_ELECTIONS = 3;
-/** At once: another member may have to pass them on, and its messages have an end. */
+/** The maximum size of one batch of proposals, because forwarded proposals must fit into a peer frame. */
 const MAX_PROPOSED_BYTES = 1024 * 1024;
 
 /**
- * The loop around one Raft group (raft/README.md). What a turn of the event loop brought goes into Raft together, out to
- * the followers and to the log at once, and is applied once it is committed.
+ * The loop that drives one Raft group (raft/README.md). It passes the input of an event-loop tick to Raft as one batch,
+ * sends the entries to the followers while writing them to the log, and applies them once they are committed.
  */
 export class RaftDriver {
   readonly reads: ReadBatcher;
@@ -77,9 +75,9 @@ export class RaftDriver {
   #stopped = false;
   #installing = false;
   #throttled = false;
-  /** Messages of the present run: they go out in one write per member instead of one per Ready. */
+  /** The messages of the current run, collected so that each member gets one write instead of one per Ready. */
   #outgoing: Message[] = [];
-  /** The newest hard state that was not handed to the log yet. */
+  /** The latest hard state that has not been passed to the log yet. */
   #hardState: HardState | undefined;
   #leader = 0n;
   #role: Role = 'follower';
@@ -99,7 +97,7 @@ export class RaftDriver {
       tickMs: options.tickMs,
       pauseMs: options.electionTimeoutMs / 2,
       raft: options.raft,
-      isWatched: () => this.#isWaited,
+      needsEveryTick: () => this.#needsEveryTick,
       tick: (count) => this.#tick(count),
     });
     this.#writer = new WalWriter(
@@ -109,7 +107,7 @@ export class RaftDriver {
     );
   }
 
-  /** A snapshot is replacing the state: nothing else may write to it. */
+  /** Whether a snapshot is replacing the state, during which nothing else may write to it. */
   get isInstalling(): boolean {
     return this.#installing;
   }
@@ -119,7 +117,7 @@ export class RaftDriver {
     this.wake();
   }
 
-  /** Brings Raft's time up to the present, for whoever looks at it. */
+  /** Advances Raft's clock to the present, so that its status is current. */
   catchUp(): void {
     if (!this.#stopped) this.#ticker.catchUp();
   }
@@ -130,24 +128,24 @@ export class RaftDriver {
     const now = clock.nowMs();
     proposals.expire(now, raft.leader);
     this.reads.tick(now, raft.leader !== 0n);
-    // At once: a timer brings nothing that could go along.
+    // Run immediately: the ticker has already waited for this iteration's I/O.
     if (this.#hasWork) this.#runNow();
   }
 
-  /** Somebody waits for an answer or for a leader: then time is looked at in every tick. */
-  get #isWaited(): boolean {
+  /** Whether a request is pending or no leader is known. Deadlines are then checked on every Raft tick. */
+  get #needsEveryTick(): boolean {
     const { raft, proposals } = this.#o;
-    return raft.leader === 0n || proposals.size > 0 || this.reads.isWaited;
+    return raft.leader === 0n || proposals.size > 0 || this.reads.hasPending;
   }
 
-  /** Gives Raft the messages that came in. Their outcome is handled in this turn's run. */
+  /** Passes incoming messages to Raft. The run at the end of this event-loop tick handles the results. */
   step(messages: Message[]): void {
     if (this.#stopped) return;
     try {
       this.#ticker.catchUp();
       for (const message of messages) this.#o.raft.step(message);
     } catch (error) {
-      // Not thrown to the caller: it would blame the connection and go on.
+      // Do not throw to the caller, which would blame the connection and continue.
       this.#fatal(error);
       return;
     }
@@ -155,7 +153,7 @@ export class RaftDriver {
     else this.#ticker.plan();
   }
 
-  /** Proposes a change of the membership; the caller waits for its entry by the id it carries. */
+  /** Proposes a membership change. The caller waits for the entry by the id in the change's context. */
   proposeConfChange(change: ConfChange): ProposeResult {
     if (this.#stopped) return 'noLeader';
     const result = this.#o.raft.proposeConfChange(change);
@@ -163,14 +161,14 @@ export class RaftDriver {
     return result;
   }
 
-  /** Call when a message to that member was lost: Raft then probes instead of streaming. */
+  /** Call this when a message to a member was lost. Raft then probes instead of pipelining. */
   unreachable(id: bigint): void {
     if (this.#stopped) return;
     this.#o.raft.step(unreachableMessage(id));
     this.wake();
   }
 
-  /** Call when that member's process has ended: if it led, the next election begins sooner. */
+  /** Call this when a member's process has exited. If it was the leader, the next election starts sooner. */
   processEnded(id: bigint): void {
     if (this.#stopped) return;
     this.#ticker.catchUp();
@@ -178,14 +176,16 @@ export class RaftDriver {
     this.wake();
   }
 
-  /** Has that voter take over, if this member leads; given up after an election timeout. */
+  /**
+   * Transfers leadership to a voter, if this member is the leader. The transfer is aborted after an election timeout.
+   */
   transferLeader(to: bigint): void {
     this.catchUp();
     this.#o.raft.transferLeader(to);
     this.wake();
   }
 
-  /** Schedules one run at the end of this turn, for everything that the turn brings. */
+  /** Schedules one run at the end of this event-loop tick, for all of the tick's input. */
   wake(): void {
     if (this.#scheduled || this.#stopped) return;
     this.#scheduled = true;
@@ -204,13 +204,13 @@ export class RaftDriver {
     }
   }
 
-  /** Writes a record of our own to the log, in order with Raft's. Resolves when it is durable. */
+  /** Writes a record to the log, in order with Raft's records. Resolves when it is durable. */
   async persist(item: Persist): Promise<void> {
     this.#writer.push(item);
     await this.#writer.drain();
   }
 
-  /** Most ticks and heartbeats of an idle group cause no work, and then need no run. */
+  /** Most Raft ticks and heartbeats of an idle group cause no work and need no run. */
   get #hasWork(): boolean {
     const { raft, proposals } = this.#o;
     return (
@@ -240,16 +240,16 @@ export class RaftDriver {
     const { raft } = this.#o;
     this.#propose();
     this.reads.startRound(this.#o.clock.nowMs());
-    // Also while a snapshot is installed: heartbeats must be answered.
+    // This also runs while a snapshot is being installed, because heartbeats still need responses.
     while (raft.hasReady()) this.#take(raft.ready());
-    // Sent before the log is written and entries are applied, so that the other members work meanwhile.
+    // Send before writing the log and applying entries, so that the other members work in parallel.
     this.#sendOutgoing();
     this.#writer.kick();
     if (!this.#installing) this.#apply();
     this.#noticeLeadership();
     this.#notices.check();
     this.#ticker.plan();
-    // There are more entries, but I/O gets its turn first.
+    // More entries are waiting, but I/O runs first.
     if (!this.#queue.empty && !this.#throttled) this.wake();
   }
 
@@ -257,14 +257,14 @@ export class RaftDriver {
     const { proposals, raft } = this.#o;
     if (!proposals.hasOutbox || raft.leader === 0n) return;
     // The leader may have connected to this member before this member connected to it. Proposals sent now would be
-    // lost, and their callers would wait for a time-out.
+    // lost, and their callers would wait for a timeout.
     if (!raft.isLeader && !this.#o.isConnected(raft.leader)) return;
     const data = proposals.takeOutbox(raft.isLeader ? raft.term : undefined);
     const refused = batches(data, ({ length }) => length, MAX_PROPOSED_BYTES).filter((part) => {
       const result = raft.propose(part);
       return result !== 'ok' && result !== 'forwarded';
     });
-    // For now: no leader, a transfer, or too much in flight. They stay for the next turn, or time out.
+    // The rejection is temporary (no leader, a transfer, too much in flight). A later run retries until they time out.
     if (refused.length > 0) proposals.putBack(refused.flat());
   }
 
@@ -280,7 +280,7 @@ export class RaftDriver {
 
   #pushToLog(ready: Ready): void {
     const { hardState, entries, messagesAfterPersist, mustSync } = ready;
-    // A new commit index alone needs no sync: after a crash it is learned again. It goes with the next write.
+    // A new commit index alone needs no sync, because it is learned again after a crash. The next write includes it.
     this.#hardState = hardState ?? this.#hardState;
     if (!mustSync) {
       if (messagesAfterPersist.length === 0) return;
@@ -304,14 +304,14 @@ export class RaftDriver {
         if (last !== undefined) this.#o.raft.persisted(last.index, last.term);
         this.#send(messages);
       }
-      // At once and not at the end of the turn: the commit of a lone put has nothing else to wait for.
+      // Run now instead of at the end of the event-loop tick, because a single put has nothing else to wait for.
       this.#run();
     } catch (error) {
       this.#fatal(error);
     }
   }
 
-  /** Goes at the end of the run. */
+  /** Queues messages to be sent at the end of the run. */
   #send(messages: Message[]): void {
     if (this.#outgoing.length === 0) this.#outgoing = messages;
     else this.#outgoing = this.#outgoing.concat(messages);
@@ -332,7 +332,7 @@ export class RaftDriver {
       this.#waitForStore(store.pressure);
       return;
     }
-    // All entries share one row of metadata and one batch. Answers go out in later turns, after endBatch.
+    // All entries share one batch and one metadata row. Responses are sent asynchronously, after endBatch.
     state.beginBatch();
     for (const entry of this.#queue.take()) this.#applyEntry(entry);
     state.endBatch();
@@ -342,7 +342,9 @@ export class RaftDriver {
     if (raft.hasReady()) this.wake();
   }
 
-  /** The state on disk lags behind the log. Entries wait here until there is room in memory again. */
+  /**
+   * Applies backpressure: when the state on disk lags behind the log, entries wait until the write buffer has drained.
+   */
   #waitForStore(pressure: Promise<void>): void {
     this.#throttled = true;
     pressure.then(
@@ -387,7 +389,7 @@ export class RaftDriver {
       proposals.settle(wanted?.id ?? 0n, { ok: false, code, revision: state.revision });
       return;
     }
-    // On promotion the record in the state stays: it may be newer than the proposer's.
+    // A promotion keeps the stored member record, which may be newer than the proposer's.
     const member = wanted?.promote === true ? undefined : wanted?.member;
     state.applyConfChange(index, term, raft.applyConfChange(change), member);
     proposals.settle(wanted?.id ?? 0n, { ok: true, response: {}, revision: state.revision });

@@ -1,7 +1,7 @@
 /**
- * The bytes of log entries: InternalRequest in raftdeck/internal.proto. Nearly all are plain puts, which are encoded
- * and decoded by hand, without an extra copy of the value. All others use the generated codec. Both give the same
- * bytes; a test checks that.
+ * Encodes and decodes log entries (InternalRequest in raftdeck/internal.proto). Nearly all are plain puts, which have a
+ * hand-written codec that avoids copying the value. All others use the generated codec. A test checks that both produce
+ * the same bytes.
  */
 import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '../../../base/varint.ts';
 import type { PutRequest } from '../../../proto/etcd/rpc.ts';
@@ -12,7 +12,7 @@ const TAG_ID = 0x08;
 const TAG_PUT = 0x12;
 const TAG_KEY = 0x0a;
 const TAG_VALUE = 0x12;
-/** Of two bytes; a 1 follows. */
+/** The first byte of a two-byte tag. The second is 1. */
 const TAG_ASKER = 0xca;
 const NOTHING: Buffer = Buffer.alloc(0);
 
@@ -23,12 +23,12 @@ export function encodeEntry(id: bigint, request: InternalRequestBody, asker?: As
   return Buffer.from(InternalRequest.encode({ id, request, asker }).finish());
 }
 
-/** The buffers of the request are views of the entry's. Throws if the bytes are no request. */
+/** Decodes an entry. The request's buffers are views of `data`. Throws if the bytes are invalid. */
 export function decodeEntry(data: Buffer): InternalRequest {
   return decodePut(data) ?? InternalRequest.decode(data);
 }
 
-/** A put that has a key and a value, neither empty, and no other field. */
+/** Returns true for a put with a non-empty key and value and no other field. */
 function isPlain({ key, value, lease, prevKv, ignoreValue, ignoreLease }: PutRequest): boolean {
   return (
     key.length > 0 && value.length > 0 && lease === 0n && !(prevKv || ignoreValue || ignoreLease)
@@ -54,7 +54,7 @@ function encodePut(id: bigint, { key, value }: PutRequest, asker: Buffer): Buffe
   return data.subarray(0, at + asker.length);
 }
 
-/** The last field of an entry, which is the same for all requests of a user. */
+/** Returns the encoded principal, which is the last field of an entry and the same for all requests of a user. */
 function askerField(asker: Asker): Buffer {
   let field = fields.get(asker);
   if (field === undefined) {
@@ -68,20 +68,20 @@ const fields = new WeakMap<Asker, Buffer>();
 
 function askerOf(field: Buffer): Asker | undefined {
   if (!last.field.equals(field)) {
-    // A copy: the field is a view of the whole entry.
+    // Copy the field, because a view would retain the whole entry.
     last = { field: Buffer.from(field), asker: InternalRequest.decode(field).asker };
   }
   return last.asker;
 }
 
-/** Entries of one user often follow each other. */
+/** The last decoded principal. Consecutive entries often have the same one. */
 let last: { field: Buffer; asker: Asker | undefined } = { field: NOTHING, asker: undefined };
 
 function fieldBytes(length: number): number {
   return 1 + varintBytes(length) + length;
 }
 
-/** Undefined for anything but what `encodePut` writes. */
+/** Returns undefined unless the data has the layout that `encodePut` writes. */
 function decodePut(data: Buffer): InternalRequest | undefined {
   if (data[0] !== TAG_ID) return undefined;
   let at = 1;
@@ -110,7 +110,7 @@ function decodePut(data: Buffer): InternalRequest | undefined {
   return { id, request: { $case: 'put', value: request }, asker };
 }
 
-/** Start and end of a field's content; undefined if another field is there, or it is cut short. */
+/** Returns the bounds of a field's content, or undefined if the tag differs or the field is truncated. */
 function lengthAt(
   data: Buffer,
   at: number,

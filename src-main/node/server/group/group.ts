@@ -43,7 +43,7 @@ export class RaftGroup {
   readonly driver: RaftDriver;
   readonly snapshots: Snapshots;
   readonly history: HistoryCompactor;
-  /** etcd's ReqTimeout: 5 s for disk and queues, and two elections. */
+  /** etcd's ReqTimeout: 5 s for disk and queues, plus two election timeouts. */
   readonly requestTimeoutMs: number;
   readonly #deps: RaftGroupDeps;
   readonly #logCompactor: LogCompactor;
@@ -73,8 +73,8 @@ export class RaftGroup {
       },
       opened.restore,
     );
-    // In old data folders the first configuration does not count as an entry. Compacting to 1 makes sure that a new
-    // member gets a snapshot with it.
+    // In old data folders the initial configuration does not count as an entry. Compacting to 1 ensures that a new
+    // member receives it in a snapshot.
     if (this.raft.status().firstIndex === 1 && state.appliedIndex > 0) this.raft.compact(1);
     this.proposals = new Proposals(identity.memberId, deps.startMs);
     this.snapshots = new Snapshots({
@@ -93,7 +93,7 @@ export class RaftGroup {
       state,
       () => this.driver.isInstalling,
       deps.onFatal,
-      { sliceRows: config.compactionBatchLimit, restMs: config.compactionSleepMs },
+      { sliceRows: config.compactionBatchLimit, pauseMs: config.compactionSleepMs },
       deps.clock,
       deps.schedule,
     );
@@ -120,8 +120,8 @@ export class RaftGroup {
   }
 
   /**
-   * Resolves once the entry is applied here. Throws NodeError. Without an asker it has nobody's rights. With `onlyInTerm`
-   * the entry is proposed only if this member leads in that term; else it throws NotLeader.
+   * Resolves once the entry is applied locally. Throws NodeError. A request without a principal has no permissions.
+   * With `onlyInTerm`, it throws NotLeader unless this member is the leader of that term.
    */
   propose(
     body: InternalRequestBody,
@@ -148,12 +148,12 @@ export class RaftGroup {
     return done;
   }
 
-  /** Messages from other members. Local types are dropped: they are reports of our own driver. */
+  /** Handles messages from other members. Local message types are dropped, because only the driver may create them. */
   receive(messages: Message[]): void {
     this.driver.step(messages.filter(({ type }) => !LOCAL_TYPES.has(type)));
   }
 
-  /** Takes no new requests. Those that wait may still be answered. */
+  /** Stops accepting requests. Pending ones may still complete. */
   close(): void {
     this.#stopping = true;
     this.history.stop();
@@ -193,15 +193,15 @@ export class RaftGroup {
     const { compactRevision } = this.state;
     if (compactRevision !== this.#compactRevision) {
       this.#compactRevision = compactRevision;
-      // Or a follower would for a moment begin a watch in the history that is gone.
-      this.raft.tellCommit();
+      // Otherwise a follower could briefly accept a watch that starts in compacted history.
+      this.raft.flushCommit();
     }
     this.#deps.onApplied();
     this.#logCompactor.applied(index).catch((error: unknown) => this.#deps.onFatal(error));
     this.history.kick();
   }
 
-  /** Clients here see what this member has applied: by watches, or by reads since the last time it was asked for. */
+  /** Returns true if clients observe this member's state: through watches, or through reads since the last call. */
   #isWatched(): boolean {
     const { hub, localReads } = this.state;
     const hasRead = localReads !== this.#seenLocalReads;

@@ -4,7 +4,7 @@ import type { StateMachine } from '../../apply/types.ts';
 import { HistoryCompactor } from './history-compactor.ts';
 
 /** A state with so many rows to remove; each row takes a tenth of a millisecond of `clock`. */
-function setup(rows: number, pace = { sliceRows: 50, restMs: 0 }) {
+function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
   let left = rows;
   let now = 0;
   let fail = false;
@@ -80,7 +80,7 @@ test('works in slices and rests three times as long after each', async () => {
 });
 
 test('rests at least as long as it is told to', async () => {
-  const { compactor, rests, passTurn } = setup(10, { sliceRows: 5, restMs: 40 });
+  const { compactor, rests, passTurn } = setup(10, { sliceRows: 5, pauseMs: 40 });
   compactor.kick();
   await passTurn();
   expect(rests).toEqual([40]);

@@ -5,21 +5,21 @@ import type { Schedule } from '../../mvcc/schedule.ts';
 /** The part of the state machine that compactions need. */
 export type CompactionState = Pick<StateMachine, 'pendingCompaction' | 'compactSlice'>;
 
-/** How fast a compaction goes about it: etcd's --experimental-compaction-batch-limit and -sleep-interval. */
+/** The pace of a compaction: etcd's --experimental-compaction-batch-limit and -sleep-interval. */
 export interface CompactionPace {
-  /** Rows of history removed in one turn of the event loop. */
+  /** The number of history rows removed per event-loop tick. */
   sliceRows: number;
-  /** Least rest after it. */
-  restMs: number;
+  /** The minimum pause after each slice. */
+  pauseMs: number;
 }
 
 /**
- * After each slice a compaction rests this many times as long as the slice took. So it uses a quarter of the event loop
- * at most. Without that, a put would wait for a slice in each of the turns it needs.
+ * After each slice a compaction pauses for this multiple of the slice's duration, so it uses at most a quarter of the
+ * event loop. Otherwise a put would wait for a slice in every event-loop tick that it needs.
  */
-const REST_FACTOR = 3;
+const PAUSE_FACTOR = 3;
 
-/** Removes compacted revisions in slices, with requests served in between. Continues after a restart. */
+/** Removes compacted revisions in slices and lets requests run in between. Resumes after a restart. */
 export class HistoryCompactor {
   readonly #state: CompactionState;
   readonly #isPaused: () => boolean;
@@ -29,9 +29,9 @@ export class HistoryCompactor {
   readonly #schedule: Schedule;
   #running = false;
   #stopped = false;
-  #cancelRest: () => void = () => {};
+  #cancelPause: () => void = () => {};
 
-  /** `isPaused`: a snapshot is replacing the state, so nothing may be written. Call `kick` when that is over. */
+  /** `isPaused` is true while a snapshot is replacing the state and nothing may be written. Call `kick` afterwards. */
   constructor(
     state: CompactionState,
     isPaused: () => boolean,
@@ -48,7 +48,7 @@ export class HistoryCompactor {
     this.#schedule = schedule;
   }
 
-  /** Starts if there is something to do and it does not run yet. */
+  /** Starts the pending compaction, unless there is none or it is already running. */
   kick(): void {
     if (this.#running || this.#state.pendingCompaction === undefined) return;
     this.#running = true;
@@ -57,7 +57,7 @@ export class HistoryCompactor {
 
   stop(): void {
     this.#stopped = true;
-    this.#cancelRest();
+    this.#cancelPause();
   }
 
   #slice(): void {
@@ -68,8 +68,8 @@ export class HistoryCompactor {
     try {
       const startedMs = this.#clock.nowMs();
       this.#state.compactSlice(this.#pace.sliceRows);
-      const restMs = REST_FACTOR * (this.#clock.nowMs() - startedMs);
-      this.#cancelRest = this.#clock.setTimer(Math.max(restMs, this.#pace.restMs), () =>
+      const pauseMs = PAUSE_FACTOR * (this.#clock.nowMs() - startedMs);
+      this.#cancelPause = this.#clock.setTimer(Math.max(pauseMs, this.#pace.pauseMs), () =>
         this.#slice(),
       );
     } catch (error) {

@@ -2,9 +2,9 @@ import { type WalFiles, writeAll } from '../../wal/files.ts';
 
 /** A snapshot that is being received: written to a file until it is complete or cancelled. */
 export class IncomingSnapshot {
-  /** Term of the leader that sends it. */
+  /** The term of the sending leader. */
   readonly term: number;
-  /** Resolves when it is installed or given up, and its file removed. */
+  /** Resolves when the snapshot is installed or abandoned, and its file is removed. */
   readonly ended: Promise<void>;
   #end = () => {};
   #cancelled: Error | undefined;
@@ -19,10 +19,10 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Whether a snapshot from a leader of that term may replace this one. A leader sends one snapshot at a time, so a
-   * second one from the same leader shows that it gave up the first. One from an earlier leader is of no use any more.
-   * Without this, both would block the next snapshot until their connection is found dead. A complete snapshot is with
-   * Raft already and stays.
+   * Returns true if a snapshot from the leader of `term` may replace this one. A leader sends one snapshot at a time,
+   * so a second one shows that it abandoned the first, and a snapshot from an earlier leader is obsolete. Either would
+   * otherwise block the next snapshot until its connection times out. A complete snapshot is already with Raft and is
+   * kept.
    */
   yieldsTo(term: number): boolean {
     return this.#spooling && term >= this.term;
@@ -48,7 +48,7 @@ export class IncomingSnapshot {
       if (this.#cancelled !== undefined) throw this.#cancelled;
     } finally {
       this.#spooling = false;
-      // Not awaited: if no more data arrives, it ends only with its connection.
+      // Not awaited: if no more data arrives, this settles only when the connection closes.
       source.return?.().catch(() => {});
       await file.close();
     }

@@ -6,12 +6,12 @@ import type { WriteAheadLog } from '../../wal/types.ts';
 import { GROUP } from '../start/bootstrap.ts';
 import type { Persist } from './wal-writer.ts';
 
-/** Entries kept behind the applied index, so that a follower that lags a little needs no snapshot (etcd's figure). */
+/** Entries kept before the applied index, so that a slightly lagging follower needs no snapshot (etcd's default). */
 export const CATCH_UP_ENTRIES = 5_000;
 
 /**
- * Above this size in memory the log is compacted early, to half of it. etcd counts only entries, and can keep gigabytes
- * of large values. A follower that lags by more gets a snapshot.
+ * Above this size in memory, the log is compacted early to half of it. etcd counts only entries and can keep gigabytes
+ * of large values. A follower that lags further gets a snapshot.
  */
 export const MAX_LOG_BYTES = 64 << 20;
 
@@ -22,17 +22,20 @@ export interface LogCompactorDeps {
   wal: Pick<WriteAheadLog, 'releaseSegments'>;
   persist(item: Persist): Promise<void>;
   snapshotCount: number;
-  /** MAX_LOG_BYTES if not set. */
+  /** Defaults to MAX_LOG_BYTES. */
   maxLogBytes?: number;
   logger: Logger;
 }
 
-/** Drops log entries that the state on disk holds: every `snapshotCount` entries, or when they take too much memory. */
+/**
+ * Drops log entries that the state on disk already includes: every `snapshotCount` entries, or when they use too much
+ * memory.
+ */
 export class LogCompactor {
   readonly #deps: LogCompactorDeps;
   readonly #maxLogBytes: number;
   #lastIndex: number;
-  /** Up to this index the log cannot be made smaller. Size alone causes the next compaction only after it. */
+  /** The log cannot shrink further until this index is applied, so its size triggers no compaction before then. */
   #heavyUntil = 0;
   #running = false;
 
@@ -42,7 +45,9 @@ export class LogCompactor {
     this.#lastIndex = lastIndex;
   }
 
-  /** Call after each apply; starts a compaction when it is due. Rejects only on failures that must stop the node. */
+  /**
+   * Call this after each apply. Starts a compaction if one is due. Rejects only with errors that are fatal to the node.
+   */
   async applied(index: number): Promise<void> {
     const { snapshotCount, store, state, raft, wal, persist, logger } = this.#deps;
     if (this.#running || !this.#isDue(index)) return;

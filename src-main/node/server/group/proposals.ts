@@ -8,7 +8,7 @@ import { nodeError } from '../../errors.ts';
 import { decodeEntry, encodeEntry } from './entry-codec.ts';
 import { firstId } from './first-id.ts';
 
-/** Requests that may wait for their entry at once; more are refused with TooManyRequests. */
+/** The maximum number of requests waiting for their entries. More are rejected with TooManyRequests. */
 export const MAX_PENDING_PROPOSALS = 20_000;
 
 export type Applied = Extract<ApplyResult, { ok: true }>;
@@ -16,28 +16,26 @@ export type Applied = Extract<ApplyResult, { ok: true }>;
 interface Waiting {
   id: bigint;
   deadlineMs: number;
-  /** The leader it was handed to; a change of leader may have lost it. */
+  /** The leader when the request arrived. A change of leader may have lost the request. */
   leader: bigint;
-  /** Set if only the leader of that term may propose it. It is not forwarded to another leader. */
+  /** Set if only the leader of this term may propose the request. It is never forwarded. */
   onlyInTerm: number | undefined;
   caller: Caller | undefined;
   resolve(result: Applied): void;
   reject(error: CodedError<NodeErrorCode>): void;
 }
 
-/** The low bits of a member's waiting ids are all different. */
+/** Returns the low 32 bits of an id, which are unique among a member's pending requests. */
 function slotId(id: bigint): number {
   return Number(BigInt.asUintN(32, id));
 }
 
-/**
- * Pairs applied entries with the calls that wait for them, by an id that is unique among members and restarts.
- */
+/** Matches applied entries to the calls that wait for them, by an id that is unique across members and restarts. */
 export class Proposals {
   readonly #waiting = new IdTable<Waiting>();
-  /** The earliest deadline, or a time before it. */
+  /** A lower bound of the earliest deadline. */
   #checkAtMs = Number.POSITIVE_INFINITY;
-  /** Encoded entries that wait for the next turn, in order. */
+  /** Encoded entries that wait for the driver's next run, in order. */
   #outbox: { id: bigint; data: Buffer }[] = [];
   #nextId: bigint;
   #failed = 0;
@@ -50,7 +48,7 @@ export class Proposals {
     return this.#waiting.size;
   }
 
-  /** Requests that were given up before their entry was applied here, since the start. */
+  /** The number of requests that were abandoned before their entry was applied locally, since startup. */
   get failed(): number {
     return this.#failed;
   }
@@ -75,7 +73,7 @@ export class Proposals {
     return applied;
   }
 
-  /** Makes an id for an entry that the caller proposes itself, and a promise of its result. */
+  /** Returns an id for an entry that the caller proposes itself, and a promise of its result. */
   expect(
     deadlineMs: number,
     leader: bigint,
@@ -102,7 +100,7 @@ export class Proposals {
     return this.#wanted(id) !== undefined;
   }
 
-  /** Rejects the request: its entry will not be proposed. */
+  /** Rejects a request whose entry will not be proposed. */
   refuse(id: bigint, code: NodeErrorCode): void {
     const waiting = this.#take(id);
     if (waiting === undefined) return;
@@ -111,8 +109,8 @@ export class Proposals {
   }
 
   /**
-   * Takes the entries that came in since the last turn. Left out are requests whose caller has left or timed out, and
-   * those of a term in which this member led but does not lead now (`leadingTerm`).
+   * Takes the entries that arrived since the last run. It skips requests that were cancelled or timed out, and rejects
+   * those bound to a term other than `leadingTerm`.
    */
   takeOutbox(leadingTerm: number | undefined): Buffer[] {
     const taken: Buffer[] = [];
@@ -126,7 +124,7 @@ export class Proposals {
     return taken;
   }
 
-  /** Raft refused the entries: they go back to the front of the queue. */
+  /** Returns entries that Raft rejected to the front of the queue. */
   putBack(data: Buffer[]): void {
     const again = data.map((bytes) => ({ id: decodeEntry(bytes).id, data: bytes }));
     this.#outbox = again.concat(this.#outbox);
@@ -152,8 +150,8 @@ export class Proposals {
   }
 
   /**
-   * The request that waits for the entry. If its caller has left it is dropped here, so that no listener for that is
-   * needed. Its entry may be in the log already; then only the answer is dropped.
+   * Returns the request that waits for an entry. A cancelled request is dropped here, which avoids an abort listener.
+   * If its entry is already in the log, only the response is dropped.
    */
   #wanted(id: bigint): Waiting | undefined {
     const waiting = this.#find(id);
@@ -162,7 +160,7 @@ export class Proposals {
     return undefined;
   }
 
-  /** Rejects what is overdue. */
+  /** Rejects the requests whose deadline has passed. */
   expire(nowMs: number, leader: bigint): void {
     if (nowMs < this.#checkAtMs) return;
     this.#checkAtMs = Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@ import type { CodedError } from '../../../base/errors.ts';
 import type { NodeErrorCode } from '../../errors.ts';
 import { nodeError } from '../../errors.ts';
 
-/** Linearizable reads that may wait at once; more are refused with TooManyRequests. */
+/** The maximum number of pending linearizable reads. More are rejected with TooManyRequests. */
 export const MAX_PENDING_READS = 50_000;
 
 interface Waiter {
@@ -18,11 +18,11 @@ interface Round {
 }
 
 /**
- * Batches linearizable reads: one ReadIndex round (thesis 6.4) serves everyone who asked before it began, the next
- * one starts when it is back. A round that gets no answer is repeated under a new context.
+ * Batches linearizable reads. One ReadIndex round (thesis 6.4) serves all reads that arrived before it started, and the
+ * next round starts when it completes. A round without a response is retried with a new context.
  */
 export class ReadBatcher {
-  /** Asks Raft; false if it cannot now (no leader). */
+  /** Requests a read index from Raft. Returns false if that is not possible now, for example without a leader. */
   readonly #ask: (context: number) => boolean;
   readonly #retryMs: number;
   #next: Waiter[] = [];
@@ -33,10 +33,10 @@ export class ReadBatcher {
   /** Waiters in #next, #round and #confirmed. */
   #pending = 0;
   readonly #leaderlessLimitMs: number;
-  /** Since when no leader has been known; undefined while one is. */
+  /** When the leader was lost, or undefined while one is known. */
   #leaderlessSinceMs: number | undefined;
 
-  /** After `leaderlessLimitMs` without a leader reads are refused with NoLeader instead of waiting for one. */
+  /** After `leaderlessLimitMs` without a leader, reads are rejected with NoLeader instead of waiting. */
   constructor(
     ask: (context: number) => boolean,
     retryMs: number,
@@ -53,7 +53,7 @@ export class ReadBatcher {
     return new Promise((resolve, reject) => this.#next.push({ deadlineMs, resolve, reject }));
   }
 
-  get isWaited(): boolean {
+  get hasPending(): boolean {
     return this.#pending > 0;
   }
 
@@ -69,7 +69,7 @@ export class ReadBatcher {
     this.#next = [];
   }
 
-  /** Raft's answer. Index -1: refused, asked again on the next tick. */
+  /** Handles Raft's result. With index -1 the round was rejected, and its reads are retried. */
   confirmed(context: number, index: number, applied: number): void {
     const round = this.#round;
     if (round === undefined || round.context !== context) return;
@@ -102,7 +102,7 @@ export class ReadBatcher {
     this.startRound(nowMs);
   }
 
-  /** Without a leader nothing can be confirmed. Reads that are confirmed already need no leader. */
+  /** Rejects the unconfirmed reads. Confirmed reads need no leader and keep waiting. */
   #refuse(): void {
     const waiters = this.#next;
     this.#next = [];

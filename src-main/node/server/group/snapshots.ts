@@ -13,12 +13,12 @@ import type { RaftEvents } from '../inspect/raft-events.ts';
 import { GROUP } from '../start/bootstrap.ts';
 import { IncomingSnapshot } from './incoming-snapshot.ts';
 
-/** Snapshots sent at once: each one holds a read transaction open. */
+/** The maximum number of concurrent outgoing snapshots. Each holds a read transaction open. */
 const MAX_SENDING = 2;
-/** How long a received snapshot may wait until Raft takes or refuses it. */
+/** How long a received snapshot may wait for Raft to accept or reject it. */
 const ACCEPT_TIMEOUT_MS = 30_000;
 
-/** The way to another member. Rejects if it did not get or take it. */
+/** Sends a snapshot to a member. Rejects if the member did not receive or accept it. */
 export type SnapshotSender = (
   to: bigint,
   header: SnapshotHeader,
@@ -31,7 +31,7 @@ interface Spooled {
   settle(error?: Error): void;
 }
 
-/** Sends the whole state to a member that lags, and receives it from the leader. */
+/** Sends the complete state to a lagging member, and receives it from the leader. */
 export class Snapshots {
   readonly #dir: string;
   readonly #disk: NodeDisk;
@@ -68,7 +68,7 @@ export class Snapshots {
     this.#events = deps.events;
   }
 
-  /** Streams the state as it is now to the member that `message` names, and tells Raft how it went. */
+  /** Streams the current state to the recipient of `message`, and reports the outcome to Raft. */
   send(message: Message, sendTo: SnapshotSender): void {
     if (this.#sending.has(message.to)) return;
     if (this.#sending.size >= MAX_SENDING) {
@@ -82,8 +82,8 @@ export class Snapshots {
       return;
     }
     this.#sending.add(message.to);
-    // The state may have changed since Raft asked, so the message must name the index that is really sent. The export
-    // opens its view when its first chunk is read: that happens now, in the same turn as the index is taken.
+    // The state may have changed since Raft requested the snapshot, so the message must carry the index that is
+    // actually sent. The export has opened its view above, in the same event-loop tick in which this index is read.
     const snapshot = this.#raft.snapshotMeta(this.#state.appliedIndex);
     const header: SnapshotHeader = { group: GROUP, message: { ...message, snapshot } };
     this.#logger.info('sending snapshot', { peer, index: snapshot.index });
@@ -102,7 +102,7 @@ export class Snapshots {
       )
       .finally(() => {
         this.#sending.delete(message.to);
-        // If the connection failed, nobody read the export to its end: its view must be closed.
+        // If the connection failed, the export was not read to its end, and its view must be closed.
         void chunks[Symbol.asyncIterator]().return?.();
       });
   }
@@ -133,10 +133,10 @@ export class Snapshots {
           else reject(error);
         };
         this.#spooled = { path, index: meta.index, settle };
-        // If our state is newer, Raft refuses the message and answers the leader itself.
+        // If the local state is newer, Raft rejects the message and responds to the leader itself.
         if (meta.index <= this.#state.appliedIndex) settle();
         this.#step([message]);
-        // A snapshot that is outdated must not block the next one.
+        // An outdated snapshot must not block the next one.
         if (this.#raft.pendingSnapshot !== meta.index) {
           settle(new CodedError('PeerBusy', 'the snapshot was not taken'));
         }
@@ -150,7 +150,7 @@ export class Snapshots {
     }
   }
 
-  /** One at a time: a second one replaces the first or is refused. */
+  /** Starts receiving a snapshot. Only one is received at a time: a second one replaces the first or is rejected. */
   async #begin(term: number): Promise<IncomingSnapshot> {
     const current = this.#incoming;
     if (current?.yieldsTo(term) === true) {
@@ -164,7 +164,7 @@ export class Snapshots {
     return this.#incoming;
   }
 
-  /** Called by the driver once Raft took the snapshot. `replaced`: see StateStore. */
+  /** Called by the driver once Raft has accepted the snapshot. For `replaced`, see StateStore. */
   async install(meta: SnapshotMeta, replaced: () => void): Promise<void> {
     const spooled = this.#spooled;
     if (spooled === undefined || spooled.index !== meta.index) {
@@ -179,7 +179,10 @@ export class Snapshots {
     }
   }
 
-  /** Undefined if the store has no free view, for example because clients save snapshots. Raft asks again later. */
+  /**
+   * Returns undefined if the store has no free view, for example because clients are saving snapshots. Raft retries
+   * later.
+   */
   #export(peer: string): AsyncIterable<Buffer> | undefined {
     try {
       return startNow(this.#store.exportSnapshot());
@@ -199,11 +202,11 @@ export class Snapshots {
   }
 }
 
-/** Runs an async generator up to its first item now instead of at the first read. */
+/** Runs an async generator up to its first item immediately instead of at the first read. */
 function startNow(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   const iterator = source[Symbol.asyncIterator]();
   let first: Promise<IteratorResult<Buffer>> | undefined = iterator.next();
-  // Its failure shows when it is read.
+  // A failure is reported when the item is read.
   first.catch(() => {});
   return {
     [Symbol.asyncIterator]: () => ({

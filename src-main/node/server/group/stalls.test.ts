@@ -46,7 +46,7 @@ class Member {
       tickMs,
       pauseMs: ELECTION_MS / 2,
       raft: this.raft,
-      isWatched: () => hasRequests,
+      needsEveryTick: () => hasRequests,
       tick: (count) => {
         this.raft.tick(count);
         this.#send();

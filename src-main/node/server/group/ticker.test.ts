@@ -6,7 +6,7 @@ const TICK_MS = 50;
 /** A Raft that does something every `every` ticks, and a clock whose timers come as late as a test wants. */
 function setup({ every = 10, isLeader = false } = {}) {
   const seen: number[] = [];
-  const state = { nowMs: 0, sinceEffect: 0, isWatched: false, hurries: 0 };
+  const state = { nowMs: 0, sinceEffect: 0, needsEveryTick: false, lateTimers: 0 };
   let timer: { atMs: number; callback(): void } | undefined;
   const tick = (count = 1) => {
     seen.push(count);
@@ -31,11 +31,11 @@ function setup({ every = 10, isLeader = false } = {}) {
       get ticksAhead() {
         return every - state.sinceEffect;
       },
-      hurried: () => {
-        state.hurries++;
+      timerLate: () => {
+        state.lateTimers++;
       },
     },
-    isWatched: () => state.isWatched,
+    needsEveryTick: () => state.needsEveryTick,
     tick,
   });
   ticker.plan();
@@ -56,7 +56,7 @@ test('there is a timer only for the tick that has an effect', () => {
   expect(seen).toEqual([10, 10]);
 });
 
-test('what comes in finds the ticks counted, but for the one that has an effect', () => {
+test('catchUp delivers the elapsed ticks, except the one that has an effect', () => {
   const { ticker, state, seen, fire } = setup();
   state.nowMs = 320;
   ticker.catchUp();
@@ -69,24 +69,24 @@ test('what comes in finds the ticks counted, but for the one that has an effect'
   expect(seen).toEqual([6, 3, 1]);
 });
 
-test('whoever waits gets every tick, from now on', () => {
+test('every tick is delivered while requests are pending', () => {
   const { ticker, state, seen, fire } = setup();
   state.nowMs = 220;
-  state.isWatched = true;
+  state.needsEveryTick = true;
   ticker.plan();
   expect([fire(), fire()]).toEqual([250, 300]);
   expect(seen).toEqual([4, 1, 1]);
 });
 
-test('a process that does not get its time says so', () => {
+test('a late timer is reported to Raft', () => {
   const { fire, state } = setup();
   fire(2 * TICK_MS);
-  expect(state.hurries).toBe(0);
+  expect(state.lateTimers).toBe(0);
   fire(3 * TICK_MS);
-  expect(state.hurries).toBe(1);
+  expect(state.lateTimers).toBe(1);
 });
 
-test('a follower that did not run holds the silence against nobody; a leader speaks at once', () => {
+test('a paused follower does not count the pause; a leader sends heartbeats immediately', () => {
   const follower = setup();
   follower.fire(5_000);
   expect(follower.seen).toEqual([1]);

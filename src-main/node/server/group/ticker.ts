@@ -12,9 +12,9 @@ export interface TickerOptions {
   tickMs: number;
   /** A timer that is later than this shows that the process was paused, perhaps together with the leader. */
   pauseMs: number;
-  raft: Pick<RaftNode, 'tick' | 'ticksAhead' | 'isLeader' | 'hurried'>;
+  raft: Pick<RaftNode, 'tick' | 'ticksAhead' | 'isLeader' | 'timerLate'>;
   /** Whether the driver needs every tick, for example to expire requests. */
-  isWatched(): boolean;
+  needsEveryTick(): boolean;
   /** Receives the ticks that may have an effect. The others go directly to Raft. */
   tick(count: number): void;
 }
@@ -52,9 +52,9 @@ export class Ticker {
 
   /** Sets the timer. Call it after anything that may change what the next ticks do. */
   plan(): void {
-    const { clock, schedule, tickMs, raft, isWatched } = this.#o;
+    const { clock, schedule, tickMs, raft, needsEveryTick } = this.#o;
     this.catchUp();
-    const atMs = this.#tickedAtMs + (isWatched() ? 1 : raft.ticksAhead) * tickMs;
+    const atMs = this.#tickedAtMs + (needsEveryTick() ? 1 : raft.ticksAhead) * tickMs;
     if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
     this.#timer?.cancel();
     // Node runs timers before it reads sockets, so the tick waits until the sockets have been read.
@@ -82,16 +82,16 @@ export class Ticker {
   }
 
   #onTimer(): void {
-    const { clock, tickMs, raft, isWatched, tick } = this.#o;
+    const { clock, tickMs, raft, needsEveryTick, tick } = this.#o;
     const nowMs = clock.nowMs();
     // Timers can fire slightly early.
     const elapsed = Math.max(1, Math.round((nowMs - this.#tickedAtMs) / tickMs));
     const wasPaused = this.#wasPaused();
-    if (this.#lateMs() > LATE_TICKS * tickMs) raft.hurried();
+    if (this.#lateMs() > LATE_TICKS * tickMs) raft.timerLate();
     this.#timer = undefined;
     const ahead = raft.ticksAhead;
     // Otherwise a message has postponed the effect since the timer was set.
-    if (elapsed >= ahead || wasPaused || isWatched()) {
+    if (elapsed >= ahead || wasPaused || needsEveryTick()) {
       this.#tickedAtMs = nowMs;
       tick(wasPaused ? 1 : Math.min(elapsed, ahead));
     }

@@ -3,13 +3,13 @@ import type { WalBatch, WriteAheadLog } from '../../wal/types.ts';
 
 export interface Persist {
   batch: WalBatch;
-  /** What may only be sent once the batch is durable. */
+  /** Messages that may be sent only once the batch is durable. */
   messages: Message[];
 }
 
 /**
- * Group commit: all batches that arrive during a sync are written together with the next one. There is no timer, so a
- * lone batch is written at once.
+ * Group commit: all batches that arrive during a sync are written together in the next one. There is no timer, so a
+ * single batch is written immediately.
  */
 export class WalWriter {
   readonly #wal: WriteAheadLog;
@@ -36,7 +36,7 @@ export class WalWriter {
     this.#queue.push(item);
   }
 
-  /** Starts a write if none runs. */
+  /** Starts a write unless one is in progress. */
   kick(): void {
     if (this.#writing !== undefined || this.#queue.length === 0) return;
     const items = this.#queue;

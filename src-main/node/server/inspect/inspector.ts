@@ -20,11 +20,11 @@ export interface InspectorDeps extends Pick<NodeIo, 'clock' | 'startMs' | 'unixM
   memberId: bigint;
   config: { heartbeatIntervalMs: number; electionTimeoutMs: number };
   wal: Pick<WriteAheadLog, 'size'>;
-  /** Undefined: this member has no fault lab. */
+  /** Undefined if fault injection is disabled. */
   faults: Faults | undefined;
 }
 
-/** What is asked of the running member. */
+/** The parts of the running member that the inspector reads. */
 export interface Inspected {
   raft: { status(): RaftStatus; readonly logBytes: number };
   peers: Pick<PeerNetwork, 'isConnected' | 'connectedForMs'>;
@@ -39,16 +39,16 @@ const STATES: Readonly<Record<ProgressView['state'], ProgressState>> = {
   snapshot: ProgressState.SNAPSHOT,
 };
 
-/** Keeps what the app's Raft view shows and Raft itself does not remember. */
+/** Records the data for the app's Raft view that Raft itself does not keep. */
 export class Inspector {
   readonly events: RaftEvents;
   readonly roundTrips: RoundTrips;
-  /** Messages that bring entries, or look for the place where they are to go on. */
+  /** Counts of APPEND messages, including probes without entries. */
   readonly appends = { sent: 0, received: 0 };
   readonly #deps: InspectorDeps;
   readonly #tickMs: number;
   #before: { leader: bigint; role: Role } = { leader: 0n, role: 'follower' };
-  /** When the leader was heard last, Unix milliseconds; 0: it is this member. */
+  /** The time of the leader's last message in Unix milliseconds, or 0 if this member is the leader. */
   #heardMs = 0;
   #installedIndex = 0;
 

@@ -1,7 +1,7 @@
 import { type Event, EventKind, Role as RoleName } from '../../../proto/raftdeck/inspect.ts';
 import type { Role } from '../../raft/types.ts';
 
-/** Older events are dropped. The app asks often enough to see them all. */
+/** Older events are dropped. The app polls often enough to see all of them. */
 export const MAX_EVENTS = 512;
 
 const ROLES: Readonly<Record<Role, RoleName>> = {
@@ -15,13 +15,13 @@ export function roleName(role: Role): RoleName {
   return ROLES[role];
 }
 
-/** The newest MAX_EVENTS events of this member's Raft, numbered from 1 since the process began. */
+/** The latest MAX_EVENTS Raft events of this member, numbered from 1 since the process started. */
 export class RaftEvents {
   readonly #nowMs: () => number;
   #events: Event[] = [];
   #count = 0;
 
-  /** Unix milliseconds. */
+  /** `nowMs` returns Unix milliseconds. */
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
@@ -36,7 +36,7 @@ export class RaftEvents {
     if (this.#events.length > MAX_EVENTS) this.#events.shift();
   }
 
-  /** A change of role or leader, as the events that it means. */
+  /** Records the events for a change of role or leader. */
   leadership(
     before: { leader: bigint; role: Role; heardMs: number },
     { leader, role, term }: { leader: bigint; role: Role; term: number },
@@ -55,7 +55,7 @@ export class RaftEvents {
     }
   }
 
-  /** What came after that number; `lost`: not all of it is there any more. */
+  /** Returns the events after the given number. `lost` is true if some of them were already dropped. */
   after(number: number): { events: Event[]; lost: boolean } {
     const events = this.#events.filter((event) => event.number > number);
     return { events, lost: this.#count - number > events.length };

@@ -4,8 +4,8 @@ import { type LatencyHistogram, networkHistogram } from '../../metrics/latency-h
 const MICROSECONDS = 1_000;
 
 /**
- * Measures how long heartbeats take to be answered. One heartbeat per member is followed at a time, because the answer
- * to a later one may overtake that to one that was lost.
+ * Measures heartbeat round-trip times. It tracks one heartbeat per member at a time, because responses do not identify
+ * their heartbeat, and one may have been lost.
  */
 export class RoundTrips {
   readonly #nowMs: () => number;
@@ -14,7 +14,7 @@ export class RoundTrips {
   readonly #roundTripUs = new Map<bigint, number>();
   readonly #histograms = new Map<bigint, LatencyHistogram>();
 
-  /** `limitMs`: an answer that comes later belongs to another heartbeat. */
+  /** A response later than `limitMs` is assumed to belong to another heartbeat. */
   constructor(nowMs: () => number, limitMs: number) {
     this.#nowMs = nowMs;
     this.#limitMs = limitMs;
@@ -42,7 +42,7 @@ export class RoundTrips {
     this.#histogramOf(from).observe(tookMs);
   }
 
-  /** Of all that were measured since the start, also before another member led. */
+  /** All measurements since startup, including those from earlier terms as leader. */
   get histograms(): ReadonlyMap<bigint, LatencyHistogram> {
     return this.#histograms;
   }
@@ -55,12 +55,12 @@ export class RoundTrips {
     return histogram;
   }
 
-  /** The newest; 0 if none was measured. */
+  /** Returns the latest measurement, or 0 if there is none. */
   roundTripUs(member: bigint): number {
     return this.#roundTripUs.get(member) ?? 0;
   }
 
-  /** Figures are dropped when this member stops leading, or the other one leaves. */
+  /** Drops the latest measurements when this member loses leadership. */
   forget(): void {
     this.#sentAtMs.clear();
     this.#roundTripUs.clear();

@@ -1,21 +1,21 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { AutoCompaction } from '../../config.ts';
 
-/** How often the revision mode looks (etcd: 5 minutes), and the least and most time between periodic samples. */
+/** The interval in revision mode (as in etcd), and the bounds of the sampling interval in periodic mode. */
 const REVISION_INTERVAL_MS = 5 * 60_000;
 const MIN_SAMPLE_MS = 1_000;
 const MAX_SAMPLE_MS = 6 * 60_000;
 
 /**
- * The leader's automatic compaction, as etcd's --auto-compaction-mode: `revision` keeps the last N revisions,
- * `periodic` what is younger than the retention.
+ * The leader's automatic compaction, like etcd's --auto-compaction-mode: `revision` keeps the last N revisions, and
+ * `periodic` keeps those newer than the retention period.
  */
 export class AutoCompactor {
   readonly #settings: AutoCompaction;
   readonly #clock: Clock;
   readonly #revision: () => number;
   readonly #compact: (revision: number) => void;
-  /** Revisions over time, oldest first; as many as fit into the retention. */
+  /** Revision samples within the retention period, oldest first. */
   #samples: { atMs: number; revision: number }[] = [];
   #cancel: () => void = () => {};
   #running = false;
@@ -62,7 +62,7 @@ export class AutoCompactor {
     });
   }
 
-  /** Notes the revision of now; the newest one that is older than the retention may go. */
+  /** Records the current revision. Returns the newest sample older than the retention period, or 0. */
   #sample(retentionMs: number): number {
     const now = this.#clock.nowMs();
     this.#samples.push({ atMs: now, revision: this.#revision() });

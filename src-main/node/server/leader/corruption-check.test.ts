@@ -21,7 +21,7 @@ async function check(peer: { revision: number; hash: number }, reads: (() => Pro
   );
   const checker = new CorruptionChecker({
     ...{ memberId: 1n, state, calls, clock: systemClock, logger: silentLogger },
-    ...{ electionTimeoutMs: 100, intervalMs: 0, isLeader: () => true, canAsk: () => true },
+    ...{ electionTimeoutMs: 100, intervalMs: 0, isLeader: () => true, isReachable: () => true },
     linearizableRead: () => (reads.shift() ?? (() => Promise.reject(new Error('not asked for'))))(),
     hashKv: async (at) => ({
       hash: 7,

@@ -11,7 +11,7 @@ import { type PeerCalls, replyTo } from '../peers/peer-calls.ts';
 
 /** How long a peer may take to compute its hash. */
 const HASH_TIMEOUT_MS = 30_000;
-/** At the start: how long to wait for the peers to be there, in election timeouts. */
+/** How many election timeouts the startup check waits for the peers to connect. */
 const START_WAIT_ELECTIONS = 5;
 const POLL_MS = 20;
 
@@ -22,24 +22,24 @@ export interface CorruptionCheckDeps {
   clock: Clock;
   logger: Logger;
   electionTimeoutMs: number;
-  /** --experimental-corrupt-check-time; 0 is off. */
+  /** --experimental-corrupt-check-time; 0 disables the periodic check. */
   intervalMs: number;
   isLeader(): boolean;
-  /** Whether questions to that member and its answers arrive now. */
-  canAsk(id: bigint): boolean;
+  /** Returns true if the member is connected in both directions. */
+  isReachable(id: bigint): boolean;
   linearizableRead(): Promise<void>;
   /** Throws Compacted or FutureRev. */
   hashKv(revision: number): Promise<KvHash>;
   propose(request: InternalRequestBody): Promise<unknown>;
 }
 
-/** A peer's hash of its key space, or why there is none. */
+/** A peer's reply with the hash of its keyspace, or undefined if it did not respond. */
 type PeerHash = { id: bigint; reply: PeerReply | undefined };
 
 /**
- * Compares the hash of this member's keys with the others' (etcd's corrupt.go): once before it serves, and at intervals
- * on the leader. Hashes are comparable only at the same revision and compaction. A member that does not answer is not
- * counted as equal.
+ * Compares the hash of this member's keys with those of its peers (etcd's corrupt.go): once before it serves clients,
+ * and periodically on the leader. Hashes are comparable only at the same revision and compaction. A member that does
+ * not respond is not counted as equal.
  */
 export class CorruptionChecker {
   readonly #deps: CorruptionCheckDeps;
@@ -50,7 +50,9 @@ export class CorruptionChecker {
     this.#deps = deps;
   }
 
-  /** Before this member serves anybody. Rejects with CorruptData if a peer has something else at the same revision. */
+  /**
+   * Runs before this member serves clients. Rejects with CorruptData if a peer has different data at the same revision.
+   */
   async checkAtStart(): Promise<void> {
     const { logger, hashKv, memberId } = this.#deps;
     await this.#waitForPeers();
@@ -61,9 +63,9 @@ export class CorruptionChecker {
       const peers = differing.map(({ id }) => idToHex(id)).join();
       throw new CodedError(
         'CorruptData',
-        `at revision ${own.hashRevision} this member (${idToHex(memberId)}) holds other data than ${peers}`,
+        `at revision ${own.hashRevision} the data of this member (${idToHex(memberId)}) differs from that of ${peers}`,
         {
-          hint: 'Find out which one is wrong; remove that member, its data folder, and add it anew.',
+          hint: 'Find the corrupt member, remove it from the cluster, delete its data folder, and add it again.',
         },
       );
     }
@@ -74,14 +76,14 @@ export class CorruptionChecker {
     });
   }
 
-  /** Checks at intervals whenever this member leads. */
+  /** Starts the periodic check, which runs whenever this member is the leader. */
   start(): void {
     const { intervalMs, clock, logger } = this.#deps;
     if (intervalMs <= 0 || this.#stopped) return;
     this.#cancel = clock.setTimer(intervalMs, () => {
       this.checkNow()
         .catch((error: unknown) =>
-          logger.warn('corruption check not done', { reason: errorMessage(error) }),
+          logger.warn('corruption check failed', { reason: errorMessage(error) }),
         )
         .finally(() => this.start());
     });
@@ -92,26 +94,29 @@ export class CorruptionChecker {
     this.#cancel();
   }
 
-  /** One round, if this member leads. A member whose data differs gets the CORRUPT alarm, which stops writes everywhere. */
+  /**
+   * Runs one check if this member is the leader. A member whose data differs gets the CORRUPT alarm, which stops all
+   * writes.
+   */
   async checkNow(): Promise<void> {
     const { isLeader, linearizableRead, hashKv, state, memberId } = this.#deps;
     if (!isLeader()) return;
     await linearizableRead();
     const own = await hashKv(0);
     const answers = await this.#askPeers(own.hashRevision);
-    // The others may have applied more entries meanwhile, perhaps under a new leader, and then they are right.
+    // The peers may have applied more entries in the meantime, perhaps under a new leader, which is not corruption.
     await linearizableRead();
     const again = await hashKv(own.hashRevision).catch(() => undefined);
     const stable = again?.compactRevision === own.compactRevision;
     if (stable && again.hash !== own.hash) await this.#raise(memberId);
     for (const { id, reply } of answers) {
-      // This member was confirmed as leader after the answers came, so no member can have been ahead of it.
+      // This member was confirmed as leader after the responses arrived, so no healthy member can be ahead of it.
       const ahead = reply !== undefined && reply.revision > state.revision;
       if (ahead || this.#differs(id, own, reply)) await this.#raise(id);
     }
   }
 
-  /** Another member's question. */
+  /** Handles a peer's request for the hash. */
   async answer(call: PeerCall): Promise<PeerReply> {
     const { hashKv, state } = this.#deps;
     try {
@@ -129,12 +134,12 @@ export class CorruptionChecker {
     if (reply === undefined || reply.error !== '') {
       logger.warn('corruption check: peer not compared', {
         peer,
-        reason: reply === undefined ? 'no answer' : reply.error,
+        reason: reply === undefined ? 'no response' : reply.error,
       });
       return false;
     }
     if (reply.compactRevision !== own.compactRevision) {
-      logger.info('corruption check: peer is compacted elsewhere', { peer });
+      logger.info('corruption check: peer has a different compaction revision', { peer });
       return false;
     }
     if (reply.hash === own.hash) return false;
@@ -152,7 +157,7 @@ export class CorruptionChecker {
     return Promise.all(
       this.#peers().map(async (id) => ({
         id,
-        reply: this.#deps.canAsk(id)
+        reply: this.#deps.isReachable(id)
           ? await this.#deps.calls.ask(id, question, HASH_TIMEOUT_MS)
           : undefined,
       })),
@@ -167,11 +172,14 @@ export class CorruptionChecker {
       .filter((id) => id !== memberId);
   }
 
-  /** When the whole cluster starts, the members need time to connect. A member that is down must not block this one. */
+  /**
+   * Waits for the peers, which need time to connect when the whole cluster starts. A member that is down must not block
+   * startup.
+   */
   async #waitForPeers(): Promise<void> {
-    const { clock, electionTimeoutMs, canAsk } = this.#deps;
+    const { clock, electionTimeoutMs, isReachable } = this.#deps;
     const deadline = clock.nowMs() + START_WAIT_ELECTIONS * electionTimeoutMs;
-    while (clock.nowMs() < deadline && !this.#peers().every(canAsk)) {
+    while (clock.nowMs() < deadline && !this.#peers().every(isReachable)) {
       await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
     }
   }

@@ -5,28 +5,30 @@ import type { InternalRequestBody, StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import type { LeaseClock } from '../../lease/expiry.ts';
 
-/** Between two looks for leases that are due at the least, and how many are revoked in one go (etcd: 500 ms, 1,000/s). */
+/**
+ * The minimum interval between expiry checks, and the limits per check (etcd: 500 ms, 1,000 revocations per second).
+ */
 const INTERVAL_MS = 200;
 const MAX_REVOKES_PER_INTERVAL = 500;
 const MAX_CHECKPOINTS_PER_INTERVAL = 1_000;
 
-/** Proposes as the leader of that term; refused with NotLeader where this member is that no more. */
+/** Proposes a request as the leader of `term`. Rejects with NotLeader if this member no longer is. */
 export type ProposeInTerm = (request: InternalRequestBody, term: number) => Promise<unknown>;
 
 /**
- * Ends expired leases. The leader proposes their revocation, so that all members delete the same keys. It proposes them
- * only in its own term: a leader that was paused must not revoke a lease that was renewed at its successor.
+ * Revokes expired leases. The leader proposes the revocations, so that all members delete the same keys. It proposes
+ * them only in its own term, because a paused leader must not revoke a lease that its successor has renewed.
  */
 export class LeaseKeeper {
   readonly #clock: Clock;
   readonly #leases: LeaseClock;
   readonly #propose: ProposeInTerm;
   readonly #logger: Logger;
-  /** Revokes that were proposed and are not answered yet. */
+  /** Leases whose revocation is proposed but not applied yet. */
   readonly #revoking = new Set<bigint>();
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
   #timer: { atMs: number; cancel(): void } | undefined;
-  /** In which this member leads; undefined while it does not. */
+  /** The term in which this member is the leader, or undefined. */
   #term: number | undefined;
 
   constructor(clock: Clock, leases: LeaseClock, propose: ProposeInTerm, logger: Logger) {
@@ -41,7 +43,7 @@ export class LeaseKeeper {
     return this.#term !== undefined;
   }
 
-  /** This member leads now: every lease gets its remaining TTL anew, and an election timeout on top. */
+  /** Call this on becoming leader. Every lease restarts with its remaining TTL plus `extendMs`. */
   promote(term: number, state: StateMachine, extendMs: number): void {
     if (this.#term === term) return;
     this.demote();
@@ -66,20 +68,20 @@ export class LeaseKeeper {
     await this.#propose({ $case: 'leaseCheckpoint', value: { checkpoints } }, term);
   }
 
-  /** Looks again when the next lease is due: without one there is nothing to wake up for. */
+  /** Sets a timer for the next due lease. Without leases there is no timer. */
   #schedule(): void {
-    const atMs = Math.max(this.#leases.nextDueMs, this.#lookedAtMs + INTERVAL_MS);
+    const atMs = Math.max(this.#leases.nextDueMs, this.#checkedAtMs + INTERVAL_MS);
     if (this.#term === undefined || atMs === Infinity) return;
     if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
     this.#timer?.cancel();
     const cancel = this.#clock.setTimer(Math.max(0, atMs - this.#clock.nowMs()), () =>
-      this.#look(),
+      this.#check(),
     );
     this.#timer = { atMs, cancel };
   }
 
-  #look(): void {
-    this.#lookedAtMs = this.#clock.nowMs();
+  #check(): void {
+    this.#checkedAtMs = this.#clock.nowMs();
     if (this.#term === undefined) return;
     this.#revokeExpired(this.#term);
     this.#checkpoint(this.#term);
@@ -93,7 +95,7 @@ export class LeaseKeeper {
       this.#revoking.add(id);
       this.#propose({ $case: 'leaseRevoke', value: { ID: id } }, term)
         .catch((error: unknown) =>
-          // It is revoked already, or is proposed again at the next interval.
+          // The lease is already revoked, or the next check proposes it again.
           this.#logger.debug('lease not revoked', {
             lease: id.toString(16),
             reason: errorMessage(error),

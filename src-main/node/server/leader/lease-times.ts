@@ -9,9 +9,9 @@ import { firstId } from '../group/first-id.ts';
 import { type PeerCalls, replyTo } from '../peers/peer-calls.ts';
 import { LeaseKeeper, type ProposeInTerm } from './lease-keeper.ts';
 
-/** After this long without an answer the question is put again, perhaps to another leader. */
+/** After this long without a response the request is retried, perhaps at another leader. */
 const CALL_TIMEOUT_MS = 500;
-/** Between two tries to reach the leader. */
+/** The pause between attempts to reach the leader. */
 const RETRY_MS = 50;
 
 export interface LeaseTimesDeps {
@@ -25,12 +25,12 @@ export interface LeaseTimesDeps {
   logger: Logger;
   leader(): bigint;
   calls: PeerCalls;
-  /** Proves that this member still leads (ReadIndex). */
+  /** Confirms that this member is still the leader (ReadIndex). */
   confirmLeadership(): Promise<void>;
   propose: ProposeInTerm;
 }
 
-/** Leases, as far as time matters. The leader keeps the deadlines; the other members ask it. */
+/** Lease renewal and expiry. The leader keeps the deadlines, and the other members forward requests to it. */
 export class LeaseTimes {
   readonly #deps: LeaseTimesDeps;
   readonly #leases: LeaseClock;
@@ -43,7 +43,7 @@ export class LeaseTimes {
     this.#leases = new LeaseClock(deps.clock, minimumTtlSeconds(deps.electionTimeoutMs));
     deps.state.onLeaseEvents(this.#leases);
     this.#keeper = new LeaseKeeper(deps.clock, this.#leases, deps.propose, deps.logger);
-    // Positive as int64.
+    // Lease ids must be positive as int64.
     this.#lastId = BigInt.asUintN(63, firstId(deps.memberId, deps.startMs));
   }
 
@@ -52,7 +52,7 @@ export class LeaseTimes {
     return this.#lastId;
   }
 
-  /** Seconds granted anew; 0 if there is no such lease. */
+  /** Returns the new TTL in seconds, or 0 if the lease does not exist. */
   async renew(id: bigint, signal?: AbortSignal): Promise<number> {
     const reply = await this.#ask(PeerCall_Kind.LEASE_RENEW, id, signal);
     return reply.found ? reply.ttl : 0;
@@ -67,8 +67,8 @@ export class LeaseTimes {
   }
 
   /**
-   * Answers another member's question, or our own. A leader that was cut off or paused must first prove that it still
-   * leads: it must not prolong a lease that its successor ends.
+   * Handles a forwarded or local request. The leader first confirms its leadership, because a partitioned or paused
+   * leader must not extend a lease that its successor revokes.
    */
   async answer(call: PeerCall): Promise<PeerReply> {
     try {
@@ -76,25 +76,24 @@ export class LeaseTimes {
       if (!this.#keeper.leading) return replyTo(call, { notLeader: true });
       if (call.kind === PeerCall_Kind.LEASE_RENEW) return await this.#renew(call);
     } catch (error) {
-      this.#deps.logger.debug('a question for the leader', { reason: errorMessage(error) });
+      this.#deps.logger.debug('lease request failed on the leader', {
+        reason: errorMessage(error),
+      });
       return replyTo(call, { notLeader: true });
     }
     const left = this.#leases.timeToLive(call.leaseId);
     return replyTo(call, left === undefined ? {} : { found: true, ...left });
   }
 
-  /**
-   * As in etcd, "not found" is answered only once the lease is gone, and a renewal still holds after a change of
-   * leader.
-   */
+  /** As in etcd, "not found" is returned only once the lease is revoked, and a renewal survives a change of leader. */
   async #renew(call: PeerCall): Promise<PeerReply> {
     const { leaseId } = call;
     if (this.#leases.isCheckpointed(leaseId) && !this.#leases.isExpired(leaseId)) {
-      // Renewed here first, so that no checkpoint with the old time is proposed while this one is applied.
+      // Renew locally first, so that no checkpoint with the old TTL is proposed while this one is being applied.
       this.#leases.renew(leaseId);
       await this.#keeper.clearCheckpoint(leaseId);
     }
-    // It may have expired meanwhile.
+    // The lease may have expired in the meantime.
     if (this.#leases.isExpired(leaseId)) await this.#leases.whenSettled(leaseId);
     const ttl = this.#leases.renew(leaseId);
     if (!this.#keeper.leading) return replyTo(call, { notLeader: true });
@@ -114,7 +113,7 @@ export class LeaseTimes {
     this.#keeper.demote();
   }
 
-  /** Asks until a leader answers or time is up. */
+  /** Retries until a leader responds or the request times out. */
   async #ask(kind: PeerCall_Kind, leaseId: bigint, signal?: AbortSignal): Promise<PeerReply> {
     const { clock, calls, requestTimeoutMs, leader } = this.#deps;
     const deadline = clock.nowMs() + requestTimeoutMs;

@@ -23,13 +23,13 @@ import type { ProposeResult, RaftStatus } from '../../raft/types.ts';
 import type { Proposals } from '../group/proposals.ts';
 import { type PeerCalls, replyTo } from '../peers/peer-calls.ts';
 
-/** Between two tries to get a change into the log while another one, or an election, is under way. */
+/** The pause between attempts to propose a change while another change or an election is in progress. */
 const RETRY_MS = 50;
 
 export interface MemberChangesDeps {
   memberId: bigint;
   clusterToken: string;
-  /** --strict-reconfig-check: refuse what would break the quorum of those that are there. */
+  /** --strict-reconfig-check: reject changes that would leave the connected members without a quorum. */
   strict: boolean;
   /** --experimental-max-learners. */
   maxLearners: number;
@@ -37,7 +37,7 @@ export interface MemberChangesDeps {
   proposals: Proposals;
   calls: PeerCalls;
   clock: Clock;
-  /** Unix milliseconds when this process began: goes into the ids of new members, so that none is ever used twice. */
+  /** The process start time in Unix milliseconds. It is part of new member ids, so that none is reused. */
   startMs: number;
   requestTimeoutMs: number;
   electionTimeoutMs: number;
@@ -45,15 +45,15 @@ export interface MemberChangesDeps {
   leader(): bigint;
   isLeader(): boolean;
   raftStatus(): Pick<RaftStatus, 'role' | 'lastIndex' | 'progress'>;
-  /** How long the connection to that member has stood, in milliseconds; undefined without one. */
+  /** Returns the age of the connection to a member, or undefined while disconnected. */
   connectedForMs(id: bigint): number | undefined;
   proposeConfChange(change: ConfChange): ProposeResult;
   propose(request: InternalRequestBody): Promise<unknown>;
 }
 
 /**
- * Changes who is in the cluster: one change at a time through the log (thesis 4.1), checked before it is proposed by
- * what this member sees of the others, and again when it is applied by what all members know.
+ * Changes the membership, one change at a time through the log (thesis 4.1). A change is checked against this member's
+ * view of its peers before it is proposed, and against the replicated state when it is applied.
  */
 export class MemberChanges {
   readonly #deps: MemberChangesDeps;
@@ -64,7 +64,7 @@ export class MemberChanges {
     this.#startedMs = deps.clock.nowMs();
   }
 
-  /** Answers the new member's record. Throws NodeError. */
+  /** Returns the new member's record. Throws NodeError. */
   async add(peerUrls: string[], isLearner: boolean, signal?: AbortSignal): Promise<Member> {
     const { strict, clusterToken, startMs, clock } = this.#deps;
     const peerURLs = checkPeerUrls(peerUrls);
@@ -88,7 +88,7 @@ export class MemberChanges {
     await this.#deps.propose({ $case: 'memberUpdate', value: { memberId: id, peerUrls: urls } });
   }
 
-  /** Only the leader knows how far a learner is: any other member asks it. */
+  /** Promotes a learner. Only the leader knows a learner's progress, so other members forward the request. */
   async promote(id: bigint, signal?: AbortSignal): Promise<void> {
     const { isLeader, leader, calls, clock, requestTimeoutMs } = this.#deps;
     const deadline = clock.nowMs() + requestTimeoutMs;
@@ -107,7 +107,7 @@ export class MemberChanges {
     throw nodeError(leader() === 0n ? 'NoLeader' : 'Timeout');
   }
 
-  /** Another member asks to promote a learner. */
+  /** Handles a forwarded request to promote a learner. */
   async answer(call: PeerCall): Promise<PeerReply> {
     if (!this.#deps.isLeader()) return replyTo(call, { notLeader: true });
     try {
@@ -126,7 +126,7 @@ export class MemberChanges {
     await this.#change(Change.ADD_VOTER, { ...member, isLearner: false }, true, signal);
   }
 
-  /** Resolves once the change is applied here. A change that gets lost on its way is proposed again under its old id. */
+  /** Resolves once the change is applied locally. A lost proposal is retried with the same id. */
   async #change(type: Change, member: Member, promote: boolean, signal?: AbortSignal) {
     const { proposals, proposeConfChange, clock, logger, electionTimeoutMs } = this.#deps;
     const deadline = clock.nowMs() + this.#deps.requestTimeoutMs;
@@ -148,8 +148,8 @@ export class MemberChanges {
       await Promise.race([settled, this.#sleep(proposed ? electionTimeoutMs : RETRY_MS)]);
     }
     await applied.catch((error: unknown) => {
-      // The first proposal may have been applied by a snapshot, which answers no call. The second one is then refused,
-      // because the change is made already.
+      // The first proposal may have been applied through a snapshot, which completes no call. The retry is then
+      // rejected because the change has already been made.
       if (
         tries < 2 ||
         !isNodeError(error) ||
@@ -162,14 +162,14 @@ export class MemberChanges {
     logger.info('membership changed', { member: member.ID.toString(16), type, promote });
   }
 
-  /** Whether the members are as the change would have them. */
+  /** Returns true if the membership already reflects the change. */
   #is(type: Change, { ID }: Member): boolean {
     const known = this.#deps.state.members().find((member) => member.ID === ID);
     if (type === Change.REMOVE) return known === undefined;
     return known !== undefined && (type === Change.ADD_LEARNER || !known.isLearner);
   }
 
-  /** What the checks look at, as it is now. */
+  /** Returns the current input for the reconfiguration checks. */
   #view(): ReconfigurationView {
     const { memberId, state, raftStatus, connectedForMs, electionTimeoutMs } = this.#deps;
     const { progress, lastIndex, role } = raftStatus();
@@ -183,7 +183,7 @@ export class MemberChanges {
     };
   }
 
-  /** Raft refuses what names nobody, and what would leave no voter. */
+  /** Raft rejects a change that names no member or would leave no voter. */
   #whyInvalid(id: bigint): NodeErrorCode {
     const known = this.#deps.state.members().some(({ ID }) => ID === id);
     return known ? 'MemberNotEnoughStarted' : 'MemberNotFound';
@@ -194,7 +194,7 @@ export class MemberChanges {
   }
 }
 
-/** The error for a change that was made before. */
+/** The errors for a change that has already been made. */
 const REPEATED: ReadonlySet<NodeErrorCode> = new Set([
   'MemberExist',
   'MemberNotFound',

@@ -3,9 +3,9 @@ import { CodedError } from '../../../base/errors.ts';
 import { nodeError } from '../../errors.ts';
 import type { RaftNode } from '../../raft/index.ts';
 
-/** A stop has two seconds: this for a successor to take over, the rest for calls that are under way. */
+/** The part of the two-second shutdown that a successor has to take over. The rest is for calls in progress. */
 const HAND_OVER_MS = 600;
-/** Other members may still send proposals here until they have heard of the successor. */
+/** Other members may still forward proposals here until they learn of the successor. */
 const MAX_LINGER_MS = 100;
 const POLL_MS = 5;
 
@@ -18,7 +18,7 @@ export interface TransferDeps {
   transferLeader(to: bigint): void;
 }
 
-/** Hands leadership over (thesis 3.10). */
+/** Transfers leadership (thesis 3.10). */
 export class LeadershipTransfer {
   readonly #deps: TransferDeps;
 
@@ -26,7 +26,7 @@ export class LeadershipTransfer {
     this.#deps = deps;
   }
 
-  /** To that voter. Throws NotLeader or MemberNotFound; rejects with Timeout. */
+  /** Transfers leadership to a voter. Rejects with NotLeader, MemberNotFound or Timeout. */
   async to(target: bigint, timeoutMs: number, signal?: AbortSignal): Promise<void> {
     const { raft, transferLeader } = this.#deps;
     if (!raft.isLeader) throw nodeError('NotLeader');
@@ -36,9 +36,9 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Hands over to the voter with the longest log, if there is one, while this member still serves. Puts that arrive
-   * meanwhile are forwarded to the successor. Resolves once the others had time to hear of it, after HAND_OVER_MS at
-   * the latest.
+   * Transfers leadership before a shutdown to the voter with the longest log, if there is one. Puts that arrive in the
+   * meantime are forwarded to the successor. Resolves once the other members have had time to learn of it. Each wait is
+   * limited to HAND_OVER_MS.
    */
   async handOver(): Promise<void> {
     const { raft, clock, heartbeatIntervalMs } = this.#deps;
@@ -48,7 +48,7 @@ export class LeadershipTransfer {
     await new Promise<void>((resolve) => clock.setTimer(lingerMs, resolve));
   }
 
-  /** Transfers leadership to the best voter. True once this member no longer leads. */
+  /** Transfers leadership to the best voter. Returns true if this member is no longer the leader. */
   async #giveUp(): Promise<boolean> {
     const { raft, memberId, isConnected, transferLeader } = this.#deps;
     const best = raft
@@ -67,7 +67,7 @@ export class LeadershipTransfer {
     const deadline = clock.nowMs() + timeoutMs;
     while (!done()) {
       if (clock.nowMs() >= deadline || signal?.aborted === true) {
-        throw new CodedError('Timeout', 'not done in time');
+        throw new CodedError('Timeout', 'the leadership transfer timed out');
       }
       await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
     }

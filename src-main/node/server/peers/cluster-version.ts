@@ -2,18 +2,18 @@ import type { Member } from '../../../proto/etcd/rpc.ts';
 
 export interface ClusterVersionView {
   members: readonly Pick<Member, 'ID'>[];
-  /** What the cluster has agreed on; undefined for a fresh one. */
+  /** The current cluster version, or undefined for a new cluster. */
   agreed: string | undefined;
-  /** The API version that a member stated when it was last connected; undefined if it never was. */
+  /** Returns the API version from a member's last handshake, or undefined if it has never connected. */
   versionOf(id: bigint): string | undefined;
-  /** --strict-capability: a fresh cluster has no version before every member was there once. */
+  /** --strict-capability: a new cluster has no version until every member has connected once. */
   strict: boolean;
 }
 
 /**
- * The version that the leader should propose now, or undefined if there is none to propose: the lowest that any member
- * speaks (etcd's decideClusterVersion). A fresh cluster takes the lowest of those that are there, since they are a
- * majority, or with `strict` waits for all. Later it is only raised, and only when all are known to be able to.
+ * Returns the cluster version that the leader should propose, if any: the lowest API version of any member (etcd's
+ * decideClusterVersion). A new cluster uses the lowest among the connected members, which are a majority, or waits for
+ * all with `strict`. Later the version is only raised, and only when all members are known to support it.
  */
 export function versionToPropose(view: ClusterVersionView): string | undefined {
   const versions = view.members.map(({ ID }) => view.versionOf(ID));
@@ -25,7 +25,7 @@ export function versionToPropose(view: ClusterVersionView): string | undefined {
   return all && compareVersions(lowest, view.agreed) > 0 ? lowest : undefined;
 }
 
-/** "3.5.0"-like versions, by their numbers. */
+/** Compares versions such as "3.5.0" numerically. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [a, b].map((version) => version.split('.').map(Number));
   for (let i = 0; i < 3; i++) {

@@ -2,11 +2,11 @@ import type { Clock } from '../../../base/clock.ts';
 import { PeerCall, PeerCall_Kind, PeerReply } from '../../../proto/raftdeck/raft.ts';
 import { nodeError } from '../../errors.ts';
 
-/** Questions to other members that may wait at once. */
+/** The maximum number of pending requests to other members. */
 const MAX_PENDING_CALLS = 10_000;
 
-/** A question without its number; fields that its kind does not need may be left out. */
-export type PeerQuestion = Partial<Omit<PeerCall, 'id'>> & Pick<PeerCall, 'kind'>;
+/** A request without its id. Fields that its kind does not need are optional. */
+export type PeerRequest = Partial<Omit<PeerCall, 'id'>> & Pick<PeerCall, 'kind'>;
 
 interface Pending {
   to: bigint;
@@ -16,8 +16,7 @@ interface Pending {
 }
 
 /**
- * Questions to other members over the peer connections. A question or its answer may get lost: then the result is
- * undefined.
+ * Requests to other members over the peer connections. If a request or its response is lost, the result is undefined.
  */
 export class PeerCalls {
   readonly #clock: Clock;
@@ -30,8 +29,8 @@ export class PeerCalls {
     this.#send = send;
   }
 
-  /** Asks one member once; undefined if no answer came in time. Rejects with TooManyRequests. */
-  ask(to: bigint, question: PeerQuestion, timeoutMs: number): Promise<PeerReply | undefined> {
+  /** Sends one request without retries. Resolves with undefined on a timeout. Rejects with TooManyRequests. */
+  ask(to: bigint, question: PeerRequest, timeoutMs: number): Promise<PeerReply | undefined> {
     if (this.#pending.size >= MAX_PENDING_CALLS) {
       return Promise.reject(nodeError('TooManyRequests'));
     }
@@ -50,7 +49,10 @@ export class PeerCalls {
     for (const reply of replies) this.#settle(reply.id, reply);
   }
 
-  /** A hash is awaited for long, which would hold up the next check. Other questions may have had an effect: they time out. */
+  /**
+   * Fails the hash requests to an exited member, whose long timeout would delay the next check. Other requests may have
+   * had an effect, so they are left to time out.
+   */
   processEnded(member: bigint): void {
     for (const [id, { to, kind }] of this.#pending) {
       if (to === member && kind === PeerCall_Kind.HASH_KV) this.#settle(id, undefined);
@@ -69,7 +71,7 @@ export class PeerCalls {
   }
 }
 
-/** An answer to `call`; what is not given is empty. */
+/** Builds the reply to `call`. Omitted fields are empty. */
 export function replyTo(call: Pick<PeerCall, 'id'>, fields: Partial<PeerReply>): PeerReply {
   return PeerReply.fromPartial({ ...fields, id: call.id });
 }

@@ -21,18 +21,18 @@ export interface PeersDeps extends Pick<NodeIo, 'clock' | 'startMs' | 'disk' | '
   state: StateMachine;
   logger: Logger;
   group(): RaftGroup;
-  /** Another member's messages are about to be handled. */
+  /** Called before another member's messages are handled. */
   received(from: bigint, messages: Message[]): void;
-  /** Who is a member, or votes, is not as before. */
+  /** Called when the members or their roles have changed. */
   membersChanged(): void;
-  /** Another member's question. */
+  /** Handles a request from another member. */
   answer(call: PeerCall): Promise<PeerReply>;
   propose(request: InternalRequestBody): Promise<unknown>;
   onFatal(error: unknown): void;
   onRemoved(): void;
 }
 
-/** The other members: the connections to them, questions and answers, and the cluster's version. */
+/** Manages the other members: the connections, peer requests and the cluster version. */
 export class Peers {
   readonly transport: PeerNetwork;
   readonly calls: PeerCalls;
@@ -69,7 +69,7 @@ export class Peers {
     this.calls = new PeerCalls(clock, (to, call) => this.transport.call(to, call));
   }
 
-  /** This member does not vote. */
+  /** Whether this member is a learner. */
   get isLearner(): boolean {
     return this.#isLearner;
   }
@@ -77,7 +77,7 @@ export class Peers {
   /** Rejects with PortInUse. */
   async start(): Promise<void> {
     await this.transport.start();
-    // They are those of before.
+    // The initial members are not reported as a change.
     this.#followMembers();
   }
 
@@ -90,14 +90,14 @@ export class Peers {
     await this.transport.stop();
   }
 
-  /** Keeps the connections equal to the membership, and ends this member if it is no part of it any more. */
+  /** Updates the connections to match the membership, and stops this member if it was removed. */
   membershipMayHaveChanged(): void {
     const { state, identity } = this.#deps;
     if (state.isRemoved(identity.memberId)) this.#leave();
     if (this.#followMembers()) this.#deps.membersChanged();
   }
 
-  /** False if they are the same as before. */
+  /** Returns false if the members are unchanged. */
   #followMembers(): boolean {
     const { state, identity } = this.#deps;
     const members = state.members();
@@ -116,7 +116,7 @@ export class Peers {
   }
 
   /**
-   * Proposes a new cluster version if there is one. The leader does so when it is elected and when a member connects.
+   * Proposes a new cluster version if one is due. The leader calls this when it is elected and when a member connects.
    */
   decideClusterVersion(): void {
     const { group, state, identity, config, propose, logger } = this.#deps;
@@ -132,19 +132,22 @@ export class Peers {
     propose({ $case: 'clusterVersion', value: { version } }).then(
       () => logger.info('cluster version', { version }),
       (error: unknown) =>
-        // The next leader or the next connection tries again.
+        // The next leader or the next connection retries.
         logger.debug('cluster version not set', { reason: errorMessage(error) }),
     );
   }
 
-  /** As the cluster knows it, which may be newer than the flags. */
+  /** Returns this member's peer URL from the replicated state, which may be newer than the flags. */
   #ownPeerUrl(): string {
     const { state, identity, config } = this.#deps;
     const own = state.members().find(({ ID }) => ID === identity.memberId);
     return (own && this.#peerUrlOf(own)) ?? (config.initialAdvertisePeerUrls[0] as string);
   }
 
-  /** Members that are about to switch TLS on or off have a URL for either: all of them serve as this one does. */
+  /**
+   * Picks a member's peer URL. While TLS is being enabled or disabled, members have a URL for each scheme, and all of
+   * them listen on the same scheme as this one.
+   */
   #peerUrlOf({ peerURLs }: Pick<Member, 'peerURLs'>): string | undefined {
     const isTls = this.#deps.config.listenPeerUrls.some(isSecure);
     return peerURLs.find((url) => isSecure(url) === isTls) ?? peerURLs[0];
@@ -157,7 +160,7 @@ export class Peers {
       members: () => ({ clusterId: identity.clusterId, members: state.members() }),
       connected: () => {
         this.decideClusterVersion();
-        // Proposals may have waited for it.
+        // Proposals may be waiting for this connection.
         group().driver.wake();
       },
       removed: () => this.#leave(),
@@ -184,8 +187,8 @@ export class Peers {
   }
 
   /**
-   * Waits for an election timeout before this member stops, so that calls are answered and the others learn of the
-   * removal (as etcd does).
+   * Stops this member after an election timeout, so that pending calls complete and the others learn of the removal (as
+   * in etcd).
    */
   #leave(): void {
     if (this.#removed) return;
@@ -193,7 +196,7 @@ export class Peers {
     const { logger, clock, disk, config, onRemoved, onFatal } = this.#deps;
     logger.warn('this member was removed from the cluster');
     const marked = markRemoved(disk.files, config.dataDir);
-    // If this fails it is reported when the time is up, not before.
+    // A failure is reported when the timer fires.
     marked.catch(() => {});
     clock.setTimer(config.electionTimeoutMs, () => {
       marked.then(onRemoved, onFatal);

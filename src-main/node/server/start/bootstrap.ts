@@ -18,7 +18,7 @@ import { type NodeMarker, readMarker, writeMarker } from './data-dir.ts';
 import { joinCluster } from './join.ts';
 import { selfId, whyForeign } from './ownership.ts';
 
-/** The one Raft group that a node runs today. */
+/** The only Raft group that a node currently runs. */
 export const GROUP = 0;
 
 export interface Opened {
@@ -29,12 +29,12 @@ export interface Opened {
   restore: RaftRestore;
 }
 
-/** By then a new single node has a leader, and a cluster nearly has one. */
+/** The delay for deferred startup work. By then a single node has a leader, and a cluster almost has one. */
 const AFTER_START_MS = 1_000;
 
 const EMPTY_HARD_STATE: HardState = { term: 0, vote: 0n, commit: 0 };
 
-/** The entry that the first configuration stands for. */
+/** The log entry that represents the initial configuration. */
 const FIRST = { index: 1, term: 1 };
 
 export function emptyConfState(voters: bigint[]): ConfState {
@@ -42,8 +42,8 @@ export function emptyConfState(voters: bigint[]): ConfState {
 }
 
 /**
- * Opens the data folder, or makes a new one from the initial cluster. Everything that makes a folder unusable is a
- * CodedError that says what to do; nothing is changed in a folder that is refused.
+ * Opens the data folder, or initializes it from the initial cluster. An unusable folder causes a CodedError with a
+ * hint, and is left unchanged.
  */
 export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): Promise<Opened> {
   const { disk, schedule } = io;
@@ -53,10 +53,10 @@ export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): 
   const walDir = join(config.dataDir, 'member', 'wal');
   const stateDir = join(config.dataDir, 'member', 'state');
   await disk.files.makeFolder(stateDir);
-  // The store's lock comes first: a second process on the same folder must not even read the log.
+  // Take the store's lock first, because a second process on the same folder must not even read the log.
   const store = await disk.openStore(stateDir);
   try {
-    // Before anything reads the state into memory. A start that was cut short later has it already.
+    // Restore before anything loads the state. After an interrupted first start, the state may already be restored.
     const isEmpty = marker === undefined && store.get('meta', META_APPLIED) === undefined;
     if (config.restoreFrom !== undefined && isEmpty) {
       const restored = await restoreState(store, config.restoreFrom);
@@ -65,7 +65,7 @@ export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): 
     const later = (task: () => void) => void io.clock.setTimer(AFTER_START_MS, task);
     const state = createStateMachine(store, { schedule, later });
     if (marker === undefined) return await createNew(config, io, logger, walDir, store, state);
-    // It comes last at a first start, so there was a log: without it a member could vote twice in a term.
+    // The marker is written last, so a log must have existed. Without the log a member could vote twice in a term.
     if (!(await walExists(walDir, disk))) throw logMissing(walDir);
     return await reopen(config, io, logger, marker, walDir, store, state);
   } catch (error) {
@@ -76,30 +76,30 @@ export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): 
 
 function memberRemoved(): CodedError {
   return new CodedError('MemberRemoved', 'this member has been removed from the cluster', {
-    hint: 'To bring it back, remove its data folder, add it as a new member, and let it join.',
+    hint: 'To rejoin, delete its data folder, add it as a new member, and start it.',
   });
 }
 
 function logMissing(walDir: string): CodedError {
   return new CodedError('WalMissing', `${walDir} has no write-ahead log`, {
-    hint: 'Put the log back; or remove this member from the cluster and its folder, and add it anew.',
+    hint: 'Restore the log, or remove this member from the cluster, delete its data folder, and add it again.',
   });
 }
 
-/** What a first start begins with. */
+/** The initial state of a first start. */
 interface Beginning {
   identity: WalMetadata;
   members: Member[];
   confState: ConfState;
   hardState: HardState;
-  /** The entry that the configuration stands for. */
+  /** The log entry that represents the configuration. */
   at: { index: number; term: number };
 }
 
 /**
- * The first members all begin with the same configuration, which no entry carries. It counts as the log's first entry
- * (etcd has one entry for each first member), so that the log never begins at its beginning: whoever joins later gets
- * the configuration with a snapshot.
+ * All founding members start with the same configuration, which no entry carries. It counts as the first log entry
+ * (etcd has one entry per founding member), so the log always starts after it, and a member that joins later receives
+ * the configuration in a snapshot.
  */
 function foundCluster(config: NodeConfig): Beginning {
   const members = config.initialCluster.map(
@@ -123,7 +123,7 @@ function foundCluster(config: NodeConfig): Beginning {
   };
 }
 
-/** One that joins knows who is there, and nothing else: it has no vote before the leader's snapshot gives it one. */
+/** A joining member knows only the member list. It cannot vote until the leader's snapshot brings the configuration. */
 async function enterCluster(config: NodeConfig, io: NodeIo, logger: Logger): Promise<Beginning> {
   const { clusterId, memberId, members } = await joinCluster(config, io, logger);
   return {
@@ -147,13 +147,13 @@ async function createNew(
   const { identity, members, confState, hardState, at } = joins
     ? await enterCluster(config, io, logger)
     : foundCluster(config);
-  // A first start that was cut short has bootstrapped the state already.
+  // An interrupted first start may have bootstrapped the state already.
   if (state.appliedIndex === 0) state.bootstrap(confState, members, at.index, at.term);
   store.endBatch();
   await store.flush();
   const initial = [{ group: GROUP, hardState, snapshot: { ...at, confState } }];
   const wal = await createWal(walDir, identity, initial, io.disk);
-  // Written last: a start without the marker begins anew, and one with it finds everything in place.
+  // The marker is written last: a start without it begins again, and a start with it finds everything in place.
   await writeMarker(io.disk.files, config.dataDir, {
     format: 1,
     name: config.name,
@@ -182,7 +182,7 @@ async function reopen(
 ): Promise<Opened> {
   const { wal, recovery } = await openWal(walDir, io.disk);
   if (recovery.tornBytes > 0) {
-    logger.warn('cut a torn tail off the write-ahead log', { bytes: recovery.tornBytes });
+    logger.warn('truncated a torn tail of the write-ahead log', { bytes: recovery.tornBytes });
   }
   if (state.members().length === 0) {
     await wal.close();
@@ -190,7 +190,7 @@ async function reopen(
       'StateMissing',
       `${config.dataDir}/member/state is empty but there is a log`,
       {
-        hint: 'Put the state back; or remove this member from the cluster and its folder, and add it anew.',
+        hint: 'Restore the state, or remove this member from the cluster, delete its data folder, and add it again.',
       },
     );
   }
@@ -201,7 +201,7 @@ async function reopen(
     throw new CodedError(
       'DataDirForeign',
       `data folder ${config.dataDir} belongs to member ${idToHex(memberId)}${foreign}`,
-      { hint: 'Use the peer URLs and the cluster token it was made with, or another --data-dir.' },
+      { hint: 'Use its original peer URLs and cluster token, or another --data-dir.' },
     );
   }
   if (state.isRemoved(memberId)) {
@@ -221,8 +221,9 @@ async function reopen(
 }
 
 /**
- * Brings log and state together. Normally the log reaches past the applied index. Only a crash between installing a
- * snapshot and marking it in the log leaves the state ahead: then the state is the truth and the log starts after it.
+ * Reconciles the log with the state. Normally the log extends past the applied index. Only a crash between installing a
+ * snapshot and writing its marker leaves the state ahead. The state is then authoritative, and the log restarts after
+ * it.
  */
 async function reconcile(
   wal: WriteAheadLog,
@@ -236,7 +237,9 @@ async function reconcile(
     throw new CodedError(
       'StateBehindLog',
       `the state holds entries up to ${applied}, the log starts after ${group.snapshot.index}`,
-      { hint: 'The state folder was replaced by an older one. Put back the newest, or rejoin.' },
+      {
+        hint: 'The state folder was replaced by an older one. Restore the newest one, or rejoin the cluster.',
+      },
     );
   }
   const at = group.entries[applied - group.snapshot.index - 1];

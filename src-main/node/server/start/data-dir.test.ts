@@ -11,7 +11,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { systemFiles, type WalFiles } from '../../wal/files.ts';
-import { claimDataDir, readMarker, removeLeftovers, wideFolders, writeMarker } from './data-dir.ts';
+import {
+  claimDataDir,
+  exposedFolders,
+  readMarker,
+  removeLeftovers,
+  writeMarker,
+} from './data-dir.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -32,7 +38,7 @@ test('a new folder is made, an empty one and one with our marker are taken', asy
 
 test('a folder with other files is refused, and left as it was', () => {
   writeFileSync(join(dir, 'thesis.tex'), 'x');
-  expect(() => claimDataDir(dir)).toThrow(/holds files that are not ours \(thesis\.tex\)/);
+  expect(() => claimDataDir(dir)).toThrow(/contains unrelated files \(thesis\.tex\)/);
   expect(readdirSync(dir)).toEqual(['thesis.tex']);
 });
 
@@ -61,12 +67,12 @@ test('a marker that cannot be read, or is newer, is refused', async () => {
 test.skipIf(process.platform === 'win32')('folders that others may read are named', () => {
   const data = join(dir, 'data');
   claimDataDir(data);
-  expect(wideFolders(data)).toEqual([]);
+  expect(exposedFolders(data)).toEqual([]);
   mkdirSync(join(data, 'member', 'wal'), { recursive: true, mode: 0o700 });
-  expect(wideFolders(data)).toEqual([]);
+  expect(exposedFolders(data)).toEqual([]);
   chmodSync(data, 0o755);
   chmodSync(join(data, 'member', 'wal'), 0o710);
-  expect(wideFolders(data)).toEqual([
+  expect(exposedFolders(data)).toEqual([
     { path: data, mode: '0755' },
     { path: join(data, 'member', 'wal'), mode: '0710' },
   ]);

@@ -23,7 +23,7 @@ function member(id: bigint, voters = [1n, 2n, 3n]) {
     heartbeatIntervalMs: HEARTBEAT_MS,
     electionTimeoutMs: ELECTION_MS,
     raft: () => raft,
-    canAsk: (peer) => reached.has(peer),
+    isReachable: (peer) => reached.has(peer),
     campaign: () => campaignsAtMs.push(clock.nowMs()),
   });
   election.start();

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { RaftId, RaftStatus } from '../../raft/types.ts';
 
-/** How often the connections are looked at. */
+/** The interval for polling the connections. */
 const POLL_MS = 10;
 
 export interface FirstElectionDeps {
@@ -9,21 +9,21 @@ export interface FirstElectionDeps {
   heartbeatIntervalMs: number;
   electionTimeoutMs: number;
   raft(): Pick<RaftStatus, 'id' | 'term' | 'leader' | 'lastIndex' | 'confState'>;
-  /** Connected both ways: a vote that is asked for there comes back. */
-  canAsk(id: RaftId): boolean;
+  /** Returns true if the member is connected in both directions, so that its vote can arrive. */
+  isReachable(id: RaftId): boolean;
   campaign(): void;
 }
 
 /**
- * A new cluster has no leader that could be disturbed, and nobody who lags: there is nothing to wait an election timeout
- * for. The voter with the lowest id campaigns as soon as it can ask a majority; each of the others gives those before it
- * two heartbeats more, so that votes are not split. Raft's own time-out stays behind it all. (etcd has the same in mind
- * with --initial-election-tick-advance.)
+ * Speeds up the first election. A new cluster has no leader to disturb and no lagging member, so it need not wait for
+ * an election timeout. The voter with the lowest id campaigns as soon as it can reach a majority. Each other voter
+ * waits two more heartbeats per lower id, so that votes are not split. Raft's own timeout remains as a fallback.
+ * (etcd's --initial-election-tick-advance has the same purpose.)
  */
 export class FirstElection {
   readonly #deps: FirstElectionDeps;
   #cancel: () => void = () => {};
-  /** Polls since a majority could be asked. */
+  /** The number of polls since a majority became reachable. */
   #polls = 0;
   #pollsLeft: number;
 
@@ -40,7 +40,9 @@ export class FirstElection {
     this.#cancel();
   }
 
-  /** Nobody has been elected yet as far as is known here: the first configuration is entry 1 of term 1. */
+  /**
+   * Whether no election has succeeded yet, as far as this member knows. The initial configuration is entry 1 of term 1.
+   */
   get #isNew(): boolean {
     const { term, leader, lastIndex } = this.#deps.raft();
     return term <= 1 && lastIndex <= 1 && leader === 0n;
@@ -51,7 +53,7 @@ export class FirstElection {
       if (!this.#isNew || this.#pollsLeft-- <= 0) return;
       const rank = this.#rank();
       if (rank === undefined) return;
-      if (!this.#canAskMajority()) this.#polls = 0;
+      if (!this.#canReachMajority()) this.#polls = 0;
       else if (this.#polls++ * POLL_MS >= rank * 2 * this.#deps.heartbeatIntervalMs) {
         this.#deps.campaign();
         return;
@@ -60,16 +62,18 @@ export class FirstElection {
     });
   }
 
-  /** Voters with a lower id; undefined if this member does not vote. */
+  /** Returns the number of voters with a lower id, or undefined if this member is not a voter. */
   #rank(): number | undefined {
     const { id, confState } = this.#deps.raft();
     if (!confState.voters.includes(id)) return undefined;
     return confState.voters.filter((voter) => voter < id).length;
   }
 
-  #canAskMajority(): boolean {
+  #canReachMajority(): boolean {
     const { id, confState } = this.#deps.raft();
-    const reached = confState.voters.filter((voter) => voter === id || this.#deps.canAsk(voter));
+    const reached = confState.voters.filter(
+      (voter) => voter === id || this.#deps.isReachable(voter),
+    );
     return reached.length > confState.voters.length / 2;
   }
 }

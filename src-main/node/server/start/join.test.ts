@@ -81,9 +81,9 @@ describe('a node that joins', () => {
     });
   });
 
-  test('gives up at once where nobody answers', async () => {
+  test('fails immediately if no member responds', async () => {
     await expect(join({ a: ['silent'], b: ['silent'] })).rejects.toThrow(
-      `no member of the cluster answered at ${url('a')},${url('b')}`,
+      `no member of the cluster responded at ${url('a')},${url('b')}`,
     );
   });
 });

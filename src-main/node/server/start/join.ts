@@ -12,15 +12,14 @@ export interface JoinedCluster {
   members: Member[];
 }
 
-/** How long to ask for, until a member that was just added is known to whoever answers. */
+/** How long to retry until the responding members know a newly added member. */
 const JOIN_TIMEOUT_MS = 5_000;
 const RETRY_MS = 200;
 
 /**
- * Asks the members named by --initial-cluster who is in the cluster that this node is to join. It must have been added
- * before: the cluster knows it by its peer URLs. Who answers may not have heard of that yet, so all are asked for some
- * seconds; one that lags for good, or was removed without hearing of it, must not speak for the others. Rejects with
- * JoinFailed, saying what to do.
+ * Fetches the member list from the members in --initial-cluster. This node must have been added before, and is
+ * identified by its peer URLs. All members are queried for several seconds, because one may not have applied the
+ * addition yet, may lag permanently, or may have been removed without knowing it. Rejects with JoinFailed and a hint.
  */
 export async function joinCluster(
   config: NodeConfig,
@@ -40,7 +39,7 @@ export async function joinCluster(
   });
 }
 
-/** One after the other, until one knows this node; undefined if some answer and none of them does. */
+/** Queries the members in sequence until one knows this node. Returns undefined if some respond but none knows it. */
 async function askAll(
   config: NodeConfig,
   network: NodeNetwork,
@@ -55,7 +54,7 @@ async function askAll(
     try {
       answer = await network.askMembers(parseUrl(url), versions);
     } catch (error) {
-      logger.warn('no answer from a member of the cluster', { url, reason: errorMessage(error) });
+      logger.warn('no response from a member of the cluster', { url, reason: errorMessage(error) });
       continue;
     }
     answers++;
@@ -72,8 +71,8 @@ async function askAll(
     'JoinFailed',
     urls.length === 0
       ? '--initial-cluster names no other member of the cluster to join'
-      : `no member of the cluster answered at ${urls.join()}`,
-    { hint: 'Name the running members with --initial-cluster, and see that they run.' },
+      : `no member of the cluster responded at ${urls.join()}`,
+    { hint: 'List the existing members in --initial-cluster, and check that they are running.' },
   );
 }
 
@@ -90,7 +89,7 @@ function findSelf(config: NodeConfig, members: readonly Member[]): Member | unde
   return members.find(({ peerURLs }) => sorted(peerURLs) === urls);
 }
 
-/** The URLs may be those of a member of another name. */
+/** Returns an error if the peer URLs belong to a member with a different name. */
 function conflictOf(config: NodeConfig, self: Member | undefined): CodedError | undefined {
   if (self === undefined || self.name === '' || self.name === config.name) return undefined;
   const urls = sorted(config.initialAdvertisePeerUrls);

@@ -4,15 +4,15 @@ import type { NodeConfig } from '../../config.ts';
 import { memberId } from '../../membership/identity.ts';
 import type { NodeMarker } from './data-dir.ts';
 
-/** The id of the member that these flags describe, if it is one of the cluster's first. */
+/** Returns the member id that the flags imply for a founding member. */
 export function selfId(config: NodeConfig): bigint {
   return memberId(config.initialAdvertisePeerUrls, config.initialClusterToken);
 }
 
 /**
- * What speaks against running member `id`, whose folder this is, with these flags; undefined if nothing does. A member
- * is known by the peer URLs it began with, or by those it has now: one that joined later has an id that no flag tells.
- * URLs may have been changed while it was down; then its name and the other members must be the same.
+ * Returns the reason why the folder of member `id` does not match the flags, or undefined if it does. A member is
+ * identified by its original or current peer URLs, because the id of a member that joined later cannot be derived from
+ * flags. If the URLs changed while it was down, its name and another member's peer URL must match.
  */
 export function whyForeign(
   config: NodeConfig,
@@ -22,14 +22,14 @@ export function whyForeign(
 ): string | undefined {
   const token = config.initialClusterToken;
   if (marker?.token !== undefined && marker.token !== token) {
-    return ` of the cluster with the token "${marker.token}", these flags say "${token}"`;
+    return ` of the cluster with the token "${marker.token}", but the flags specify "${token}"`;
   }
   const wanted = selfId(config);
   if (wanted === id) return undefined;
   const own = members.find(({ ID }) => ID === id)?.peerURLs ?? [];
   if (config.initialAdvertisePeerUrls.every((url) => own.includes(url))) return undefined;
   if (marker?.name === config.name && hasSharedPeer(config, id, members)) return undefined;
-  return `, these flags name ${idToHex(wanted)}`;
+  return `, but the flags specify ${idToHex(wanted)}`;
 }
 
 function hasSharedPeer(config: NodeConfig, id: bigint, members: readonly Member[]): boolean {

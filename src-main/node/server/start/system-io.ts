@@ -21,7 +21,7 @@ export const systemDisk: NodeDisk = {
   readInPieces: (path) => createReadStream(path),
 };
 
-/** The real clock, disk and network, with counters for metrics, and TLS for peer URLs that are https. */
+/** Returns the real clock, disk and network, with metrics counters and TLS for https peer URLs. */
 export function systemIo(
   clock: Clock,
   counters: NodeCounters = new NodeCounters(),

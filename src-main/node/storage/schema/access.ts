@@ -1,4 +1,4 @@
-/* Rows of `meta` for access control: whether it is on, users and roles. See README.md for the layouts. */
+/* The rows of `meta` for authentication: whether it is enabled, users and roles. See README.md for the layouts. */
 import { Role, User } from '../../../proto/etcd/authpb.ts';
 import type { RangeBounds } from '../types.ts';
 import { decodeRow } from './corrupt-row.ts';
@@ -10,7 +10,7 @@ const ROLE_PREFIX: Buffer = Buffer.from('role/');
 
 export interface AccessMeta {
   enabled: boolean;
-  /** Raised by every change of users and roles. */
+  /** Incremented by every change of users or roles. */
   revision: number;
 }
 
@@ -36,7 +36,7 @@ export function roleKey(name: Uint8Array): Buffer {
   return Buffer.concat([ROLE_PREFIX, name]);
 }
 
-/** From a prefix on, to its end. */
+/** The bounds of all keys with a prefix. */
 type PrefixBounds = Required<Pick<RangeBounds, 'gte' | 'lt'>>;
 
 /** "0" follows "/". */

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../base/errors.ts';
 import { storageError } from '../errors.ts';
 
-/** Decodes a row of this many bytes, or of any number. Throws StateCorrupt for what is no such row. */
+/** Decodes a row, checking its size if `bytes` is given. Throws StateCorrupt for an invalid row. */
 export function decodeRow<T>(
   what: string,
   row: Uint8Array,

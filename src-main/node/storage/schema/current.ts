@@ -1,7 +1,7 @@
 /*
- * Table `current`: user key -> the numbers of its version at head. See README.md for the layout and
- * a worked example. The value is in `revisions` alone, whose row for a put ends with the same
- * numbers and the value behind them: a version. What reads numbers takes either.
+ * Table `current`: user key -> the metadata of its latest version. See README.md for the layout and a worked example.
+ * The value is stored only in `revisions`, where a put's row ends with a "version": the same metadata followed by the
+ * value. The metadata readers accept either.
  */
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import { readU64, writeU64 } from './numbers.ts';
@@ -11,24 +11,24 @@ const MOD = 8;
 const SUB = 16;
 const VERSION = 20;
 const LEASE = 28;
-/** Length of a row; in a version the value starts here. */
+/** The length of a row, and the offset of the value in a version. */
 export const CURRENT_BYTES = 36;
 
 const EMPTY: Buffer = Buffer.alloc(0);
 
-/** The numbers of one version of a key. */
+/** The metadata of one version of a key. */
 export interface VersionNumbers {
   createRevision: number;
   modRevision: number;
   /** Position of the change within its main revision. */
   sub: number;
-  /** Changes since the key was created, this one included. */
+  /** The number of changes since the key was created, including this one. */
   version: number;
-  /** 0n is none. */
+  /** 0n means no lease. */
   lease: bigint;
 }
 
-/** Writes a version into `target` from `at` on, which must have room for numbers and value. */
+/** Writes a version into `target` at offset `at`. The buffer must be large enough. */
 export function writeVersion(
   target: Buffer,
   at: number,
@@ -56,7 +56,7 @@ export function currentSub(row: Buffer): number {
   return row.readUInt32BE(SUB);
 }
 
-/** The key in `revisions` of the version: its mod revision and its sub-revision stand here as they do there. */
+/** Copies the version's key in `revisions`. The mod revision and sub-revision have the same layout in both. */
 export function copyRevisionKey(row: Buffer, target: Buffer): void {
   for (let at = MOD; at < VERSION; at++) target[at - MOD] = row[at] as number;
 }
@@ -70,7 +70,7 @@ export function currentLease(row: Buffer): bigint {
   return row.readBigInt64BE(LEASE);
 }
 
-/** The same in two halves of 32 bits, without a BigInt. */
+/** Returns the lease as two 32-bit halves, avoiding a BigInt. */
 export function currentLeaseHalves(row: Buffer): { high: number; low: number } {
   return { high: row.readUInt32BE(LEASE), low: row.readUInt32BE(LEASE + 4) };
 }
@@ -85,7 +85,7 @@ export function numbersOf(row: Buffer): VersionNumbers {
   };
 }
 
-/** The row of `current` that a version begins with. A view, not a copy. */
+/** Returns a view of the `current` row at the start of a version. */
 export function currentOf(version: Buffer): Buffer {
   return version.subarray(0, CURRENT_BYTES);
 }
@@ -99,7 +99,7 @@ export function keyValueOf(key: Buffer, version: Buffer): KeyValue {
   return { ...keyNumbersOf(key, version), value: versionValue(version) };
 }
 
-/** The same without the value, for which the row of `current` is enough. */
+/** Like `keyValueOf` without the value, so the `current` row is sufficient. */
 export function keyNumbersOf(key: Buffer, row: Buffer): KeyValue {
   return {
     key,

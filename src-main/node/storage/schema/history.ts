@@ -1,25 +1,25 @@
 /*
- * Table `history`: (user key, main, sub) -> 01. See README.md for the layout and a worked example.
- * The user key is escaped so that keys of any bytes keep their order and none runs into the revision
- * behind it: a zero byte becomes 00 ff, and 00 01 ends the key.
+ * Table `history`: (user key, main, sub) -> 01. See README.md for the layout and a worked example. The user key is
+ * escaped so that arbitrary keys keep their order and cannot run into the revision: a zero byte becomes 00 ff, and 00
+ * 01 ends the key.
  *
- * Versions name the one before them (`revisions`), so an old one is found by walking back from a
- * newer one. The rows here are signposts to start from: deletions, behind which nothing else leads,
- * and enough versions to keep the walk short. A row for each put would cost LMDB more than the put's
- * other two together, for its place is among old versions that nobody has touched for long.
+ * Each version in `revisions` links to its predecessor, so an old version is found by walking back from a newer one.
+ * This table is a sparse index of starting points ("signposts"): deletions, which no later version links to, and enough
+ * puts to keep the walk short. A row for every put would cost LMDB more than the put's other two rows together, because
+ * it would be inserted into cold pages.
  */
 import { readU64, U64_BYTES, writeU64 } from './numbers.ts';
 import { REVISION_KEY_BYTES } from './revisions.ts';
 
-/** Versions of a key from one signpost to the next: what a walk reads at most. */
+/** The number of versions between signposts, which bounds a walk. */
 const SIGNPOST_VERSIONS = 64;
-/** A larger value has a signpost of its own, so that a walk need not read it. */
+/** A larger value gets its own signpost, so that a walk need not read it. */
 const LARGE_VALUE_BYTES = 4 * 1024;
 
 const ESCAPED_ZERO = 0xff;
 const END = 0x01;
 
-/** Whether a put has a row here; a deletion always has. */
+/** Returns true if a put gets a row in this table. A deletion always does. */
 export function isSignpost(version: number, valueBytes: number): boolean {
   return version % SIGNPOST_VERSIONS === 0 || valueBytes > LARGE_VALUE_BYTES;
 }
@@ -30,7 +30,7 @@ function escapedBytes(key: Uint8Array): number {
   return key.length + zeros + 2;
 }
 
-/** Answers where the next field starts. */
+/** Returns the offset of the next field. */
 function writeEscaped(target: Buffer, key: Uint8Array, bytes: number): number {
   if (bytes === key.length + 2) target.set(key, 0);
   else {
@@ -45,7 +45,7 @@ function writeEscaped(target: Buffer, key: Uint8Array, bytes: number): number {
   return bytes;
 }
 
-/** Sorts before every version of the key, and behind every version of every smaller key. */
+/** Returns a prefix that sorts before every version of the key and after every version of smaller keys. */
 export function historyPrefix(key: Uint8Array): Buffer {
   const bytes = escapedBytes(key);
   const prefix = Buffer.allocUnsafe(bytes);
@@ -61,7 +61,7 @@ export function historyKey(key: Uint8Array, main: number, sub: number): Buffer {
   return row;
 }
 
-/** The escaped user key of a row's key. A view, not a copy. */
+/** Returns a view of the escaped user key in a row's key. */
 export function historyRowPrefix(row: Buffer): Buffer {
   return row.subarray(0, row.length - REVISION_KEY_BYTES);
 }
@@ -74,7 +74,7 @@ export function historySub(row: Buffer): number {
   return row.readUInt32BE(row.length - REVISION_KEY_BYTES + U64_BYTES);
 }
 
-/** The user key that an escaped one stands for. */
+/** Returns the user key for an escaped one. */
 export function unescapeKey(prefix: Buffer): Buffer {
   const end = prefix.length - 2;
   if (prefix.indexOf(0) === end) return prefix.subarray(0, end);
@@ -83,7 +83,7 @@ export function unescapeKey(prefix: Buffer): Buffer {
   for (let at = 0; at < end; at++) {
     const byte = prefix[at] as number;
     key[length++] = byte;
-    // What follows a zero byte is its mark.
+    // Skip the escape byte after a zero.
     if (byte === 0) at++;
   }
   return key.subarray(0, length);

@@ -4,9 +4,9 @@ import { decodeRow } from './corrupt-row.ts';
 import { readCount, U32_BYTES, U64_BYTES, writeU64 } from './numbers.ts';
 import { REVISION_KEY_BYTES } from './revisions.ts';
 
-/** Raised when a row of any table changes its layout. README.md says how the formats differ. */
+/** Incremented when the row layout of any table changes. README.md describes the differences. */
 export const SCHEMA_VERSION = 3;
-/** What a state without users is marked with: older versions may go on with it. */
+/** The version written for a state without users, so that older releases can still open it. */
 const VERSION_WITHOUT_USERS = 2;
 const READABLE_VERSIONS: readonly number[] = [1, VERSION_WITHOUT_USERS, SCHEMA_VERSION];
 
@@ -17,7 +17,7 @@ export const META_CLUSTER_VERSION: Buffer = Buffer.from('clusterVersion');
 
 /** Rewritten by every apply: one small row. */
 export interface AppliedMeta {
-  /** Of the last applied Raft entry; 0 if there was none. */
+  /** The index of the last applied Raft entry, or 0. */
   index: number;
   term: number;
   /** Current main revision; 1 for an empty store. */
@@ -28,7 +28,10 @@ export interface AppliedMeta {
 
 const APPLIED_BYTES = 1 + 4 * U64_BYTES;
 
-/** `hasUsers`: there are users or roles, or have been. A version that knows none would let everybody in. */
+/**
+ * `hasUsers` is true if users or roles have ever existed. A release without authentication would then admit every
+ * client.
+ */
 export function encodeApplied(meta: AppliedMeta, hasUsers = false): Buffer {
   const row = Buffer.allocUnsafe(APPLIED_BYTES);
   row[0] = hasUsers ? SCHEMA_VERSION : VERSION_WITHOUT_USERS;
@@ -44,13 +47,13 @@ export function appliedSchemaVersion(row: Buffer): number {
   return row[0] ?? 0;
 }
 
-/** Whether a state of that format can be gone on with. */
+/** Returns true if this release can open a state of that version. */
 export function isReadableSchema(version: number): boolean {
   return READABLE_VERSIONS.includes(version);
 }
 
 export function decodeApplied(row: Buffer): AppliedMeta {
-  return decodeRow('what is applied', row, APPLIED_BYTES, () => ({
+  return decodeRow('the applied index', row, APPLIED_BYTES, () => ({
     index: readCount(row, 1),
     term: readCount(row, 1 + U64_BYTES),
     revision: readCount(row, 1 + 2 * U64_BYTES),
@@ -60,13 +63,13 @@ export function decodeApplied(row: Buffer): AppliedMeta {
 
 /** finished <= running <= scheduled, where running is set. */
 export interface CompactionMeta {
-  /** Reads below it are refused; 0 if nothing was ever compacted. */
+  /** Reads below this revision are rejected. 0 if there was no compaction. */
   scheduled: number;
-  /** The revision that the removal under way compacts to; 0 if none is under way. */
+  /** The target revision of the removal in progress, or 0 if there is none. */
   running: number;
-  /** Everything up to it is removed physically. */
+  /** The history up to this revision is physically removed. */
   finished: number;
-  /** The last row of `revisions` that the removal under way has dealt with; main 0 if none. */
+  /** The last row of `revisions` that the current removal has processed; main is 0 if there is none. */
   cursorMain: number;
   cursorSub: number;
 }

@@ -1,6 +1,6 @@
 /*
- * Table `revisions`: (main, sub) -> event. See README.md for the layout and a worked example.
- * Each row names the version that it replaced, so that compaction and prev_kv need no search.
+ * Table `revisions`: (main, sub) -> event. See README.md for the layout and a worked example. Each row links to the
+ * version that it replaced, so that compaction and prev_kv need no search.
  */
 import { CURRENT_BYTES, type VersionNumbers, writeVersion } from './current.ts';
 import { readU64, U32_BYTES, U64_BYTES, writeU64 } from './numbers.ts';
@@ -16,7 +16,7 @@ const KEY = 17;
 
 export const REVISION_KEY_BYTES: number = U64_BYTES + U32_BYTES;
 
-/** Where a version is. main 0 is none. */
+/** The position of a version. A main revision of 0 means none. */
 export interface Revision {
   main: number;
   sub: number;
@@ -71,7 +71,7 @@ export function encodeDelete(key: Uint8Array, prevMain: number, prevSub: number)
   return row;
 }
 
-/** The same row with another version as the one that it replaces. */
+/** Returns a copy of the row that links to a different previous version. */
 export function replacing(row: Buffer, { main, sub }: Revision): Buffer {
   const copy = Buffer.from(row);
   copy.writeUInt32BE(sub, writeU64(copy, main, PREV_MAIN));
@@ -87,7 +87,7 @@ export function revisionUserKey(row: Buffer): Buffer {
   return row.subarray(KEY, KEY + row.readUInt32BE(KEY_LENGTH));
 }
 
-/** Numbers and value of a put, as `current.ts` reads them. A view, not a copy. */
+/** Returns a view of a put's metadata and value, in the layout of `current.ts`. */
 export function versionOf(row: Buffer): Buffer {
   return row.subarray(KEY + row.readUInt32BE(KEY_LENGTH));
 }
@@ -97,7 +97,7 @@ export function putValue(row: Buffer): Buffer {
   return row.subarray(putValueAt(row));
 }
 
-/** Where the value of a put begins, which goes to the end of the row. */
+/** Returns the offset of a put's value, which extends to the end of the row. */
 export function putValueAt(row: Buffer): number {
   return KEY + row.readUInt32BE(KEY_LENGTH) + CURRENT_BYTES;
 }

@@ -8,8 +8,7 @@ import { decodeRow } from './corrupt-row.ts';
 import { idKey, U32_BYTES, U64_BYTES } from './numbers.ts';
 
 /**
- * The value of rows that say everything in their key. Not empty, so that it cannot be taken for a
- * missing one.
+ * The value of rows whose key holds all their data. It is not empty, so that it cannot be mistaken for a missing row.
  */
 export const PRESENT: Buffer = Buffer.from([1]);
 
@@ -21,7 +20,7 @@ export function decodeLease(row: Buffer): LeaseRecord {
   return decodeRow('a lease', row, undefined, () => LeaseRecord.decode(row));
 }
 
-/** Lease id, then the user key as it is: the keys of one lease lie together, in key order. */
+/** Returns the lease id followed by the user key, so that the keys of one lease are adjacent and in key order. */
 export function leaseKeyKey(lease: bigint, key: Uint8Array): Buffer {
   const row = Buffer.allocUnsafe(U64_BYTES + key.length);
   row.writeBigUInt64BE(BigInt.asUintN(64, lease));
@@ -44,7 +43,7 @@ export function leaseKeyBounds(lease: bigint): { gte: Buffer; lt?: Buffer } {
 export function alarmKey({ memberID, alarm }: AlarmMember): Buffer {
   const row = Buffer.allocUnsafe(U64_BYTES + U32_BYTES);
   row.writeBigUInt64BE(memberID);
-  // Whatever number a client sent: a type that we do not know must not stop the apply.
+  // Store any number that the client sent, because an unknown alarm type must not fail the apply.
   row.writeInt32BE(alarm, U64_BYTES);
   return row;
 }

@@ -1,9 +1,9 @@
 import { basename, dirname, join } from 'node:path';
 import type { WalFile, WalFiles } from '../files.ts';
 
-/** A disk in memory, which never fails and loses nothing: for tests that read thousands of logs. */
+/** An in-memory disk that never fails or loses data, for tests that read thousands of logs. */
 export class MemoryFiles implements WalFiles {
-  /** By path. What is open stays what it is under another name. */
+  /** Keyed by path. An open file keeps its identity when it is renamed. */
   readonly #files = new Map<string, { content: Buffer }>();
 
   async makeFolder(): Promise<void> {}
@@ -51,13 +51,13 @@ export class MemoryFiles implements WalFiles {
 
   async syncFolder(): Promise<void> {}
 
-  /** The names of the files of a folder, in order. */
+  /** Returns the sorted file names of a folder. */
   names(dir: string): string[] {
     const paths = [...this.#files.keys()].filter((path) => dirname(path) === dir);
     return paths.map((path) => basename(path)).sort();
   }
 
-  /** What a file holds, not copied; nothing ever changes it in place. */
+  /** Returns a file's content without copying it. The content is never modified in place. */
   get(dir: string, name: string): Buffer {
     return this.#file(join(dir, name)).content;
   }

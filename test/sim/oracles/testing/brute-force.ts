@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KvOperation } from '../../history.ts';
 import { Store } from './store.ts';
 
-/** Tries every order of every choice of what may have taken effect. For a handful of operations. */
+/** Tries every order of every subset of operations that may have taken effect. Only feasible for a few operations. */
 export function isLegal(operations: readonly KvOperation[]): boolean {
   const left = operations.filter(({ outcome }) => outcome.ok || outcome.error === 'unknown');
   return search(left, []);

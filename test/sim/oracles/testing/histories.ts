@@ -16,11 +16,11 @@ export interface Shape {
   operations: number;
   keys: number;
   clients: number;
-  /** Of a hundred calls, how many end without an answer, half of which take effect. */
+  /** The percentage of calls without a response. Half of them take effect. */
   unknownPercent: number;
-  /** A watch of everything. */
+  /** Whether to add a watch of all keys. */
   watched: boolean;
-  /** What members applied is recorded. */
+  /** Whether to record the applied writes. */
   applied?: boolean;
 }
 
@@ -29,7 +29,7 @@ interface Planned {
   effectMs: number | undefined;
 }
 
-/** What a correct register answers to clients that overlap, crash and lose answers. */
+/** Generates the history of a correct store with clients that overlap, crash and lose responses. */
 export function legalHistory(shape: Shape): { history: History; store: Store } {
   const random = seededRandom(shape.seed);
   const store = new Store();
@@ -147,7 +147,7 @@ export function emptyHistory(): History {
   return { seed: 0, ...limits, ...none, faults: [], final: undefined };
 }
 
-/** The store's events as a watch with prevKv of [key, end) sees them, one response per revision. */
+/** Returns the store's events as a watch with prevKv receives them, one response per revision. */
 export function watchOf(store: Store, spec: Partial<WatchStream['spec']> = {}): WatchStream {
   const all = {
     key: '\0',

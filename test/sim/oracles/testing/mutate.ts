@@ -4,7 +4,7 @@ import { isSerializable } from '../effects.ts';
 
 const MUTATIONS = ['stale', 'lost', 'duplicated', 'reordered', 'swapped'] as const;
 
-/** Spoils one thing in a history, as a bug would. What comes out may by chance be legal all the same. */
+/** Corrupts one detail of a history, as a bug would. The result may happen to be legal. */
 export function mutate(operations: readonly KvOperation[], random: Random): KvOperation[] {
   const changed = structuredClone(operations) as KvOperation[];
   const at = random.below(changed.length);
@@ -22,7 +22,7 @@ function shift(operation: KvOperation, byMs: number): void {
   operation.returnedMs += byMs;
 }
 
-/** A write is acknowledged that never took effect, or one that took effect is denied. */
+/** Acknowledges a write that never took effect, or rejects one that did. */
 function lose(operations: KvOperation[], random: Random): void {
   const target = operations[random.below(operations.length)] as KvOperation;
   if (target.outcome.ok) target.outcome = { ok: false, error: 'definite', code: 'Lost' };
@@ -31,14 +31,14 @@ function lose(operations: KvOperation[], random: Random): void {
   }
 }
 
-/** Two operations of a kind get each other's answers. */
+/** Swaps the responses of two operations of the same kind. */
 function swap(operations: KvOperation[], target: KvOperation, random: Random): void {
   const alike = operations.filter(({ kind }) => kind === target.kind);
   const other = alike[random.below(alike.length)] as KvOperation;
   [target.outcome, other.outcome] = [other.outcome, target.outcome];
 }
 
-/** An answer shows an older state, or the effect of something twice. */
+/** Makes a response show an older state or a duplicated effect. */
 function distort(
   operations: readonly KvOperation[],
   target: KvOperation,

@@ -1,7 +1,7 @@
 import type { KeyValue, KvOperation, TxnStep, TxnStepOutput, WatchedEvent } from '../../history.ts';
 import { inRange } from '../effects.ts';
 
-/** A sequential etcd: the plainest thing that answers as one, so that legal histories can be made. */
+/** A minimal sequential model of etcd, for generating legal histories. */
 export class Store {
   revision = 1;
   readonly events: WatchedEvent[] = [];
@@ -11,7 +11,7 @@ export class Store {
     return this.#versions.get(key)?.findLast(({ from }) => from <= revision)?.kv;
   }
 
-  /** Answers the operation, at `revision` if it is a read that lags. */
+  /** Executes the operation. A stale read is served at `revision`. */
   run(operation: KvOperation, revision = this.revision): KvOperation {
     const { key } = operation;
     switch (operation.kind) {

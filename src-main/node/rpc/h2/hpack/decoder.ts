@@ -3,29 +3,29 @@ import { DynamicTable } from './dynamic-table.ts';
 import { huffmanDecode } from './huffman.ts';
 import { fieldBytes, type HeaderField } from './static-table.ts';
 
-/** Integers larger than this have no use here (RFC 7541, 5.1 wants a limit). */
+/** The largest accepted integer (RFC 7541, 5.1 requires a limit). */
 const MAX_INTEGER = 2 ** 28;
-/** A longer block is not kept: one that comes again and again consists of a few indexes. */
+/** Longer blocks are not cached, because a repeated block consists of a few indexes. */
 const MAX_KEPT_BLOCK_BYTES = 256;
-/** A list this many times over its limit is no accident, and reading on would be work for nothing. */
+/** A header list that exceeds its limit by this factor is an attack, and decoding stops. */
 const BOMB_FACTOR = 4;
 
 export interface DecodedHeaders {
   readonly fields: readonly HeaderField[];
-  /** The list was longer than allowed; `fields` holds its beginning. */
+  /** The list exceeded the limit, and `fields` holds only its beginning. */
   readonly truncated: boolean;
 }
 
-/** Decodes the header blocks of one connection, in their order (RFC 7541). */
+/** Decodes the header blocks of one connection, in order (RFC 7541). */
 export class HpackDecoder {
   readonly #table: DynamicTable;
-  /** What we announced as SETTINGS_HEADER_TABLE_SIZE. */
+  /** The announced SETTINGS_HEADER_TABLE_SIZE. */
   readonly #maxTableBytes: number;
   readonly #maxListBytes: number;
   #bytes: Buffer = Buffer.alloc(0);
   #at = 0;
   #end = 0;
-  /** Counts what changed the table: until it changes a block means the same again. */
+  /** Counts changes to the table. While it is unchanged, equal blocks decode to equal headers. */
   #generation = 0;
   #last: { block: Buffer; generation: number; headers: DecodedHeaders } | undefined;
 
@@ -36,10 +36,9 @@ export class HpackDecoder {
   }
 
   /**
-   * Throws ConnectionError(COMPRESSION_ERROR): after a bad block the tables of the two sides differ
-   * for good. A list over the limit is decoded to its end for the table's sake, but not collected; one far over it is
-   * an attack, and throws ConnectionError(ENHANCE_YOUR_CALM).
-   * Of two blocks in a row that are the same the second answers the very object of the first.
+   * Decodes a block. If it equals the previous one, the same object is returned. A list over the limit is fully decoded
+   * to keep the table in sync, but truncated. Throws ConnectionError: ENHANCE_YOUR_CALM for a list far over the limit,
+   * and COMPRESSION_ERROR for an invalid block, after which the two tables differ permanently.
    */
   decode(bytes: Buffer, start: number, end: number): DecodedHeaders {
     const last = this.#last;
@@ -69,7 +68,7 @@ export class HpackDecoder {
     while (this.#at < this.#end) {
       const first = this.#bytes[this.#at] ?? 0;
       if ((first & 0xe0) === 0x20) {
-        // RFC 7541, 4.2: table sizes change before the first field only.
+        // The table size may change only before the first field (RFC 7541, 4.2).
         if (!resizable) throw compressionError('a table size update after a field');
         this.#resize();
         continue;
@@ -124,7 +123,7 @@ export class HpackDecoder {
       value += (octet & 0x7f) * factor;
       if (value > MAX_INTEGER) throw compressionError('an integer out of range');
       if (octet < 0x80) return value;
-      // Zeroes could be appended without end.
+      // A peer could otherwise append zero digits forever.
       if (factor > MAX_INTEGER) throw compressionError('an integer out of range');
     }
   }

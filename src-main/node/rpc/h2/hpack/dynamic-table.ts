@@ -1,9 +1,11 @@
 import { fieldBytes, type HeaderField, STATIC_TABLE } from './static-table.ts';
 
-/** When so many evicted entries stand before the live ones, the array is compacted. */
+/** The array is compacted when this many evicted entries precede the live ones. */
 const COMPACT_AFTER = 128;
 
-/** RFC 7541, 2.3.2: the newest entry has the lowest index; the oldest give way. */
+/**
+ * The HPACK dynamic table (RFC 7541, 2.3.2). The newest entry has the lowest index, and the oldest are evicted first.
+ */
 export class DynamicTable {
   /** Oldest first; those before `#first` are evicted. */
   #entries: HeaderField[] = [];
@@ -42,14 +44,14 @@ export class DynamicTable {
     this.#bytes += bytes;
   }
 
-  /** By HPACK's index over both tables, from 1; undefined if there is no such entry. */
+  /** Returns the entry at a 1-based HPACK index across both tables, or undefined if there is none. */
   at(index: number): HeaderField | undefined {
     if (index <= STATIC_TABLE.length) return STATIC_TABLE[index - 1];
     const age = index - STATIC_TABLE.length - 1;
     return age < this.length ? this.#entries[this.#entries.length - 1 - age] : undefined;
   }
 
-  /** HPACK's index of an entry of this table with this name and value; 0 if none. */
+  /** Returns the HPACK index of the dynamic entry with this name and value, or 0 if there is none. */
   indexOf(field: HeaderField): number {
     for (let i = this.#entries.length - 1; i >= this.#first; i--) {
       const entry = this.#entries[i];

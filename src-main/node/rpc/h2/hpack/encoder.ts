@@ -8,7 +8,7 @@ export interface ConstantHeaders {
 
 interface CachedBlock {
   readonly bytes: Buffer;
-  /** The block holds while the table is as it was. */
+  /** The table generation for which the block is valid. */
   readonly generation: number;
 }
 
@@ -20,16 +20,19 @@ const STATIC_INDEX_BY_NAME: ReadonlyMap<string, number> = new Map(
 );
 
 /**
- * Encodes the header blocks of one connection, which must go out in this order (RFC 7541). Strings
- * are sent plain: after a connection's first answers hardly any are sent.
+ * Encodes the header blocks of one connection, which must be sent in encoding order (RFC 7541). Strings are not
+ * Huffman-coded, because hardly any are sent after the first responses.
  */
 export class HpackEncoder {
   readonly #table: DynamicTable;
   readonly #maxTableBytes: number;
-  /** Counts what changed the table. */
+  /** Counts changes to the table. */
   #generation = 0;
   readonly #constants = new Map<ConstantHeaders, CachedBlock>();
-  /** Sizes to be told before the next field: the smallest since, and the last (RFC 7541, 4.2). */
+  /**
+   * The table sizes to announce before the next field: the smallest since the last block, and the latest (RFC 7541,
+   * 4.2).
+   */
   #resized: { least: number; last: number } | undefined;
 
   constructor(maxTableBytes: number) {
@@ -37,7 +40,7 @@ export class HpackEncoder {
     this.#maxTableBytes = maxTableBytes;
   }
 
-  /** The peer's SETTINGS_HEADER_TABLE_SIZE; more than our own limit is not used. */
+  /** Applies the peer's SETTINGS_HEADER_TABLE_SIZE, capped at the local limit. */
   setPeerTableBytes(peerBytes: number): void {
     const bytes = Math.min(peerBytes, this.#maxTableBytes);
     if (bytes === this.#table.maxBytes && !this.#resized) return;
@@ -47,7 +50,7 @@ export class HpackEncoder {
     this.#generation += 1;
   }
 
-  /** Each field is sent as it is and stays out of the table. */
+  /** Encodes fields without adding them to the table. */
   encode(fields: readonly HeaderField[]): Buffer {
     const octets: number[] = [];
     this.#announceSize(octets);
@@ -63,7 +66,7 @@ export class HpackEncoder {
     this.#announceSize(octets);
     for (const field of headers.fields) this.#encodeField(octets, field, true);
     const bytes = Buffer.from(octets);
-    // A block that changed the table or announced its size is good for once.
+    // A block that changed the table or announced its size cannot be reused.
     if (this.#generation === before) {
       this.#constants.set(headers, { bytes, generation: before });
     }

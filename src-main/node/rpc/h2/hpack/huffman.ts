@@ -25,7 +25,7 @@ interface Node {
   state: number;
   symbol: number | undefined;
   children: [Node | undefined, Node | undefined];
-  /** Only ones lead here from the root, at most seven: what a string may be padded with. */
+  /** The path from the root consists of at most seven 1 bits, so it is valid padding. */
   padding: boolean;
 }
 
@@ -34,17 +34,17 @@ interface Node {
  * one symbol, as the shortest code has five bits.
  */
 interface DecodeTable {
-  /** Next state; -1 where no string may go. */
+  /** The next state, or -1 for invalid input. */
   readonly next: Int16Array;
-  /** Symbol that is complete with these bits; -1 if none. */
+  /** The symbol that these bits complete, or -1. */
   readonly symbol: Int16Array;
-  /** 1 where a string may end. */
+  /** 1 for states in which a string may end. */
   readonly accepting: Uint8Array;
 }
 
 const TABLE = buildTable();
 
-/** Decodes into latin1; undefined if the bytes are no Huffman string. */
+/** Decodes to latin1. Returns undefined for an invalid Huffman string. */
 export function huffmanDecode(bytes: Buffer, start: number, end: number): string | undefined {
   const { next, symbol, accepting } = TABLE;
   const octets: number[] = [];
@@ -90,7 +90,7 @@ function buildTable(): DecodeTable {
   return { next, symbol, accepting };
 }
 
-/** The inner nodes of the code's tree, the root first. */
+/** Returns the inner nodes of the code tree, root first. */
 function buildTree(): Node[] {
   const states: Node[] = [];
   const inner = (padding: boolean): Node => {

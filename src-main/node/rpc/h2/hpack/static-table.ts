@@ -1,13 +1,10 @@
-/**
- * A header field as HPACK carries it: octets, here as latin1. Shared between the table and the
- * lists that refer to it, so it never changes.
- */
+/** A header field, with its octets as latin1. It is immutable because the table and header lists share it. */
 export interface HeaderField {
   readonly name: string;
   readonly value: string;
 }
 
-/** RFC 7541, appendix A. Index 1 is the first; names with no value of their own stand alone. */
+/** RFC 7541, appendix A, starting at index 1. A line without a value has an empty one. */
 const ENTRIES = `
 :authority
 :method GET
@@ -81,7 +78,7 @@ export const STATIC_TABLE: readonly HeaderField[] = ENTRIES.trim()
       : { name: line.slice(0, space), value: line.slice(space + 1) };
   });
 
-/** RFC 7541, 4.1: what an entry counts beyond its octets. */
+/** The size of an entry beyond its name and value (RFC 7541, 4.1). */
 export const ENTRY_OVERHEAD_BYTES = 32;
 
 export function fieldBytes(field: HeaderField): number {

@@ -9,7 +9,7 @@ export interface RawFrame {
   flags: number;
   id: number;
   payload: Buffer;
-  /** Of HEADERS. */
+  /** The decoded fields of a HEADERS frame. */
   fields: Record<string, string>;
 }
 
@@ -56,7 +56,7 @@ export const GRPC_REQUEST: Record<string, string> = {
   te: 'trailers',
 };
 
-/** A client that sends exactly the frames it is told, to see what the server makes of them. */
+/** A client that sends arbitrary frames, to test how the server handles them. */
 export class RawClient {
   readonly socket: Socket;
   readonly frames: RawFrame[] = [];
@@ -103,13 +103,13 @@ export class RawClient {
     this.send(FrameType.HEADERS, flags, id, this.block(headers));
   }
 
-  /** A whole unary request. */
+  /** Sends a complete unary request. */
   request(id: number, text: string, headers: Record<string, string> = {}): void {
     this.headers(id, { ...GRPC_REQUEST, ...headers });
     this.send(FrameType.DATA, Flag.END_STREAM, id, grpcMessage(text));
   }
 
-  /** The next frame that fits, past those already taken; throws if the connection closes first. */
+  /** Returns the next unconsumed frame that matches. Throws if the connection closes first. */
   async next(fits: (frame: RawFrame) => boolean): Promise<RawFrame> {
     for (;;) {
       while (this.#taken < this.frames.length) {
@@ -128,7 +128,7 @@ export class RawClient {
     return this.next((frame) => frame.type === type);
   }
 
-  /** Messages' bytes and trailers of a response, which must be the next on this stream. */
+  /** Returns the body and trailers of the next response on this stream. */
   async response(id: number) {
     const data: Buffer[] = [];
     for (;;) {

@@ -6,13 +6,13 @@ import { mark, metadata, run } from './testing/support.ts';
 import { createWal, openWal, type WalOptions } from './wal.ts';
 
 const DIR = '/wal';
-const ROOM_BYTES = 1024;
+const PREALLOCATE_BYTES = 1024;
 
 async function begin(options: WalOptions = {}) {
   const files = new MemoryFiles();
   const wal = await createWal(DIR, metadata, [{ snapshot: mark(0, 0) }], {
     files,
-    roomBytes: ROOM_BYTES,
+    preallocateBytes: PREALLOCATE_BYTES,
     ...options,
   });
   const last = () => files.get(DIR, files.names(DIR).at(-1) as string);
@@ -21,7 +21,10 @@ async function begin(options: WalOptions = {}) {
 
 /** What somebody finds who opens the log as it is on the disk now. */
 async function found(files: MemoryFiles) {
-  const { wal, recovery } = await openWal(DIR, { files: files.copy(), roomBytes: ROOM_BYTES });
+  const { wal, recovery } = await openWal(DIR, {
+    files: files.copy(),
+    preallocateBytes: PREALLOCATE_BYTES,
+  });
   await wal.close();
   return { torn: recovery.tornBytes, entries: recovery.groups.get(0)?.entries ?? [] };
 }
@@ -32,7 +35,7 @@ function withoutRoom(files: MemoryFiles): WalFiles {
     ...file,
     write: async (bytes, position) => {
       if (bytes.some((byte) => byte !== 0)) return file.write(bytes, position);
-      if (bytes.length < ROOM_BYTES) throw new Error('ENOSPC: no space left on device');
+      if (bytes.length < PREALLOCATE_BYTES) throw new Error('ENOSPC: no space left on device');
       return file.write(bytes.subarray(0, 100), position);
     },
   });
@@ -48,8 +51,8 @@ function withoutRoom(files: MemoryFiles): WalFiles {
   };
 }
 
-describe('room for records to come', () => {
-  it('lets the file grow seldom, and is no torn tail', async () => {
+describe('preallocation', () => {
+  it('grows the file rarely, and is not a torn tail', async () => {
     const { files, wal, last } = await begin();
     const lengths = new Set<number>();
     for (let i = 1; i <= 40; i++) {
@@ -64,7 +67,7 @@ describe('room for records to come', () => {
     expect(await found(files)).toEqual({ torn: 0, entries: run(1, 40, 1) });
   });
 
-  it('is gone from a segment that has a successor, where zeros are damage', async () => {
+  it('is removed from earlier segments, where zeros are corruption', async () => {
     const { files, wal } = await begin({ segmentBytes: 600 });
     for (let i = 1; i <= 40; i++) await wal.append([{ entries: run(i, i, 1) }]);
     expect(await found(files)).toEqual({ torn: 0, entries: run(1, 40, 1) });
@@ -75,7 +78,7 @@ describe('room for records to come', () => {
     expect(error).toMatchObject({ code: 'WalCorrupt' });
   });
 
-  it('hides no record that a crash left torn, and is made anew after it', async () => {
+  it('does not hide a torn record, and is repeated after recovery', async () => {
     const { files, wal, last } = await begin();
     await wal.append([{ entries: run(1, 3, 1) }]);
     const before = last();
@@ -90,17 +93,17 @@ describe('room for records to come', () => {
     expect(tornBytes).toBeGreaterThan(0);
     expect(tornBytes).toBeLessThan(100);
 
-    const { wal: again } = await openWal(DIR, { files, roomBytes: ROOM_BYTES });
+    const { wal: again } = await openWal(DIR, { files, preallocateBytes: PREALLOCATE_BYTES });
     await again.append([{ entries: run(4, 5, 2) }]);
     expect(await found(files)).toEqual({ torn: 0, entries: [...run(1, 3, 1), ...run(4, 5, 2)] });
     await again.close();
   });
 
-  it('is done without where the disk has none', async () => {
+  it('is skipped if the disk is full', async () => {
     const files = new MemoryFiles();
     const wal = await createWal(DIR, metadata, [{ snapshot: mark(0, 0) }], {
       files: withoutRoom(files),
-      roomBytes: ROOM_BYTES,
+      preallocateBytes: PREALLOCATE_BYTES,
       segmentBytes: 600,
     });
     for (let i = 1; i <= 40; i++) {

@@ -4,31 +4,31 @@ import { effectiveQuotaBytes, quotaExceeded } from '../alarm/quota.ts';
 import type { InternalRequestBody, StateMachine } from '../apply/types.ts';
 import { nodeError } from '../errors.ts';
 import type { StateStore } from '../storage/types.ts';
-import type { DiskRoom } from './disk-room.ts';
+import type { DiskGuard } from './disk-guard.ts';
 import { quotaCost } from './quota-cost.ts';
 
-export interface QuotaGateDeps {
+export interface QuotaGuardDeps {
   memberId: bigint;
-  /** As configured: 0 is the default, negative is no limit. */
+  /** The configured value: 0 selects the default, and a negative value means no limit. */
   quotaBackendBytes: number;
   store: StateStore;
   state: StateMachine;
   logger: Logger;
-  /** Absent: the disk is never full. */
-  disk?: DiskRoom | undefined;
+  /** If absent, the disk is never considered full. */
+  disk?: DiskGuard | undefined;
   propose(request: InternalRequestBody): Promise<unknown>;
 }
 
 /**
- * Refuses requests that exceed the quota, and raises the NOSPACE alarm, by which all members refuse them (etcd's
+ * Rejects requests that exceed the quota and raises the NOSPACE alarm, which makes all members reject them (etcd's
  * quotaKVServer).
  */
-export class QuotaGate {
+export class QuotaGuard {
   readonly quotaBytes: number;
-  readonly #deps: QuotaGateDeps;
+  readonly #deps: QuotaGuardDeps;
   #isDiskFull = false;
 
-  constructor(deps: QuotaGateDeps) {
+  constructor(deps: QuotaGuardDeps) {
     this.#deps = deps;
     this.quotaBytes = effectiveQuotaBytes(deps.quotaBackendBytes);
   }
@@ -40,9 +40,9 @@ export class QuotaGate {
     return !this.#isDiskFull && !quotaExceeded(this.#deps.store, this.quotaBytes, bytes);
   }
 
-  /** What was not admitted just now: with DiskFull, or with NoSpace once the alarm is raised. */
+  /** Rejects the request that `admits` has just declined: with DiskFull, or with NoSpace after raising the alarm. */
   async refuse(): Promise<never> {
-    // No alarm: it would have to be disarmed by hand when there is room again.
+    // A full disk raises no alarm, which would have to be disarmed manually after space is freed.
     if (this.#isDiskFull) throw nodeError('DiskFull');
     await this.#raiseAlarm();
     throw nodeError('NoSpace');

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { DiskSpace } from '../io.ts';
-import { DiskRoom } from './disk-room.ts';
+import { DiskGuard } from './disk-guard.ts';
 
 const MIB = 1024 * 1024;
 
@@ -12,7 +12,7 @@ function setup(disk: DiskSpace) {
   const said: string[] = [];
   const say = (msg: string) => void said.push(msg);
   const logger = { debug: say, info: say, warn: say, error: say };
-  const room = new DiskRoom({ clock, logger, space: () => disk });
+  const room = new DiskGuard({ clock, logger, space: () => disk });
   const admits = (bytes = 1) => {
     nowMs += 1_000;
     return room.admits(bytes);
@@ -20,7 +20,7 @@ function setup(disk: DiskSpace) {
   return { room, said, admits };
 }
 
-it('refuses before the disk is full, says so once, and goes on when there is room', () => {
+it('rejects writes before the disk is full, logs once, and recovers when space is freed', () => {
   const disk = { freeBytes: 10_000 * MIB, totalBytes: 100_000 * MIB };
   const { said, admits } = setup(disk);
   expect(admits()).toBe(true);
@@ -33,22 +33,22 @@ it('refuses before the disk is full, says so once, and goes on when there is roo
   expect(admits()).toBe(true);
   expect(said).toEqual([
     'the disk is nearly full',
-    'the disk is full: writes are refused until there is room',
-    'the disk has room again',
+    'the disk is full: writes are rejected until space is freed',
+    'the disk has free space again',
   ]);
 });
 
-it('counts what was taken since it looked, and leaves small disks usable', () => {
+it('counts writes since the last poll, and keeps small disks usable', () => {
   const { room, admits } = setup({ freeBytes: 30 * MIB, totalBytes: 60 * MIB });
   expect(admits(MIB)).toBe(true);
   expect(room.admits(4 * MIB)).toBe(false);
 });
 
-it('admits everything where nobody knows', () => {
+it('admits all writes if the free space is unknown', () => {
   const clock = new FakeClock();
   const space = () => {
     throw new Error('unknown');
   };
-  const room = new DiskRoom({ clock, logger: silentLogger, space });
+  const room = new DiskGuard({ clock, logger: silentLogger, space });
   expect(room.admits(MIB)).toBe(true);
 });

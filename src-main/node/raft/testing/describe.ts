@@ -1,11 +1,11 @@
 import { ConfChange, EntryType, type Message, MessageType } from '../../../proto/raftdeck/raft.ts';
 import type { RaftNode } from '../node.ts';
 import type { ConfState, Entry } from '../types.ts';
-import { changeWords } from './change-words.ts';
+import { describeChange } from './change-text.ts';
 
 const TYPES = new Map(Object.entries(MessageType).map(([name, value]) => [value, name]));
 
-/** Letters as they are, other bytes as dots. */
+/** Keeps printable ASCII and shows other bytes as dots. */
 function text(data: Uint8Array): string {
   return Buffer.from(data)
     .toString('latin1')
@@ -15,14 +15,14 @@ function text(data: Uint8Array): string {
 export function describeEntry({ index, term, type, data }: Entry): string {
   const what =
     type === EntryType.CONF_CHANGE
-      ? ` [${changeWords(ConfChange.decode(data))}]`
+      ? ` [${describeChange(ConfChange.decode(data))}]`
       : data.length > 0
         ? ` "${text(data)}"`
         : '';
   return `${index}/${term}${what}`;
 }
 
-/** Only what a message of its type means: "1>2 APPEND term 2 after 3/1: 4/2 "x"; commit 3". */
+/** Formats the fields that are relevant to the message's type: "1>2 APPEND term 2 after 3/1: 4/2 "x"; commit 3". */
 export function describeMessage(message: Message): string {
   const { type, from, to, term, reject } = message;
   const head = `${from}>${to} ${TYPES.get(type)} term ${term}`;
@@ -64,7 +64,7 @@ export function describeMembers({ voters, votersOutgoing, learners }: ConfState)
   return parts.join(' ');
 }
 
-/** One line of status, and one more for each follower that a leader knows. */
+/** Returns a status line, plus one line per follower for a leader. */
 export function describeNode(raft: RaftNode): string[] {
   const s = raft.status();
   const lines = [

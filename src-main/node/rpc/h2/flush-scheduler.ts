@@ -3,10 +3,10 @@ export interface Flushable {
 }
 
 /**
- * Calls `flush` at the end of the turn, after its input has been handled, so that answers that are ready together are
- * sent together. Each `schedule` flushes once.
+ * Calls `flush` at the end of the event-loop tick, after all input has been handled, so that responses that are ready
+ * together are sent together. Each `schedule` causes one flush.
  */
-export class TurnScheduler {
+export class FlushScheduler {
   #dirty: Flushable[] = [];
 
   schedule(flushable: Flushable): void {

@@ -6,15 +6,15 @@ const WORDS = [
   ['remove', Type.REMOVE],
 ] as const;
 
-/** "add=4 remove=1": empty for the change that leaves a joint configuration. */
-export function changeWords({ changes }: ConfChange): string {
+/** Formats a change as "add=4 remove=1", or as "leave joint" if it is empty. */
+export function describeChange({ changes }: ConfChange): string {
   if (changes.length === 0) return 'leave joint';
   return changes
     .map(({ type, nodeId }) => `${WORDS.find(([, value]) => value === type)?.[0]}=${nodeId}`)
     .join(' ');
 }
 
-/** The changes that such settings ask for; several of one kind are separated by commas. */
+/** Parses the changes in a command's settings. Commas separate several ids of one kind. */
 export function changesOf(settings: ReadonlyMap<string, string>): ConfChange['changes'] {
   return WORDS.flatMap(([word, type]) =>
     (settings.get(word) ?? '')

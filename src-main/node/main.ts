@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
+import { syncFolder } from '../base/fs/sync-folder.ts';
 import type { Logger } from '../base/logger.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
@@ -17,7 +18,6 @@ import { openNode } from './server/start/bootstrap.ts';
 import { exposedFolders, removeLeftovers } from './server/start/data-dir.ts';
 import { systemIo } from './server/start/system-io.ts';
 import { stopSignal } from './stop-signal.ts';
-import { syncFolder } from './storage/generation.ts';
 import { CredentialFiles } from './tls/credentials.ts';
 import { SecurePeers } from './tls/peers.ts';
 
@@ -61,7 +61,7 @@ export async function runNode(args: string[], clock: Clock = systemClock): Promi
 }
 
 async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<number> {
-  const tls = openTls(config, logger);
+  const tls = await openTls(config, logger);
   if (config.databaseUrl !== undefined) {
     const { serveDatabase } = await import('./serve-database.ts');
     await serveDatabase(config.databaseUrl, {
@@ -145,13 +145,13 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
 }
 
 /** Loads and checks the TLS files before any data is touched. Throws TlsFile. */
-function openTls(config: NodeConfig, logger: Logger) {
+async function openTls(config: NodeConfig, logger: Logger) {
   const { clientTls, peerTls, listenPeerUrls } = config;
   const listenClientUrls = [...config.listenClientUrls, ...config.listenMetricsUrls];
   const clients = new CredentialFiles(clientTls, logger);
   const peers = new SecurePeers(peerTls, logger);
-  if (listenClientUrls.some(isSecure)) clients.check();
-  peers.check();
+  if (listenClientUrls.some(isSecure)) await clients.check();
+  await peers.check();
   const plain = [
     ...(clientTls.cert === undefined ? [] : listenClientUrls),
     ...(peerTls.cert === undefined ? [] : listenPeerUrls),

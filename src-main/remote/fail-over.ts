@@ -66,7 +66,7 @@ const isElsewhere = (error: RemoteError): boolean => error.elsewhere;
 
 /**
  * Chooses the endpoint for each call, round robin among the healthy endpoints. A failed read is retried on the next
- * endpoint, and a write only if it certainly was not processed. If the response to a write is lost, the error says so.
+ * endpoint, and a write only if it certainly was not processed. If the response to a write is lost, the error reports that.
  * Calls fail with RemoteError.
  */
 export class FailOver implements Disposable {

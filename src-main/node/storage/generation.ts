@@ -1,7 +1,7 @@
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { syncFolder } from '../../base/fs/sync-folder.ts';
 import { onceFree } from '../../base/held-file.ts';
-import { syncOpened } from '../../base/sync-folder.ts';
 import { storageError } from './errors.ts';
 
 /*
@@ -62,11 +62,6 @@ export async function removeOtherGenerations(dir: string, keep: number): Promise
     const generation = generationOf(name);
     if (generation !== undefined && generation !== keep) await rm(join(dir, name), { force: true });
   }
-}
-
-/** Makes new and renamed entries of a folder durable. Returns false if the file system does not support that. */
-export function syncFolder(dir: string): Promise<boolean> {
-  return syncOpened(() => open(dir, 'r'));
 }
 
 function generationOf(name: string): number | undefined {

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { type Clock, systemClock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { syncFolder } from '../../base/fs/sync-folder.ts';
 import {
   type EnvironmentUsage,
   type Flushing,
@@ -15,7 +16,6 @@ import {
   removeFile,
   removeOtherGenerations,
   stateFile,
-  syncFolder,
   writeGeneration,
 } from './generation.ts';
 import { importRows } from './import.ts';

@@ -5,8 +5,8 @@ import type { SecureContextOptions } from 'node:tls';
 import { assert } from '../../base/assert.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import { makeCertificate } from '../../certificates/certificate.ts';
-import { revokedSerials } from '../../certificates/revocation-list.ts';
+import type { makeCertificate } from '../../certificates/certificate.ts';
+import type { revokedSerials } from '../../certificates/revocation-list.ts';
 import type { NamedFile, SelfSigned, TlsOptions } from './options.ts';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
@@ -70,9 +70,14 @@ export class CredentialFiles {
    * Validates the files without writing anything, and loads the X.509 library if the options need it. Call it before
    * `current`. Throws TlsFile.
    */
-  check(): void {
-    this.#x509 = { makeCertificate, revokedSerials };
-    if (this.options.selfSigned === undefined) this.current();
+  async check(): Promise<void> {
+    const { selfSigned, revoked } = this.options;
+    if (selfSigned !== undefined || revoked !== undefined) {
+      const { makeCertificate } = await import('../../certificates/certificate.ts');
+      const { revokedSerials } = await import('../../certificates/revocation-list.ts');
+      this.#x509 = { makeCertificate, revokedSerials };
+    }
+    if (selfSigned === undefined) this.current();
   }
 
   #tools(): X509Tools {

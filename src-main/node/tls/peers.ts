@@ -26,9 +26,9 @@ export class SecurePeers {
   }
 
   /** Throws TlsFile if the files that the flags name can't be used. */
-  check(): void {
-    this.#serving.check();
-    this.#connecting.check();
+  async check(): Promise<void> {
+    await this.#serving.check();
+    await this.#connecting.check();
   }
 
   createServer(serve: (socket: TLSSocket) => void): Server {

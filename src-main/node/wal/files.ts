@@ -1,7 +1,7 @@
 import { fdatasync, fdatasyncSync, writeSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { syncFolder } from '../../base/fs/sync-folder.ts';
 import { onceFree } from '../../base/held-file.ts';
-import { syncOpened } from '../../base/sync-folder.ts';
 import { SyncPolicy } from './sync-policy.ts';
 
 /** A segment that is open for writing. */
@@ -69,7 +69,7 @@ export const systemFiles: WalFiles = {
   open: (path) => openFile(path, 'r+'),
   rename: (from, to) => onceFree(() => rename(from, to)),
   remove: (path) => rm(path, { force: true }),
-  syncFolder: (dir) => syncOpened(() => open(dir, 'r')),
+  syncFolder,
 };
 
 /** Writes all bytes, continuing after short writes. */

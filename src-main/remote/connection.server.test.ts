@@ -236,7 +236,7 @@ describe('EtcdConnection', () => {
     await expect(range).rejects.toMatchObject({ message: 'this revision does not exist yet' });
   });
 
-  it('says of a defragmentation that takes too long that it goes on', async () => {
+  it('reports a slow defragmentation as still running', async () => {
     const server = new Server();
     const calls: string[] = [];
     const { defragment } = MaintenanceService;
@@ -244,7 +244,7 @@ describe('EtcdConnection', () => {
     const endpoint = await listen(server);
     const connection = await connected(endpoint);
     await expect(connection.defragment(endpoint, { timeoutMs: 300 })).rejects.toMatchObject({
-      message: expect.stringContaining('goes on with the defragmentation'),
+      message: expect.stringContaining('the defragmentation is still running'),
       aftermath: 'ongoing',
     });
     await expect.poll(() => calls).toHaveLength(1);
@@ -252,12 +252,12 @@ describe('EtcdConnection', () => {
     await expect(connection.defragment(nobody)).rejects.toMatchObject({ aftermath: undefined });
   });
 
-  it('says the same of a compaction, which the cluster has agreed on by then', async () => {
+  it('reports a slow compaction as still running, because it has been committed', async () => {
     const { endpoint } = await kvServer();
     // Half a second instead of two minutes.
     const connection = await connected(endpoint, { access: new Access({ timeoutMs: 20 }) });
     await expect(connection.compact({ revision: 5, physical: true })).rejects.toMatchObject({
-      message: expect.stringContaining('goes on with the compaction'),
+      message: expect.stringContaining('the compaction is still running'),
       aftermath: 'ongoing',
     });
     await expect(connection.compact({ revision: 5, physical: false })).rejects.toMatchObject({

@@ -103,7 +103,7 @@ test('of two that start at once on a new folder exactly one runs', async () => {
   const nodes = [start(folder, flags), start(folder, flags, base + 2)];
   const loser = await Promise.race(nodes.map((node) => node.exit));
   expect(loser.code).toBe(2);
-  expect(loser.stderr).toMatch(/is in use by process|is being taken by another process/);
+  expect(loser.stderr).toMatch(/is in use by process|is being locked by another process/);
   const winner = nodes.find((node) => !node.hasEnded);
   await winner?.says('serving clients');
 });

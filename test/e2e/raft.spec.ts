@@ -130,7 +130,7 @@ test('link and disk faults can be healed individually', {
   await page.getByTestId('fault-lab').getByRole('radio', { name: 'Until healed' }).click();
   const active = page.getByTestId('faults-active');
   const faults = [
-    ['cutBoth', `link between ${a} and ${b} cut`],
+    ['cutBoth', `${a}–${b} link cut`],
     ['delay', `${a} and ${b}: 100 ms delay`],
     ['loss', `${a} and ${b}: 100 per 1,000 dropped`],
     ['slowDisk', `${a}: 200 ms sync delay`],
@@ -151,7 +151,7 @@ test('link and disk faults can be healed individually', {
   await choose(page, 'cutOut', a);
   await page.getByTestId('fault-peer').selectOption(leader);
   await page.getByTestId('fault-inject').click();
-  await expect(active).toContainText(`link from ${a} to ${leader} cut`);
+  await expect(active).toContainText(`${a} to ${leader} cut one way`);
   await page.getByTestId('fault-heal').click();
   await expect(active).toContainText('No active faults');
   const starts = page.locator('[data-testid="raft-events"] [data-kind="started"]');

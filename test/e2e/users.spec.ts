@@ -44,7 +44,7 @@ test(
     await expect(page.getByTestId('permissions')).toContainText('keys with prefix /billing/');
 
     await page.getByTestId('access-switch').click();
-    await expect(page.getByTestId('access-who')).toHaveText('One other user can log in.');
+    await expect(page.getByTestId('access-who')).toHaveText('Besides root, one user can log in.');
     await expectAccessible(page, 'users-dialog');
     await page.getByTestId('root-password').fill('secret');
     await screenshots(page, 'users-on');

@@ -59,7 +59,7 @@ const en: ExperimentMessages = {
   'ui.failed': 'The experiment failed: {error}',
   'ui.stopped': 'Stopped without a result. Its test data is being deleted.',
   'ui.cleaned': 'Cleaned up (keys: {keys}, leases: {leases}). Nothing is left.',
-  'ui.cleanedCluster': 'Deleted the temporary cluster {cluster} and its data.',
+  'ui.cleanedCluster': 'Cleaned up: deleted the temporary cluster {cluster} and its data.',
   'ui.left': '{left} keys with prefix {prefix} were not deleted.',
   'ui.leftUnknown': 'Cleanup failed, so keys with prefix {prefix} may remain: {error}',
   'ui.leftCluster': 'Could not delete the temporary cluster {cluster}. Delete it manually.',

@@ -55,10 +55,10 @@ describe('ExperimentRun', () => {
     expect(run.cleanup?.left).toBe(0);
   });
 
-  it('has no verdict where it failed or was stopped', () => {
+  it('has no verdict if it failed or was stopped', () => {
     const failed = begun();
-    failed.stream.end(new ContractCallError('Unavailable', 'no leader', 'wait'));
-    expect([failed.run.state, failed.run.error]).toEqual(['ended', 'No leader. Wait']);
+    failed.stream.end(new ContractCallError('Unavailable', 'no leader', 'Try again later.'));
+    expect([failed.run.state, failed.run.error]).toEqual(['ended', 'No leader. Try again later.']);
     const stopped = begun();
     stopped.run.stop();
     expect([stopped.stream.closed, stopped.run.state]).toEqual([true, 'ended']);

@@ -19,8 +19,8 @@ const en: FitMessages = {
   'ui.answer': 'Recommendation',
   'ui.begin': 'Your result appears here once you choose a use case.',
   'ui.runnerUp': 'Runner-up',
-  'ui.change': 'Would change if',
-  'ui.changeTo': 'You choose “{option}” in question {n}: {pick}',
+  'ui.change': 'Alternative',
+  'ui.changeTo': '{pick}, if you choose “{option}” in question {n}',
 
   'short.etcd':
     'For configuration, locks and elections, from any language. Watches miss no changes until compaction.',
@@ -94,7 +94,7 @@ const zh: FitMessages = {
   'ui.answer': '推荐',
   'ui.begin': '选择用途后，结果会显示在这里。',
   'ui.runnerUp': '其次',
-  'ui.change': '何时会不同',
+  'ui.change': '其他选择',
   'ui.changeTo': '第 {n} 题答“{option}”：{pick}',
 
   'short.etcd': '用于配置、锁和选举，支持任何语言。压缩之前，监听不会遗漏变更。',

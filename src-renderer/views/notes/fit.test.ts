@@ -58,16 +58,16 @@ const SPEAKS_TO: Record<Reason, Option[]> = {
   noSql: ['job.data'],
 };
 
-/** What the table says against a store after an answer: the row, and its words. */
+/** A choice, the store that it rules out, the row that shows why, and a phrase from that row. */
 const AGAINST: [Option, NoteSystem, string, string][] = [
   ['job.data', 'etcd', 'choosing/misfits', 'SQL'],
   ['changes.yes', 'zookeeper', 'choosing/misfits', 'every change has to be seen'],
   ['changes.yes', 'consul', 'choosing/misfits', 'or a reliable stream of changes'],
   ['takeover.yes', 'consul', 'locks/takeover', 'After up to 35 s'],
-  ['sites.near', 'consul', 'multi-dc/stretch', 'Not meant'],
-  ['sites.far', 'consul', 'multi-dc/data', 'its own KV store without replication'],
-  ['sites.apart', 'consul', 'multi-dc/data', 'its own KV store without replication'],
-  ['clients.http', 'zookeeper', 'api/protocol', 'A protocol of its own'],
+  ['sites.near', 'consul', 'multi-dc/stretch', 'Not intended'],
+  ['sites.far', 'consul', 'multi-dc/data', 'No, each datacenter has its own KV store'],
+  ['sites.apart', 'consul', 'multi-dc/data', 'No, each datacenter has its own KV store'],
+  ['clients.http', 'zookeeper', 'api/protocol', 'A custom protocol'],
   ['resale.yes', 'consul', 'ecosystem/licence', 'no competing paid product'],
 ];
 

@@ -198,7 +198,7 @@ function logTitle({ log, firstIndex, lastIndex }: RaftMemberView): string | unde
   }
   @container pane (max-width: 480px) {
     .members.narrow:not(.brief) {
-      grid-template-columns: minmax(76px, 1fr) 56px 40px minmax(44px, auto) 68px minmax(92px, 1fr);
+      grid-template-columns: minmax(76px, auto) 72px 40px minmax(44px, auto) 68px minmax(92px, 1fr);
     }
     .members:not(.brief) .applied {
       display: none;

@@ -164,7 +164,7 @@ const en = {
   stepDisarm: 'Disarm the alarm',
   stepDisarmText: 'Re-enables writes. Every member must be under its quota first.',
   stepDisarmOver:
-    'Still at or over the quota: {names}. The alarm will return on the next write. Delete keys or raise the quota first.',
+    'Still over the quota: {names}. The alarm would return. If the steps above do not free enough space, delete keys or raise the quota.',
   stepDisarmCorrupt:
     'This disarms only NOSPACE. Do not run etcdctl alarm disarm: it would also clear the CORRUPT alarm.',
   stepDisarmDo: 'Disarm',
@@ -327,7 +327,8 @@ const zh: Translation<typeof en> = {
   stepDefragDo: '碎片整理…',
   stepDisarm: '解除告警',
   stepDisarmText: '恢复写入。每个成员都必须先低于配额。',
-  stepDisarmOver: '仍达到或超过配额：{names}。下一次写入会再次触发告警。请先删除键或提高配额。',
+  stepDisarmOver:
+    '仍超出配额：{names}，告警会再次出现。如果以上步骤释放的空间不足，请删除键或提高配额。',
   stepDisarmCorrupt:
     '此操作只解除 NOSPACE。不要运行 etcdctl alarm disarm：它会同时解除 CORRUPT 告警。',
   stepDisarmDo: '解除',

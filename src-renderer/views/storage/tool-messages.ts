@@ -46,8 +46,8 @@ const en = {
   autoChange: 'Change…',
   autoChangeLabel: 'Change auto-compaction',
 
-  forecast: 'Forecast',
-  forecastEarly: 'Collecting data: available in {wait}.',
+  forecast: 'Forecast:',
+  forecastEarly: 'Available in {wait}, once there is enough data.',
   forecastFlat: 'No growth in the last {span}.',
   forecastHits:
     'The database will be full in {time} ({at}) if it keeps growing by {rate} per hour, as in the last {span}.',
@@ -185,7 +185,7 @@ const zh: Translation<typeof en> = {
   autoChange: '更改…',
   autoChangeLabel: '更改自动压缩',
 
-  forecast: '预测',
+  forecast: '预测：',
   forecastEarly: '正在收集数据：{wait}后可用。',
   forecastFlat: '最近 {span} 没有增长。',
   forecastHits: '按最近 {span} 的速度（每小时 {rate}），数据库将在 {time}后写满（{at}）。',

@@ -111,7 +111,10 @@ const en = {
   onText:
     'Every client will have to log in. Requests without credentials fail immediately, including those from clients that are already connected.',
   onRoot: 'The root user has full access. This sets its password, and Raftdeck logs in as root.',
-  onUsers: { one: 'One other user can log in.', other: '{n} other users can log in.' },
+  onUsers: {
+    one: 'Besides root, one user can log in.',
+    other: 'Besides root, {n} users can log in.',
+  },
   onNobody: 'Only root can log in: there are no other users yet.',
   onDo: 'Enable',
   offTitle: 'Disable authentication?',
@@ -233,7 +236,7 @@ const zh: Translation<typeof en> = {
   onTitle: '启用身份认证？',
   onText: '此后每个客户端都必须登录。没有凭据的请求会立即失败，已连接的客户端也不例外。',
   onRoot: 'root 拥有全部权限。此处设置其密码，Raftdeck 随后以 root 登录。',
-  onUsers: { one: '另有 {n} 个用户可以登录。', other: '另有 {n} 个用户可以登录。' },
+  onUsers: '除 root 外，还有 {n} 个用户可以登录。',
   onNobody: '只有 root 可以登录：还没有其他用户。',
   onDo: '启用',
   offTitle: '停用身份认证？',

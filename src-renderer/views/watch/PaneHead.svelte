@@ -166,6 +166,9 @@ function onkeydown(event: KeyboardEvent): void {
   @container watch-pane (max-width: 600px) {
     .tools {
       flex: 1 1 100%;
+      flex-wrap: wrap;
+      height: auto;
+      min-height: 36px;
       padding-bottom: 6px;
     }
     .search {

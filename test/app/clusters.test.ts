@@ -122,7 +122,7 @@ describe('raftdeck clusters, while no app runs', () => {
     await writeFile(file, 'no snapshot');
     const refused = await run(dir, 'clusters', 'restore', file, 'other');
     expect(refused).toMatchObject({ code: 1, stdout: '' });
-    expect(refused.stderr).toContain(`${file} is no snapshot of etcd`);
+    expect(refused.stderr).toContain(`${file} is not an etcd snapshot`);
     expect(await json<Status[]>(dir, 'clusters')).toHaveLength(2);
   });
 

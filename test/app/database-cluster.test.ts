@@ -127,7 +127,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     await open();
     await app.startDefault();
     const [locked] = await client.call('clusters.list', {});
-    expect(locked?.startFailure?.message).toBe('the password of its database is locked');
+    expect(locked?.startFailure?.message).toBe("the password of the cluster's database is locked");
     await client.call('secrets.unlock', { passphrase });
     await client.overviewWhere(id, ({ cluster }) => cluster.health === 'healthy', 'it serves');
     expect(await readValue(id)).toBe('kept');

@@ -39,7 +39,7 @@ test(
 
       const wrong = { name: 'x.json', mimeType: 'application/json', buffer: Buffer.from('{}') };
       await page.getByTestId('profiles-file').setInputFiles(wrong);
-      await expect(page.getByTestId('add-screen')).toContainText('no file of connections');
+      await expect(page.getByTestId('add-screen')).toContainText('not a valid connections file');
     } finally {
       await etcd.dispose();
     }

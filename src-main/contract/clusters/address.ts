@@ -22,9 +22,9 @@ export function readAddress(text: string): Address | null {
   if (typed === undefined || /^\d+$/.test(typed) || port < 1 || port > 65_535) return null;
   const host = plainHost(typed);
   if (host === null) return null;
-  const said = scheme?.toLowerCase();
+  const typedScheme = scheme?.toLowerCase();
   return {
-    scheme: said === 'https' || said === 'http' ? said : null,
+    scheme: typedScheme === 'https' || typedScheme === 'http' ? typedScheme : null,
     address: `${host}:${port}`,
   };
 }

@@ -6,7 +6,7 @@ import type { About } from '../../contract/app/app.ts';
 
 const TIMEOUT_MS = 3_000;
 
-/** What process.versions calls them, and what people do. */
+/** The keys of process.versions, with their display names. */
 const RUNTIMES = [
   ['electron', 'Electron'],
   ['chrome', 'Chromium'],
@@ -29,7 +29,7 @@ export async function about(
   };
 }
 
-/** The first on PATH that says its version. */
+/** Returns the first etcd on PATH that reports its version. */
 export async function findEtcd(env: NodeJS.ProcessEnv): Promise<About['etcd']> {
   const name = process.platform === 'win32' ? 'etcd.exe' : 'etcd';
   for (const folder of (env.PATH ?? '').split(delimiter).filter((part) => part !== '')) {
@@ -41,7 +41,7 @@ export async function findEtcd(env: NodeJS.ProcessEnv): Promise<About['etcd']> {
       const version = /etcd Version:\s*(\S+)/i.exec(stdout)?.[1];
       if (version !== undefined) return { path, version };
     } catch {
-      // Not there, or no etcd: the next folder may have one.
+      // The file is missing or is not etcd, so try the next folder.
     }
   }
   return null;

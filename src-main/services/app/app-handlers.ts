@@ -39,7 +39,7 @@ export function appHandlers(
         return {};
       },
       'app.viewBroke': (input) => {
-        services.log.error('a view broke', input);
+        services.log.error('a view crashed', input);
         return {};
       },
       'app.diagnostics': () =>

@@ -9,10 +9,7 @@ const KEEP = 2;
 
 type Level = keyof Logger;
 
-/**
- * The app's own log in its data folder, beside whatever the host writes: after a crash it is the
- * only one left.
- */
+/** Writes the app's log to its data folder as well as to the host's logger, because only the file survives a crash. */
 export class AppLog implements Logger {
   readonly #file: string;
   readonly #host: Logger;
@@ -22,13 +19,13 @@ export class AppLog implements Logger {
     this.#host = host;
   }
 
-  /** The caller holds the data folder. */
+  /** The caller must hold the lock on the data folder. */
   static async open(dataDir: string, host: Logger): Promise<AppLog> {
     const file = join(dataDir, FILE);
     try {
       await rotateIfLarger(file, MAX_BYTES, KEEP);
     } catch (error) {
-      host.warn('the log of the app grows on', { error: String(error) });
+      host.warn('cannot rotate the app log', { error: String(error) });
     }
     return new AppLog(file, host);
   }
@@ -49,7 +46,7 @@ export class AppLog implements Logger {
     this.#log('error', message, fields);
   }
 
-  /** The newest lines, oldest first. */
+  /** Returns the most recent lines, oldest first. */
   lines(limit: number): string[] {
     try {
       return readFileSync(this.#file, 'utf8').trimEnd().split('\n').slice(-limit);
@@ -62,10 +59,10 @@ export class AppLog implements Logger {
     this.#host[level](message, fields);
     const line = { time: new Date().toISOString(), level, msg: message, ...fields };
     try {
-      // At once: what is said last before a crash matters most. These lines are few.
+      // The write is synchronous because the last lines before a crash matter most, and there are few lines.
       appendFileSync(this.#file, `${JSON.stringify(line)}\n`, { mode: 0o600 });
     } catch {
-      // A full disk must not take the app down; the host has the line.
+      // A full disk must not crash the app. The host has already logged the line.
     }
   }
 }

@@ -1,18 +1,18 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { systemClock } from '../../base/clock.ts';
+import { type Clock, systemClock } from '../../base/clock.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AppCommand, AppInfo } from '../../contract/app/app.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { ServerFrame } from '../../contract/wire.ts';
 import { defaultDataDir } from '../../supervisor/data-dir.ts';
 import type { Engine } from '../../supervisor/definition.ts';
 import type { Launcher } from '../../supervisor/launcher.ts';
 import { outlivesApp } from '../../supervisor/node-runtime.ts';
 import { ClusterRegistry } from '../../supervisor/registry.ts';
-import { ClusterLooks } from '../clusters/cluster-looks.ts';
+import { ClusterAppearances } from '../clusters/cluster-appearances.ts';
 import { ClustersService } from '../clusters/clusters.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
 import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
@@ -25,50 +25,52 @@ import { type Handlers, Session } from '../session/dispatcher.ts';
 import { ClusterMarks, protectClusters } from '../session/protection.ts';
 import { AppLog } from './app-log.ts';
 import { Commands } from './commands.ts';
-import { inWordsOfDatabase } from './database-errors.ts';
+import { asDatabaseError } from './database-errors.ts';
 import { createHandlers } from './handlers.ts';
 import { releasesOf } from './new-version.ts';
 import { packageRoot } from './package-root.ts';
 import { SettingsService } from './settings.ts';
 
 export interface AppOptions extends Pick<SecretsOptions, 'keepsSecrets' | 'keychain'> {
-  /** Absolute; locked for this process until the app is closed. */
+  /** An absolute path. This process locks the folder until the app is closed. */
   dataDir: string;
   hostKind: AppInfo['host'];
   logger: Logger;
-  /** How nodes are started; child processes if absent. */
+  /** Timers and elapsed time of all services. Defaults to the system clock. */
+  clock?: Clock;
+  /** Starts the nodes. Defaults to child processes. */
   launcher?: Launcher;
-  /** What new local clusters run; the bundled node if absent. */
+  /** The engine of new local clusters. Defaults to the bundled node. */
   engine?: Engine;
-  /** Shows a folder to the user; absent where there is no desktop. */
+  /** Opens a folder in the file manager. Absent without a desktop. */
   showFolder?: (path: string) => void;
   /**
-   * A command holds the folder, which ends by itself: called again and again until then. False: it is waited for no more.
-   * Absent: it is not waited for.
+   * Called repeatedly while a short-lived command holds the lock on the data folder. Return true to keep waiting.
+   * Without this callback the app does not wait.
    */
   onBusy?: (message: string) => boolean;
-  /** Brings the window to the front; absent where there is none of our own. */
+  /** Brings the window to the front. Absent if the app has no window of its own. */
   showWindow?: () => void;
 }
 
-/** The app without its window: what both hosts put a transport in front of. */
+/** The app without a UI. Each host connects a transport to it. */
 export interface App {
   openSession(send: (frame: ServerFrame) => void): Session;
-  /** See ClustersService.startDefault. */
+  /** See ClusterStartup.startDefault. */
   startDefault(): Promise<void>;
   readonly settings: SettingsService;
   readonly clusters: Pick<ClustersService, 'all' | 'get' | 'list' | 'follow' | 'start' | 'stop'>;
-  /** Has the pages do what was chosen in a native menu. */
+  /** Forwards a native menu command to the renderers. */
   command(command: AppCommand): void;
   /**
-   * Ends the sessions, stops the local nodes or leaves them running, as the settings say, gives the
-   * data folder back.
+   * Closes the sessions, stops the local nodes or leaves them running according to the settings, and unlocks the data
+   * folder.
    */
   close(nodes?: 'stop' | 'leave'): Promise<void>;
 }
 
-/** For the end of a command that holds the folder. */
-const LOOK_AGAIN_MS = 100;
+/** How often to retry while a command holds the lock on the data folder. */
+const LOCK_RETRY_MS = 100;
 const packageSchema = z.object({ version: z.string(), homepage: z.string().optional() });
 
 /** Throws DataDirForeign, DataDirUnwritable, DataDirInUse, DataDirBusy, DataDir. */
@@ -79,7 +81,9 @@ export async function createApp(options: AppOptions): Promise<App> {
   const { version, homepage } = packageSchema.parse(
     JSON.parse(await readFile(join(root, 'package.json'), 'utf8')),
   );
-  const registry = await openRegistry(options);
+  const { clock = systemClock } = options;
+  const times = { clock, wallClockMs: Date.now };
+  const registry = await openRegistry(options, clock);
   try {
     const logger = await AppLog.open(dataDir, options.logger);
     await sweepLeftovers(dataDir, logger);
@@ -89,14 +93,14 @@ export async function createApp(options: AppOptions): Promise<App> {
     const clusters = await ClustersService.open({
       registry,
       marks: { readOnly, guarded },
-      looks: await ClusterLooks.open(dataDir, logger),
+      looks: await ClusterAppearances.open(dataDir, logger),
       logger,
-      times: { clock: systemClock, wallClockMs: Date.now },
+      times,
       ...(launcher === undefined ? {} : { launcher }),
       ...(engine === undefined ? {} : { engine }),
       ...(keepsSecrets === undefined ? {} : { keepsSecrets }),
       ...(keychain === undefined ? {} : { keychain }),
-      ...(await givenPassphrase(process.env)),
+      ...(await passphraseFromFile(process.env)),
     });
     const { platform, versions } = process;
     const info: AppInfo = {
@@ -114,10 +118,10 @@ export async function createApp(options: AppOptions): Promise<App> {
     const notes = () => loadNotes(join(root, 'resources', 'notes'), logger);
     const scenarios = new ScenarioService(
       () => loadScenarios(join(root, 'resources', 'scenarios'), logger),
-      { clock: systemClock, wallClockMs: Date.now },
+      times,
     );
     const ownNotes = await OwnNotes.open(dataDir, logger);
-    const experiments = new NotesExperiments(clusters, systemClock, logger);
+    const experiments = new NotesExperiments(clusters, clock, logger);
     const open = createHandlers({
       ...{ info, settings, clusters, commands, log: logger },
       showFolder: () => showFolder?.(dataDir),
@@ -125,13 +129,11 @@ export async function createApp(options: AppOptions): Promise<App> {
       ...{ notes, ownNotes, experiments, scenarios },
     });
     const handlers: Handlers = {
-      ...protectClusters(open, (id) => clusters.traits(id)),
+      ...protectClusters(open, (id) => clusters.find(id)?.description ?? null),
       explain: (error, input) => {
         const { clusterId = '' } = (input ?? {}) as { clusterId?: string };
-        const isOnDatabase = clusters
-          .all()
-          .some(({ id, monitor }) => id === clusterId && monitor.summary().store === 'database');
-        return isOnDatabase ? inWordsOfDatabase(error) : error;
+        const cluster = clusters.find(clusterId)?.description;
+        return cluster !== undefined && can(cluster, 'database') ? asDatabaseError(error) : error;
       },
     };
     const sessions = new Set<Session>();
@@ -144,9 +146,9 @@ export async function createApp(options: AppOptions): Promise<App> {
       settings,
       clusters,
       command: (command) => commands.send(command),
-      startDefault: () => clusters.startDefault(settings.get().startClusters),
+      startDefault: () => clusters.startup.startDefault(settings.get().startClusters),
       async close(nodes = info.canLeaveNodes ? settings.get().quitClusters : 'stop') {
-        // Before its session goes: that would have a scenario put its cluster right first.
+        // This comes first, because closing a session would start its scenario's cleanup and delay the exit.
         scenarios.abandon();
         for (const session of [...sessions]) session.dispose();
         try {
@@ -164,16 +166,19 @@ export async function createApp(options: AppOptions): Promise<App> {
   }
 }
 
-/** For a service or a script: a file, since others of this machine may see variables. */
-async function givenPassphrase({
+/** Reads the passphrase for unattended use. It comes from a file because other users may see environment variables. */
+async function passphraseFromFile({
   RAFTDECK_PASSPHRASE_FILE: file,
 }: NodeJS.ProcessEnv): Promise<{ passphrase?: string }> {
   if (!file) return {};
   return { passphrase: (await readFile(file, 'utf8')).replace(/\r?\n$/, '') };
 }
 
-async function openRegistry({ dataDir, hostKind, onBusy }: AppOptions): Promise<ClusterRegistry> {
-  // No more than its first two words: passwords may be among the others.
+async function openRegistry(
+  { dataDir, hostKind, onBusy }: AppOptions,
+  clock: Clock,
+): Promise<ClusterRegistry> {
+  // Records only the first two arguments, because the others may contain passwords.
   const command = [
     'raftdeck',
     ...process.argv.slice(2, 4).filter((word) => /^[a-z-]+$/.test(word)),
@@ -188,6 +193,6 @@ async function openRegistry({ dataDir, hostKind, onBusy }: AppOptions): Promise<
       const isBusy = error instanceof CodedError && error.code === 'DataDirBusy';
       if (!isBusy || onBusy?.(error.message) !== true) throw error;
     }
-    await sleep(LOOK_AGAIN_MS);
+    await new Promise<void>((resolve) => clock.setTimer(LOCK_RETRY_MS, resolve));
   }
 }

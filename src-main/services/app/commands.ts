@@ -2,7 +2,7 @@ import type { AppCommand } from '../../contract/app/app.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Signal } from '../shared/signal.ts';
 
-/** From native menus to the page. The last one waits for a page that is only about to be there. */
+/** Forwards native menu commands to the renderer. If none is connected yet, the last command is kept for it. */
 export class Commands {
   readonly #signal = new Signal<AppCommand>();
   #waiting: AppCommand | null = null;

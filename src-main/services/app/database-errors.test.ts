@@ -1,22 +1,21 @@
 import { expect, test } from 'vitest';
+import { remoteMessage } from '../../messages/remote.ts';
 import { failure } from '../shared/errors.ts';
-import { inWordsOfDatabase } from './database-errors.ts';
+import { asDatabaseError } from './database-errors.ts';
 
-test('errors of nodes on a database speak of that, and keep what they say of a write', () => {
-  const quorum = 'The cluster may have lost its quorum or be electing a leader.';
-  const told = [
-    failure('NoLeader', 'no leader', 'More than half of the members must run.'),
-    failure('Timeout', 'n1: request timed out', quorum),
-    failure('Timeout', 'n1: request timed out; the write may have been applied', 'Look first.'),
-  ].map(inWordsOfDatabase);
-  expect(told).toMatchObject([
-    {
-      ...{ code: 'NoLeader', message: 'the database does not answer' },
-      hint: 'The database may be away or busy.',
-    },
-    { message: 'n1: request timed out', hint: 'The database may be away or busy.' },
-    { message: 'n1: request timed out; the write may have been applied', hint: 'Look first.' },
+test('errors name the database instead of the leader, and keep the outcome of a write', () => {
+  const cause = 'n1: request timed out';
+  const errors = [
+    failure('NoLeader', remoteMessage('noLeader'), remoteMessage('noLeaderHint')),
+    failure('Timeout', cause, remoteMessage('serverTimeoutHint')),
+    failure('Timeout', remoteMessage('writeMaybeApplied', { cause }), 'Check first.'),
+  ].map(asDatabaseError);
+  const hint = 'The database may be down or overloaded.';
+  expect(errors).toMatchObject([
+    { code: 'NoLeader', message: 'the database is unreachable', hint },
+    { code: 'Timeout', message: cause, hint },
+    { message: `${cause}; the write may or may not have been applied`, hint: 'Check first.' },
   ]);
-  const other = failure('NotFound', 'there is no leader of this name');
-  expect(inWordsOfDatabase(other)).toBe(other);
+  const other = failure('NotFound', remoteMessage('noLeader'));
+  expect(asDatabaseError(other)).toBe(other);
 });

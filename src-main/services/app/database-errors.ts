@@ -1,21 +1,28 @@
 import { CodedError } from '../../base/errors.ts';
-import type { ContractErrorCode } from '../../contract/errors.ts';
-import { failure } from '../shared/errors.ts';
+import { Message, type Text } from '../../base/message.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
+import { remoteMessage } from '../../messages/remote.ts';
 
-const SILENT = 'the database does not answer';
-const MAYBE_SILENT = 'The database may be away or busy.';
+/** Hints that blame the quorum or the node. */
+const RAFT_HINTS = (['noLeaderHint', 'serverTimeoutHint', 'timeoutHint'] as const).map((key) =>
+  remoteMessage(key),
+);
 
 /**
- * Nodes on a database answer as etcd does, which knows leaders and quorums: people are told what it means here. What an
- * error says of a write stays.
+ * Nodes on a database report an unreachable database with etcd's errors about leaders and quorums, so this rewords
+ * those. The code, and any statement about the outcome of a write, stay unchanged.
  */
-export function inWordsOfDatabase(error: unknown): unknown {
+export function asDatabaseError(error: unknown): unknown {
   if (!(error instanceof CodedError)) return error;
-  const { code, message, hint } = error;
+  const { code, text, hintText } = error;
   if (code !== 'NoLeader' && code !== 'Timeout') return error;
-  return failure(
-    code as ContractErrorCode,
-    message.replace('no leader', SILENT),
-    hint?.replace(/^(?:The (?:cluster|node) may|More than half) .*/, MAYBE_SILENT),
-  );
+  const isNoLeader = isSame(text, remoteMessage('noLeader'));
+  const isRaftHint = RAFT_HINTS.some((hint) => isSame(hintText, hint));
+  return new CodedError(code, isNoLeader ? clustersMessage('databaseUnreachable') : text, {
+    hint: isRaftHint ? clustersMessage('databaseUnreachableHint') : hintText,
+  });
+}
+
+function isSame(text: Text | undefined, { ref }: Message): boolean {
+  return text instanceof Message && text.ref.id === ref.id;
 }

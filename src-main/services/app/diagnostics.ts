@@ -7,7 +7,7 @@ import { about } from './about.ts';
 import type { AppLog } from './app-log.ts';
 import { Redactor } from './redact.ts';
 
-/** Of each node, and of the app. */
+/** The number of log lines included for each node and for the app. */
 const MAX_LINES = 2_000;
 
 export interface DiagnosticsSources {
@@ -19,13 +19,13 @@ export interface DiagnosticsSources {
   home?: string;
 }
 
-const README = `What Raftdeck knows of itself and its clusters, for whoever looks for the cause of a problem.
+const README = `Diagnostic data about Raftdeck and its clusters, for troubleshooting.
 
-Taken out: passwords, tokens, certificates, users, home folders, and the values of keys.
-Still in it: names and addresses of clusters, and names of keys where a log mentions them.
+Redacted: passwords, tokens, certificates, users, home folders, and the values of keys.
+Not redacted: cluster names and addresses, and key names that appear in logs.
 `;
 
-/** All is made anew from what is known now; the zip holds exactly what `files` lists. */
+/** Builds the diagnostics from the current state. The zip contains exactly the entries in `files`. */
 export async function collectDiagnostics(sources: DiagnosticsSources): Promise<Diagnostics> {
   const { info, settings, clusters, log, nowMs } = sources;
   const redactor = new Redactor(sources.home ?? homedir());
@@ -63,7 +63,7 @@ export async function collectDiagnostics(sources: DiagnosticsSources): Promise<D
   };
 }
 
-/** As data where it is JSON: fields tell more than patterns. */
+/** Redacts a JSON line by its fields, which is more reliable than matching patterns. */
 function redactLine(line: string, redactor: Redactor): string {
   try {
     return JSON.stringify(redactor.data(JSON.parse(line)));
@@ -77,7 +77,7 @@ function logLine({ atMs, level, message, fields }: LogLine, redactor: Redactor):
   return `${JSON.stringify(redactor.data({ time, level, msg: message, ...fields }))}\n`;
 }
 
-/** Zips hold local times: a report must not tell where somebody lives. */
+/** Zip files store local times, which would reveal the user's time zone. */
 function asUtc(nowMs: number): Date {
   return new Date(nowMs + new Date(nowMs).getTimezoneOffset() * 60_000);
 }

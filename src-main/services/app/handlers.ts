@@ -32,7 +32,7 @@ export function createHandlers(services: Services): Handlers {
     bulkHandlers(cluster),
     keyHandlers(cluster),
     leaseHandlers(cluster),
-    logHandlers(({ clusterId }) => clusters.supervisor(clusterId)),
+    logHandlers((input) => cluster(input).requireSupervisor()),
     memberHandlers(cluster),
     noteHandlers(services),
     raftHandlers(cluster),

@@ -2,12 +2,12 @@ import type { NewVersion } from '../../contract/app/app.ts';
 
 const TIMEOUT_MS = 10_000;
 
-/** Where the repository that built this package has its newest release; null if it can have none. */
+/** Returns the URL of the project's latest release; null unless the homepage is on GitHub. */
 export function releasesOf(homepage: string | undefined): string | null {
   return homepage?.startsWith('https://github.com/') ? `${homepage}/releases/latest` : null;
 }
 
-/** GitHub answers with the address of the newest release, which ends in its tag; nothing else is read. */
+/** Reads the latest version from GitHub's redirect, whose URL ends in the release tag. Nothing is downloaded. */
 export async function findNewer(releases: string, version: string): Promise<NewVersion | null> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const { headers } = await fetch(releases, { method: 'HEAD', redirect: 'manual', signal });

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * The folder with package.json, resources and dist: the checkout, or the packaged app's archive.
- * Found from this file's place, which differs between the source and the build.
+ * Returns the folder with package.json, resources and dist: the checkout, or the packaged app's archive. It searches
+ * upwards, because this file's location differs between the source and the build.
  */
 export function packageRoot(): string {
   let folder = import.meta.dirname;

@@ -1,10 +1,10 @@
 /**
- * Takes out of texts and objects what a stranger must not read: secrets, certificates, users, home
- * folders, and the values of keys. Rather too much than too little.
+ * Redacts secrets, certificates, user names, home folders and key values from text and objects. When in doubt, it
+ * redacts.
  */
 export const REDACTED = '[redacted]';
 
-/** Fields whose whole content goes, however they are written. */
+/** Fields with these names are redacted completely, in any letter case. */
 const SECRET_FIELD =
   /pass(word|wd|phrase)?$|secret|token|credential|authori[sz]ation|cookie|apikey|private|^pem$|^cert(ificate)?$|^key$|^ca$|^(prev|new|old)?value$|^user(name)?$/i;
 
@@ -15,22 +15,22 @@ const RULES: readonly Rule[] = [
   // A URL's user, with or without a password.
   [/([a-z][a-z0-9+.-]*:\/\/)[^\s/?#"'\\]*@/gi, `$1${REDACTED}@`],
   [/\b(Bearer|Basic)\s+[A-Za-z0-9._~+/=-]+/gi, `$1 ${REDACTED}`],
-  // JSON Web Tokens, which etcd gives out, too.
+  // JSON Web Tokens, which etcd also issues.
   [/\beyJ[\w-]+\.[\w-]+\.[\w-]*/g, REDACTED],
-  // name=value, name: value, --name value; in quotes or without.
+  // name=value, name: value and --name value, with or without quotes.
   [
     /((?:pass(?:word|wd|phrase)|secret|token|api[-_]?key|credentials?)["']?(?:\s*[=:]\s*|\s+(?=["']))["']?)[^\s"',;&}]+/gi,
     `$1${REDACTED}`,
   ],
   [/(--(?:[\w-]*(?:token|password|secret)|user)[= ])[^\s"',]+/gi, `$1${REDACTED}`],
   [/\b(value:\s*)"(?:[^"\\]|\\.)*"/gi, `$1"${REDACTED}"`],
-  // Homes of others, or this one under another name.
+  // Other users' home folders, and this user's under another path.
   [/((?:^|[^\w])\/(?:home|Users)\/)[^/\s"':]+/g, `$1${REDACTED}`],
   [/([A-Z]:\\+Users\\+)[^\\\s"']+/gi, `$1${REDACTED}`],
 ];
 
 export class Redactor {
-  /** How many things were taken out so far. */
+  /** The number of redactions so far. */
   count = 0;
   readonly #home: string;
 
@@ -51,17 +51,17 @@ export class Redactor {
     return result;
   }
 
-  /** A copy of plain data. */
+  /** Returns a redacted copy of plain data. */
   data(value: unknown): unknown {
     if (typeof value === 'string') return this.text(value);
     if (typeof value === 'bigint') return String(value);
-    if (value instanceof Uint8Array) return this.#gone();
+    if (value instanceof Uint8Array) return this.#redacted();
     if (Array.isArray(value)) return value.map((item) => this.data(item));
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(
       Object.entries(value).map(([name, item]) => [
         this.text(name),
-        SECRET_FIELD.test(name) && isContent(item) ? this.#gone() : this.data(item),
+        SECRET_FIELD.test(name) && isContent(item) ? this.#redacted() : this.data(item),
       ]),
     );
   }
@@ -72,13 +72,13 @@ export class Redactor {
     return parts.join('~');
   }
 
-  #gone(): string {
+  #redacted(): string {
     this.count++;
     return REDACTED;
   }
 }
 
-/** That there is none may be known. */
+/** Empty values and booleans are not confidential. */
 function isContent(value: unknown): boolean {
   return value !== null && value !== undefined && value !== '' && typeof value !== 'boolean';
 }

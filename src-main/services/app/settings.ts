@@ -11,7 +11,7 @@ import { Signal } from '../shared/signal.ts';
 
 const FILE = 'settings.json';
 
-/** A file of an older version lacks what came later. */
+/** A file from an older version lacks newer settings, which get their defaults. */
 const schema: z.ZodType<Settings> = settingsInput
   .strip()
   .transform((found) => ({ ...DEFAULT_SETTINGS, ...found }) as Settings);
@@ -35,7 +35,6 @@ export class SettingsService {
     return this.#settings;
   }
 
-  /** Called with every change. */
   onChange(listener: (settings: Settings) => void): Disposable {
     return this.#changes.on(listener);
   }

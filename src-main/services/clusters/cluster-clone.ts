@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterDefinition } from '../../supervisor/definition.ts';
 import type { CreateCluster } from '../../supervisor/registry.ts';
@@ -11,15 +12,15 @@ import type { Cluster } from './cluster.ts';
 
 const COPY = /^clone-[0-9a-f]{12}\.snapshot$/;
 
-/** The same settings under another name, on ports that are found anew. Throws Unsupported. */
+/** Returns the same settings under another name, without the ports. Throws Unsupported for a cluster on a database. */
 export function cloneOf(source: ClusterDefinition, name: string): CreateCluster {
   const { engine, timing, quotaBytes, autoCompaction, snapshotCount } = source;
   const { strictCapability, v2Api, throwAway = false } = source;
   if (engine.kind === 'database') {
     throw failure(
       'Unsupported',
-      'nodes of a clone would serve the same keys, since these are in a database',
-      'Save a snapshot, and make a cluster from it.',
+      clustersMessage('cloneOfDatabase'),
+      clustersMessage('cloneOfDatabaseHint'),
     );
   }
   return {
@@ -28,12 +29,12 @@ export function cloneOf(source: ClusterDefinition, name: string): CreateCluster 
   };
 }
 
-/** A new name for a copy of a cluster's data, until its clone has begun with it. */
-export function newCopy(dataDir: string): string {
+/** Returns a new path for the snapshot that holds a cluster's data until its clone has started. */
+export function newSnapshotPath(dataDir: string): string {
   return join(dataDir, `clone-${randomBytes(6).toString('hex')}.snapshot`);
 }
 
-export async function clearCopies(
+export async function deleteUnusedSnapshots(
   dataDir: string,
   needed: readonly (string | undefined)[],
 ): Promise<void> {
@@ -43,17 +44,17 @@ export async function clearCopies(
   }
 }
 
-/** All that a cluster holds now, into a file. Throws Unavailable, and leaves no half of it. */
+/** Saves a snapshot of the cluster to a file. Throws Unavailable, and leaves no partial file. */
 export async function saveSnapshot(cluster: Cluster, file: string): Promise<void> {
   const { monitor, name } = cluster;
-  // Who answers is known only while somebody looks.
+  // The monitor polls the members only while it has a listener.
   const interest = monitor.follow(() => {});
   try {
     if (monitor.overview().leader === null) {
       throw failure(
         'Unavailable',
-        `${name} has no leader now, so its data cannot be copied`,
-        'Start it first, or clone it without its data.',
+        clustersMessage('cloneNoLeader', { name }),
+        clustersMessage('cloneNoLeaderHint'),
       );
     }
     await downloadSnapshot(cluster, file);
@@ -65,7 +66,7 @@ export async function saveSnapshot(cluster: Cluster, file: string): Promise<void
   }
 }
 
-/** Of the member that is named, else of any that answers; it needs no leader. */
+/** Downloads a snapshot from the named member, or else from any that responds. No leader is needed. */
 export function downloadSnapshot(cluster: Cluster, file: string, member?: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const out = createWriteStream(file, { flags: 'wx', mode: 0o600 });
@@ -84,7 +85,7 @@ export function downloadSnapshot(cluster: Cluster, file: string, member?: string
       },
       end(error) {
         if (error !== undefined) fail(error);
-        else if (!isVerified) fail(failure('Unavailable', 'the copy of the data was damaged'));
+        else if (!isVerified) fail(failure('Unavailable', clustersMessage('cloneCorrupt')));
         else out.end(resolve);
       },
     });

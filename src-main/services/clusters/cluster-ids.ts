@@ -17,7 +17,7 @@ const entrySchema = z.object({
 });
 const schema = z.object({
   schemaVersion: z.literal(1),
-  /** By the connection's id. */
+  /** Keyed by connection id. */
   connections: z.record(z.string(), entrySchema),
 });
 type Entry = z.infer<typeof entrySchema>;

@@ -1,6 +1,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { Sequencer } from '../../base/sequencer.ts';
 import { ROOT } from '../../contract/users/rights.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { certificateFiles, isSecure, userCertificate } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { failure } from '../shared/errors.ts';
@@ -10,11 +11,11 @@ import { checkLogin, isEnabled, type Login } from '../users/users.ts';
 import type { Cluster } from './cluster.ts';
 import type { RemoteProfiles } from './profiles.ts';
 
-/** Whom the app is in each cluster: it must never lock itself out. */
+/** Manages the app's own login to each cluster, so that a change of users never locks the app out. */
 export class ClusterLogins {
   readonly #profiles: RemoteProfiles;
   readonly #get: (clusterId: string) => Cluster;
-  /** Keeps root's password from changing between the steps that switch access control on. */
+  /** Keeps root's password from changing between the steps that enable authentication. */
   readonly #queues = new WeakMap<Cluster, Sequencer>();
 
   constructor(profiles: RemoteProfiles, get: (clusterId: string) => Cluster) {
@@ -22,19 +23,19 @@ export class ClusterLogins {
     this.#get = get;
   }
 
-  /** Throws Unauthenticated, and then goes on as before. */
+  /** Switches to this user. Throws Unauthenticated, and then keeps the previous login. */
   async logIn(id: string, login: Login): Promise<void> {
     await checkLogin(this.#get(id).etcd, login);
-    await this.#goOnAs(id, login);
+    await this.#switchTo(id, login);
   }
 
-  /** By its certificate, whoever it was before. Throws FailedPrecondition where none names root. */
-  async goOnAsRoot(id: string): Promise<void> {
+  /** Drops the login and uses the root certificate instead. Throws FailedPrecondition if the cluster has none. */
+  async switchToRoot(id: string): Promise<void> {
     this.#secured(id);
     await this.forget(id);
   }
 
-  /** For programs that log in without a password. Throws FailedPrecondition. */
+  /** Issues a client certificate for a user, for clients that log in without a password. Throws FailedPrecondition. */
   async certificate(id: string, name: string): Promise<{ path: string }> {
     return { path: await userCertificate(this.#secured(id).clusterDir, name) };
   }
@@ -42,18 +43,21 @@ export class ClusterLogins {
   #secured(id: string): ClusterSupervisor {
     const { supervisor } = this.#get(id);
     if (supervisor !== null && isSecure(supervisor.definition)) return supervisor;
-    throw failure('FailedPrecondition', 'Raftdeck makes no certificates for this cluster');
+    throw failure('FailedPrecondition', clustersMessage('noCertificates'));
   }
 
-  /** Saves root's login before it switches access control on, so that the app gets in whatever the outcome. */
-  enableAccess(id: string, password: string, expectOff = false): Promise<void> {
+  /** Saves root's login before it enables authentication, so that the app can connect whatever the outcome. */
+  enableAuth(id: string, password: string, expectOff = false): Promise<void> {
     const root = { name: ROOT, password };
     return this.#exclusively(id, async (cluster) => {
       const { etcd } = cluster;
       const wasOn = await isEnabled(etcd);
       if (wasOn && expectOff) {
-        const message = 'another client has switched access control on, so nothing was changed';
-        throw failure('Conflict', message, 'Log in with the password that was set there.');
+        throw failure(
+          'Conflict',
+          clustersMessage('authEnabledByOther'),
+          clustersMessage('authEnabledByOtherHint'),
+        );
       }
       await (wasOn ? setPassword(etcd, root) : prepareRoot(etcd, password));
       await removeStalePasswordFile(cluster, root);
@@ -61,22 +65,22 @@ export class ClusterLogins {
       try {
         if (!wasOn) await enableAccess(etcd, password);
       } finally {
-        this.enter(id);
+        this.reconnect(id);
       }
     });
   }
 
-  /** Afterwards nobody needs a user in a local cluster; a remote one keeps what its profile says. */
-  async disableAccess(id: string): Promise<void> {
+  /** Disables authentication. A local cluster's saved login is dropped; a remote cluster keeps its profile. */
+  async disableAuth(id: string): Promise<void> {
     const { etcd, kind } = this.#get(id);
     await disableAccess(etcd);
     if (kind === 'local') await this.forget(id);
   }
 
-  /** A local cluster with TLS knows the app by its certificate, as root. */
+  /** Drops the saved login. A local cluster with TLS then identifies the app as root by its certificate. */
   async forget(id: string): Promise<void> {
     await this.#profiles.forgetLogin(id);
-    this.enter(id);
+    this.reconnect(id);
   }
 
   /** Switches the app's own login to the new password only after that password is known to work. */
@@ -84,7 +88,7 @@ export class ClusterLogins {
     return this.#exclusively(id, async (cluster) => {
       await setPassword(cluster.etcd, login);
       await removeStalePasswordFile(cluster, login);
-      if (cluster.user === login.name) await this.#goOnAs(id, login);
+      if (cluster.user === login.name) await this.#switchTo(id, login);
     });
   }
 
@@ -95,22 +99,24 @@ export class ClusterLogins {
     return queue.take(() => action(cluster));
   }
 
-  /** To a local cluster that has the other one's users. */
+  /** Copies the saved login to a local cluster that has the same users. */
   async copy(from: string, to: string): Promise<void> {
     const { user } = this.#profiles.localSettings(from);
-    if (user !== undefined) await this.#goOnAs(to, user);
+    if (user !== undefined) await this.#switchTo(to, user);
   }
 
-  async #goOnAs(id: string, login: Login): Promise<void> {
+  async #switchTo(id: string, login: Login): Promise<void> {
     await this.#profiles.logIn(id, login);
-    this.enter(id);
+    this.reconnect(id);
   }
 
-  /** As it is reached now. */
-  enter(id: string): void {
+  /** Reconnects the cluster with its currently saved credentials. */
+  reconnect(id: string): void {
     const cluster = this.#get(id);
     const isLocal = cluster.kind === 'local';
-    cluster.enter(isLocal ? this.#profiles.localSettings(id) : this.#profiles.settings(id));
+    cluster.replaceCredentials(
+      isLocal ? this.#profiles.localSettings(id) : this.#profiles.settings(id),
+    );
   }
 }
 

@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { isServed } from '../../contract/overview/served.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { isSecure, removeCertificates, rootPassword } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import type { NodeDefinition } from '../../supervisor/definition.ts';
@@ -14,21 +15,21 @@ import type { Cluster } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
 
 const READY_WITHIN_MS = 60_000;
-/** Of each node: etcd waits for connected programs for seconds, and they are cut off all the same. */
+/** Grace period per node. etcd waits several seconds for connected clients, which are disconnected anyway. */
 const STOP_WITHIN_MS = 1_000;
 
 export interface SecurityOptions {
   logins: ClusterLogins;
   get: (clusterId: string) => Cluster;
-  /** What does not run of a cluster. */
+  /** Starts the nodes of a cluster that are not running. */
   start: (clusterId: string) => Promise<void>;
   logger: Logger;
 }
 
 /**
- * Switches TLS and access control of a local cluster on and off. Nodes with and without TLS do not hear each other, so all
- * of them change at once; before, each is made known under both URLs. What is under way is in the definition, and each
- * step can be done again.
+ * Enables and disables TLS and authentication on a local cluster. Nodes with and without TLS cannot communicate, so
+ * each node is first registered under both peer URLs and then all restart together. The change in progress is recorded
+ * in the cluster definition, and every step can be repeated.
  */
 export class ClusterSecurity {
   readonly #options: SecurityOptions;
@@ -38,15 +39,12 @@ export class ClusterSecurity {
     this.#options = options;
   }
 
-  /** Throws Unsupported for a remote cluster, FailedPrecondition, Unavailable. */
+  /** Throws FailedPrecondition, Unavailable. */
   async set(id: string, isOn: boolean): Promise<void> {
     const cluster = this.#options.get(id);
-    const { supervisor } = cluster;
-    if (supervisor === null) {
-      throw failure('Unsupported', 'a remote cluster is secured where its members run');
-    }
+    const supervisor = cluster.requireSupervisor();
     if (this.#busy.has(id)) {
-      throw failure('FailedPrecondition', 'it is being secured or opened already');
+      throw failure('FailedPrecondition', clustersMessage('securityBusy'));
     }
     this.#busy.add(id);
     try {
@@ -54,10 +52,10 @@ export class ClusterSecurity {
       await this.#change(cluster, supervisor, isOn);
       if (!isOn) await removeCertificates(supervisor.clusterDir);
       await supervisor.setSecuring(undefined);
-      // A cluster without TLS skips the steps above, but may still have access control on.
-      if (!isOn && (await isEnabled(cluster.etcd))) await this.#options.logins.disableAccess(id);
+      // A cluster without TLS skips the steps above, but may still have authentication enabled.
+      if (!isOn && (await isEnabled(cluster.etcd))) await this.#options.logins.disableAuth(id);
     } catch (error) {
-      // Until the nodes were stopped nothing had changed for anybody.
+      // Nothing has changed for clients before the nodes restart, so the pending change can be dropped.
       if (isSecure(supervisor.definition) !== isOn) await supervisor.setSecuring(undefined);
       throw error;
     } finally {
@@ -65,25 +63,26 @@ export class ClusterSecurity {
     }
   }
 
-  /** What a crash or an error cut short is done once the cluster is started. */
-  async goOn(id: string): Promise<void> {
+  /** Completes a change that a crash or an error interrupted. Call it once the cluster has started. */
+  async resume(id: string): Promise<void> {
     const securing = this.#options.get(id).supervisor?.definition.securing;
     if (securing === undefined || this.#busy.has(id)) return;
     try {
       await this.set(id, securing === 'on');
     } catch (error) {
       const fields = { cluster: id, securing, error: errorMessage(error) };
-      this.#options.logger.error('a cluster is secured or opened only in part', fields);
+      this.#options.logger.error('cannot complete the change of TLS and authentication', fields);
     }
   }
 
   async #change(cluster: Cluster, supervisor: ClusterSupervisor, isOn: boolean): Promise<void> {
     const { id, members } = cluster;
-    // Whoever the app is there may lack the rights; its certificate names root.
+    // The logged-in user may lack the permissions, whereas the app's certificate identifies it as root.
     if (!isOn && isSecure(supervisor.definition)) await this.#options.logins.forget(id);
     await this.#untilReady(cluster);
     if (isOn && !isSecure(supervisor.definition) && !(await isRoot(cluster.etcd))) {
-      // Its data came with access control. The files are the user's own, so root's certificate is the way in.
+      // The cluster's data came with authentication enabled. The user owns its files, so a root certificate gives
+      // access.
       await this.#options.logins.forget(id);
       await this.#restart(cluster, supervisor, 'clients');
     }
@@ -94,7 +93,7 @@ export class ClusterSecurity {
       await this.#restart(cluster, supervisor, isOn ? 'all' : 'nobody');
     }
     await members.readdress((node) => [peerUrl(node)]);
-    if (isOn) await this.#close(cluster, supervisor);
+    if (isOn) await this.#enableAuth(cluster, supervisor);
   }
 
   async #restart(
@@ -104,7 +103,7 @@ export class ClusterSecurity {
   ): Promise<void> {
     await supervisor.stop(STOP_WITHIN_MS);
     await supervisor.setSecure(tls);
-    this.#options.logins.enter(cluster.id);
+    this.#options.logins.reconnect(cluster.id);
     await this.#untilReady(cluster);
   }
 
@@ -112,13 +111,16 @@ export class ClusterSecurity {
     await this.#options.start(id);
     const overview = await monitor.until(isReady, READY_WITHIN_MS);
     if (isReady(overview)) return;
-    const silent = overview.nodes.filter((node) => !isServing(node)).map(({ name }) => name);
-    const who = silent.length === 0 ? 'a leader' : silent.join(', ');
-    throw failure('Unavailable', `all nodes are needed, and there is no ${who}`, 'see the logs');
+    const unreachable = overview.nodes.filter((node) => !isServing(node)).map(({ name }) => name);
+    const message =
+      unreachable.length === 0
+        ? clustersMessage('securityNoLeader')
+        : clustersMessage('securityNodesMissing', { names: unreachable.join(', ') });
+    throw failure('Unavailable', message, clustersMessage('checkLogs'));
   }
 
-  /** Whoever was logged in before stays so; else the certificate of the app names root. */
-  async #close({ id, etcd }: Cluster, { clusterDir }: ClusterSupervisor): Promise<void> {
+  /** Enables authentication. If it is already enabled the login stays; otherwise the app uses its root certificate. */
+  async #enableAuth({ id, etcd }: Cluster, { clusterDir }: ClusterSupervisor): Promise<void> {
     if (await isEnabled(etcd)) return;
     const password = await rootPassword(clusterDir);
     await prepareRoot(etcd, password);
@@ -131,7 +133,7 @@ function bothUrls(node: NodeDefinition): string[] {
   return [true, false].map((secure) => peerUrl({ ...node, secure, plainPeers: false }));
 }
 
-/** Newer etcds tell strangers no more than that they live. */
+/** Newer etcd versions reject Status from unauthenticated clients, which only shows that they are running. */
 function isReady(overview: ClusterOverview): boolean {
   const { nodes } = overview;
   if (nodes.every(({ reach }) => reach === 'refuses')) return true;

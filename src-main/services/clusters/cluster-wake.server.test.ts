@@ -56,7 +56,7 @@ it.skipIf(!hasEtcd)('new connections are no change of the leader', async () => {
   const led = () => cluster.monitor.until(({ leader }) => leader === etcd.name, 60_000);
   try {
     const before = await led();
-    cluster.enter({});
+    cluster.replaceCredentials({});
     await cluster.monitor.look();
     const { leader, leaderSinceMs, events } = await led();
     expect({ leader, leaderSinceMs, events }).toEqual({

@@ -1,5 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import type { ConnectionType } from '../../contract/clusters/capabilities.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { ClusterKind, ClusterTraits } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
 import { ROOT } from '../../contract/users/rights.ts';
@@ -17,10 +19,11 @@ import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
 import { LeaseInspector } from '../leases/leases.ts';
 import { MemberAdmin } from '../members/member-admin.ts';
-import { calmly } from '../overview/calm.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import { throttleWhenIdle } from '../overview/idle-throttle.ts';
 import { LocalMembers, RemoteMembers } from '../overview/member-list.ts';
 import { RaftInspector } from '../raft/raft.ts';
+import { unsupported } from '../session/protection.ts';
 import { localAccess } from '../shared/local-access.ts';
 import { StorageInspector } from '../storage/storage.ts';
 
@@ -35,7 +38,7 @@ interface SavedId {
   onChange: (clusterId: bigint, previous: bigint | undefined) => void;
 }
 
-/** One cluster that the app knows, with all that watches it. */
+/** One local or remote cluster, with its connection and the services that work on it. */
 export class Cluster implements Disposable {
   readonly id: string;
   readonly kind: ClusterKind;
@@ -47,7 +50,7 @@ export class Cluster implements Disposable {
   readonly storage: StorageInspector;
   readonly raft: RaftInspector;
   readonly database: DatabaseInspector;
-  /** Clocks for whatever else looks at it. */
+  /** The clocks, for other services that work on this cluster. */
   readonly times: Times;
   readonly members: MemberAdmin;
   readonly bulk: BulkOperations;
@@ -55,9 +58,9 @@ export class Cluster implements Disposable {
   readonly #traits: () => ClusterTraits;
   readonly #access: Access;
   readonly #identity: ClusterIdentity;
-  /** Those that the user gave; a remote cluster's can be changed. */
+  /** The endpoints that the user entered. Those of a remote cluster can be edited. */
   #endpoints: string[];
-  readonly #parts = new DisposableStore();
+  readonly #disposables = new DisposableStore();
 
   private constructor(
     identity: {
@@ -76,7 +79,7 @@ export class Cluster implements Disposable {
     this.times = times;
     this.kind = supervisor === null ? 'remote' : 'local';
     this.supervisor = supervisor;
-    this.#access = this.#parts.add(access);
+    this.#access = this.#disposables.add(access);
     this.#endpoints = endpoints;
     this.#identity = new ClusterIdentity({
       addresses: () => (supervisor === null ? this.#endpoints : runningNodes(supervisor)),
@@ -90,14 +93,14 @@ export class Cluster implements Disposable {
     });
     access.identity = this.#identity;
     this.#traits = () => ({ ...traits(), ...this.#rejection() });
-    const onRevision = (revision: number) => this.monitor.learned(revision);
+    const onRevision = (revision: number) => this.monitor.noteRevision(revision);
     const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
-    this.etcd = this.#parts.add(new EtcdConnection(endpoints, options));
+    this.etcd = this.#disposables.add(new EtcdConnection(endpoints, options));
     const members =
       supervisor === null
         ? new RemoteMembers(this.etcd, () => this.#endpoints)
         : new LocalMembers(supervisor, this.etcd);
-    this.monitor = this.#parts.add(
+    this.monitor = this.#disposables.add(
       new ClusterMonitor({
         id,
         kind: this.kind,
@@ -108,10 +111,10 @@ export class Cluster implements Disposable {
         ...times,
       }),
     );
-    this.leases = this.#parts.add(
+    this.leases = this.#disposables.add(
       new LeaseInspector(this.etcd, times.clock, () => this.monitor.applied()),
     );
-    this.storage = this.#parts.add(
+    this.storage = this.#disposables.add(
       new StorageInspector({
         etcd: this.etcd,
         monitor: this.monitor,
@@ -121,20 +124,20 @@ export class Cluster implements Disposable {
       }),
     );
     const { monitor } = this;
-    this.raft = this.#parts.add(
+    this.raft = this.#disposables.add(
       new RaftInspector({ endpoints, access, monitor, supervisor, ...times }),
     );
-    this.database = this.#parts.add(new DatabaseInspector({ monitor, access, ...times }));
-    this.members = this.#parts.add(
+    this.database = this.#disposables.add(new DatabaseInspector({ monitor, access, ...times }));
+    this.members = this.#disposables.add(
       new MemberAdmin({ etcd: this.etcd, monitor, supervisor, clock: times.clock }),
     );
-    this.bulk = this.#parts.add(new BulkOperations(this.etcd, operationsDir));
+    this.bulk = this.#disposables.add(new BulkOperations(this.etcd, operationsDir));
     if (supervisor !== null) {
-      this.#parts.add(supervisor.onChange(() => this.monitor.poke()));
+      this.#disposables.add(supervisor.onChange(() => this.monitor.poke()));
     }
   }
 
-  /** `operationsDir`: for what is done to many of its keys at once. */
+  /** `operationsDir` holds the journals of bulk operations. */
   static local(
     supervisor: ClusterSupervisor,
     traits: () => ClusterTraits,
@@ -160,7 +163,11 @@ export class Cluster implements Disposable {
   }
 
   /** Remote clusters only: replaces the endpoints, the credentials and the expected cluster ID, and reconnects. */
-  reach(endpoints: readonly string[], settings: AccessSettings, clusterId?: bigint): void {
+  replaceConnection(
+    endpoints: readonly string[],
+    settings: AccessSettings,
+    clusterId?: bigint,
+  ): void {
     if (clusterId !== this.#identity.clusterId) this.storage.forgetHistory();
     this.#identity.reset(clusterId);
     this.#endpoints = endpoints.map((endpoint) => parseEndpoint(endpoint).url);
@@ -168,39 +175,39 @@ export class Cluster implements Disposable {
     this.#reconnect();
   }
 
-  /** The machine slept: connections to elsewhere may have died without anybody noticing. */
+  /** Reconnects after the machine has slept, because connections to other hosts may have died silently. */
   wake(): void {
-    if (this.kind === 'remote') this.#reconnect();
+    if (!can(this.description, 'processes')) this.#reconnect();
   }
 
-  /** Whom it has logged in as, or whom the certificate of a local cluster names; null: nobody that is known here. */
+  /** The logged-in user, or root for a local cluster with certificates; null if no user is known. */
   get user(): string | null {
     const named = this.supervisor !== null && isSecure(this.supervisor.definition) ? ROOT : null;
     return this.#access.tokens?.user ?? named;
   }
 
-  /** From now on let in like this; a local cluster has certificates of its own. */
-  enter(settings: AccessSettings): void {
+  /** Replaces the credentials and reconnects. A local cluster keeps its own certificates. */
+  replaceCredentials(settings: AccessSettings): void {
     const own = this.supervisor === null ? {} : localAccess(this.supervisor);
     this.#access.replace({ ...own, ...settings });
     this.#reconnect();
   }
 
-  /** A local cluster whose nodes have other ports now. */
+  /** Reconnects after the nodes of a local cluster have moved to other ports. */
   followNodes(): void {
     this.etcd.setEndpoints(this.supervisor?.definition.nodes.map(clientUrl) ?? []);
     this.#reconnect();
   }
 
-  /** A local cluster's members come and go, and may use TLS from now on. */
-  #calledNodes({ definition }: ClusterSupervisor): string[] {
+  /** Returns the current URLs of the nodes in use: nodes may have been removed, or may have switched to TLS. */
+  #currentNodeUrls({ definition }: ClusterSupervisor): string[] {
     const ports = new Set(this.etcd.endpoints.map((endpoint) => new URL(endpoint).port));
     return definition.nodes.filter((node) => ports.has(`${node.clientPort}`)).map(clientUrl);
   }
 
   #reconnect(): void {
     const { supervisor } = this;
-    const endpoints = supervisor === null ? this.#endpoints : this.#calledNodes(supervisor);
+    const endpoints = supervisor === null ? this.#endpoints : this.#currentNodeUrls(supervisor);
     this.etcd.reconnect(endpoints);
     this.raft.reconnect(endpoints);
     this.monitor.reconnect();
@@ -223,29 +230,36 @@ export class Cluster implements Disposable {
     return this.#traits().name;
   }
 
-  get traits(): ClusterTraits {
-    return this.#traits();
+  /** The traits together with the fields that determine the capabilities. */
+  get description(): ClusterTraits & ConnectionType {
+    return { ...this.#traits(), kind: this.kind, store: this.monitor.store };
   }
 
-  /** For whoever shows it: what is asked next finds connections to all members that are up. */
+  /** Returns the supervisor of a cluster with the 'processes' capability. Throws Unsupported otherwise. */
+  requireSupervisor(): ClusterSupervisor {
+    if (this.supervisor === null) throw unsupported(this.name, 'processes');
+    return this.supervisor;
+  }
+
+  /** Follows the overview for a view, and connects to every online member so that the next request is fast. */
   follow(listener: (overview: ClusterOverview) => void): Disposable {
-    const tell = calmly(listener, this.times.clock);
+    const send = throttleWhenIdle(listener, this.times.clock);
     return this.monitor.follow((overview) => {
       const up = overview.nodes.filter(({ role }) => role !== 'down' && role !== 'unknown');
       this.etcd.connect(up.map(({ clientUrl }) => clientUrl));
-      tell(overview);
+      send(overview);
     });
   }
 
-  /** The member behind an endpoint, as people know it. */
+  /** Returns the display name of the member at an endpoint. */
   nodeName(endpoint: string): string {
     const node = this.monitor.overview().nodes.find((n) => n.clientUrl === endpoint);
     return node?.name ?? parseEndpoint(endpoint).address;
   }
 
-  /** Ends all connections: a server that stops gracefully would wait for them. */
+  /** Closes all connections, because a server that stops gracefully would wait for them. */
   disconnect(): void {
-    this.#parts.dispose();
+    this.#disposables.dispose();
   }
 
   dispose(): void {

@@ -1,31 +1,38 @@
 import type { DatabaseUrl } from '../../contract/clusters/database-url.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import type { ClusterProcesses, ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { databaseOf } from '../../supervisor/definition.ts';
 import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
 import { failure } from '../shared/errors.ts';
 import type { RemoteProfiles } from './profiles.ts';
 
-/** The nodes are the ones who know whether the database can be used. Throws FailedPrecondition with what the first one said. */
+/**
+ * Waits until one of the nodes serves, which proves that the database is usable. If all of them exit, throws
+ * FailedPrecondition with the first node's error.
+ */
 export async function untilOnDatabase(
   supervisor: ClusterSupervisor,
   names: readonly string[] = supervisor.definition.nodes.map(({ name }) => name),
 ): Promise<void> {
   const isServing = ({ state }: NodeSnapshot) => state === 'running';
-  const hasFallen = ({ state }: NodeSnapshot) => state === 'crashed' || state === 'backoff';
-  const those = ({ nodes }: ClusterProcesses) => nodes.filter(({ name }) => names.includes(name));
-  await supervisor.waitFor((all) => those(all).some(isServing) || those(all).every(hasFallen));
-  const nodes = those(supervisor.snapshot());
-  const [end] = nodes.flatMap(({ lastExit }) => lastExit ?? []);
-  if (end === undefined || nodes.some(isServing)) return;
+  const hasFailed = ({ state }: NodeSnapshot) => state === 'crashed' || state === 'backoff';
+  const selected = ({ nodes }: ClusterProcesses) =>
+    nodes.filter(({ name }) => names.includes(name));
+  await supervisor.waitFor(
+    (all) => selected(all).some(isServing) || selected(all).every(hasFailed),
+  );
+  const nodes = selected(supervisor.snapshot());
+  const [exit] = nodes.flatMap(({ lastExit }) => lastExit ?? []);
+  if (exit === undefined || nodes.some(isServing)) return;
   throw failure(
     'FailedPrecondition',
-    end.reason.replace(/^raftdeck node: /, '') || describeExit(end),
+    exit.reason.replace(/^raftdeck node: /, '') || describeExit(exit),
   );
 }
 
 /**
- * Its nodes go on with another database, or as another user. The first one tries it, and returns to the database of before
- * if it cannot be used: the others never stopped. Throws Unsupported, InvalidArgument, FailedPrecondition.
+ * Moves the nodes to another database or database user. The first node tries the new URL and returns to the old one if
+ * that fails, while the others keep running. Throws Unsupported, InvalidArgument, FailedPrecondition.
  */
 export async function changeDatabase(
   supervisor: ClusterSupervisor,
@@ -35,7 +42,7 @@ export async function changeDatabase(
 ): Promise<void> {
   const { id, engine, nodes } = supervisor.definition;
   if (engine.kind !== 'database') {
-    throw failure('Unsupported', 'the nodes of this cluster keep their keys themselves');
+    throw failure('Unsupported', clustersMessage('needsDatabase'));
   }
   const restart = async (names: readonly string[]) => {
     if (!isRunning || names.length === 0) return;
@@ -53,7 +60,7 @@ export async function changeDatabase(
   try {
     await use(next);
   } catch (error) {
-    // It may be away as well; who asked is told of the new one.
+    // The old database may be unreachable too, but the caller needs the error about the new one.
     await use(before).catch(() => {});
     throw error;
   }

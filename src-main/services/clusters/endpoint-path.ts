@@ -1,9 +1,12 @@
-/** The first steps to an endpoint: its name, the connection, TLS. */
+/** The first steps of a connection test: DNS lookup, TCP connection and TLS handshake. */
 import { lookup } from 'node:dns/promises';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import type { Text } from '../../base/message.ts';
 import type { EndpointProblem } from '../../contract/clusters/profiles.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
+import { remoteMessage } from '../../messages/remote.ts';
 import type { Access } from '../../remote/access.ts';
 import { type Endpoint, hostAndPort } from '../../remote/endpoint.ts';
 import type { TlsMaterial } from '../../remote/tls-material.ts';
@@ -11,26 +14,25 @@ import { probeTls, speaksPlainly, type TlsProbe } from '../../remote/tls-probe.t
 import { systemErrorCode } from '../../supervisor/atomic-file.ts';
 
 const TIMEOUT_MS = 3_000;
-/** OpenSSL's codes for a certificate that leads to nobody who is trusted. */
+/** OpenSSL's codes for a certificate that does not chain to a trusted CA. */
 const OTHER_SIGNER = /ISSUER|SELF_SIGNED|SIGNATURE/;
-const WRONG_AUTHORITY = 'The authority that you gave did not sign this server’s certificate.';
 
-/** Found on the way to an endpoint, with the words of whoever said so. */
-export class Finding extends Error {
+/** The reason why an endpoint failed the connection test. */
+export class EndpointFailure extends Error {
   readonly problem: EndpointProblem;
   readonly hint: string | null;
 
-  constructor(problem: EndpointProblem, message: string, hint: string | null = null) {
-    super(message);
+  constructor(problem: EndpointProblem, message: Text, hint: Text | null = null) {
+    super(String(message));
     this.problem = problem;
-    this.hint = hint;
+    this.hint = hint?.toString() ?? null;
   }
 }
 
-/** Name, connection, TLS: one after the other, so that the first that fails is the one told. */
+/** Checks DNS, TCP and TLS in that order, and throws an EndpointFailure for the first step that fails. */
 export async function checkPath(endpoint: Endpoint, access: Access): Promise<void> {
   await access.prepare()?.catch((error: unknown) => {
-    throw wayFinding(error);
+    throw tunnelFailure(error);
   });
   const material = endpoint.secure ? ownMaterial(access) : null;
   const socket = await dial(endpoint, access);
@@ -40,9 +42,9 @@ export async function checkPath(endpoint: Endpoint, access: Access): Promise<voi
   }
   const { host } = hostAndPort(endpoint.address);
   const probe = await probeTls(socket, host, material, TIMEOUT_MS);
-  if (!probe.spoken && socket.errored instanceof CodedError) throw wayFinding(socket.errored);
-  const finding = await judgeTls(endpoint, probe, material, access);
-  if (finding !== null) throw finding;
+  if (!probe.spoken && socket.errored instanceof CodedError) throw tunnelFailure(socket.errored);
+  const result = await diagnoseTls(endpoint, probe, material, access);
+  if (result !== null) throw result;
 }
 
 function ownMaterial(access: Access): TlsMaterial {
@@ -50,22 +52,22 @@ function ownMaterial(access: Access): TlsMaterial {
     return access.tls();
   } catch (error) {
     const hint = error instanceof CodedError ? (error.hint ?? null) : null;
-    throw new Finding('access', errorMessage(error), hint);
+    throw new EndpointFailure('access', errorMessage(error), hint);
   }
 }
 
 async function dial(endpoint: Endpoint, access: Access): Promise<Duplex> {
-  const gate = access.gateTo(endpoint);
-  if (gate === null) return dialDirectly(endpoint);
+  const forwarder = access.gateTo(endpoint);
+  if (forwarder === null) return dialDirectly(endpoint);
   try {
-    return await gate.open(endpoint.address);
+    return await forwarder.open(endpoint.address);
   } catch (error) {
-    throw wayFinding(error);
+    throw tunnelFailure(error);
   }
 }
 
-function wayFinding(error: unknown): Finding {
-  return new Finding(
+function tunnelFailure(error: unknown): EndpointFailure {
+  return new EndpointFailure(
     'way',
     errorMessage(error),
     error instanceof CodedError ? (error.hint ?? null) : null,
@@ -75,72 +77,101 @@ function wayFinding(error: unknown): Finding {
 async function dialDirectly({ address }: Endpoint): Promise<Duplex> {
   const { host, port } = hostAndPort(address);
   await lookup(host).catch((error: unknown) => {
-    throw new Finding('dns', `cannot find the address of ${host}: ${errorMessage(error)}`);
+    throw new EndpointFailure(
+      'dns',
+      clustersMessage('testDns', { host, cause: errorMessage(error) }),
+    );
   });
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, timeout: TIMEOUT_MS });
-    const fail = (finding: Finding) => {
+    const fail = (result: EndpointFailure) => {
       socket.destroy();
-      reject(finding);
+      reject(result);
     };
     socket.once('connect', () => {
       socket.setTimeout(0);
       resolve(socket);
     });
-    socket.once('timeout', () => fail(new Finding('timeout', `${address} does not answer`)));
+    const timedOut = () =>
+      fail(new EndpointFailure('timeout', remoteMessage('notResponding', { endpoint: address })));
+    socket.once('timeout', timedOut);
     socket.once('error', (error) => {
       const code = systemErrorCode(error) ?? '';
-      const hint = 'Is the node running, and are host and port right?';
+      const hint = remoteMessage('connectionRefusedHint');
       if (code === 'ECONNREFUSED') {
-        fail(new Finding('refused', `cannot connect to ${address}: connection refused`, hint));
-      } else if (code === 'ETIMEDOUT') fail(new Finding('timeout', `${address} does not answer`));
-      else fail(new Finding('unreachable', `cannot reach ${address}: ${error.message}`));
+        fail(
+          new EndpointFailure(
+            'refused',
+            remoteMessage('connectionRefused', { endpoint: address }),
+            hint,
+          ),
+        );
+      } else if (code === 'ETIMEDOUT') timedOut();
+      else
+        fail(
+          new EndpointFailure(
+            'unreachable',
+            remoteMessage('unreachable', { endpoint: address, details: error.message }),
+          ),
+        );
     });
   });
 }
 
-async function judgeTls(
+async function diagnoseTls(
   endpoint: Endpoint,
   probe: TlsProbe,
   material: TlsMaterial,
   access: Access,
-): Promise<Finding | null> {
+): Promise<EndpointFailure | null> {
   const { verifyError, broken } = probe;
   if (!probe.spoken) {
-    const said = broken?.message ?? 'no TLS is spoken there';
+    const reason = broken?.message ?? String(clustersMessage('testNoTls'));
     const isPlain =
-      /wrong version number|packet length too long/i.test(said) ||
+      /wrong version number|packet length too long/i.test(reason) ||
       (await speaksPlainly(await dial(endpoint, access), TIMEOUT_MS));
-    if (isPlain) return new Finding('plainExpected', said);
-    if (/alert/i.test(said)) return new Finding(certificateProblem(said, material), said);
-    return new Finding(broken?.code === 'ETIMEDOUT' ? 'timeout' : 'tlsFailed', said);
+    if (isPlain) return new EndpointFailure('plainExpected', reason);
+    if (/alert/i.test(reason))
+      return new EndpointFailure(certificateProblem(reason, material), reason);
+    return new EndpointFailure(broken?.code === 'ETIMEDOUT' ? 'timeout' : 'tlsFailed', reason);
   }
   if (verifyError !== null && !material.skipVerify) {
     if (verifyError === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-      return new Finding('wrongName', `the certificate is for ${probe.names}`);
+      return new EndpointFailure(
+        'wrongName',
+        clustersMessage('testWrongName', { names: probe.names }),
+      );
     }
     if (verifyError === 'CERT_HAS_EXPIRED') {
-      return new Finding('expired', `the certificate was valid to ${probe.validTo}`);
+      return new EndpointFailure(
+        'expired',
+        clustersMessage('testExpired', { date: probe.validTo }),
+      );
     }
-    if (verifyError === 'CERT_NOT_YET_VALID') return new Finding('notYetValid', verifyError);
+    if (verifyError === 'CERT_NOT_YET_VALID')
+      return new EndpointFailure('notYetValid', verifyError);
     const isSignedByOther = material.hasAuthority && OTHER_SIGNER.test(verifyError);
-    const said = `it is signed by “${probe.issuer}” (${verifyError})`;
-    return new Finding('untrusted', said, isSignedByOther ? WRONG_AUTHORITY : null);
+    const message = clustersMessage('testUntrusted', { issuer: probe.issuer, code: verifyError });
+    return new EndpointFailure(
+      'untrusted',
+      message,
+      isSignedByOther ? clustersMessage('testWrongCaHint') : null,
+    );
   }
   if (broken !== null && /alert/i.test(broken.message)) {
-    return new Finding(certificateProblem(broken.message, material), broken.message);
+    return new EndpointFailure(certificateProblem(broken.message, material), broken.message);
   }
-  // A server that demands a certificate may just hang up, too.
+  // A server that requires a client certificate may also just close the connection, which the next step detects.
   return null;
 }
 
-function certificateProblem(said: string, material: TlsMaterial): EndpointProblem {
-  if (!/certificate|unknown ca/i.test(said)) return 'tlsFailed';
+function certificateProblem(reason: string, material: TlsMaterial): EndpointProblem {
+  if (!/certificate|unknown ca/i.test(reason)) return 'tlsFailed';
   return material.hasCertificate ? 'certificateRefused' : 'certificateDemanded';
 }
 
-/** Where plain text was tried in vain. */
-export async function speaksTls(endpoint: Endpoint, access: Access): Promise<boolean> {
+/** Returns whether the endpoint uses TLS. Call it after a plain-text request has failed. */
+export async function usesTls(endpoint: Endpoint, access: Access): Promise<boolean> {
   const { host } = hostAndPort(endpoint.address);
   return (await probeTls(await dial(endpoint, access), host, null, TIMEOUT_MS)).spoken;
 }

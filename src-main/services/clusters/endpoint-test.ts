@@ -1,5 +1,7 @@
+import { type Clock, systemClock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { EndpointTest, ProfileInput } from '../../contract/clusters/profiles.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
 import { isLearnerRefusal } from '../../remote/auth-token.ts';
 import { ClusterIdentity, type Survey } from '../../remote/cluster-identity.ts';
@@ -9,15 +11,16 @@ import { WrongClusterError } from '../../remote/errors.ts';
 import { holdsFor } from '../../remote/etcd-facts.ts';
 import { surveyAddresses } from '../../remote/survey.ts';
 import { failure } from '../shared/errors.ts';
-import { checkPath, Finding, speaksTls } from './endpoint-path.ts';
+import { checkPath, EndpointFailure, usesTls } from './endpoint-path.ts';
 
 const TIMEOUT_MS = 3_000;
 
-/** Whether each endpoint answers as an etcd does, and if not at which step it fails. */
+/** Tests whether each endpoint is a working etcd, and reports the step that fails if it is not. */
 export async function testEndpoints(
   endpoints: readonly string[],
   settings: AccessSettings = {},
   etcdClusterId?: string,
+  clock: Clock = systemClock,
 ): Promise<EndpointTest[]> {
   const access = new Access(settings);
   if (etcdClusterId !== undefined) {
@@ -29,7 +32,9 @@ export async function testEndpoints(
     });
   }
   try {
-    const tests = await Promise.all(endpoints.map((endpoint) => testEndpoint(endpoint, access)));
+    const tests = await Promise.all(
+      endpoints.map((endpoint) => testEndpoint(endpoint, access, clock)),
+    );
     const reached = tests.filter(isEtcd).map(({ endpoint }) => endpoint);
     const { conflict } = await surveyIfSeveral(reached, access);
     if (conflict === null) return tests;
@@ -68,14 +73,20 @@ function isEtcd({ ok, problem }: EndpointTest): boolean {
   return ok || problem === 'authFailed' || problem === 'authRequired';
 }
 
-async function testEndpoint(text: string, access: Access): Promise<EndpointTest> {
+async function testEndpoint(text: string, access: Access, clock: Clock): Promise<EndpointTest> {
   try {
     const endpoint = parseEndpoint(text);
     await checkPath(endpoint, access);
-    return { endpoint: text, hint: null, error: null, ...(await checkEtcd(endpoint, access)) };
+    return {
+      endpoint: text,
+      hint: null,
+      error: null,
+      ...(await checkEtcd(endpoint, access, clock)),
+    };
   } catch (error) {
-    const hint = error instanceof CodedError || error instanceof Finding ? error.hint : null;
-    const problem = error instanceof Finding ? error.problem : 'other';
+    const hint =
+      error instanceof CodedError || error instanceof EndpointFailure ? error.hint : null;
+    const problem = error instanceof EndpointFailure ? error.problem : 'other';
     const failed = { endpoint: text, ok: false, version: null, latencyMs: null } as const;
     return { ...failed, problem, error: errorMessage(error), hint: hint ?? null };
   }
@@ -84,34 +95,36 @@ async function testEndpoint(text: string, access: Access): Promise<EndpointTest>
 async function checkEtcd(
   endpoint: Endpoint,
   access: Access,
+  clock: Clock,
 ): Promise<Pick<EndpointTest, 'ok' | 'version' | 'latencyMs' | 'problem'>> {
   const { url } = endpoint;
   const etcd = new EtcdConnection([url], { access });
   try {
     const version = await readVersion(etcd, url);
     await checkUser(etcd, url);
-    // The first calls also made the connection; this one measures the way there and back.
-    const startedAtMs = performance.now();
+    // The first calls included connection setup, so this call measures the round trip.
+    const startedAtMs = clock.nowMs();
     const mayRead = await checkUser(etcd, url);
-    const latencyMs = performance.now() - startedAtMs;
+    const latencyMs = clock.nowMs() - startedAtMs;
     const isOff = access.tokens !== null && access.tokens.known() === null;
     const isCertificateUser = access.tokens === null && !mayRead;
     const problem = isOff ? 'authOff' : isCertificateUser ? 'certificateUser' : null;
     return { ok: true, version, latencyMs, problem };
   } catch (error) {
-    throw error instanceof Finding ? error : await judgeCall(endpoint, error, access);
+    throw error instanceof EndpointFailure ? error : await diagnoseCall(endpoint, error, access);
   } finally {
     etcd.dispose();
   }
 }
 
-/** null where only root is told: a refusal is the answer of a living etcd. */
+/** Returns the etcd version, or null if only root may read it. The rejection still proves that etcd is running. */
 async function readVersion(etcd: EtcdConnection, url: string): Promise<string | null> {
   try {
     const { version } = await etcd.status(url, { timeoutMs: TIMEOUT_MS });
-    if (!/^\d+\.\d+/.test(version)) throw new Finding('notEtcd', 'it gives no version of etcd');
+    if (!/^\d+\.\d+/.test(version))
+      throw new EndpointFailure('notEtcd', clustersMessage('testNoVersion'));
     if (holdsFor('tellsTooLittle', [[version, version]])) {
-      throw new Finding('version', `it is etcd ${version}`);
+      throw new EndpointFailure('version', clustersMessage('testOldVersion', { version }));
     }
     return version;
   } catch (error) {
@@ -120,36 +133,40 @@ async function readVersion(etcd: EtcdConnection, url: string): Promise<string | 
   }
 }
 
-/** A read that needs a user where there is authentication; whether the user may do it. */
+/** Sends a read that needs a login if authentication is enabled. Returns whether the user has permission for it. */
 async function checkUser(etcd: EtcdConnection, url: string): Promise<boolean> {
   const request = { key: Buffer.from([0]), limit: 1, countOnly: true, serializable: true };
   try {
     await etcd.rangeAt(url, request, { timeoutMs: TIMEOUT_MS });
     return true;
   } catch (error) {
-    // A user without a role for this key is a user.
+    // PermissionDenied means that the login succeeded.
     if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') throw error;
     return false;
   }
 }
 
-async function judgeCall(endpoint: Endpoint, error: unknown, access: Access): Promise<Finding> {
+async function diagnoseCall(
+  endpoint: Endpoint,
+  error: unknown,
+  access: Access,
+): Promise<EndpointFailure> {
   const code = error instanceof CodedError ? String(error.code) : '';
-  const said = errorMessage(error);
-  if (error instanceof WrongClusterError) return new Finding('mixedClusters', said);
-  if (isLearnerRefusal(error)) return new Finding('other', said);
+  const reason = errorMessage(error);
+  if (error instanceof WrongClusterError) return new EndpointFailure('mixedClusters', reason);
+  if (isLearnerRefusal(error)) return new EndpointFailure('other', reason);
   if (code === 'Unauthenticated') {
-    return new Finding(access.tokens === null ? 'authRequired' : 'authFailed', said);
+    return new EndpointFailure(access.tokens === null ? 'authRequired' : 'authFailed', reason);
   }
-  // The password is to be read from somewhere else, and is not there.
+  // The password is stored elsewhere and could not be read.
   if (code === 'FailedPrecondition' && access.tokens !== null) {
-    return new Finding('authFailed', said);
+    return new EndpointFailure('authFailed', reason);
   }
-  if (!endpoint.secure && (await speaksTls(endpoint, access))) {
-    return new Finding('tlsExpected', said);
+  if (!endpoint.secure && (await usesTls(endpoint, access))) {
+    return new EndpointFailure('tlsExpected', reason);
   }
-  if (code === 'Timeout') return new Finding('timeout', said);
-  if (code === 'NoLeader') return new Finding('other', said);
-  // Somebody listens there, and does not speak as etcd does.
-  return new Finding('notEtcd', said);
+  if (code === 'Timeout') return new EndpointFailure('timeout', reason);
+  if (code === 'NoLeader') return new EndpointFailure('other', reason);
+  // A server listens on this port, but it does not speak etcd's protocol.
+  return new EndpointFailure('notEtcd', reason);
 }

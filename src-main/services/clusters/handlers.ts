@@ -3,8 +3,8 @@ import { sshHosts } from '../../remote/ssh/ssh-hosts.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import type { ClustersService } from './clusters.ts';
-import { connectedPrograms } from './connected-programs.ts';
-import { lookAtEngine } from './new-cluster.ts';
+import { connectedClients } from './connected-clients.ts';
+import { inspectEngine } from './new-cluster.ts';
 
 type Prefix =
   | 'cluster'
@@ -20,32 +20,35 @@ type LoginCall = 'logIn' | 'certificate' | 'goOnAsRoot' | 'setPassword' | 'enabl
 type Names = `${Prefix}.${string}` | `users.${LoginCall}`;
 
 export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Names> {
-  const nodes: ClusterLookup<ClusterSupervisor> = ({ clusterId }) => clusters.supervisor(clusterId);
+  const nodes: ClusterLookup<ClusterSupervisor> = ({ clusterId }) =>
+    clusters.get(clusterId).requireSupervisor();
+  const { local, remote, preferences, startup } = clusters;
   return {
     calls: {
       'clusters.list': () => clusters.list(),
       'clusters.createLocal': (input) => clusters.createLocal(input),
-      'clusters.clone': (input) => clusters.clone(input),
-      'engines.look': (input) => lookAtEngine(input.path),
-      'clusters.addRemote': (input) => clusters.addRemote(input),
-      'clusters.secure': ({ clusterId }) => clusters.setSecure(clusterId, true),
-      'clusters.unsecure': ({ clusterId }) => clusters.setSecure(clusterId, false),
-      'clusters.setDatabase': ({ clusterId, url }) => clusters.setDatabase(clusterId, url),
-      'clusters.programs': ({ clusterId }) => connectedPrograms(clusters.supervisor(clusterId)),
+      'clusters.clone': (input) => local.clone(input),
+      'engines.look': (input) => inspectEngine(input.path),
+      'clusters.addRemote': (input) => remote.add(input),
+      'clusters.secure': ({ clusterId }) => local.setSecure(clusterId, true),
+      'clusters.unsecure': ({ clusterId }) => local.setSecure(clusterId, false),
+      'clusters.setDatabase': ({ clusterId, url }) => local.setDatabase(clusterId, url),
+      'clusters.programs': (input) => connectedClients(nodes(input)),
       'clusters.rename': (input) => clusters.rename(input.clusterId, input.name),
-      'clusters.setReadOnly': (input) => clusters.mark(input.clusterId, 'readOnly', input.readOnly),
-      'clusters.setLook': ({ clusterId, ...look }) => clusters.setLook(clusterId, look),
-      'clusters.arrange': (input) => done(clusters.arrange(input.clusterIds)),
-      'clusters.dismissReplacement': (input) => clusters.dismissReplacement(input.clusterId),
-      'clusters.guard': (input) => clusters.mark(input.clusterId, 'guarded', true),
-      'clusters.unguard': (input) => clusters.mark(input.clusterId, 'guarded', false),
+      'clusters.setReadOnly': (input) =>
+        preferences.mark(input.clusterId, 'readOnly', input.readOnly),
+      'clusters.setLook': ({ clusterId, ...look }) => preferences.setLook(clusterId, look),
+      'clusters.arrange': (input) => done(preferences.arrange(input.clusterIds)),
+      'clusters.dismissReplacement': (input) => remote.dismissReplacement(input.clusterId),
+      'clusters.guard': (input) => preferences.mark(input.clusterId, 'guarded', true),
+      'clusters.unguard': (input) => preferences.mark(input.clusterId, 'guarded', false),
       'clusters.remove': (input) => done(clusters.remove(input.clusterId, input.deleteData)),
-      'clusters.testEndpoints': (input) => clusters.testEndpoints(input),
+      'clusters.testEndpoints': (input) => remote.testEndpoints(input),
       'clusters.discover': async ({ domain, name }) => ({
         endpoints: await discover(domain, name),
       }),
       'secrets.keep': (input) => done(clusters.secrets.keep(input)),
-      'secrets.unlock': (input) => done(clusters.unlockSecrets(input.passphrase)),
+      'secrets.unlock': (input) => done(startup.unlockSecrets(input.passphrase)),
       'ssh.hosts': () => sshHosts(),
       'ssh.answer': ({ id, text }) => {
         clusters.ssh.questions.answer(id, text);
@@ -55,10 +58,10 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
         (await kubernetes()).kubeContexts(kubeconfig),
       'kubernetes.find': async (input) => (await kubernetes()).findEtcd(input),
       'kubernetes.credentials': async (input) => (await kubernetes()).findCredentials(input),
-      'profiles.get': (input) => clusters.profile(input.clusterId),
-      'profiles.export': () => clusters.exportProfiles(),
-      'profiles.import': (input) => clusters.importProfiles(input.text),
-      'profiles.edit': (input) => clusters.editProfile(input),
+      'profiles.get': (input) => remote.profile(input.clusterId),
+      'profiles.export': () => remote.export(),
+      'profiles.import': (input) => remote.import(input.text),
+      'profiles.edit': (input) => remote.edit(input),
       'clusters.start': (input) => done(clusters.start(input.clusterId, input.otherPorts)),
       'clusters.stop': (input) => done(clusters.stop(input.clusterId)),
       'nodes.start': (input) => done(nodes(input).startNode(input.node)),
@@ -75,12 +78,12 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       },
       'users.logIn': ({ clusterId, ...user }) => done(clusters.logins.logIn(clusterId, user)),
       'users.certificate': ({ clusterId, name }) => clusters.logins.certificate(clusterId, name),
-      'users.goOnAsRoot': ({ clusterId }) => done(clusters.logins.goOnAsRoot(clusterId)),
+      'users.goOnAsRoot': ({ clusterId }) => done(clusters.logins.switchToRoot(clusterId)),
       'users.setPassword': ({ clusterId, ...user }) =>
         done(clusters.logins.setPassword(clusterId, user)),
       'users.enable': ({ clusterId, password, expectOff }) =>
-        done(clusters.logins.enableAccess(clusterId, password, expectOff)),
-      'users.disable': ({ clusterId }) => done(clusters.logins.disableAccess(clusterId)),
+        done(clusters.logins.enableAuth(clusterId, password, expectOff)),
+      'users.disable': ({ clusterId }) => done(clusters.logins.disableAuth(clusterId)),
     },
     streams: {
       'clusters.follow': {

@@ -5,22 +5,22 @@ import { findEtcd, lookAtEtcd } from '../../supervisor/etcd-binary.ts';
 import type { CreateCluster } from '../../supervisor/registry.ts';
 import { checkSnapshotFile } from './snapshot-file.ts';
 
-export interface WantedCluster extends CreateCluster {
-  /** Kept apart from what the cluster is. */
+export interface NewClusterSettings extends CreateCluster {
+  /** Stored with the secrets, not in the cluster definition. */
   databasePassword?: string | undefined;
 }
 
 /**
- * What was asked for, checked as far as that is possible before anything is made. `defaultEngine`
- * is what the app was started with. Throws InvalidArgument, NotFound.
+ * Validates the request as far as possible before anything is created. `defaultEngine` is the engine that the app was
+ * started with. Throws InvalidArgument, NotFound.
  */
 export async function newCluster(
   input: CallParsed<'clusters.createLocal'>,
   defaultEngine: Engine | undefined,
-): Promise<WantedCluster> {
+): Promise<NewClusterSettings> {
   const { name, nodes, timing, restoreFrom } = input;
   const { strictCapability = false, v2Api = false, throwAway = false, secure = false } = input;
-  const { engine, databasePassword } = openPart(
+  const { engine, databasePassword } = splitPassword(
     input.engine ?? defaultEngine ?? { kind: 'bundled' },
   );
   if (engine.kind === 'binary') await lookAtEtcd(engine.path);
@@ -35,14 +35,14 @@ export async function newCluster(
   };
 }
 
-function openPart(engine: Engine): { engine: Engine; databasePassword?: string | undefined } {
+function splitPassword(engine: Engine): { engine: Engine; databasePassword?: string | undefined } {
   if (engine.kind !== 'database') return { engine };
   const { url, password } = databaseOf(engine.url);
   return { engine: { ...engine, url }, databasePassword: password };
 }
 
-/** The binary at the path, or the one on PATH; null where there is none. Throws InvalidArgument. */
-export async function lookAtEngine(path: string | undefined): Promise<EtcdBinary | null> {
+/** Inspects the etcd binary at the path, or else the one on PATH; null if there is none. Throws InvalidArgument. */
+export async function inspectEngine(path: string | undefined): Promise<EtcdBinary | null> {
   const found = path ?? (await findEtcd());
   return found === null ? null : lookAtEtcd(found);
 }

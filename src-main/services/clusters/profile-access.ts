@@ -1,5 +1,6 @@
 import type { AccessInput, PemInput, Via } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import type { AccessSettings } from '../../remote/access.ts';
 import { KubernetesWay } from '../../remote/kubernetes/kubernetes-way.ts';
 import { ProxyWay } from '../../remote/proxy-way.ts';
@@ -12,23 +13,23 @@ import type { Secrets } from './secrets/secrets-files.ts';
 
 export const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
-/** What was typed in, filled up with what is kept. Throws InvalidArgument. */
+/** Builds connection settings from the user's input, completed with the stored secrets. Throws InvalidArgument. */
 export function accessSettings(
   input: AccessInput,
   kept: Secrets,
   ssh: Ssh,
-  whereLost: () => PemSource = refuseLost,
+  onMissing: () => PemSource = rejectMissing,
 ): AccessSettings {
   const { tls, user, via, keepAliveSeconds, timeoutSeconds } = input;
   const settings: AccessSettings = {};
   if (keepAliveSeconds !== undefined) settings.keepAliveMs = 1_000 * keepAliveSeconds;
   if (timeoutSeconds !== undefined) settings.timeoutMs = 1_000 * timeoutSeconds;
-  const way = via === undefined ? undefined : wayOf(via, kept, ssh);
+  const way = via === undefined ? undefined : tunnelOf(via, kept, ssh);
   if (way !== undefined) settings.way = way;
   if (tls !== undefined) {
     const { serverName, skipVerify, passphrase = kept.passphrase } = tls;
     const found: TlsSettings = { skipVerify, serverName, passphrase };
-    for (const part of PEM_PARTS) found[part] = asSource(tls[part], kept[part], way, whereLost);
+    for (const part of PEM_PARTS) found[part] = asSource(tls[part], kept[part], way, onMissing);
     settings.tls = found;
   }
   if (user !== undefined) {
@@ -43,7 +44,7 @@ export function accessSettings(
   return settings;
 }
 
-function wayOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Way {
+function tunnelOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Way {
   if (via.kind === 'ssh') return new SshWay(via.host, ssh);
   if (via.kind === 'kubernetes') return new KubernetesWay(via);
   const url = URL.canParse(via.url) ? new URL(via.url) : null;
@@ -52,7 +53,7 @@ function wayOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Way {
   return new ProxyWay(url?.href ?? via.url, 'set for this connection');
 }
 
-/** The secret is kept apart from what is shown. */
+/** Separates the proxy password from the part that may be displayed. */
 export function withoutPassword(via: Via): { open: Via; password: string | undefined } {
   if (via.kind !== 'proxy' || !URL.canParse(via.url)) return { open: via, password: undefined };
   const url = new URL(via.url);
@@ -61,11 +62,11 @@ export function withoutPassword(via: Via): { open: Via; password: string | undef
   return { open: { ...via, url: url.href }, password };
 }
 
-function refuseLost(): never {
+function rejectMissing(): never {
   throw failure(
     'InvalidArgument',
-    'a certificate or key that was pasted before is not kept',
-    'paste it again',
+    clustersMessage('pastedPemLost'),
+    clustersMessage('pastedPemLostHint'),
   );
 }
 
@@ -73,13 +74,13 @@ function asSource(
   input: PemInput | undefined,
   kept: string | undefined,
   way: Way | undefined,
-  whereLost: () => PemSource,
+  onMissing: () => PemSource,
 ): PemSource | undefined {
   if (input?.kind === 'secret') {
     if (way instanceof KubernetesWay) return way.secret(input);
-    throw failure('InvalidArgument', 'only a connection into Kubernetes has Secrets');
+    throw failure('InvalidArgument', clustersMessage('secretNeedsKubernetes'));
   }
   if (input?.kind !== 'kept') return input;
   if (kept !== undefined) return { kind: 'pem', pem: kept };
-  return whereLost();
+  return onMissing();
 }

@@ -35,6 +35,6 @@ describe('a file of connections', () => {
     ['a newer file', '{"raftdeckProfiles":2,"clusters":[]}'],
     ['no endpoint', '{"raftdeckProfiles":1,"clusters":[{"name":"x","endpoints":["no where"]}]}'],
   ])('is refused whole where it is %s', (_, text) => {
-    expect(() => profilesFromFile(text, new Set())).toThrow('this is no file of connections');
+    expect(() => profilesFromFile(text, new Set())).toThrow('this is not a valid connections file');
   });
 });

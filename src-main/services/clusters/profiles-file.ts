@@ -1,5 +1,5 @@
 /**
- * Connections as a file to hand on, without secrets:
+ * Exports and imports connections as a file without secrets:
  *
  *     { "raftdeckProfiles": 1, "clusters": [{ "name": "prod", "endpoints": ["https://a:2379"],
  *       "tls": { "ca": { "kind": "file", "path": "/etc/ca.pem" }, "skipVerify": false },
@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
 import { PROFILE_CALLS, type ProfileInput } from '../../contract/clusters/profiles.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { failure, zodMessage } from '../shared/errors.ts';
 import type { RemoteProfile } from './profiles.ts';
 
@@ -18,7 +19,7 @@ const profile = PROFILE_CALLS['clusters.addRemote'].input
   .omit({ user: true, etcdClusterId: true })
   .extend({
     user: z.string().min(1).max(256).optional(),
-    /** What was pasted stays where it was; the file says only that there was something. */
+    /** The parts that were pasted. Their text is not exported. */
     pasted: z.array(z.enum(PEM_PARTS)).optional(),
   });
 const fileSchema = z.object({
@@ -39,7 +40,7 @@ export function profilesAsFile(profiles: readonly RemoteProfile[]): string {
   return `${JSON.stringify({ raftdeckProfiles: 1, clusters }, null, 2)}\n`;
 }
 
-/** Throws InvalidArgument. A name that is taken gets a number. */
+/** Parses an exported file, and appends a number to each name that is taken. Throws InvalidArgument. */
 export function profilesFromFile(
   text: string,
   taken: ReadonlySet<string>,
@@ -50,7 +51,7 @@ export function profilesFromFile(
     const name = freeName(rest.name, names);
     names.add(name);
     if (user !== undefined || pasted.length > 0) incomplete.push(name);
-    // A key without its certificate, or the other way round, would keep it from being opened.
+    // A key without its certificate, or the reverse, would make the connection unusable.
     const tls = rest.tls && withoutHalfPair(rest.tls);
     return { ...rest, name, tls, ...(user === undefined ? {} : { user: { name: user } }) };
   });
@@ -77,8 +78,8 @@ function read(text: string): z.output<typeof fileSchema> {
 function invalid(why: string) {
   return failure(
     'InvalidArgument',
-    `this is no file of connections: ${why}`,
-    'Choose one that "Export connections" has written.',
+    clustersMessage('invalidProfilesFile', { cause: why }),
+    clustersMessage('invalidProfilesFileHint'),
   );
 }
 

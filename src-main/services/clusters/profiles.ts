@@ -5,6 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { secretFile, viaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import type { AccessInput, ProfileInput, ProfileView } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import type { AccessSettings } from '../../remote/access.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
@@ -21,7 +22,7 @@ const MAX_REMOTES = 200;
 const pemRef = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('file'), path: z.string() }),
   secretFile.extend({ kind: z.literal('secret') }),
-  /** Its text is in the file of secrets. */
+  /** The PEM text is stored with the secrets. */
   z.object({ kind: z.literal('kept') }),
 ]);
 const remotesSchema = z.object({
@@ -41,7 +42,9 @@ const remotesSchema = z.object({
         })
         .optional(),
       user: z.string().optional(),
-      /** Where Kubernetes has the password: secret:NAME/KEY. One that was typed in is among the secrets. */
+      /**
+       * The Kubernetes Secret that holds the password, as secret:NAME/KEY. A typed password is stored with the secrets.
+       */
       passwordIn: z.string().optional(),
       via: z
         .discriminatedUnion('kind', [
@@ -59,11 +62,11 @@ type Remotes = z.infer<typeof remotesSchema>;
 export type RemoteProfile = Remotes['clusters'][number];
 
 export interface ProfilesOptions extends SecretsOptions {
-  /** Whose logins are used. */
+  /** The SSH sessions that tunnels share. */
   ssh?: Ssh;
 }
 
-/** Without their secrets, for whoever only wants to know them. */
+/** Reads the profiles without opening their secrets. */
 export async function readProfiles(dataDir: string, logger: Logger): Promise<RemoteProfile[]> {
   return (await fileOf(dataDir, logger).read())?.clusters ?? [];
 }
@@ -72,7 +75,7 @@ function fileOf(dataDir: string, logger: Logger): JsonFile<Remotes> {
   return new JsonFile(join(dataDir, REMOTES_FILE), remotesSchema, logger);
 }
 
-/** How remote clusters are reached: <dataDir>/remotes.json without secrets, and those in a file of their own. */
+/** Stores the connection settings of remote clusters in <dataDir>/remotes.json, and their secrets separately. */
 export class RemoteProfiles {
   readonly #file: JsonFile<Remotes>;
   readonly secrets: ProfileSecrets;
@@ -106,14 +109,15 @@ export class RemoteProfiles {
   /** Throws NotFound. */
   get(id: string): RemoteProfile {
     const profile = this.#profiles.get(id);
-    if (profile === undefined) throw failure('NotFound', `there is no remote cluster ${id}`);
+    if (profile === undefined)
+      throw failure('NotFound', clustersMessage('noRemoteCluster', { id }));
     return profile;
   }
 
   /** Throws FailedPrecondition, InvalidArgument, DataDir. */
   async add(input: ProfileInput): Promise<RemoteProfile> {
     if (this.#profiles.size >= MAX_REMOTES) {
-      throw failure('FailedPrecondition', `there are ${MAX_REMOTES} remote clusters already`);
+      throw failure('FailedPrecondition', clustersMessage('tooManyRemotes', { max: MAX_REMOTES }));
     }
     return this.#put(`r-${randomBytes(6).toString('hex')}`, input);
   }
@@ -136,22 +140,22 @@ export class RemoteProfiles {
     await this.secrets.forget(id);
   }
 
-  /** With its secrets, for connections alone: these fail where a secret is lost. */
+  /** Returns the settings with their secrets, for connecting only. A missing secret fails when it is used. */
   settings(id: string): AccessSettings {
     const { user, ...profile } = this.get(id);
     const input = { ...profile, ...(user === undefined ? {} : { user: { name: user } }) };
     const isLocked = () => this.secrets.hasLocked(id);
-    const whereLost = () => ({ kind: 'lost', isLocked }) as const;
-    return accessSettings(input, this.#keptOf(id), this.#ssh, whereLost);
+    const onMissing = () => ({ kind: 'lost', isLocked }) as const;
+    return accessSettings(input, this.#storedSecrets(id), this.#ssh, onMissing);
   }
 
-  /** A local cluster has no profile, and perhaps a user. */
+  /** Returns the saved login of a local cluster, which has no profile. */
   localSettings(id: string): { user?: { name: string; password: string } } {
     const { user, password = '' } = this.secrets.of(id);
     return user === undefined ? {} : { user: { name: user, password } };
   }
 
-  /** From now on the app is this user in a cluster of either kind. */
+  /** Saves the login for a local or remote cluster. */
   async logIn(id: string, { name, password }: { name: string; password: string }): Promise<void> {
     const secrets = { ...this.secrets.of(id), password };
     const profile = this.#profiles.get(id);
@@ -161,19 +165,22 @@ export class RemoteProfiles {
     await this.#save(new Map(this.#profiles).set(id, { ...rest, user: name }));
   }
 
-  /** Of a local cluster. */
+  /** Deletes the saved login of a local cluster. */
   async forgetLogin(id: string): Promise<void> {
     const { databasePassword } = this.secrets.of(id);
     if (databasePassword === undefined) await this.secrets.forget(id);
     else await this.secrets.replace(id, { databasePassword });
   }
 
-  /** Throws FailedPrecondition while nobody has unlocked it. */
+  /** Throws FailedPrecondition while the secrets are locked. */
   databasePassword(id: string): string | undefined {
     const { databasePassword } = this.secrets.of(id);
     if (databasePassword !== undefined || !this.secrets.hasLocked(id)) return databasePassword;
-    const message = 'the password of its database is locked';
-    throw failure('FailedPrecondition', message, 'Unlock the passwords, then start the cluster.');
+    throw failure(
+      'FailedPrecondition',
+      clustersMessage('databasePasswordLocked'),
+      clustersMessage('databasePasswordLockedHint'),
+    );
   }
 
   async keepDatabasePassword(id: string, password: string | undefined): Promise<void> {
@@ -182,12 +189,12 @@ export class RemoteProfiles {
     await this.secrets.replace(id, { ...others, ...own });
   }
 
-  /** What was typed in, filled up with what is kept of `keptOf`. Throws InvalidArgument. */
+  /** Completes the user's input with the stored secrets of connection `keptOf`. Throws InvalidArgument. */
   settingsOf(input: AccessInput, keptOf: string | undefined): AccessSettings {
-    return accessSettings(input, this.#keptOf(keptOf), this.#ssh);
+    return accessSettings(input, this.#storedSecrets(keptOf), this.#ssh);
   }
 
-  /** Without secrets, for the page. */
+  /** Returns the profile without its secrets, for the UI. */
   view(id: string): ProfileView {
     const { name, endpoints, tls, user, via, keepAliveSeconds, timeoutSeconds } = this.get(id);
     const { serverName = null, skipVerify } = tls ?? {};
@@ -195,7 +202,7 @@ export class RemoteProfiles {
     const [ca = null, cert = null, key = null] = [tls?.ca, tls?.cert, tls?.key].map((part) =>
       part?.kind === 'file' ? { ...part, path: expandHome(part.path) } : part,
     );
-    const { passphrase, password } = this.#keptOf(id);
+    const { passphrase, password } = this.#storedSecrets(id);
     const hasPassphrase = passphrase !== undefined;
     return {
       ...{ name, endpoints },
@@ -210,7 +217,7 @@ export class RemoteProfiles {
     };
   }
 
-  #keptOf(id: string | undefined): Secrets {
+  #storedSecrets(id: string | undefined): Secrets {
     const { passwordIn } = this.#profiles.get(id ?? '') ?? {};
     return {
       ...this.secrets.of(id),
@@ -219,7 +226,7 @@ export class RemoteProfiles {
   }
 
   async #put(id: string, input: ProfileInput): Promise<RemoteProfile> {
-    const kept = this.#keptOf(id);
+    const kept = this.#storedSecrets(id);
     const { tls, user } = accessSettings(input, kept, this.#ssh);
     const { keepAliveSeconds, timeoutSeconds } = input;
     const profile: RemoteProfile = {
@@ -246,8 +253,8 @@ export class RemoteProfiles {
     if (user !== undefined) {
       profile.user = user.name;
       const password = input.user?.password ?? kept.password ?? '';
-      const isFar = input.via?.kind === 'kubernetes' && readSecretFile(password) !== null;
-      if (isFar) profile.passwordIn = password;
+      const isInSecret = input.via?.kind === 'kubernetes' && readSecretFile(password) !== null;
+      if (isInSecret) profile.passwordIn = password;
       else secrets.password = password;
     }
     if (input.via !== undefined) {
@@ -255,7 +262,7 @@ export class RemoteProfiles {
       profile.via = open;
       if (password !== undefined) secrets.proxyPassword = password;
     }
-    // First the secrets: a profile must not speak of any that are not there.
+    // The secrets are saved first, so that a profile never refers to a missing secret.
     await this.secrets.replace(id, secrets);
     await this.#save(new Map(this.#profiles).set(id, profile));
     return profile;

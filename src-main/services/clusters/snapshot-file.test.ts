@@ -42,11 +42,11 @@ describe('a file to restore', () => {
     await checkSnapshotFile(path, true);
   });
 
-  it('is refused if it is damaged, no database, no file, missing or relative', async () => {
+  it('is rejected if it is corrupt, not a database, not a file, missing or relative', async () => {
     const wrong = { code: 'InvalidArgument' };
     await expect(check(database(), Buffer.alloc(32))).rejects.toMatchObject({
       ...wrong,
-      message: expect.stringContaining('damaged'),
+      message: expect.stringContaining('corrupt'),
     });
     await expect(check(Buffer.alloc(4_096))).rejects.toMatchObject(wrong);
     await expect(check(database(), Buffer.alloc(7))).rejects.toMatchObject(wrong);

@@ -2,24 +2,25 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { isAbsolute } from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { failure } from '../shared/errors.ts';
 import { TrailingDigest } from '../storage/snapshot-download.ts';
 
 const PAGE_BYTES = 512;
 const DIGEST_BYTES = 32;
-/** bbolt's, in the first page behind its header. */
+/** bbolt's magic number, which follows the header of the first page. */
 const MAGIC = 0xed0cdaed;
 const MAGIC_AT = 16;
 
 /**
- * Looks at a snapshot before a cluster is made for it: a node would refuse it too, but only once it
- * is there. Throws NotFound and InvalidArgument; with `checkedOnly` Conflict for a database without
- * a checksum behind it, as one copied from a data folder is.
+ * Validates a snapshot before a cluster is created from it; a node would reject it only after the cluster exists.
+ * Throws NotFound and InvalidArgument. With `checkedOnly`, throws Conflict for a file without a checksum, such as a
+ * database copied from a data folder.
  */
 export async function checkSnapshotFile(path: string, checkedOnly = false): Promise<void> {
-  if (!isAbsolute(path)) throw failure('InvalidArgument', `${path} is no absolute path`);
-  const { size, file } = await lookAt(path);
-  if (!file) throw failure('InvalidArgument', `${path} is no file`);
+  if (!isAbsolute(path)) throw failure('InvalidArgument', clustersMessage('notAbsolute', { path }));
+  const { size, file } = await statFile(path);
+  if (!file) throw failure('InvalidArgument', clustersMessage('notAFile', { path }));
   const rest = size % PAGE_BYTES;
   const digest = new TrailingDigest();
   let isBolt = false;
@@ -33,27 +34,27 @@ export async function checkSnapshotFile(path: string, checkedOnly = false): Prom
   if (!isBolt || (rest !== 0 && rest !== DIGEST_BYTES)) {
     throw failure(
       'InvalidArgument',
-      `${path} is no snapshot of etcd`,
-      'Take one with "Save snapshot" or etcdctl snapshot save.',
+      clustersMessage('notASnapshot', { path }),
+      clustersMessage('notASnapshotHint'),
     );
   }
   if (rest === 0 && checkedOnly) {
-    throw failure('Conflict', `${path} has no checksum: nobody can tell whether it is whole`);
+    throw failure('Conflict', clustersMessage('snapshotNoChecksum', { path }));
   }
   if (rest === DIGEST_BYTES && !digest.finish().isVerified) {
     throw failure(
       'InvalidArgument',
-      `${path} is damaged: its checksum does not match`,
-      'Take the snapshot again, or copy the file again.',
+      clustersMessage('snapshotCorrupt', { path }),
+      clustersMessage('snapshotCorruptHint'),
     );
   }
 }
 
-async function lookAt(path: string): Promise<{ size: number; file: boolean }> {
+async function statFile(path: string): Promise<{ size: number; file: boolean }> {
   try {
     const found = await stat(path);
     return { size: found.size, file: found.isFile() };
   } catch (error) {
-    throw failure('NotFound', `${path} cannot be read: ${errorMessage(error)}`);
+    throw failure('NotFound', clustersMessage('cannotRead', { path, cause: errorMessage(error) }));
   }
 }

@@ -1,4 +1,5 @@
 import { isServed } from '../../contract/overview/served.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import type { NodeDefinition } from '../../supervisor/definition.ts';
 import { peerUrl } from '../../supervisor/layout.ts';
 import { portsOfSiblings } from '../../supervisor/node-data.ts';
@@ -9,20 +10,21 @@ import type { Cluster } from './cluster.ts';
 const SERVES_WITHIN_MS = 30_000;
 
 /**
- * Gives nodes that do not run other ports where another program has theirs, and tells the cluster so through those that
- * can run. True if there were any: then `settlePorts` ends it once all run. Throws PortInUse where too few can run.
+ * Moves stopped nodes whose ports another process uses to free ports, and updates their peer URLs through the remaining
+ * nodes. Returns true if any node moved; call `settlePorts` once all nodes run. Throws PortInUse if the remaining nodes
+ * are not a quorum.
  */
-export async function leaveTakenPorts(cluster: Cluster): Promise<boolean> {
-  const { supervisor, members } = cluster;
-  if (supervisor === null) return false;
+export async function moveOffTakenPorts(cluster: Cluster): Promise<boolean> {
+  const { members } = cluster;
+  const supervisor = cluster.requireSupervisor();
   const { nodes } = supervisor.definition;
   const taken = await withTakenPorts(cluster, nodes);
   if (taken.length === 0) return false;
   const others = nodes.filter((node) => !taken.includes(node));
   if (others.length > 0 && others.length <= nodes.length / 2) {
     const names = taken.map(({ name }) => name).join(', ');
-    const message = `other programs have ports of ${names}, and too few nodes are left to tell the cluster of new ones`;
-    throw failure('PortInUse', message, 'stop one of those programs first');
+    const message = clustersMessage('portsTaken', { names });
+    throw failure('PortInUse', message, clustersMessage('portsTakenHint'));
   }
   const avoid = await portsOfSiblings(supervisor.clusterDir);
   const base = await findFreeBlock(taken.length, APP_BASE_PORT, avoid);
@@ -35,19 +37,19 @@ export async function leaveTakenPorts(cluster: Cluster): Promise<boolean> {
   if (others.length > 0) {
     await Promise.all(others.map(({ name }) => supervisor.startNode(name)));
     await untilServing(cluster, others);
-    // With the old ones, by which it is found if this is cut short.
+    // The old URLs stay registered, so that the node is still found if this is interrupted.
     const urls = (node: NodeDefinition) => [node, moved.get(node.name) ?? node].map(peerUrl);
     await members.readdress((node) => [...new Set(urls(node))], others);
   }
-  // One that waits for its next try keeps its ports otherwise.
+  // A node that is waiting to restart would otherwise keep its old ports.
   await Promise.all(taken.map(({ name }) => supervisor.stopNode(name)));
   await supervisor.setNodes(nodes.map((node) => moved.get(node.name) ?? node));
   cluster.followNodes();
   return true;
 }
 
-/** Once it serves, the cluster forgets the ports that its nodes have left. */
-export async function settlePorts(cluster: Cluster): Promise<void> {
+/** Waits until the cluster serves, then removes the old peer URLs. */
+export async function dropOldPorts(cluster: Cluster): Promise<void> {
   const { supervisor, members } = cluster;
   await untilServing(cluster, supervisor?.definition.nodes ?? []);
   await members.readdress((node) => [peerUrl(node)]);

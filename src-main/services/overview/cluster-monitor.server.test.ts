@@ -42,12 +42,12 @@ test('tells the revision of what the app wrote before it asks the members again'
   });
   const told: (number | null)[] = [];
   monitor.follow(({ revision }) => told.push(revision));
-  for (const revision of [7, 8, 6]) monitor.learned(revision);
+  for (const revision of [7, 8, 6]) monitor.noteRevision(revision);
   clock.advance(100);
   expect(told.at(-1)).toBe(8);
   const before = told.length;
   // Many writes in a row are told at once.
-  for (let revision = 9; revision < 50; revision++) monitor.learned(revision);
+  for (let revision = 9; revision < 50; revision++) monitor.noteRevision(revision);
   clock.advance(100);
   expect(told.slice(before)).toEqual([49]);
   monitor.dispose();

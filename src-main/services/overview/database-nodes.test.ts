@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberReach } from '../../contract/overview/overview.ts';
 import { StatusResponse } from '../../proto/etcd/rpc.ts';
-import { areOnDatabase, DATABASE, databaseJudge, findDatabase } from './database-nodes.ts';
+import { areOnDatabase, DATABASE, databaseRules, findDatabase } from './database-nodes.ts';
 import { changesOf } from './overview-events.ts';
 import { type MemberFacts, toNodeView } from './overview-model.ts';
 
@@ -20,7 +20,7 @@ function node(name: string, sketch: Sketch): MemberFacts {
     reach: hasStatus ? 'answers' : sketch,
     status: hasStatus ? status : null,
     error: sketch === 'silent' ? 'no answer' : null,
-    ...{ latencyMs: null, isSlow: false, wasHeard: true, saidAtMs: null },
+    ...{ latencyMs: null, isSlow: false, hasResponded: true, respondedAtMs: null },
   };
 }
 
@@ -54,20 +54,22 @@ describe('health', () => {
     const facts = nodes(...sketches);
     const database = isServed ? findDatabase(facts) : null;
     const service = { isServed, noLeaderForMs: ms };
-    expect(databaseJudge.healthOf('remote', facts, database, service)).toBe(health);
+    expect(databaseRules.healthOf({ kind: 'remote', engine: null }, facts, database, service)).toBe(
+      health,
+    );
   });
 });
 
 it('needs one node, and gives nobody a role of Raft', () => {
   const facts = nodes('serving', 'waiting', 'silent');
-  expect(databaseJudge.votersOf(facts, DATABASE)).toEqual({
+  expect(databaseRules.votersOf(facts, DATABASE)).toEqual({
     ...{ voters: 3, quorum: 1, up: 1, unseen: 0, spare: 0 },
   });
-  const views = facts.map((one) => toNodeView(one, databaseJudge.roleOf(one, DATABASE)));
+  const views = facts.map((one) => toNodeView(one, databaseRules.roleOf(one, DATABASE)));
   expect(views.map(({ role }) => role)).toEqual(['serving', 'waiting', 'down']);
   // An idle node does not follow what the others write: it is not behind.
   expect(views[0]).toMatchObject({ commitIndex: null, appliedIndex: null });
-  expect(databaseJudge.roleOf(node('n1', 'serving'), null)).toBe('waiting');
+  expect(databaseRules.roleOf(node('n1', 'serving'), null)).toBe('waiting');
 });
 
 it('tells of the database, and of no leader', () => {

@@ -1,24 +1,28 @@
-/** Nodes that keep their keys in one database elect nobody: each answers alone, as long as the database answers it. */
+/**
+ * Health rules for nodes on a SQL database. They elect no leader: each serves for as long as it reaches the database.
+ */
+
+import { can } from '../../contract/clusters/capabilities.ts';
 import type { MemberAddress } from './member-list.ts';
 import {
+  ELECTION_GRACE_MS,
+  type HealthRules,
   isAlive,
-  type Judge,
   type Leadership,
   type MemberFacts,
-  PATIENCE_MS,
   warningsOf,
 } from './overview-model.ts';
 
-/** Stands where members of Raft have a leader, while the database answers. It is shown to nobody as one. */
+/** Takes the place of the leader while the database is reachable. It is never displayed as a leader. */
 export const DATABASE: Leadership = { name: '', memberId: null, term: 0 };
 
-/** Members of Raft always have peer URLs. Of mere addresses nothing is known yet. */
+/** Raft members always have peer URLs. Returns false while only bare addresses are known. */
 export function areOnDatabase(members: readonly MemberAddress[]): boolean {
   const isKnown = ({ memberId, process }: MemberAddress) => memberId !== null || process !== null;
   return members.some(isKnown) && members.every(({ peerUrl }) => peerUrl === null);
 }
 
-/** A node names no leader once its database has been silent for some seconds. */
+/** A node reports no leader once its database has been unreachable for a few seconds. */
 function hasDatabase({ status }: MemberFacts): boolean {
   return status !== null && status.leader !== 0n;
 }
@@ -28,7 +32,7 @@ export function findDatabase(members: readonly MemberFacts[]): Leadership | null
   return members.some(hasDatabase) ? DATABASE : null;
 }
 
-export const databaseJudge: Judge = {
+export const databaseRules: HealthRules = {
   roleOf(member, database) {
     if (member.status !== null) {
       return database !== null && hasDatabase(member) ? 'serving' : 'waiting';
@@ -36,31 +40,32 @@ export const databaseJudge: Judge = {
     return member.reach === 'silent' && !isAlive(member) ? 'down' : 'unknown';
   },
 
-  /** One that serves is enough. */
+  /** One serving node is enough. */
   votersOf(members, database) {
     const up = database === null ? 0 : members.filter(hasDatabase).length;
     const unseen = members.filter(({ reach }) => reach === 'unseen' || reach === 'refuses').length;
     return { voters: members.length, quorum: 1, up, unseen, spare: up + unseen - 1 };
   },
 
-  healthOf(kind, members, database, { isServed, noLeaderForMs }) {
+  healthOf(connection, members, database, { isServed, noLeaderForMs }) {
+    const hasProcesses = can(connection, 'processes');
     const own = members.flatMap(({ process }) => process ?? []);
-    if (kind === 'local' && own.every(({ pid }) => pid === null)) {
+    if (hasProcesses && own.every(({ pid }) => pid === null)) {
       return own.every(({ state }) => state === 'stopped') ? 'stopped' : 'unreachable';
     }
     if (members.some(({ reach, error }) => reach === 'refuses' && error !== null)) {
       return 'unreachable';
     }
     if (database !== null || isServed) {
-      const isWhole = members.every(
+      const allServe = members.every(
         (member) => member.reach !== 'silent' && (member.status === null || hasDatabase(member)),
       );
       const hasAlarm = members.some(({ status }) => warningsOf(status).length > 0);
-      return isWhole && !hasAlarm ? 'healthy' : 'degraded';
+      return allServe && !hasAlarm ? 'healthy' : 'degraded';
     }
-    const isNew = noLeaderForMs < PATIENCE_MS;
+    const isNew = noLeaderForMs < ELECTION_GRACE_MS;
     if (members.every(({ reach }) => reach === 'silent' || reach === 'unseen')) {
-      return kind === 'local' && isNew ? 'starting' : 'unreachable';
+      return hasProcesses && isNew ? 'starting' : 'unreachable';
     }
     return isNew ? 'degraded' : 'noDatabase';
   },

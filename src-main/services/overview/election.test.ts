@@ -49,25 +49,25 @@ it('puts what was noticed late where it happened, the cause first', () => {
   nowMs = 1_500;
   log.add({ node: 'n3', kind: 'stopped', text: '', atMs: 880 });
   expect(told()).toEqual(['leader 1150', 'noLeader 1000', 'stopped 880']);
-  log.time({ term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: null });
+  log.correctElection({ term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: null });
   expect(told()).toEqual(['leader 959', 'noLeader 903', 'stopped 880']);
   expect(log.list()[0]?.detail).toMatchObject({ noLeaderMs: 56, isTold: 1 });
   // Killed: the others miss it later.
   log.add({ node: 'n1', kind: 'noLeader', text: '', atMs: 1_650, detail: { term: 4 } });
   log.add({ node: 'n1', kind: 'killed', text: '', atMs: 1_600 });
   log.add({ node: 'n2', kind: 'leader', text: '', atMs: 1_900, detail: { term: 5 } });
-  log.time({ term: 5, wonAtMs: 1_820, lostAtMs: 1_690, heardAtMs: 1_300 });
+  log.correctElection({ term: 5, wonAtMs: 1_820, lostAtMs: 1_690, heardAtMs: 1_300 });
   expect(told().slice(0, 3)).toEqual(['leader 1820', 'noLeader 1600', 'killed 1600']);
   // Between two looks: nobody saw that there was none.
   nowMs = 3_000;
   log.add({ node: 'n3', kind: 'leader', text: '', detail: { term: 6, withinMs: 930 } });
-  log.time({ term: 6, wonAtMs: 2_490, lostAtMs: 2_480, heardAtMs: null });
+  log.correctElection({ term: 6, wonAtMs: 2_490, lostAtMs: 2_480, heardAtMs: null });
   expect(log.list()[0]?.detail).toMatchObject({ noLeaderMs: 10, withinMs: 10 });
   expect(told().slice(0, 2)).toEqual(['leader 2490', 'noLeader 2480']);
   expect(told()).toContain('noLeader 903');
   // It led when the app began to look.
   log.add({ node: 'n1', kind: 'leader', text: '', detail: { term: 7, noLeaderMs: 9, unseen: 1 } });
-  log.time({ term: 7, wonAtMs: 2_700, lostAtMs: null, heardAtMs: null });
+  log.correctElection({ term: 7, wonAtMs: 2_700, lostAtMs: null, heardAtMs: null });
   expect(log.list()[0]).toMatchObject({ atMs: 2_700, detail: { term: 7 } });
   expect(log.list()[0]?.detail).toEqual({ term: 7 });
 });
@@ -79,11 +79,11 @@ it('counts from the pause of a leader, or from when one that hangs was last hear
   log.add({ node: 'n1', kind: 'paused', text: '', atMs: 500 });
   log.add({ node: 'n1', kind: 'noLeader', text: '', atMs: 500, detail: { term: 3 } });
   log.add({ node: 'n2', kind: 'leader', text: '', atMs: 1_000, detail: { term: 4 } });
-  log.time({ term: 4, wonAtMs: 943, lostAtMs: 931, heardAtMs: 300 });
+  log.correctElection({ term: 4, wonAtMs: 943, lostAtMs: 931, heardAtMs: 300 });
   expect(length()).toBe(443);
   // Stopped from elsewhere: nobody saw when.
   log.add({ node: 'n3', kind: 'leader', text: '', atMs: 2_000, detail: { term: 5 } });
-  log.time({ term: 5, wonAtMs: 1_950, lostAtMs: 1_940, heardAtMs: 1_400 });
+  log.correctElection({ term: 5, wonAtMs: 1_950, lostAtMs: 1_940, heardAtMs: 1_400 });
   expect(length()).toBe(550);
   expect(log.list()[1]).toMatchObject({ kind: 'noLeader', node: 'n2', atMs: 1_400 });
 });

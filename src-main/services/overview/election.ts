@@ -1,16 +1,16 @@
 import { type Event, EventKind, Role } from '../../proto/raftdeck/inspect.ts';
 
-/** When a leader won, and since when there was none, in Unix milliseconds. */
+/** When a leader was elected and when the previous one was lost, in Unix milliseconds. */
 export interface Election {
   term: number;
   wonAtMs: number;
-  /** When it was given up; null: the winner had known no leader before. */
+  /** When the winner gave up on the previous leader; null if it knew none. */
   lostAtMs: number | null;
-  /** When the winner had heard it last; null: it does not tell. */
+  /** When the winner last heard from the previous leader; null if it does not report that. */
   heardAtMs: number | null;
 }
 
-/** That of this term, from what its winner tells; null if it does not tell. */
+/** Finds the election of this term in the winner's Raft events; null if it is not among them. */
 export function electionIn(events: readonly Event[], wantedTerm: number): Election | null {
   let lost: Pick<Election, 'lostAtMs' | 'heardAtMs'> = { lostAtMs: null, heardAtMs: null };
   for (const { kind, role, term, atMs, heardMs } of events) {
@@ -24,8 +24,8 @@ export function electionIn(events: readonly Event[], wantedTerm: number): Electi
 }
 
 /**
- * There was no leader from when the last one ended, which its process tells, or was given up by the next one. A member that
- * had been cut off gave it up long before the others did: what it said since counts.
+ * Refines when the previous leader was lost: when its process exited or when the winner gave up on it, whichever is
+ * earlier. A partitioned winner gave up long before the others, so the leader's own last report is the lower bound.
  */
 export function sinceLost(
   { lostAtMs, heardAtMs, ...election }: Election,
@@ -34,7 +34,7 @@ export function sinceLost(
   const known = [lostAtMs, seen.noLeaderSinceMs].filter((atMs) => atMs !== null);
   const earliestMs = Math.max(Math.min(...known), seen.ledUntilMs ?? 0);
   const isKnown = known.length > 0 && earliestMs <= election.wonAtMs;
-  // Then the one that it had heard was followed by others, whom it never knew.
+  // A partitioned winner missed later leaders, so its time of last contact is meaningless.
   const wasCutOff = isKnown && lostAtMs !== null && lostAtMs < (seen.ledUntilMs ?? 0);
   return {
     ...election,

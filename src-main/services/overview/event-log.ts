@@ -2,19 +2,19 @@ import type { ClusterEvent } from '../../contract/overview/overview.ts';
 import type { Election } from './election.ts';
 
 const MAX_EVENTS = 200;
-/** It leads, or goes on. */
+/** After these events a leader is active. */
 const LEADS: ReadonlySet<string> = new Set(['leader', 'resumed']);
-/** It leads no more from that moment on. One that is asked to stop hands over first. */
-const FALLS: ReadonlySet<string> = new Set(['killed', 'crashed', 'restarting', 'paused']);
+/** These events end a leadership immediately. A leader that stops gracefully transfers leadership first. */
+const ENDS_LEADERSHIP: ReadonlySet<string> = new Set(['killed', 'crashed', 'restarting', 'paused']);
 const REACH: ReadonlySet<string> = new Set(['unreachable', 'reachable', 'started']);
 
 export type NewEvent = Pick<ClusterEvent, 'node' | 'kind' | 'text'> & {
   detail?: ClusterEvent['detail'];
-  /** Where it is known better than by when it was noticed. */
+  /** When the event happened, if that is known. Defaults to now. */
   atMs?: number | undefined;
 };
 
-/** The newest events of one cluster, as the app saw them. */
+/** The most recent events of one cluster, as observed by the app. */
 export class EventLog {
   readonly #wallClockMs: () => number;
   #events: ClusterEvent[] = [];
@@ -40,8 +40,8 @@ export class EventLog {
     this.#events = this.#events.filter((event) => event.id !== id);
   }
 
-  /** Puts the newest election, and the loss before it, where the nodes' own clocks have them. */
-  time({ term, wonAtMs, lostAtMs: noticedAtMs, heardAtMs }: Election): void {
+  /** Corrects the times of an election, and of the leader loss before it, with those that the nodes recorded. */
+  correctElection({ term, wonAtMs, lostAtMs: noticedAtMs, heardAtMs }: Election): void {
     const at = this.#events.findIndex(
       ({ kind, detail }) => kind === 'leader' && detail.term === term,
     );
@@ -51,15 +51,15 @@ export class EventLog {
     const before = this.#events.find(({ id, kind }) => id < won.id && /leader/i.test(kind));
     const lost = before?.kind === 'noLeader' ? before : undefined;
     const last = this.#events.find(
-      ({ node, kind }) => node === before?.node && (LEADS.has(kind) || FALLS.has(kind)),
+      ({ node, kind }) => node === before?.node && (LEADS.has(kind) || ENDS_LEADERSHIP.has(kind)),
     );
-    // The others notice later that it was killed. When one began to hang nobody knows, only when it was last heard.
-    const hasFallen = last !== undefined && FALLS.has(last.kind);
+    // Followers notice a killed leader late. For a leader that hangs, only its last message has a known time.
+    const hasEnded = last !== undefined && ENDS_LEADERSHIP.has(last.kind);
     // If the election was not observed, other leaders may have come and gone since then.
-    const fellAtMs = hasFallen && electedWithinMs === undefined ? last.atMs : null;
+    const endedAtMs = hasEnded && electedWithinMs === undefined ? last.atMs : null;
     const lostAtMs =
-      fellAtMs !== null && noticedAtMs !== null
-        ? Math.min(fellAtMs, noticedAtMs)
+      endedAtMs !== null && noticedAtMs !== null
+        ? Math.min(endedAtMs, noticedAtMs)
         : (heardAtMs ?? noticedAtMs);
     if (unseen === 1) delete detail.noLeaderMs;
     if (lostAtMs !== null) {
@@ -73,7 +73,7 @@ export class EventLog {
         return event === lost ? { ...lost, atMs: lostAtMs ?? lost.atMs } : event;
       }),
     );
-    // Nobody looked while there was none.
+    // The period without a leader was not observed, so its event is missing.
     if (before?.kind === 'leader' && before.node !== null && lostAtMs !== null && unseen !== 1) {
       this.add({ ...leaderLost(before.node, Number(before.detail.term)), atMs: lostAtMs });
     }
@@ -83,8 +83,8 @@ export class EventLog {
     this.#events = this.#events.filter((event) => event.kind !== kind);
   }
 
-  /** The last word of this member is that it does not answer. */
-  isAway(node: string): boolean {
+  /** Returns whether the member's latest event reports it as unreachable. */
+  isUnreachable(node: string): boolean {
     const last = this.#events.find((event) => event.node === node && REACH.has(event.kind));
     return last?.kind === 'unreachable';
   }
@@ -100,13 +100,13 @@ export class EventLog {
 }
 
 export function leaderLost(node: string, term: number): NewEvent {
-  return { node, kind: 'noLeader', text: `no leader: ${node} leads no more`, detail: { term } };
+  return { node, kind: 'noLeader', text: `no leader: ${node} lost leadership`, detail: { term } };
 }
 
-/** What follows from others of the same moment. */
+/** Orders events with the same timestamp: a higher rank is a consequence of a lower one. */
 const FOLLOWS: Partial<Record<ClusterEvent['kind'], number>> = { noLeader: 1, leader: 2 };
 
-/** What is noticed late stands where it happened, and a cause before what followed in the same moment. */
+/** Sorts by when an event happened, not by when it was noticed. At equal times a cause counts as the older event. */
 function newestFirst(a: ClusterEvent, b: ClusterEvent): number {
   return b.atMs - a.atMs || (FOLLOWS[b.kind] ?? 0) - (FOLLOWS[a.kind] ?? 0) || b.id - a.id;
 }

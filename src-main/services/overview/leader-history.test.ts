@@ -46,7 +46,7 @@ class Polls {
   }
 }
 
-function member(id: number, report: Report, saidAtMs: number): MemberFacts {
+function member(id: number, report: Report, respondedAtMs: number): MemberFacts {
   const [leader = 0, raftTerm = 0, raftIndex = 100] = report ?? [];
   const header = ResponseHeader.fromPartial({ memberId: BigInt(id) });
   const status = StatusResponse.fromPartial({
@@ -57,10 +57,10 @@ function member(id: number, report: Report, saidAtMs: number): MemberFacts {
   });
   return {
     ...{ name: `m${id}`, memberId: String(id), clientUrl: '', peerUrl: '', isLearner: false },
-    ...{ latencyMs: 0, wasHeard: true, process: null, error: null, isSlow: report === null },
+    ...{ latencyMs: 0, hasResponded: true, process: null, error: null, isSlow: report === null },
     ...(report === null
-      ? { reach: 'silent', status: null, saidAtMs: null }
-      : { reach: 'answers', status, saidAtMs }),
+      ? { reach: 'silent', status: null, respondedAtMs: null }
+      : { reach: 'answers', status, respondedAtMs }),
   };
 }
 

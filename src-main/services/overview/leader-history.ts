@@ -46,9 +46,9 @@ export interface NewLeader {
 }
 
 /**
- * The one record of who led a cluster, which it writes to the event log. Call `observe` with every
- * poll result. Only a higher term starts a new tenure: silence ends none, because Raft elects at most
- * one leader per term, and a leader that steps down cannot return in the same term.
+ * Records who led a cluster, and writes the changes to the event log. Call `observe` with every poll result. Only a
+ * higher term starts a new tenure. An unresponsive leader keeps its tenure, because Raft elects at most one leader per
+ * term, and a leader that steps down cannot return in the same term.
  */
 export class LeaderHistory {
   readonly #log: EventLog;
@@ -94,7 +94,7 @@ export class LeaderHistory {
     return leader !== null && isSameLeader(this.#tenure, leader) ? this.#tenure : null;
   }
 
-  /** Returns whether anything other than silence shows that the leader is missing. */
+  /** Returns whether there is evidence, other than missing responses, that the cluster has no leader. */
   isLeaderMissing(members: readonly MemberFacts[]): boolean {
     const isLocal = members.some(({ process }) => process !== null);
     return members.some(hasNoLeader) || (this.#tenure?.hasExited ?? isLocal);
@@ -119,7 +119,9 @@ export class LeaderHistory {
       return;
     }
     const reportedAtMs = latest(
-      members.filter((member) => names(member, leader)).map((one) => this.#times.askedAtMs(one)),
+      members
+        .filter((member) => names(member, leader))
+        .map((one) => this.#times.requestedAtMs(one)),
     );
     this.#staleSinceMs ??= nowMs;
     const persists = (reportedAtMs ?? 0) - this.#staleSinceMs > MAX_STALE_MS;
@@ -154,7 +156,7 @@ export class LeaderHistory {
     if (typeof tenure.loss === 'number') this.#log.remove(tenure.loss);
     tenure.loss = null;
     this.#vacancy = null;
-    // A member is called by its address until the member list has been read.
+    // A member is named by its address until the member list has been read.
     const listed = members.find((one) => one.memberId === tenure.memberId && one.peerUrl !== null);
     if (listed === undefined || listed.name === tenure.name) return;
     tenure.name = listed.name;
@@ -188,7 +190,7 @@ export class LeaderHistory {
     }
   }
 
-  /** Returns the latest time at which so many voters had no leader that the rest was no quorum. */
+  /** Returns the latest time at which so many voters had no leader that the others were not a quorum. */
   #vacantAtMs(members: readonly MemberFacts[], nowMs: number): number | null {
     const tenure = this.#tenure;
     const times = members.flatMap((member) => {
@@ -198,7 +200,7 @@ export class LeaderHistory {
       if (process?.paused) return memberId === tenure?.memberId ? [] : [nowMs];
       if (isStopped(member) || (process?.state === 'starting' && status === null)) return [nowMs];
       const isLeaderless = hasNoLeader(member) || (tenure?.hasExited && names(member, tenure));
-      return isLeaderless ? (this.#times.askedAtMs(member) ?? []) : [];
+      return isLeaderless ? (this.#times.requestedAtMs(member) ?? []) : [];
     });
     const { voters, quorum } = votersOf(members);
     return times.sort((a, b) => b - a)[voters - quorum] ?? null;
@@ -222,7 +224,7 @@ export class LeaderHistory {
     const earliestMs = latest([last?.namedAtMs, vacancy?.seenAtMs, own?.process?.startedAtMs]);
     const isReplaced = this.#isReplaced && last !== null;
     const isExact = !isReplaced && isRecent(earliestMs, nowMs);
-    // The wait for the first leader is part of starting, not a time without one.
+    // The wait for the first leader is part of startup and does not count as time without a leader.
     const noLeaderSinceMs =
       last !== null && isRecent(vacancy?.seenAtMs, nowMs) ? (vacancy?.sinceMs ?? null) : null;
     const ledUntilMs = last?.claimedAtMs ?? null;
@@ -240,7 +242,8 @@ export class LeaderHistory {
     const text = leadsText(leader);
     const eventId = this.#log.add({ node: leader.name, kind: 'leader', text, detail });
 
-    const claimedAtMs = own !== undefined && names(own, leader) ? this.#times.askedAtMs(own) : null;
+    const claimedAtMs =
+      own !== undefined && names(own, leader) ? this.#times.requestedAtMs(own) : null;
     this.#tenure = {
       ...{ ...leader, eventId, pid: own?.process?.pid ?? null, sinceMs: nowMs, isExact },
       ...{ claimedAtMs, namedAtMs: claimedAtMs ?? nowMs, hasExited: false, loss: null },
@@ -279,5 +282,5 @@ function latest(times: readonly (number | null | undefined)[]): number | null {
 }
 
 function leadsText({ name, term }: Leadership): string {
-  return `${name} leads in term ${term}`;
+  return `${name} is the leader in term ${term}`;
 }

@@ -1,9 +1,10 @@
 /**
- * Who belongs to a cluster, and where each member says that it is reached. Its own list decides,
- * for local clusters too: others may have added a voter.
+ * Lists the members of a cluster and their advertised addresses. The cluster's own member list is authoritative even
+ * for a local cluster, because another client may have added a voter.
  */
 
 import { idToHex } from '../../base/bytes.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
 import { shownName } from '../../contract/escapes.ts';
 import type { Member } from '../../proto/etcd/rpc.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -16,9 +17,9 @@ export interface MemberAddress {
   name: string;
   /** Hex; null where only an address is known. */
   memberId: string | null;
-  /** Of a node of ours, as the cluster lists it: by this it is known while it is down. */
+  /** The ID of a local node according to the member list. It identifies the node while the node is down. */
   listedId?: string;
-  /** Of a process of ours, or as the member advertises it. Another one may answer there. */
+  /** The URL of a local process, or the URLs that the member advertises. A different member may respond there. */
   urls: string[];
   peerUrl: string | null;
   isLearner: boolean;
@@ -26,25 +27,27 @@ export interface MemberAddress {
 }
 
 export interface MemberSource {
-  /** As known now. */
+  /** Returns the cached list. */
   current(): MemberAddress[];
-  /** Finds out anew; keeps what is known where that fails. */
+  /** Reloads the list, and keeps the cached one if that fails. */
   refresh(): Promise<void>;
-  /** Forgets what was found out: the cluster is reached in another way from now on. */
+  /** Clears the cache. Call it when the connection settings change. */
   reset(): void;
 }
 
 const LIST_TIMEOUT_MS = 3_000;
-/** Hex digits of the id behind a name that several members have. */
+/** The number of ID digits appended to a name that several members share. */
 const ID_DIGITS = 4;
 
-/** host:port for other members; of nodes on a database, which have none, that for clients. */
+/**
+ * `addresses` are the peer addresses as host:port. Nodes on a database have none, so their client addresses are used.
+ */
 interface Listed {
   member: Member;
   addresses: string[];
 }
 
-/** The nodes of ours, and whoever else was added to their cluster. */
+/** The nodes that Raftdeck runs, and any other members that were added to their cluster. */
 export class LocalMembers implements MemberSource {
   readonly #supervisor: ClusterSupervisor;
   readonly #etcd: EtcdConnection;
@@ -58,12 +61,15 @@ export class LocalMembers implements MemberSource {
   current(): MemberAddress[] {
     const { nodes } = this.#supervisor.snapshot();
     const others = this.#listed.filter((one) => !nodes.some((node) => isSame(one, node)));
-    const isOnDatabase = this.#supervisor.definition.engine.kind === 'database';
+    const isOnDatabase = can(
+      { kind: 'local', engine: this.#supervisor.definition.engine.kind },
+      'database',
+    );
     const own = nodes.map((process): MemberAddress => {
       const listed = this.#listed.find((one) => isSame(one, process))?.member;
       const { name, clientUrl } = process;
       const peerUrl = isOnDatabase ? null : process.peerUrl;
-      // One that is yet to be added has no vote.
+      // A node that has not been added yet cannot vote.
       const isLearner = listed?.isLearner ?? (this.#listed.length > 0 && !isOnDatabase);
       const known = listed === undefined ? {} : { listedId: idToHex(listed.ID) };
       return { name, memberId: null, ...known, urls: [clientUrl], peerUrl, isLearner, process };
@@ -93,24 +99,24 @@ export class LocalMembers implements MemberSource {
   }
 }
 
-/** Members of Raft always have peer URLs, and nodes on a database none. */
+/** Raft members always have peer URLs, and nodes on a database never do. */
 function hasNoPeers({ peerURLs }: Member): boolean {
   return peerURLs.length === 0;
 }
 
-/** With or without TLS, which a cluster may have switched since it was asked. */
+/** Ignores the scheme, because TLS may have been enabled or disabled since the list was read. */
 function isSame({ member, addresses }: Listed, node: NodeSnapshot): boolean {
   const url = hasNoPeers(member) ? node.clientUrl : node.peerUrl;
   return addresses.includes(url.slice(url.indexOf('//') + 2));
 }
 
-/** The members that MemberList names; before it answered, the endpoints that the user gave. */
+/** The members that MemberList returns or, until it responds, the endpoints that the user entered. */
 export class RemoteMembers implements MemberSource {
   readonly #etcd: EtcdConnection;
   readonly #given: () => readonly string[];
   #listed: MemberAddress[] | null = null;
-  /** Answers of before a reset are of another cluster, perhaps. */
-  #life = 0;
+  /** Incremented by `reset`, because responses to earlier requests may come from another cluster. */
+  #generation = 0;
 
   constructor(etcd: EtcdConnection, endpoints: () => readonly string[]) {
     this.#etcd = etcd;
@@ -119,7 +125,7 @@ export class RemoteMembers implements MemberSource {
 
   reset(): void {
     this.#listed = null;
-    this.#life += 1;
+    this.#generation += 1;
   }
 
   current(): MemberAddress[] {
@@ -127,9 +133,9 @@ export class RemoteMembers implements MemberSource {
   }
 
   async refresh(): Promise<void> {
-    const life = this.#life;
+    const generation = this.#generation;
     const list = await listOf(this.#etcd);
-    if (list === null || life !== this.#life) return;
+    if (list === null || generation !== this.#generation) return;
     const given = this.#given().map(parseEndpoint);
     const listed = toAddresses(list, (url) => isUsable(url, given));
     this.#listed = list.every(hasNoPeers)
@@ -137,7 +143,9 @@ export class RemoteMembers implements MemberSource {
       : listed;
   }
 
-  /** Nodes on a database leave the list when they end. Whoever uses the address that the user gave misses them all the same. */
+  /**
+   * Nodes on a database leave the list when they exit. A node whose address the user entered is still shown as missing.
+   */
   #missed(listed: readonly MemberAddress[], given: readonly Endpoint[]): MemberAddress[] {
     return given
       .filter(({ url }) => !listed.some(({ urls }) => urls.includes(url)))
@@ -153,12 +161,12 @@ function addressOnly({ url, address }: Endpoint): MemberAddress {
   return { name: address, urls: [url], ...unknown };
 }
 
-/** A gRPC proxy names only itself. */
+/** Returns false for the response of a gRPC proxy, which lists only itself. */
 export function isMemberList(members: readonly Member[]): boolean {
   return members.length > 0 && members.every(({ ID }) => ID !== 0n);
 }
 
-/** null if nobody tells. */
+/** Returns null if no member list is available. */
 async function listOf(etcd: EtcdConnection): Promise<readonly Member[] | null> {
   try {
     const { members } = await etcd.memberList({ timeoutMs: LIST_TIMEOUT_MS });
@@ -192,8 +200,8 @@ function byName(addresses: MemberAddress[]): MemberAddress[] {
 }
 
 /**
- * What the app calls them, without hidden characters. Members that were started without --name are all "default"; one that
- * never ran has no name.
+ * Returns a unique display name for each member, without invisible characters. Members that were started without --name
+ * are all called "default", and a member that has never run has no name.
  */
 export function uniqueNames(listed: readonly Pick<Member, 'ID' | 'name'>[]): string[] {
   const members = listed.map(({ ID, name }) => ({ ID, name: shownName(name) }));
@@ -212,14 +220,14 @@ function endpointOf(text: string): Endpoint[] {
   try {
     return [parseEndpoint(text)];
   } catch {
-    // etcd also knows unix:// sockets.
+    // etcd also accepts unix:// sockets.
     return [];
   }
 }
 
 /**
- * A token must not travel in the clear because a member of a TLS cluster advertises http, and a
- * remote member's "localhost" is not this machine.
+ * Rejects plain-text URLs in a TLS cluster, which would expose the auth token, and a remote member's "localhost", which
+ * is not this machine.
  */
 function isUsable(url: Endpoint, given: readonly Endpoint[]): boolean {
   if (!url.secure && given.every(({ secure }) => secure)) return false;

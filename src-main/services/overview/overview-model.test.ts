@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { ConnectionType } from '../../contract/clusters/capabilities.ts';
 import type { MemberReach } from '../../contract/overview/overview.ts';
 import { StatusResponse } from '../../proto/etcd/rpc.ts';
 import type { NodeSnapshot } from '../../supervisor/node-state.ts';
-import { changesOf, type Seen } from './overview-events.ts';
+import { changesOf, type Observation } from './overview-events.ts';
 import {
   findLeader,
   healthOf,
@@ -55,8 +56,8 @@ function member(i: number, sketch: Sketch): MemberFacts {
     latencyMs: null,
     error: answers || down || sketch.reach !== undefined ? null : 'no answer',
     isSlow: slow,
-    wasHeard: true,
-    saidAtMs: null,
+    hasResponded: true,
+    respondedAtMs: null,
     process: { ...(process as NodeSnapshot), ...sketch.process },
   };
 }
@@ -124,8 +125,10 @@ describe('roleOf', () => {
 });
 
 describe('healthOf', () => {
-  const health = (members: MemberFacts[], noLeaderForMs = 0, kind: 'local' | 'remote' = 'local') =>
-    healthOf(kind, members, findLeader(members), { isServed: null, noLeaderForMs });
+  const LOCAL: ConnectionType = { kind: 'local', engine: 'bundled' };
+  const REMOTE: ConnectionType = { kind: 'remote', engine: null };
+  const health = (members: MemberFacts[], noLeaderForMs = 0, connection: ConnectionType = LOCAL) =>
+    healthOf(connection, members, findLeader(members), { isServed: null, noLeaderForMs });
   const up = { leader: 1n };
 
   it.each([
@@ -148,7 +151,7 @@ describe('healthOf', () => {
     const refused = { reach: 'refuses' as const, process: null, error: 'wrong password' };
     const members = cluster({}, {}).map((m) => ({ ...m, ...refused }));
     const service = { isServed: true, noLeaderForMs: 0 };
-    expect(healthOf('remote', members, null, service)).toBe('unreachable');
+    expect(healthOf(REMOTE, members, null, service)).toBe('unreachable');
   });
 
   it('is out of reach where only a learner answers, which takes no reads', () => {
@@ -156,12 +159,12 @@ describe('healthOf', () => {
     const status = { ...StatusResponse.create(), leader: 2n, isLearner: true };
     const members = [{ ...(member as MemberFacts), status }];
     const service = { isServed: null, noLeaderForMs: 0 };
-    expect(healthOf('remote', members, findLeader(members), service)).toBe('unreachable');
+    expect(healthOf(REMOTE, members, findLeader(members), service)).toBe('unreachable');
   });
 
   it('is unreachable where no remote member answers', () => {
     const members = cluster({}, {}).map((m) => ({ ...m, process: null }));
-    expect(health(members, 0, 'remote')).toBe('unreachable');
+    expect(health(members, 0, REMOTE)).toBe('unreachable');
   });
 
   it.each([
@@ -179,7 +182,7 @@ describe('healthOf', () => {
     (expected, sketches, isServed, noLeaderForMs) => {
       const members = cluster(...sketches).map((m) => ({ ...m, process: null }));
       const leader = isServed ? findLeader(members) : null;
-      expect(healthOf('remote', members, leader, { isServed, noLeaderForMs })).toBe(expected);
+      expect(healthOf(REMOTE, members, leader, { isServed, noLeaderForMs })).toBe(expected);
     },
   );
 });
@@ -241,11 +244,12 @@ describe('details', () => {
 });
 
 describe('changesOf', () => {
-  const seen = (...sketches: Sketch[]): Seen => {
+  const seen = (...sketches: Sketch[]): Observation => {
     const members = cluster(...sketches);
     return { members, leader: findLeader(members) };
   };
-  const kinds = (before: Seen, after: Seen) => changesOf(before, after, null).map((e) => e.kind);
+  const kinds = (before: Observation, after: Observation) =>
+    changesOf(before, after, null).map((e) => e.kind);
   const up = { leader: 1n };
 
   it('says nothing when nothing changes', () => {
@@ -314,7 +318,7 @@ describe('changesOf', () => {
   });
 
   it('tells when a remote member comes and goes', () => {
-    const remote = (s: Seen) => ({
+    const remote = (s: Observation) => ({
       ...s,
       members: s.members.map((m) => ({ ...m, process: null })),
     });
@@ -323,7 +327,10 @@ describe('changesOf', () => {
     expect(kinds(all, without)).toEqual(['unreachable']);
     expect(kinds(without, all)).toEqual(['reachable']);
     // One that is slow to answer at first has not gone.
-    const first = { ...without, members: without.members.map((m) => ({ ...m, wasHeard: false })) };
+    const first = {
+      ...without,
+      members: without.members.map((m) => ({ ...m, hasResponded: false })),
+    };
     expect([...kinds(all, first), ...kinds(first, all)]).toEqual([]);
   });
 });

@@ -1,10 +1,7 @@
-/** What follows from what the members said: pure, so that every case can be tested. */
+/** Pure functions that derive the leader, roles and health from the members' Status responses. */
 import { idToHex } from '../../base/bytes.ts';
-import type {
-  ClusterHealth,
-  ClusterKind,
-  ClusterSummary,
-} from '../../contract/clusters/summary.ts';
+import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
+import type { ClusterHealth, ClusterSummary } from '../../contract/clusters/summary.ts';
 import { type Quorum, quorumOf } from '../../contract/members/quorum.ts';
 import type {
   MemberReach,
@@ -15,25 +12,25 @@ import type {
 import type { StatusResponse } from '../../proto/etcd/rpc.ts';
 import { describeExit, type NodeSnapshot } from '../../supervisor/node-state.ts';
 
-/** All that is known of one member at one moment. */
+/** The state of one member at one moment. */
 export interface MemberFacts {
   name: string;
-  /** Hex; null until it was seen. */
+  /** Hex; null until the member has been identified. */
   memberId: string | null;
   reach: MemberReach;
   clientUrl: string;
   peerUrl: string | null;
   isLearner: boolean;
-  /** Its last answer, if the last question was answered. */
+  /** The last response; null if the last request failed. */
   status: StatusResponse | null;
   latencyMs: number | null;
   error: string | null;
-  /** The last question timed out: it may merely be slow. */
+  /** The last request timed out, so the member may only be slow. */
   isSlow: boolean;
-  /** It answered at some time: that it does not now is news. */
-  wasHeard: boolean;
-  /** When its last answer came, by performance.now(); null if the last question had none. */
-  saidAtMs: number | null;
+  /** The member has responded at least once, so a failure now is worth an event. */
+  hasResponded: boolean;
+  /** When the last response arrived, on the monotonic clock; null if the last request failed. */
+  respondedAtMs: number | null;
   /** This app has started a defragmentation of the member, which has not finished. */
   isDefragmenting?: boolean;
   /** Local clusters only. */
@@ -47,7 +44,7 @@ export interface Leadership {
   term: number;
 }
 
-/** Whether its process, as far as we know, can answer at all. */
+/** Returns whether the member may be able to respond. */
 export function isAlive(member: MemberFacts): boolean {
   const { process } = member;
   if (process === null) return member.reach !== 'silent' || member.isSlow;
@@ -55,9 +52,8 @@ export function isAlive(member: MemberFacts): boolean {
 }
 
 /**
- * The member that says of itself that it leads, in the highest term. One that says nothing just now
- * counts while a quorum of those who can be asked follows it and it is not known to be gone: a busy
- * leader must not look like a lost one, nor one that cannot be reached from here.
+ * Returns the member that reports itself as leader in the highest term. A leader that does not respond still counts
+ * while a quorum may follow it and it is not known to be down, so that a busy or unroutable leader does not look lost.
  */
 export function findLeader(members: readonly MemberFacts[]): Leadership | null {
   let found: Leadership | null = null;
@@ -75,11 +71,11 @@ export function findLeader(members: readonly MemberFacts[]): Leadership | null {
   for (const [leader, { count, term }] of followers) {
     if (found !== null && term <= found.term) continue;
     const member = members.find((m) => m.memberId === leader);
-    // It is a node of ours that has yet to say its id: a moment later it has a name.
+    // The leader may be a local node that has not reported its ID yet. The next poll will name it.
     if (member === undefined && members.some(isNameless)) continue;
     const isSilent = member?.reach === 'silent' && !member.isSlow;
     if (isSilent || (member !== undefined && !isAlive(member))) continue;
-    // Its own vote counts towards the quorum, and whoever cannot be asked may follow it as well.
+    // The leader's own vote counts towards the quorum, and members that cannot be polled may follow it too.
     const isFollowed = count + 1 + (member?.reach === 'unseen' ? unseen - 1 : unseen) >= quorum;
     if (isFollowed) found = { name: member?.name ?? leader, memberId: leader, term };
   }
@@ -90,7 +86,7 @@ function isNameless({ process, memberId }: MemberFacts): boolean {
   return process !== null && process.pid !== null && memberId === null;
 }
 
-/** How many of the voters a quorum can count on: those that follow the leader, or lead. */
+/** Counts the voters that contribute to the quorum: the leader and its followers. */
 export function votersOf(
   members: readonly MemberFacts[],
   leader: Leadership | null = null,
@@ -104,7 +100,7 @@ export function votersOf(
   );
 }
 
-/** One that answers and hears nobody, or an old leader, is of no use to a quorum. */
+/** A member that responds but has no leader, or an outdated one, does not count towards the quorum. */
 export function follows({ status, memberId }: MemberFacts, leader: Leadership | null): boolean {
   if (status === null || status.leader === 0n) return false;
   if (leader === null) return true;
@@ -119,7 +115,7 @@ export function roleOf(member: MemberFacts, leader: Leadership | null): NodeRole
     return isGone ? 'down' : 'unknown';
   }
   if (member.status.isLearner || member.isLearner) return 'learner';
-  // A member that knows of no leader stands for election, or is about to.
+  // A member without a leader is campaigning or about to.
   return member.status.leader === 0n ? 'candidate' : 'follower';
 }
 
@@ -128,23 +124,23 @@ export function warningsOf(status: StatusResponse | null): string[] {
   const warnings = new Set<string>();
   for (const error of status?.errors ?? []) {
     const alarm = /alarm:\s*(\w+)/i.exec(error)?.[1];
-    // That there is no leader shows in the role.
+    // The role already shows that there is no leader.
     if (/no leader/i.test(error)) continue;
     warnings.add(alarm ?? error.trim());
   }
   return [...warnings];
 }
 
-/** What is known of a cluster beside its members. */
+/** The cluster-wide inputs to the health check. */
 export interface Service {
-  /** A linearizable read was answered; null: not known. */
+  /** Whether a linearizable read succeeded; null if unknown. */
   isServed: boolean | null;
   noLeaderForMs: number;
-  /** Nothing but silence suggests that the leader is missing. */
+  /** Only missing responses suggest that there is no leader. */
   isLeaderUnknown?: boolean;
 }
 
-/** Every member tells the alarms of all: those that are its own. */
+/** Returns the member's own alarms. Status lists those of all members. */
 export function ownWarnings({ status, memberId }: MemberFacts): string[] {
   if (status === null) return [];
   const errors = status.errors.filter((error) => {
@@ -155,22 +151,23 @@ export function ownWarnings({ status, memberId }: MemberFacts): string[] {
 }
 
 export function healthOf(
-  kind: ClusterKind,
+  connection: ConnectionType,
   members: readonly MemberFacts[],
   leader: Leadership | null,
   service: Service,
 ): ClusterHealth {
-  const isWhole = members.every(({ reach }) => reach !== 'silent');
+  const allRespond = members.every(({ reach }) => reach !== 'silent');
   const hasAlarm = members.some((member) => warningsOf(member.status).length > 0);
-  const whenServed = isWhole && !hasAlarm ? 'healthy' : 'degraded';
-  const isElecting = service.noLeaderForMs < PATIENCE_MS;
+  const whenServed = allRespond && !hasAlarm ? 'healthy' : 'degraded';
+  const isElecting = service.noLeaderForMs < ELECTION_GRACE_MS;
   if (members.some(({ reach, error }) => reach === 'refuses' && error !== null)) {
     return 'unreachable';
   }
-  if (kind === 'remote') {
-    // A learner takes neither reads nor writes.
-    const heard = members.filter(({ reach }) => reach === 'answers');
-    const isOnlyLearner = heard.length > 0 && heard.every(({ status }) => status?.isLearner);
+  if (!can(connection, 'processes')) {
+    // A learner serves neither linearizable reads nor writes.
+    const responding = members.filter(({ reach }) => reach === 'answers');
+    const isOnlyLearner =
+      responding.length > 0 && responding.every(({ status }) => status?.isLearner);
     if (isOnlyLearner && !service.isServed) return 'unreachable';
     if (service.isServed) return whenServed;
     if (members.every(({ reach }) => reach === 'silent' || reach === 'unseen'))
@@ -180,15 +177,17 @@ export function healthOf(
   }
   const alive = members.filter((m) => m.process?.pid != null);
   if (alive.length === 0) {
-    // Nodes that fell are not a cluster that somebody stopped.
+    // A cluster whose nodes crashed must not look as if the user had stopped it.
     const isStopped = members.every(({ process }) => (process?.state ?? 'stopped') === 'stopped');
     return isStopped ? 'stopped' : 'noQuorum';
   }
   if (leader !== null) return whenServed;
   const { quorum } = votersOf(members);
-  // One that is started again does not make the others begin anew.
-  const heard = members.filter(({ isLearner, status }) => !isLearner && status !== null).length;
-  const starting = heard < quorum && members.some((m) => m.process?.state === 'starting');
+  // One restarting node does not make the whole cluster "starting".
+  const responding = members.filter(
+    ({ isLearner, status }) => !isLearner && status !== null,
+  ).length;
+  const starting = responding < quorum && members.some((m) => m.process?.state === 'starting');
   if (starting || members.every(({ status }) => status === null)) {
     if (!isElecting) return 'noQuorum';
     return service.isLeaderUnknown && !starting ? 'degraded' : 'starting';
@@ -196,32 +195,32 @@ export function healthOf(
   return canElect(members) && isElecting ? 'degraded' : 'noQuorum';
 }
 
-/** Enough voters of a local cluster run. */
+/** Returns whether enough voters of a local cluster are running to elect a leader. */
 export function canElect(members: readonly MemberFacts[]): boolean {
   const { quorum } = votersOf(members);
   return members.filter((m) => !m.isLearner && isAlive(m)).length >= quorum;
 }
 
-/** An election that takes longer than this is none: members cannot reach each other. */
-export const PATIENCE_MS = 5_000;
+/** After this long without a leader, the cluster is considered to have lost its quorum. */
+export const ELECTION_GRACE_MS = 5_000;
 
-/** How a cluster is judged by what its members say. */
-export interface Judge {
+/** Derives roles, quorum and health. Raft clusters and nodes on a database have different rules. */
+export interface HealthRules {
   roleOf(member: MemberFacts, leader: Leadership | null): NodeRole;
   votersOf(members: readonly MemberFacts[], leader: Leadership | null): Quorum;
   healthOf(
-    kind: ClusterKind,
+    connection: ConnectionType,
     members: readonly MemberFacts[],
     leader: Leadership | null,
     service: Service,
   ): ClusterHealth;
 }
 
-export const raftJudge: Judge = { roleOf, votersOf, healthOf };
+export const raftRules: HealthRules = { roleOf, votersOf, healthOf };
 
 export function toNodeView(member: MemberFacts, role: NodeRole): NodeView {
   const { status, process } = member;
-  // Nodes on a database have no log in which one could be behind.
+  // Nodes on a database have no Raft log.
   const log = role === 'serving' || role === 'waiting' ? null : status;
   return {
     name: member.name,
@@ -254,7 +253,7 @@ export function toNodeView(member: MemberFacts, role: NodeRole): NodeView {
   };
 }
 
-/** Nothing where none is known: what its nodes did before this app, say. */
+/** Returns the most recent crash. Crashes from before the app started are unknown. */
 export function lastCrashOf(members: readonly MemberFacts[]): Pick<ClusterSummary, 'lastCrash'> {
   let lastCrash: ClusterSummary['lastCrash'];
   for (const { name, process } of members) {

@@ -1,64 +1,64 @@
 /**
- * Whether a cluster serves its users. What decides is what it answers, not whom the app can reach:
- * a linearizable read succeeds only where a quorum follows a leader.
+ * Checks whether a cluster serves clients, regardless of which members the app can reach: a linearizable read succeeds
+ * only if a quorum follows a leader.
  */
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 
-/** Longer than an election: one that waits for a new leader is answered by it. */
+/** Longer than an election, so that a read can wait for the new leader. */
 const TIMEOUT_MS = 3_000;
-/** A read that takes longer than this is none, until it is answered. */
-const PATIENCE_MS = 1_500;
+/** A read that has been pending for this long counts as failed until it returns. */
+const SLOW_READ_MS = 1_500;
 
 export class ServiceProbe {
-  /** Somebody asked, and was answered or gave up. */
-  hasAnswered = false;
-  /** When the last read was answered; null: none was. */
+  /** At least one read has completed or failed. */
+  hasCompleted = false;
+  /** When the last read succeeded; null if none has. */
   servedAtMs: number | null = null;
   readonly #etcd: Pick<EtcdConnection, 'range'>;
   readonly #wallClockMs: () => number;
-  /** What the last read showed; null: nothing either way. */
+  /** The result of the last read; null if it was inconclusive. */
   #isServed: boolean | null = null;
-  #askedAtMs: number | null = null;
+  #startedAtMs: number | null = null;
 
   constructor(etcd: Pick<EtcdConnection, 'range'>, wallClockMs: () => number) {
     this.#etcd = etcd;
     this.#wallClockMs = wallClockMs;
   }
 
-  /** null: not known, since nobody asked yet or the answer says nothing of it. */
+  /** Returns null before the first read completes, and after an inconclusive one. */
   isServed(nowMs: number): boolean | null {
-    if (!this.hasAnswered) return null;
-    const waitsMs = this.#askedAtMs === null ? 0 : nowMs - this.#askedAtMs;
-    return waitsMs > PATIENCE_MS ? false : this.#isServed;
+    if (!this.hasCompleted) return null;
+    const waitsMs = this.#startedAtMs === null ? 0 : nowMs - this.#startedAtMs;
+    return waitsMs > SLOW_READ_MS ? false : this.#isServed;
   }
 
   reset(): void {
     this.#isServed = null;
-    this.hasAnswered = false;
+    this.hasCompleted = false;
   }
 
-  async ask(): Promise<void> {
-    if (this.#askedAtMs !== null) return;
-    this.#askedAtMs = this.#wallClockMs();
+  async run(): Promise<void> {
+    if (this.#startedAtMs !== null) return;
+    this.#startedAtMs = this.#wallClockMs();
     try {
       const key = Buffer.from([0]);
       await this.#etcd.range({ key, countOnly: true }, { timeoutMs: TIMEOUT_MS });
       this.#isServed = true;
     } catch (error) {
-      this.#isServed = judge(error);
+      this.#isServed = provesQuorum(error);
     } finally {
       if (this.#isServed) this.servedAtMs = this.#wallClockMs();
-      this.#askedAtMs = null;
-      this.hasAnswered = true;
+      this.#startedAtMs = null;
+      this.hasCompleted = true;
     }
   }
 }
 
-/** etcd looks at a user's rights only once the read is known to be of the newest state. */
-function judge(error: unknown): boolean | null {
+/** etcd checks permissions only after it has confirmed the read index, so a rejection also proves a quorum. */
+function provesQuorum(error: unknown): boolean | null {
   if (!(error instanceof RemoteError)) return null;
   if (error.code === 'PermissionDenied' || error.code === 'Unauthenticated') return true;
-  const isSilence = ['NoLeader', 'Timeout', 'Unavailable'].includes(error.code);
-  return isSilence ? false : null;
+  const isUnavailable = ['NoLeader', 'Timeout', 'Unavailable'].includes(error.code);
+  return isUnavailable ? false : null;
 }

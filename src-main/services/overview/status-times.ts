@@ -8,15 +8,15 @@ const CATCH_UP_MS = 2_000;
 /** One moment on both clocks. The monotonic clock may stand still while the machine sleeps. */
 export interface Moment {
   wallMs: number;
-  /** As `performance.now()` and `MemberFacts.saidAtMs`. */
+  /** On the same clock as `MemberFacts.respondedAtMs`. */
   monotonicMs: number;
 }
 
 interface LastStatus {
-  saidAtMs: number;
+  respondedAtMs: number;
   /** When the request was sent, in Unix milliseconds. The response was true at or after this time. */
-  askedAtMs: number;
-  /** Responses to earlier requests may predate what the member missed while it was silent. */
+  requestedAtMs: number;
+  /** Responses to earlier requests may be stale, because the member was still catching up. */
   caughtUpAtMs: number;
   isSilent: boolean;
   clusterId: bigint | undefined;
@@ -34,38 +34,44 @@ export class StatusTimes {
   /** Records new responses. Returns true if one of them proves that a member's data was replaced. */
   update(members: readonly MemberFacts[], now: Moment): boolean {
     let isReplaced = false;
-    for (const { memberId, status, saidAtMs, latencyMs } of members) {
+    for (const { memberId, status, respondedAtMs, latencyMs } of members) {
       const last = this.#last.get(memberId);
-      if (status === null || saidAtMs === null) {
+      if (status === null || respondedAtMs === null) {
         if (last !== undefined) last.isSilent = true;
         continue;
       }
-      if (last !== undefined && saidAtMs <= last.saidAtMs) continue;
+      if (last !== undefined && respondedAtMs <= last.respondedAtMs) continue;
       const { raftTerm: term, raftIndex: index, header, leader } = status;
-      const askedAtMs = now.wallMs - (now.monotonicMs - saidAtMs) - (latencyMs ?? 0);
+      const requestedAtMs = now.wallMs - (now.monotonicMs - respondedAtMs) - (latencyMs ?? 0);
       let caughtUpAtMs = last?.caughtUpAtMs ?? Number.NEGATIVE_INFINITY;
       if (last !== undefined) {
-        const wasAway = last.isSilent || askedAtMs - last.askedAtMs > MAX_POLL_GAP_MS;
-        if (wasAway) caughtUpAtMs = askedAtMs + CATCH_UP_MS;
+        const wasUnreachable =
+          last.isSilent || requestedAtMs - last.requestedAtMs > MAX_POLL_GAP_MS;
+        if (wasUnreachable) caughtUpAtMs = requestedAtMs + CATCH_UP_MS;
         // A member's term never decreases, and neither does a leader's commit index within its term.
         const isIndexLower =
           leader === header?.memberId && term === last.term && index < last.index;
         isReplaced ||= term < last.term || isIndexLower || header?.clusterId !== last.clusterId;
       }
-      const times = { saidAtMs, askedAtMs, caughtUpAtMs, isSilent: false };
+      const times = {
+        respondedAtMs,
+        requestedAtMs,
+        caughtUpAtMs,
+        isSilent: false,
+      };
       this.#last.set(memberId, { ...times, clusterId: header?.clusterId, term, index });
     }
     return isReplaced;
   }
 
   /** Returns when the member's current response was requested, or null if it has none. */
-  askedAtMs({ memberId, status }: MemberFacts): number | null {
-    return status === null ? null : (this.#last.get(memberId)?.askedAtMs ?? null);
+  requestedAtMs({ memberId, status }: MemberFacts): number | null {
+    return status === null ? null : (this.#last.get(memberId)?.requestedAtMs ?? null);
   }
 
-  /** Like `askedAtMs`, but null for a member that has only just come back and may be out of date. */
+  /** Like `requestedAtMs`, but null for a member that has only just come back and may be out of date. */
   trustedAtMs(member: MemberFacts): number | null {
-    const atMs = this.askedAtMs(member);
+    const atMs = this.requestedAtMs(member);
     const caughtUpAtMs = this.#last.get(member.memberId)?.caughtUpAtMs ?? 0;
     return atMs !== null && atMs >= caughtUpAtMs ? atMs : null;
   }

@@ -93,9 +93,9 @@ describe('Session: calls', () => {
   });
 
   it.each([
-    ['nope', {}, 'Unsupported', /there is no call "nope"/],
-    ['__proto__', {}, 'Unsupported', /there is no call/],
-    ['toString', {}, 'Unsupported', /there is no call/],
+    ['nope', {}, 'Unsupported', /unknown call "nope"/],
+    ['__proto__', {}, 'Unsupported', /unknown call/],
+    ['toString', {}, 'Unsupported', /unknown call/],
     ['settings.get', { extra: 1 }, 'InvalidArgument', /extra/],
     ['keys.count', { clusterId: 'a b', key: new Uint8Array(1) }, 'InvalidArgument', /clusterId/],
     ['keys.count', { clusterId: 'a', key: 'text' }, 'InvalidArgument', /key/],

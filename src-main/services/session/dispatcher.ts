@@ -1,7 +1,6 @@
 /**
- * Between frames and services: checks every frame and input, runs the call or stream, and turns
- * whatever is thrown into a ContractError. One Session per client; a client can hurt nothing but
- * its own session.
+ * Connects frames to services: validates each frame and input, runs the call or stream, and converts any error into a
+ * ContractError. Each client has its own Session, so a misbehaving client affects only itself.
  */
 import { z } from 'zod';
 import type { Disposable } from '../../base/disposable.ts';
@@ -15,6 +14,7 @@ import {
   type StreamParsed,
 } from '../../contract/streams.ts';
 import type { ClientFrame, Confirmed, ServerFrame } from '../../contract/wire.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import {
   OutgoingStream,
@@ -25,9 +25,9 @@ import {
 } from './stream.ts';
 
 export interface CallContext extends Confirmed {
-  /** Aborted when the client cancels or is gone. */
+  /** Aborted when the client cancels the call or disconnects. */
   signal: AbortSignal;
-  /** Aborted when the client is gone. Releases resources that the client holds between calls. */
+  /** Aborted when the client disconnects. Use it to release resources that the client holds between calls. */
   sessionEnded?: AbortSignal;
 }
 
@@ -40,7 +40,7 @@ export type CallHandlers = {
 
 export interface StreamHandler<N extends StreamName> {
   mode: StreamMode;
-  /** Absent: every item counts as one. */
+  /** If absent, every item counts as one. */
   weigh?: (item: StreamItem<N>) => Weight;
   open(
     input: StreamParsed<N>,
@@ -54,20 +54,20 @@ export type StreamHandlers = { [N in StreamName]: StreamHandler<N> };
 export interface Handlers {
   calls: CallHandlers;
   streams: StreamHandlers;
-  /** What an error means in the cluster that the input names. */
+  /** Rewrites an error for the cluster that the input refers to. */
   explain?: (error: unknown, input: unknown) => unknown;
 }
 
-/** Calls that one client can have under way. */
+/** The maximum number of concurrent calls per client. */
 export const MAX_CALLS = 512;
-/** Streams that one client can hold open. */
+/** The maximum number of open streams per client. */
 export const MAX_STREAMS = 128;
 const MAX_NAME_CHARS = 64;
 
 const id = z.number().int().nonnegative().max(Number.MAX_SAFE_INTEGER);
 const name = z.string().max(MAX_NAME_CHARS);
 const credits = z.number().int().positive();
-/** Encoders leave out what is undefined. */
+/** Encoders omit undefined properties. */
 const input = z.unknown().default({});
 const confirm = z.string().max(MAX_NAME_CHARS).optional();
 const frameSchema = z.discriminatedUnion('t', [
@@ -77,7 +77,7 @@ const frameSchema = z.discriminatedUnion('t', [
   z.strictObject({ t: z.literal('credit'), id, credits }),
   z.strictObject({ t: z.literal('close'), id }),
 ]);
-/** The least that is needed to answer a malformed frame. */
+/** The minimum needed to respond to a malformed frame. */
 const withId = z.object({ id });
 
 type AnyStreamHandler = StreamHandler<StreamName>;
@@ -106,8 +106,8 @@ export class Session implements Disposable {
   }
 
   /**
-   * Takes what the client sent, whatever it is. Answers false for a frame that cannot even be
-   * answered: the host then closes the connection.
+   * Handles any value that the client sent. Returns false if the frame is too malformed to respond to, and the host
+   * then closes the connection.
    */
   receive(value: unknown): boolean {
     if (this.#disposed) return true;
@@ -123,7 +123,7 @@ export class Session implements Disposable {
     return true;
   }
 
-  /** Aborts its calls, ends its streams, sends nothing more. */
+  /** Aborts the session's calls and closes its streams. Nothing is sent afterwards. */
   dispose(): void {
     if (this.#disposed) return;
     this.#disposed = true;
@@ -147,7 +147,7 @@ export class Session implements Disposable {
         void this.#open(frame);
         break;
       case 'credit':
-        // A stream that ended may still be granted credits by a client that does not know yet.
+        // The client may grant credits before it learns that the stream has ended.
         this.#streams.get(frame.id)?.grant(frame.credits);
         break;
       case 'close':
@@ -162,11 +162,11 @@ export class Session implements Disposable {
     let isOurs = false;
     try {
       if (!Object.hasOwn(CALLS, frame.name)) {
-        throw failure('Unsupported', `there is no call ${JSON.stringify(frame.name)}`);
+        throw failure('Unsupported', `unknown call ${JSON.stringify(frame.name)}`);
       }
       this.#assertFreeId(frame.id);
       if (this.#calls.size >= MAX_CALLS) {
-        throw failure('Unavailable', `more than ${MAX_CALLS} calls are under way`);
+        throw failure('Unavailable', clustersMessage('tooManyCalls', { max: MAX_CALLS }));
       }
       this.#calls.set(frame.id, controller);
       isOurs = true;
@@ -188,11 +188,11 @@ export class Session implements Disposable {
     let stream: OutgoingStream | undefined;
     try {
       if (!Object.hasOwn(STREAMS, frame.name)) {
-        throw failure('Unsupported', `there is no stream ${JSON.stringify(frame.name)}`);
+        throw failure('Unsupported', `unknown stream ${JSON.stringify(frame.name)}`);
       }
       this.#assertFreeId(frame.id);
       if (this.#streams.size >= MAX_STREAMS) {
-        throw failure('Unavailable', `more than ${MAX_STREAMS} streams are open`);
+        throw failure('Unavailable', clustersMessage('tooManyStreams', { max: MAX_STREAMS }));
       }
       const streamName = frame.name as StreamName;
       const input = STREAMS[streamName].input.parse(frame.input ?? {});
@@ -247,18 +247,16 @@ export class Session implements Disposable {
     try {
       this.#sendFrame(frame);
     } catch (error) {
-      // What cannot be encoded must not take the session down.
+      // A frame that cannot be encoded must not end the session.
       this.#logger.error('cannot send a frame', { t: frame.t, error: String(error) });
     }
   }
 }
 
-/**
- * Rejects at once when aborted: a handler that cannot be stopped does not keep the client waiting.
- */
+/** Rejects as soon as the signal aborts, so that a handler that cannot be stopped does not keep the client waiting. */
 function untilAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
-    const abort = () => reject(failure('Cancelled', 'the call was cancelled'));
+    const abort = () => reject(failure('Cancelled', clustersMessage('cancelled')));
     if (signal.aborted) abort();
     signal.addEventListener('abort', abort, { once: true });
     Promise.resolve(work).then(resolve, reject);

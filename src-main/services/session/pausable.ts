@@ -1,6 +1,6 @@
 import type { StreamSink, StreamSource } from './stream.ts';
 
-/** A generator as the source of a stream: it goes on only while its items are taken. */
+/** Adapts a generator to a stream source. The generator does not advance while the stream is paused. */
 export function pausable<T>(
   sink: StreamSink<T>,
   generate: (signal: AbortSignal) => AsyncIterable<T>,

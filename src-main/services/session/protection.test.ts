@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../base/logger.ts';
 import { CALLS, type CallName } from '../../contract/calls.ts';
-import type { Effect } from '../../contract/define.ts';
+import type { Declared, Effect } from '../../contract/define.ts';
 import { STREAMS, type StreamName } from '../../contract/streams.ts';
 import type { Handlers } from './dispatcher.ts';
 import { ClusterMarks, type Protection, protectClusters } from './protection.ts';
@@ -12,7 +12,7 @@ import { ClusterMarks, type Protection, protectClusters } from './protection.ts'
 const CALL_NAMES = Object.keys(CALLS) as CallName[];
 const STREAM_NAMES = Object.keys(STREAMS) as StreamName[];
 
-/** Handlers that note who was let through. */
+/** Handlers that record which calls reach them. */
 function noting(): { handlers: Handlers; reached: string[] } {
   const reached: string[] = [];
   const calls = CALL_NAMES.map((name) => [name, () => void reached.push(name)]);
@@ -24,10 +24,14 @@ function noting(): { handlers: Handlers; reached: string[] } {
   return { handlers: handlers as unknown as Handlers, reached };
 }
 
+const LOCAL = { kind: 'local', engine: 'bundled' } as const;
+const REMOTE = { kind: 'remote', engine: null } as const;
 const PROTECTED: Readonly<Record<string, Protection>> = {
-  prod: { name: 'Production', readOnly: true, guarded: false },
-  eu: { name: 'Europe', readOnly: false, guarded: true },
-  both: { name: 'Both', readOnly: true, guarded: true },
+  prod: { ...LOCAL, name: 'Production', readOnly: true, guarded: false },
+  eu: { ...LOCAL, name: 'Europe', readOnly: false, guarded: true },
+  both: { ...LOCAL, name: 'Both', readOnly: true, guarded: true },
+  far: { ...REMOTE, name: 'Far', readOnly: false, guarded: false },
+  farProd: { ...REMOTE, name: 'Far', readOnly: true, guarded: false },
 };
 const protect = (handlers: Handlers) => protectClusters(handlers, (id) => PROTECTED[id] ?? null);
 const isWrite = (effect: Effect) => effect === 'write' || effect === 'destroy';
@@ -37,13 +41,13 @@ type AnyStream = { open: (input: object, sink: object, context: object) => Promi
 
 describe('a cluster that is read-only', () => {
   it.each(CALL_NAMES)(
-    '%s is refused if it writes, and reaches its service if not',
+    '%s is rejected if it writes, and otherwise reaches its handler',
     async (name) => {
       const { handlers, reached } = noting();
       const call = protect(handlers).calls[name] as unknown as AnyCall;
       await call({ clusterId: 'dev' }, {});
       expect(reached).toEqual([name]);
-      // Its name does not help: it is no guard.
+      // A confirmation does not override read-only.
       const refused = (async () => call({ clusterId: 'prod' }, { confirm: 'Production' }))();
       if (isWrite(CALLS[name].effect)) {
         await expect(refused).rejects.toMatchObject({
@@ -58,7 +62,7 @@ describe('a cluster that is read-only', () => {
     },
   );
 
-  it.each(STREAM_NAMES)('%s is refused if it writes, and opens if not', async (name) => {
+  it.each(STREAM_NAMES)('%s is rejected if it writes, and otherwise opens', async (name) => {
     const { handlers } = noting();
     const stream = protect(handlers).streams[name] as unknown as AnyStream;
     expect(await stream.open({ clusterId: 'dev' }, {}, {})).toHaveProperty('dispose');
@@ -68,7 +72,7 @@ describe('a cluster that is read-only', () => {
     } else expect(await refused).toHaveProperty('dispose');
   });
 
-  it('names a cluster in whatever writes: without one there is nothing to refuse by', () => {
+  it('is named by every call that writes', () => {
     for (const name of CALL_NAMES) {
       if (!isWrite(CALLS[name].effect)) continue;
       expect(CALLS[name].input.shape, name).toHaveProperty('clusterId');
@@ -77,7 +81,7 @@ describe('a cluster that is read-only', () => {
 });
 
 describe('a cluster that is guarded', () => {
-  it.each(CALL_NAMES)('%s wants its name if it destroys', async (name) => {
+  it.each(CALL_NAMES)('%s requires the name if it is destructive', async (name) => {
     const { handlers, reached } = noting();
     const call = protect(handlers).calls[name] as unknown as AnyCall;
     const attempt = async (context: object) => call({ clusterId: 'eu' }, context);
@@ -90,7 +94,7 @@ describe('a cluster that is guarded', () => {
     expect(reached).toEqual([name]);
   });
 
-  it.each(STREAM_NAMES)('%s wants its name if it destroys', async (name) => {
+  it.each(STREAM_NAMES)('%s requires the name if it is destructive', async (name) => {
     const { handlers } = noting();
     const stream = protect(handlers).streams[name] as unknown as AnyStream;
     const attempt = async (context: object) => stream.open({ clusterId: 'eu' }, {}, context);
@@ -107,6 +111,40 @@ describe('a cluster that is guarded', () => {
   });
 });
 
+describe('capabilities', () => {
+  const declared: [string, Declared][] = Object.entries({ ...CALLS, ...STREAMS });
+  const run = async (name: string, clusterId: string): Promise<unknown> => {
+    const { calls, streams } = protect(noting().handlers);
+    if (name in calls) return (calls[name as CallName] as unknown as AnyCall)({ clusterId }, {});
+    return (streams[name as StreamName] as unknown as AnyStream).open({ clusterId }, {}, {});
+  };
+
+  it('reject exactly the calls and streams that manage processes on a remote cluster', async () => {
+    const rejected: string[] = [];
+    for (const [name] of declared) {
+      await run(name, 'far').catch((error: unknown) => {
+        expect(error, name).toMatchObject({ code: 'Unsupported' });
+        rejected.push(name);
+      });
+    }
+    expect(rejected.sort().join(' ')).toBe(
+      'clusters.clone clusters.programs clusters.secure clusters.setDatabase clusters.start clusters.stop ' +
+        'clusters.unsecure logs.follow logs.older nodes.kill nodes.pause nodes.restart nodes.resume nodes.start ' +
+        'nodes.stop storage.setAutoCompaction',
+    );
+  });
+
+  it('are checked after the read-only setting', async () => {
+    await expect(run('nodes.kill', 'farProd')).rejects.toMatchObject({ code: 'PermissionDenied' });
+  });
+
+  it('are only declared by calls and streams that name a cluster', () => {
+    for (const [name, { needs, input }] of declared) {
+      if (needs !== undefined) expect(input.shape, name).toHaveProperty('clusterId');
+    }
+  });
+});
+
 describe('the marks', () => {
   let dir = '';
   beforeEach(async () => {
@@ -114,7 +152,7 @@ describe('the marks', () => {
   });
   afterEach(() => rm(dir, { recursive: true, force: true }));
 
-  it('are kept', async () => {
+  it('persist', async () => {
     const marks = await ClusterMarks.open(dir, 'read-only', silentLogger);
     await marks.set('a', true);
     await marks.set('b', true);
@@ -123,7 +161,7 @@ describe('the marks', () => {
     expect([again.has('a'), again.has('b')]).toEqual([false, true]);
   });
 
-  it('hold at once, and stay if taking one back cannot be written', async () => {
+  it('apply immediately, and stay set if clearing one cannot be saved', async () => {
     const marks = await ClusterMarks.open(dir, 'read-only', silentLogger);
     const setting = marks.set('a', true);
     expect(marks.has('a')).toBe(true);

@@ -1,22 +1,25 @@
 /**
- * Clusters that the user protects: what changes one that is read-only is refused, and what destroys
- * something in one that is guarded wants its name. Enforced around every handler of the contract.
+ * Checks each call and stream against its declaration in the contract before the handler runs: a read-only cluster
+ * rejects writes, a guarded cluster requires its name for destructive calls, and the cluster must have the capability
+ * that the call needs.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
 import { CALLS, type CallName } from '../../contract/calls.ts';
+import { type Capability, type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
 import type { ClusterTraits } from '../../contract/clusters/summary.ts';
-import type { Effect } from '../../contract/define.ts';
+import type { Declared, Effect } from '../../contract/define.ts';
 import { STREAMS, type StreamName } from '../../contract/streams.ts';
 import type { Confirmed } from '../../contract/wire.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 import type { CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
 
 const schema = z.object({ schemaVersion: z.literal(1), clusterIds: z.array(z.string()) });
 
-/** One kind of mark, by the clusters' ids, in a file of its own. */
+/** Stores the ids of the clusters that have one flag, read-only or guarded, in a file. */
 export class ClusterMarks {
   readonly #file: JsonFile<z.infer<typeof schema>>;
   readonly #ids: Set<string>;
@@ -39,7 +42,7 @@ export class ClusterMarks {
     return this.#ids.has(clusterId);
   }
 
-  /** In force at once when it is set; when it is taken back, once that is on disk. */
+  /** Setting the flag takes effect immediately. Clearing it takes effect only once it is on disk. */
   async set(clusterId: string, isMarked: boolean): Promise<void> {
     if (!isMarked && !this.#ids.has(clusterId)) return;
     if (isMarked) this.#ids.add(clusterId);
@@ -49,39 +52,35 @@ export class ClusterMarks {
   }
 }
 
-export type Protection = Pick<ClusterTraits, 'name' | 'readOnly' | 'guarded'>;
+export type Protection = Pick<ClusterTraits, 'name' | 'readOnly' | 'guarded'> & ConnectionType;
 
-/**
- * The same handlers, but those that write ask first how the cluster is protected. Whoever calls,
- * and from whichever view: nothing gets past this.
- */
+/** Wraps the handlers with the checks, so that no client or view can bypass them. */
 export function protectClusters(
   handlers: Handlers,
   protectionOf: (clusterId: string) => Protection | null,
 ): Handlers {
-  const check = (effect: Effect, input: unknown, { confirm }: Confirmed) => {
-    const { clusterId } = input as { clusterId: string };
-    const cluster = protectionOf(clusterId);
-    // Whoever answers knows best what to say of a cluster that is not there.
-    if (cluster !== null) checkProtection(cluster, effect, confirm);
+  const check = ({ effect, needs }: Declared, input: unknown, { confirm }: Confirmed): void => {
+    const cluster = protectionOf((input as { clusterId: string }).clusterId);
+    // The handler reports an unknown cluster.
+    if (cluster === null) return;
+    if (isWrite(effect)) checkProtection(cluster, effect, confirm);
+    if (needs !== undefined && !can(cluster, needs)) throw unsupported(cluster.name, needs);
   };
   const calls: Record<string, unknown> = { ...handlers.calls };
   for (const name of Object.keys(CALLS) as CallName[]) {
-    const effect = CALLS[name].effect;
-    if (!isWrite(effect)) continue;
+    if (!isChecked(CALLS[name])) continue;
     const inner = handlers.calls[name] as (...args: unknown[]) => unknown;
     calls[name] = async (input: unknown, context: Confirmed) => {
-      check(effect, input, context);
+      check(CALLS[name], input, context);
       return inner(input, context);
     };
   }
   const streams: Record<string, unknown> = { ...handlers.streams };
   for (const name of Object.keys(STREAMS) as StreamName[]) {
-    const effect = STREAMS[name].effect;
-    if (!isWrite(effect)) continue;
+    if (!isChecked(STREAMS[name])) continue;
     const inner = handlers.streams[name] as { open(...args: unknown[]): unknown };
     const open = async (input: unknown, sink: unknown, context: Confirmed) => {
-      check(effect, input, context);
+      check(STREAMS[name], input, context);
       return inner.open(input, sink, context);
     };
     streams[name] = { ...inner, open };
@@ -90,6 +89,16 @@ export function protectClusters(
     calls: calls as unknown as CallHandlers,
     streams: streams as unknown as StreamHandlers,
   };
+}
+
+/** Returns the error for a cluster that lacks a capability. */
+export function unsupported(name: string, capability: Capability): Error {
+  const key = capability === 'processes' ? 'needsProcesses' : 'needsCapability';
+  return failure('Unsupported', clustersMessage(key, { name }));
+}
+
+function isChecked({ effect, needs }: Declared): boolean {
+  return isWrite(effect) || needs !== undefined;
 }
 
 function isWrite(effect: Effect): boolean {
@@ -101,14 +110,11 @@ function checkProtection(cluster: Protection, effect: Effect, confirm: string | 
   if (readOnly) {
     throw failure(
       'PermissionDenied',
-      `${name} is marked read-only`,
-      'Allow writing in the menu of the cluster first, if that is what you want.',
+      clustersMessage('readOnly', { name }),
+      clustersMessage('readOnlyHint'),
     );
   }
   if (!guarded || effect !== 'destroy' || confirm === name) return;
-  const message =
-    confirm === undefined
-      ? `${name} is guarded: this wants its name as a confirmation`
-      : `${name} is guarded, and the name that was given is another`;
-  throw failure('Unconfirmed', message);
+  const key = confirm === undefined ? 'confirmationRequired' : 'confirmationMismatch';
+  throw failure('Unconfirmed', clustersMessage(key, { name }));
 }

@@ -2,43 +2,40 @@ import type { Disposable } from '../../base/disposable.ts';
 import type { ContractError } from '../../contract/errors.ts';
 import { type ServerFrame, STREAM_QUEUE_ITEMS } from '../../contract/wire.ts';
 
-/** Where a stream's items come from, once it is open. Only a `queue` stream is ever paused. */
+/** The producer of an open stream. Only a `queue` stream is ever paused. */
 export interface StreamSource extends Disposable {
   pause?(): void;
   resume?(): void;
 }
 
 /**
- * Where they go. Both may be called before the source is returned, and are ignored after the end.
+ * The consumer of a stream. Both methods may be called before the source is returned, and are ignored after the end.
  */
 export interface StreamSink<Item> {
   push(item: Item): void;
-  /** The stream is over; with an error if it failed. */
+  /** Ends the stream, with an error if it failed. */
   end(error?: unknown): void;
 }
 
-/** latest: every item is the whole state, only the newest counts. queue: every item counts. */
+/** latest: each item is a complete state, so only the newest is sent. queue: every item is sent. */
 export type StreamMode = 'latest' | 'queue';
 
-/** What one queued item weighs: how many things it carries and about how many bytes. */
+/** The size of one queued item: the number of entries that it carries, and its approximate bytes. */
 export interface Weight {
   count: number;
   bytes: number;
 }
 
-/** What one stream may hold beyond its credits, in bytes; in items it is STREAM_QUEUE_ITEMS. */
+/** The bytes that one stream may queue beyond its credits. STREAM_QUEUE_ITEMS limits the number of items. */
 const MAX_QUEUE_BYTES = 16 * 1024 * 1024;
-/**
- * One frame carries no more, so that a burst neither blocks the socket nor the renderer for long.
- */
+/** Limits one frame, so that a burst blocks neither the socket nor the renderer for long. */
 const MAX_BATCH_COUNT = 2_000;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 /**
- * A paused source may still hand over what it has in its hands; more than so many times the limit
- * is a defect.
+ * A paused source may still deliver items that it has already produced. Exceeding the limit by this factor is a bug.
  */
 const OVERRUN = 4;
-/** Credits one stream can hold; a client that grants more gets no more. */
+/** The maximum credits of one stream. Further grants are ignored. */
 const MAX_CREDITS = 1_024;
 
 interface Entry {
@@ -46,10 +43,7 @@ interface Entry {
   weight: Weight;
 }
 
-/**
- * The main side of one stream: items wait here until the client has granted a credit for the next
- * batch.
- */
+/** The sending side of one stream. It queues items until the client grants a credit for the next batch. */
 export class OutgoingStream implements StreamSink<unknown>, Disposable {
   readonly #id: number;
   readonly #mode: StreamMode;
@@ -63,7 +57,7 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   #bytes = 0;
   #credits: number;
   #paused = false;
-  /** Asked to end once the queue is empty. */
+  /** Set once the stream should end after the queue has drained. */
   #ending: { error?: ContractError } | null = null;
   #closed = false;
   #flushing = false;
@@ -86,7 +80,7 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     this.#onEnd = options.onEnd;
   }
 
-  /** The source is there, perhaps after the stream was closed again. */
+  /** Attaches the source, or disposes of it if the stream has closed in the meantime. */
   attach(source: StreamSource): void {
     if (this.#closed || this.#ending !== null) {
       source.dispose();
@@ -119,7 +113,7 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     this.#flushSoon();
   }
 
-  /** The client closed it, or is gone: nothing more is sent. */
+  /** Called when the client closes the stream or disconnects. Nothing is sent afterwards. */
   dispose(): void {
     this.#closed = true;
     this.#clearQueue();
@@ -130,14 +124,14 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     const load = Math.max(this.#count / STREAM_QUEUE_ITEMS, this.#bytes / MAX_QUEUE_BYTES);
     if (load > OVERRUN) {
       this.#clearQueue();
-      this.end(new Error('the stream was not read and its source did not stop'));
+      this.end(new Error('the stream overflowed because its source did not pause'));
     } else if (load >= 1 && !this.#paused) {
       this.#paused = true;
       this.#source?.pause?.();
     }
   }
 
-  /** At the end of this turn, so that what arrives together travels together. */
+  /** Flushes at the end of this event-loop tick, so that items that arrive together share a frame. */
   #flushSoon(): void {
     if (this.#flushing || this.#closed) return;
     this.#flushing = true;

@@ -7,9 +7,10 @@ import {
   type ContractError,
   type ContractErrorCode,
 } from '../../contract/errors.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import type { SupervisorErrorCode } from '../../supervisor/errors.ts';
 
-/** The supervisor's codes in the renderer's words. */
+/** Maps the supervisor's error codes to those of the contract. */
 const FROM_SUPERVISOR: Record<SupervisorErrorCode, ContractErrorCode> = {
   DefinitionCorrupt: 'DataDir',
   DefinitionVersion: 'DataDir',
@@ -36,7 +37,7 @@ const FROM_SUPERVISOR: Record<SupervisorErrorCode, ContractErrorCode> = {
 
 const CONTRACT_CODES: ReadonlySet<string> = new Set(CONTRACT_ERROR_CODES);
 
-/** An error of ours, thrown by the services. */
+/** Creates an error for a service to throw. */
 export function failure(
   code: ContractErrorCode,
   message: Text,
@@ -46,8 +47,8 @@ export function failure(
 }
 
 /**
- * Whatever was thrown, as it crosses. Only what nobody foresaw is Internal, and is logged with its
- * stack.
+ * Converts any thrown value into the error that clients receive. Unexpected errors become Internal and are logged with
+ * their stack.
  */
 export function toContractError(error: unknown, logger: Logger): ContractError {
   if (error instanceof z.ZodError) return { code: 'InvalidArgument', message: zodMessage(error) };
@@ -65,13 +66,14 @@ export function toContractError(error: unknown, logger: Logger): ContractError {
     }
   }
   if (error instanceof Error && error.name === 'AbortError') {
-    return { code: 'Cancelled', message: 'the call was cancelled' };
+    const text = clustersMessage('cancelled');
+    return { code: 'Cancelled', message: String(text), messageRef: text.ref };
   }
   logger.error('unexpected error', { error: error instanceof Error ? error.stack : String(error) });
   return { code: 'Internal', message: errorMessage(error) };
 }
 
-/** "keys.0: Too small …": the first thing that is wrong with an input. */
+/** Describes the first validation error, as in "keys.0: Too small …". */
 export function zodMessage(error: z.ZodError): string {
   const issue = error.issues[0];
   if (issue === undefined) return 'invalid input';

@@ -1,6 +1,6 @@
 import { idToHex } from '../../base/bytes.ts';
 
-/** A lease or member id as it is typed: hex without 0x. The contract has checked its form. */
+/** Parses a lease or member ID in hex without 0x. The contract has already validated it. */
 export function hexToId(hex: string): bigint {
   return BigInt(`0x${hex}`);
 }
@@ -10,7 +10,7 @@ export function hexToLease(hex: string): bigint {
   return BigInt.asIntN(64, hexToId(hex));
 }
 
-/** null for 0, which is no lease. */
+/** Returns null for 0, which means no lease. */
 export function leaseToHex(lease: bigint): string | null {
   return lease === 0n ? null : idToHex(lease);
 }

@@ -4,19 +4,20 @@ import { errorMessage } from '../../base/errors.ts';
 import { onceFree } from '../../base/held-file.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Sequencer } from '../../base/sequencer.ts';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { systemErrorCode, writeFileAtomic } from '../../supervisor/atomic-file.ts';
 import { failure } from './errors.ts';
 
 /**
- * One small JSON file of the data folder. A file that cannot be read is moved aside with a warning,
- * so that neither the app is stuck nor its content lost.
+ * A small JSON file in the data folder. An invalid file is renamed with a warning, so that the app can start and the
+ * content is not lost.
  */
 export class JsonFile<T> {
   readonly path: string;
   readonly #schema: z.ZodType<T>;
   readonly #logger: Logger;
-  /** Writes run one after the other: the last one wins. */
-  readonly #turns = new Sequencer();
+  /** Serializes writes, so that the last one wins. */
+  readonly #queue = new Sequencer();
 
   constructor(path: string, schema: z.ZodType<T>, logger: Logger) {
     this.path = path;
@@ -24,21 +25,24 @@ export class JsonFile<T> {
     this.#logger = logger;
   }
 
-  /** null where there is none (any more). Throws DataDir where the folder cannot be read. */
+  /** Returns null if the file is missing or invalid. Throws DataDir if it cannot be read. */
   async read(): Promise<T | null> {
     let text: string;
     try {
       text = await readFile(this.path, 'utf8');
     } catch (error) {
       if (systemErrorCode(error) === 'ENOENT') return null;
-      throw failure('DataDir', `cannot read ${this.path}: ${errorMessage(error)}`);
+      throw failure(
+        'DataDir',
+        clustersMessage('cannotRead', { path: this.path, cause: errorMessage(error) }),
+      );
     }
     try {
       return this.#schema.parse(JSON.parse(text));
     } catch (error) {
       const aside = `${this.path}.broken`;
       const fields = { file: this.path, aside, error: errorMessage(error) };
-      this.#logger.warn('unreadable file moved aside', fields);
+      this.#logger.warn('renamed an invalid file', fields);
       await onceFree(() => rename(this.path, aside));
       return null;
     }
@@ -46,11 +50,14 @@ export class JsonFile<T> {
 
   /** Throws DataDir. */
   write(value: T): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       try {
         await writeFileAtomic(this.path, `${JSON.stringify(value, null, 2)}\n`);
       } catch (error) {
-        throw failure('DataDir', `cannot write ${this.path}: ${errorMessage(error)}`);
+        throw failure(
+          'DataDir',
+          clustersMessage('cannotWrite', { path: this.path, cause: errorMessage(error) }),
+        );
       }
     });
   }

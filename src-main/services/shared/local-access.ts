@@ -5,7 +5,7 @@ import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 
 type Place = Pick<ClusterSupervisor, 'definition' | 'clusterDir'>;
 
-/** What a client of a cluster that runs here needs; undefined if it has no TLS. */
+/** Returns the client certificates of a local cluster; undefined if it does not use TLS. */
 export function localCertificates({
   definition,
   clusterDir,
@@ -15,7 +15,7 @@ export function localCertificates({
   return { ca, client, program };
 }
 
-/** How the app gets into it. */
+/** Returns the settings with which the app connects to a local cluster. */
 export function localAccess(place: Place): AccessSettings {
   const files = localCertificates(place);
   if (files === undefined) return {};

@@ -1,7 +1,4 @@
-/**
- * Runs `work` for every item, at most `concurrency` at a time. After a failure no further item is
- * begun.
- */
+/** Runs `work` for every item, at most `concurrency` at a time. No further item starts after a failure. */
 export async function inParallel<T>(
   items: readonly T[],
   concurrency: number,

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { Signal } from './signal.ts';
 
-/** Runs `read` over and over while somebody listens: one reader for any number of views. */
+/** Calls `read` repeatedly while there are listeners, so that any number of views share one poll. */
 export class Poller implements Disposable {
   readonly #read: () => Promise<void>;
   readonly #intervalMs: () => number;
@@ -13,7 +13,7 @@ export class Poller implements Disposable {
   #again = false;
   #disposed = false;
 
-  /** `read` throws to tell the listeners of a failed round. The pause after each round may depend on who listens. */
+  /** An error thrown by `read` is passed to the listeners. `intervalMs` is the pause after each round. */
   constructor(options: {
     read: () => Promise<void>;
     intervalMs: number | (() => number);
@@ -29,9 +29,9 @@ export class Poller implements Disposable {
     return this.#rounds.hasListeners;
   }
 
-  /** Called after each round, with what it threw or null. The first round starts at once. */
+  /** Calls `onRound` after each round with its error, or null. The first round starts immediately. */
   follow(onRound: (error: unknown) => void): Disposable {
-    // A round that began earlier may fail for what is over by now, and another one follows it at once.
+    // The error of a round that started before this subscription may be stale, and another round follows immediately.
     let isEarlier = this.#running;
     const subscription = this.#rounds.on((error) => {
       const isStale = isEarlier && error !== null;
@@ -47,7 +47,7 @@ export class Poller implements Disposable {
     };
   }
 
-  /** Now, or right after the round that runs. */
+  /** Starts a round now, or as soon as the current one finishes. */
   runSoon(): void {
     if (!this.isWanted || this.#disposed) return;
     if (this.#running) this.#again = true;

@@ -1,4 +1,4 @@
-/** Reads what etcd tells only as Prometheus metrics. */
+/** Reads the values that etcd exposes only as Prometheus metrics. */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { pipeline } from 'node:stream';
@@ -11,7 +11,7 @@ const MAX_BYTES = 4 * 1024 * 1024;
 const HTTP_OK = 200;
 const LINE = /^([A-Za-z_:][\w:]*)(?:\{([^}]*)\})? (\S+)/gm;
 
-/** null where the endpoint serves no metrics to us: they are an extra, without which views say "unknown". */
+/** Returns null if the endpoint's metrics are unavailable. They are optional, and views then show "unknown". */
 export async function readMetrics(endpoint: string, access: Access): Promise<Metrics | null> {
   try {
     return new Metrics(await readText(`${endpoint}/metrics`, access));
@@ -20,7 +20,7 @@ export async function readMetrics(endpoint: string, access: Access): Promise<Met
   }
 }
 
-/** One reading: the sum over all labels, or one value for each value of a label. */
+/** One scrape. `value` sums a metric over all labels, and `by` splits it by one label. */
 export class Metrics {
   readonly #sums = new Map<string, number>();
   readonly #labelled = new Map<string, { labels: string; value: number }[]>();
@@ -75,7 +75,7 @@ function readText(url: string, access: Access): Promise<string> {
   });
 }
 
-/** By the way and with the certificates that the cluster's connections use. */
+/** Sends the request through the same tunnel, and with the same certificates, as the cluster's gRPC connections. */
 function open(
   url: string,
   access: Access,
@@ -85,7 +85,7 @@ function open(
   const gate = access.gateTo(endpoint);
   const options = {
     signal: AbortSignal.timeout(TIMEOUT_MS),
-    // A hundred kilobytes come as five.
+    // Compression shrinks about 100 kB to 5 kB.
     headers: { 'accept-encoding': 'gzip' },
     ...(gate === null ? {} : { socketPath: gate.path(endpoint.address) }),
   };

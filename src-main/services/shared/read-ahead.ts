@@ -1,4 +1,4 @@
-/** The next item is made while one is worked with. */
+/** Prefetches the next item while the consumer processes the current one. */
 export async function* readAhead<T>(source: AsyncGenerator<T>): AsyncGenerator<T, undefined> {
   let next = source.next();
   try {
@@ -6,12 +6,12 @@ export async function* readAhead<T>(source: AsyncGenerator<T>): AsyncGenerator<T
       const { done, value } = await next;
       if (done === true) return;
       next = source.next();
-      // Whoever takes it is told.
+      // Prevents an unhandled rejection. The error is thrown when the item is awaited.
       next.catch(() => {});
       yield value;
     }
   } finally {
-    // Nobody waits for what was begun in vain.
+    // Does not wait for the prefetched item, which is no longer needed.
     source.return(undefined).catch(() => {});
   }
 }

@@ -16,7 +16,7 @@ const SCAN_BYTES = 64 * 1024;
  */
 export class RecordFile<T> {
   readonly #file: FileHandle;
-  /** Where each record begins, and where the next one will. */
+  /** The offset of each record, followed by the offset of the next one to be written. */
   readonly #starts: number[];
   /** False while part of a record may follow the last complete one. */
   #endsCleanly = false;
@@ -26,7 +26,7 @@ export class RecordFile<T> {
     this.#starts = starts;
   }
 
-  /** A new file, which only this user can read. Throws EEXIST. */
+  /** Creates a file that only this user can read. Throws EEXIST. */
   static async create<T>(path: string): Promise<RecordFile<T>> {
     return new RecordFile<T>(await open(path, 'wx+', 0o600), [0]);
   }
@@ -46,7 +46,7 @@ export class RecordFile<T> {
     return this.#starts.length - 1;
   }
 
-  /** Once it resolves, the record is there whatever becomes of this process. */
+  /** Appends a record. Once this resolves, the record survives a crash of this process. */
   async add(record: T): Promise<void> {
     const bytes = encodeRecord(record);
     const start = this.#starts.at(-1) as number;

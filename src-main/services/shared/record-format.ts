@@ -17,6 +17,7 @@
 import { deserialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { decode, encode } from '@msgpack/msgpack';
+import { clustersMessage } from '../../messages/clusters.ts';
 
 const LENGTH_BYTES = 4;
 const VERSION_AT = 4;
@@ -68,7 +69,7 @@ export function decodeRecord(record: Buffer): unknown {
   const version = record[VERSION_AT];
   if (version === V8_TAG) return decodeV8(record.subarray(LENGTH_BYTES));
   if (version !== VERSION) throw new Error(`unknown record format ${version}`);
-  if (failsChecksum(record)) throw new Error('wrong checksum');
+  if (failsChecksum(record)) throw new Error(String(clustersMessage('checksumMismatch')));
   return decode(record.subarray(HEADER_BYTES), { useBigInt64: true });
 }
 

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/disposable.ts';
 
-/** A value that changes: tells its listeners the newest. */
+/** A typed event emitter for one event. */
 export class Signal<T> {
   readonly #listeners = new Set<(value: T) => void>();
 

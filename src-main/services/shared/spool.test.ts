@@ -38,6 +38,8 @@ it('says before anything is written that the disk has no room', async () => {
   await spool.expect(1);
   await expect(spool.expect(2 ** 60)).rejects.toMatchObject({
     code: 'FailedPrecondition',
-    message: expect.stringMatching(/too full: 1099511627776 MiB more are needed, and \d+ MiB/),
+    message: expect.stringMatching(
+      /not enough disk space in .*: 1099511627776 MiB more are needed, and \d+ MiB/,
+    ),
   });
 });

@@ -3,14 +3,15 @@ import { existsSync } from 'node:fs';
 import { type FileHandle, open, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clustersMessage } from '../../messages/clusters.ts';
 import { failure } from './errors.ts';
 
-/** /tmp is often kept in memory, which has no room for gigabytes. */
-const ROOMY = '/var/tmp';
+/** /tmp is often in memory and too small for gigabytes. */
+const DISK_TMP = '/var/tmp';
 const READ_BYTES = 256 * 1024;
 const MIB = 1024 * 1024;
 
-/** Bytes that come at the pace of one side and go at that of another, by way of the disk. */
+/** Buffers a byte stream on disk, so that the writer and the reader can run at different speeds. */
 export class Spool {
   readonly #file: FileHandle;
   readonly #folder: string;
@@ -23,19 +24,19 @@ export class Spool {
     this.#folder = folder;
   }
 
-  /** The file has no name from the start: however the app ends, the system takes it away. */
-  static async open(folder = roomyFolder()): Promise<Spool> {
+  /** The file is unlinked immediately, so the system frees it however the app exits. */
+  static async open(folder = defaultFolder()): Promise<Spool> {
     const path = join(folder, `raftdeck-${randomUUID()}`);
     const file = await open(path, 'wx+', 0o600);
     await rm(path);
     return new Spool(file, folder);
   }
 
-  /** Throws FailedPrecondition where so much more does not fit on the disk. */
+  /** Throws FailedPrecondition if the disk does not have this much free space. */
   async expect(bytes: number): Promise<void> {
     const { bavail, bsize } = await statfs(this.#folder);
     const freeBytes = bavail * bsize;
-    if (freeBytes < bytes) throw this.#noRoom(bytes, freeBytes);
+    if (freeBytes < bytes) throw this.#diskFull(bytes, freeBytes);
   }
 
   async write(bytes: Buffer): Promise<void> {
@@ -47,13 +48,13 @@ export class Spool {
     this.#wake();
   }
 
-  /** Nothing more comes: that was all of it, or it broke off. */
+  /** Ends the input, with an error if it was interrupted. */
   end(error?: unknown): void {
     this.#end ??= error === undefined ? {} : { error };
     this.#wake();
   }
 
-  /** From the beginning, for as long as more may come. Throws what the writer ended with. */
+  /** Reads from the start until the writer ends. Throws the writer's error. */
   async *read(): AsyncGenerator<Buffer> {
     for (let at = 0; ; ) {
       if (this.#end?.error !== undefined) throw this.#end.error;
@@ -76,20 +77,20 @@ export class Spool {
       return await this.#file.write(bytes, 0, bytes.length, this.#size);
     } catch (error) {
       const isFull = error instanceof Error && 'code' in error && error.code === 'ENOSPC';
-      throw isFull ? this.#noRoom(bytes.length, 0) : error;
+      throw isFull ? this.#diskFull(bytes.length, 0) : error;
     }
   }
 
-  #noRoom(bytes: number, freeBytes: number): Error {
-    const [wanted, free] = [Math.ceil(bytes / MIB), Math.floor(freeBytes / MIB)];
+  #diskFull(bytes: number, freeBytes: number): Error {
+    const [needed, free] = [Math.ceil(bytes / MIB), Math.floor(freeBytes / MIB)];
     return failure(
       'FailedPrecondition',
-      `the disk of ${this.#folder} is too full: ${wanted} MiB more are needed, and ${free} MiB are free`,
-      'make room there, or set TMPDIR to another folder',
+      clustersMessage('diskFull', { folder: this.#folder, needed: needed, free }),
+      clustersMessage('diskFullHint'),
     );
   }
 }
 
-function roomyFolder(): string {
-  return process.env.TMPDIR === undefined && existsSync(ROOMY) ? ROOMY : tmpdir();
+function defaultFolder(): string {
+  return process.env.TMPDIR === undefined && existsSync(DISK_TMP) ? DISK_TMP : tmpdir();
 }

@@ -5,25 +5,27 @@ import type { Logger } from '../../../base/logger.ts';
 import { Sequencer } from '../../../base/sequencer.ts';
 import type { CallParsed } from '../../../contract/calls.ts';
 import type { Keeping, SecretsState } from '../../../contract/clusters/secrets.ts';
+import { clustersMessage } from '../../../messages/clusters.ts';
 import { failure } from '../../shared/errors.ts';
 import { Signal } from '../../shared/signal.ts';
-import { type KeptSecrets, openPart, type Secrets, SecretsFiles } from './secrets-files.ts';
+import { publicPart, type Secrets, SecretsFiles, type StoredSecrets } from './secrets-files.ts';
 import { type Keychain, newLock, openLock, type PassphraseLock, type Vault } from './vault.ts';
 
 const MIN_PASSPHRASE_CHARS = 8;
 
 export interface SecretsOptions {
-  /** False: nothing is written, whatever was chosen. */
+  /** If false, nothing is written to disk, whatever the user chose. */
   keepsSecrets?: boolean;
-  /** The system's; absent where there is none, as outside of the desktop app. */
+  /** The system keychain. Only the desktop app has one. */
   keychain?: Keychain;
-  /** For whoever cannot be asked. */
+  /** For unattended use, where the user cannot be prompted. */
   passphrase?: string;
 }
 
 /**
- * Passwords and pasted keys of all clusters. On the disk they are locked or not at all; what an earlier version wrote
- * unencrypted or with a fixed key is used as it is until there is a vault or the user chooses.
+ * Stores the passwords and pasted keys of all clusters. They are written to disk encrypted or not at all. Secrets that
+ * an earlier version wrote unencrypted or with a fixed key stay usable until a vault is available or the user chooses a
+ * storage method.
  */
 export class ProfileSecrets {
   readonly #files: SecretsFiles;
@@ -32,19 +34,19 @@ export class ProfileSecrets {
   #keeping: Keeping;
   /** The keychain is checked when it is first needed, because that may prompt the user. */
   #keychainState: SecretsState['keychain'];
-  /** Not merely what this host does where nobody said anything. */
+  /** The user chose the storage method; otherwise it is the host's default. */
   #isChosen = false;
   #lock: PassphraseLock | undefined;
-  /** null: they are not kept, or nobody opened it yet. */
+  /** null if secrets are not stored, or the vault is still locked. */
   #vault: Vault | null = null;
-  /** As on the disk. */
-  #kept = new Map<string, KeptSecrets>();
-  /** Those that this process knows. */
+  /** The entries on disk. */
+  #stored = new Map<string, StoredSecrets>();
+  /** The secrets that this process has in memory. */
   #secrets = new Map<string, Secrets>();
-  /** Of these, what still lies unencrypted. */
-  #open = new Map<string, Secrets>();
-  /** Changes run one after the other: each begins with what the last one left. */
-  readonly #turns = new Sequencer();
+  /** The secrets that are still unencrypted on disk. */
+  #unencrypted = new Map<string, Secrets>();
+  /** Serializes changes, because each builds on the result of the previous one. */
+  readonly #queue = new Sequencer();
 
   private constructor(files: SecretsFiles, options: SecretsOptions) {
     this.#files = files;
@@ -65,7 +67,7 @@ export class ProfileSecrets {
     try {
       await secrets.#openVault();
     } catch (error) {
-      logger.warn('passwords and keys stay locked', { error: errorMessage(error) });
+      logger.warn('cannot unlock the passwords and keys', { error: errorMessage(error) });
     }
     return secrets;
   }
@@ -76,89 +78,94 @@ export class ProfileSecrets {
       // Without an open vault, new secrets stay in memory.
       keeping: this.#vault === null && !isLocked ? 'memory' : this.#keeping,
       isLocked,
-      areOpen: this.#open.size > 0 || [...this.#kept.values()].some(this.#hasFixedKey),
+      areOpen: this.#unencrypted.size > 0 || [...this.#stored.values()].some(this.#hasFixedKey),
       keychain: this.#keychainState,
     };
   }
 
   /** Reports the state now and after each change. Unless `isPassive` is set, it checks the keychain first. */
   async follow(listener: (state: SecretsState) => void, isPassive = false): Promise<Disposable> {
-    if (!isPassive) await this.#turns.take(() => this.#checkKeychain());
+    if (!isPassive) await this.#queue.take(() => this.#checkKeychain());
     listener(this.state);
     return this.#changes.on(listener);
   }
 
   get path(): string {
-    return (this.#open.size > 0 ? this.#files.open : this.#files.locked).path;
+    return (this.#unencrypted.size > 0 ? this.#files.open : this.#files.locked).path;
   }
 
-  /** As far as they are known. */
+  /** Returns a cluster's secrets, except those that are still locked. */
   of(id: string | undefined): Secrets {
     if (id === undefined) return {};
-    return this.#secrets.get(id) ?? this.#kept.get(id)?.open ?? {};
+    return this.#secrets.get(id) ?? this.#stored.get(id)?.open ?? {};
   }
 
-  /** There are more that nobody has unlocked yet. */
+  /** Returns whether the cluster has secrets that are still locked. */
   hasLocked(id: string): boolean {
-    return this.#isLocked && this.#isProtected(this.#kept.get(id));
+    return this.#isLocked && this.#isProtected(this.#stored.get(id));
   }
 
   /** Throws DataDir. */
   replace(id: string, secrets: Secrets): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       if (isDeepStrictEqual(secrets, this.of(id))) return;
-      const needsVault = !isDeepStrictEqual(secrets, openPart(secrets));
+      const needsVault = !isDeepStrictEqual(secrets, publicPart(secrets));
       if (needsVault && this.#keeping === 'keychain') await this.#checkKeychain();
       const all = new Map(this.#secrets).set(id, secrets);
-      await this.#save(all, without(this.#open, id));
+      await this.#save(all, without(this.#unencrypted, id));
     });
   }
 
-  /** Of a cluster that is gone. */
+  /** Deletes the secrets of a removed cluster. */
   forget(id: string): Promise<void> {
-    return this.#turns.take(async () => {
-      if (!this.#kept.has(id) && !this.#secrets.has(id)) return;
-      const kept = without(this.#kept, id);
-      await this.#save(without(this.#secrets, id), without(this.#open, id), kept);
+    return this.#queue.take(async () => {
+      if (!this.#stored.has(id) && !this.#secrets.has(id)) return;
+      const kept = without(this.#stored, id);
+      await this.#save(without(this.#secrets, id), without(this.#unencrypted, id), kept);
     });
   }
 
   /** Throws Unauthenticated. */
   unlock(passphrase: string): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#queue.take(async () => {
       if (this.#lock === undefined || this.#vault !== null) return;
       const vault = await openLock(this.#lock, passphrase);
-      if (vault === null) throw failure('Unauthenticated', 'this is not the passphrase');
+      if (vault === null) throw failure('Unauthenticated', clustersMessage('wrongPassphrase'));
       await this.#use(vault);
     });
   }
 
   /** Throws FailedPrecondition, Unsupported, InvalidArgument. */
   keep(wanted: CallParsed<'secrets.keep'>): Promise<void> {
-    return this.#turns.take(() => this.#keep(wanted));
+    return this.#queue.take(() => this.#keep(wanted));
   }
 
   async #keep({ keeping, passphrase, forgetsLocked }: CallParsed<'secrets.keep'>): Promise<void> {
     if (this.#isLocked && !forgetsLocked) {
-      throw failure('FailedPrecondition', 'passwords and keys are locked', 'Unlock them first.');
+      throw failure(
+        'FailedPrecondition',
+        clustersMessage('secretsLocked'),
+        clustersMessage('secretsLockedHint'),
+      );
     }
     let vault: Vault | null = null;
     let lock: PassphraseLock | undefined;
     if (keeping === 'keychain') {
       await this.#checkKeychain();
       vault = this.#keychainState === 'ready' ? (this.#options.keychain ?? null) : null;
-      if (vault === null) throw failure('Unsupported', 'there is no keychain here');
+      if (vault === null) throw failure('Unsupported', clustersMessage('noKeychain'));
     } else if (keeping === 'passphrase') {
-      if (passphrase === undefined) throw failure('InvalidArgument', 'there is no passphrase');
+      if (passphrase === undefined)
+        throw failure('InvalidArgument', clustersMessage('passphraseRequired'));
       if (passphrase.length < MIN_PASSPHRASE_CHARS) {
-        const hint = 'Take at least 8 characters: whoever has the file can try many.';
-        throw failure('InvalidArgument', 'the passphrase is too short', hint);
+        const hint = clustersMessage('passphraseTooShortHint', { min: MIN_PASSPHRASE_CHARS });
+        throw failure('InvalidArgument', clustersMessage('passphraseTooShort'), hint);
       }
       ({ vault, lock } = await newLock(passphrase));
     }
     const before = [this.#keeping, this.#vault, this.#lock, this.#isChosen] as const;
-    // What stays locked belongs to a vault that is given up.
-    const kept = new Map([...this.#kept].map(([id, { open }]) => [id, { open }]));
+    // The encrypted parts belong to the previous vault, so they are dropped.
+    const kept = new Map([...this.#stored].map(([id, { open }]) => [id, { open }]));
     [this.#keeping, this.#vault, this.#lock, this.#isChosen] = [keeping, vault, lock, true];
     try {
       await this.#save(this.#secrets, new Map(), kept);
@@ -171,14 +178,14 @@ export class ProfileSecrets {
   get #isLocked(): boolean {
     if (this.#keeping === 'memory' || this.#vault !== null) return false;
     if (this.#keeping === 'passphrase' || this.#keychainState === 'none') return true;
-    return [...this.#kept.values()].some((kept) => this.#isProtected(kept));
+    return [...this.#stored.values()].some((kept) => this.#isProtected(kept));
   }
 
-  #isProtected(kept: KeptSecrets | undefined): boolean {
+  #isProtected(kept: StoredSecrets | undefined): boolean {
     return kept?.locked !== undefined && !this.#hasFixedKey(kept);
   }
 
-  readonly #hasFixedKey = (kept: KeptSecrets | undefined): boolean => {
+  readonly #hasFixedKey = (kept: StoredSecrets | undefined): boolean => {
     if (this.#keeping !== 'keychain' || kept?.locked === undefined) return false;
     return this.#options.keychain?.hasFixedKey?.(kept.locked) === true;
   };
@@ -188,22 +195,22 @@ export class ProfileSecrets {
     this.#lock = file?.lock;
     this.#isChosen = file?.keeping !== undefined;
     this.#keeping = file?.keeping ?? this.#keeping;
-    this.#kept = new Map(file?.clusters.map(({ id, ...kept }) => [id, kept]));
-    // After a crash while they were taken over they are in both files.
-    this.#open = await this.#files.readOpen();
-    this.#secrets = new Map(this.#open);
+    this.#stored = new Map(file?.clusters.map(({ id, ...kept }) => [id, kept]));
+    // After a crash during migration, a secret can be in both files.
+    this.#unencrypted = await this.#files.readUnencrypted();
+    this.#secrets = new Map(this.#unencrypted);
   }
 
   async #openVault(): Promise<void> {
     const { passphrase, keychain } = this.#options;
     if (this.#keeping === 'keychain') {
-      const hasLocked = [...this.#kept.values()].some(({ locked }) => locked !== undefined);
-      const isNeeded = hasLocked || this.#open.size > 0 || keychain?.isUsable === undefined;
+      const hasLocked = [...this.#stored.values()].some(({ locked }) => locked !== undefined);
+      const isNeeded = hasLocked || this.#unencrypted.size > 0 || keychain?.isUsable === undefined;
       if (isNeeded) await this.#checkKeychain();
     } else if (passphrase !== undefined) await this.unlock(passphrase);
   }
 
-  /** Finds out once whether the keychain protects secrets, and opens those that it holds. */
+  /** Checks once whether the keychain protects secrets, and decrypts the secrets that it holds. */
   async #checkKeychain(): Promise<void> {
     const { keychain } = this.#options;
     if (keychain === undefined || this.#keychainState !== 'unchecked') return;
@@ -220,76 +227,76 @@ export class ProfileSecrets {
   async #use(vault: Vault): Promise<void> {
     const found = await this.#withUnlocked(vault, () => true);
     this.#vault = vault;
-    const hasNews = this.#secrets.size > 0 || this.state.areOpen;
+    const needsSave = this.#secrets.size > 0 || this.state.areOpen;
     this.#secrets = found;
-    if (hasNews) await this.#save(found, new Map());
+    if (needsSave) await this.#save(found, new Map());
     this.#changes.emit(this.state);
   }
 
   /** Returns the known secrets together with the stored ones. A secret that was entered meanwhile is newer. */
   async #withUnlocked(
     vault: Vault,
-    isWanted: (kept: KeptSecrets) => boolean,
+    isWanted: (kept: StoredSecrets) => boolean,
   ): Promise<Map<string, Secrets>> {
     const found = new Map(this.#secrets);
-    for (const [id, kept] of this.#kept) {
+    for (const [id, kept] of this.#stored) {
       if (kept.locked === undefined || !isWanted(kept)) continue;
-      const text = await opened(vault, kept.locked);
+      const text = await tryDecrypt(vault, kept.locked);
       if (text !== null) found.set(id, { ...kept.open, ...JSON.parse(text), ...found.get(id) });
     }
     return found;
   }
 
-  /** `open`: what stays unencrypted, since nobody has chosen yet. */
+  /** `open` holds the secrets that stay unencrypted, because the user has not chosen a storage method yet. */
   async #save(
     secrets: Map<string, Secrets>,
     open: ReadonlyMap<string, Secrets>,
-    before: ReadonlyMap<string, KeptSecrets> = this.#kept,
+    before: ReadonlyMap<string, StoredSecrets> = this.#stored,
   ): Promise<void> {
     if (this.#options.keepsSecrets !== false) {
       const kept = new Map(before);
-      // While they are locked, new ones wait in memory for the passphrase.
+      // While the vault is locked, new secrets stay in memory.
       for (const [id, one] of this.#isLocked ? [] : secrets) {
         const isUnchanged = one === this.#secrets.get(id);
         if (this.#vault === null && isUnchanged && this.#hasFixedKey(kept.get(id))) continue;
-        if (!open.has(id)) kept.set(id, await keptOf(one, this.#vault));
+        if (!open.has(id)) kept.set(id, await toStored(one, this.#vault));
       }
       await this.#write(kept);
-      // Only now: until then this was the only place.
-      if (this.#open.size > open.size) await this.#files.writeOpen(open);
-      this.#kept = kept;
+      // The unencrypted copy is removed only after the encrypted one has been written.
+      if (this.#unencrypted.size > open.size) await this.#files.writeUnencrypted(open);
+      this.#stored = kept;
     }
-    this.#open = new Map(open);
+    this.#unencrypted = new Map(open);
     this.#secrets = secrets;
     this.#changes.emit(this.state);
   }
 
-  async #write(kept: ReadonlyMap<string, KeptSecrets>): Promise<void> {
+  async #write(kept: ReadonlyMap<string, StoredSecrets>): Promise<void> {
     const clusters = [...kept].map(([id, one]) => ({ id, ...one }));
-    const isSaid = this.#isChosen || this.#vault !== null;
+    const isDecided = this.#isChosen || this.#vault !== null;
     await this.#files.locked.write({
       schemaVersion: 1,
-      ...(isSaid ? { keeping: this.#keeping } : {}),
+      ...(isDecided ? { keeping: this.#keeping } : {}),
       ...(this.#lock === undefined ? {} : { lock: this.#lock }),
       clusters,
     });
   }
 }
 
-async function keptOf(secrets: Secrets, vault: Vault | null): Promise<KeptSecrets> {
-  const open = openPart(secrets);
+async function toStored(secrets: Secrets, vault: Vault | null): Promise<StoredSecrets> {
+  const open = publicPart(secrets);
   const rest = Object.entries(secrets).filter(([name]) => !Object.hasOwn(open, name));
   if (vault === null || rest.length === 0) return { open };
   const text = JSON.stringify(Object.fromEntries(rest));
   const locked = await vault.lock(text);
-  // The unencrypted ones are deleted afterwards.
-  if ((await opened(vault, locked)) !== text)
-    throw failure('DataDir', 'the keychain loses what it is given');
+  // Verifies the round trip, because the unencrypted copy is deleted afterwards.
+  if ((await tryDecrypt(vault, locked)) !== text)
+    throw failure('DataDir', clustersMessage('keychainBroken'));
   return { open, locked };
 }
 
-/** null: not by this vault. */
-async function opened(vault: Vault, locked: string): Promise<string | null> {
+/** Decrypts the text. Returns null if another vault encrypted it. */
+async function tryDecrypt(vault: Vault, locked: string): Promise<string | null> {
   try {
     return await vault.unlock(locked);
   } catch {

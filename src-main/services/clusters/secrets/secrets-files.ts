@@ -7,7 +7,7 @@ import { JsonFile } from '../../shared/json-file.ts';
 import { passphraseLock } from './vault.ts';
 
 const secretsSchema = z.object({
-  /** Of a local cluster, which has no profile: whom the app logs in as. */
+  /** The app's login to a local cluster, which has no profile. */
   user: z.string().optional(),
   ca: z.string().optional(),
   cert: z.string().optional(),
@@ -15,32 +15,32 @@ const secretsSchema = z.object({
   passphrase: z.string().optional(),
   password: z.string().optional(),
   proxyPassword: z.string().optional(),
-  /** Of the database that a local cluster keeps its keys in. */
+  /** The password of the SQL database behind a local cluster. */
   databasePassword: z.string().optional(),
 });
-/** What is kept of one cluster and never shown again. */
+/** The secrets of one cluster. They are never sent to the UI. */
 export type Secrets = z.infer<typeof secretsSchema>;
 
 const fileSchema = z.object({
   schemaVersion: z.literal(1),
-  /** Absent: nobody has chosen. */
+  /** Absent until the user has chosen a storage method. */
   keeping: z.enum(KEEPINGS).optional(),
-  /** Of the passphrase, where one locks them. */
+  /** Present if a passphrase protects the secrets. */
   lock: passphraseLock.optional(),
   clusters: z.array(
     z.object({
       id: z.string(),
-      /** Names and certificates, which everybody may read. */
+      /** User names and certificates, which are not confidential. */
       open: secretsSchema,
-      /** The rest, as JSON; absent where it is in memory alone. */
+      /** The remaining secrets as encrypted JSON; absent if they are only in memory. */
       locked: z.string().optional(),
     }),
   ),
 });
 export type SecretsFile = z.infer<typeof fileSchema>;
-export type KeptSecrets = Omit<SecretsFile['clusters'][number], 'id'>;
+export type StoredSecrets = Omit<SecretsFile['clusters'][number], 'id'>;
 
-/** As earlier versions wrote all of it: unencrypted. */
+/** The unencrypted file of earlier versions. */
 const openFileSchema = z.object({
   schemaVersion: z.literal(1),
   clusters: z.array(secretsSchema.extend({ id: z.string() })),
@@ -55,21 +55,21 @@ export class SecretsFiles {
     this.open = new JsonFile(join(dataDir, 'remote-secrets.json'), openFileSchema, logger);
   }
 
-  async readOpen(): Promise<Map<string, Secrets>> {
+  async readUnencrypted(): Promise<Map<string, Secrets>> {
     const clusters = (await this.open.read())?.clusters ?? [];
     return new Map(clusters.map(({ id, ...secrets }) => [id, secrets]));
   }
 
-  /** What nobody has locked yet stays; the file goes with the last of it. */
-  async writeOpen(secrets: ReadonlyMap<string, Secrets>): Promise<void> {
+  /** Writes the secrets that are not yet encrypted, and deletes the file when none are left. */
+  async writeUnencrypted(secrets: ReadonlyMap<string, Secrets>): Promise<void> {
     const clusters = [...secrets].map(([id, one]) => ({ id, ...one }));
     if (clusters.length > 0) await this.open.write({ schemaVersion: 1, clusters });
     else await rm(this.open.path, { force: true });
   }
 }
 
-/** Names, and certificates without their keys. */
-export function openPart({ user, ca, cert }: Secrets): Secrets {
+/** Returns the parts that need no encryption: the user name, and certificates without private keys. */
+export function publicPart({ user, ca, cert }: Secrets): Secrets {
   const isOpen = (text: string | undefined) =>
     text?.includes('-----BEGIN CERTIFICATE-----') === true && !text.includes('PRIVATE KEY');
   return {

@@ -7,10 +7,10 @@ import {
 } from 'node:crypto';
 import { z } from 'zod';
 
-/** Locks texts so that they can lie on the disk. */
+/** Encrypts text for storage on disk. */
 export interface Vault {
   lock(text: string): Promise<string>;
-  /** Throws where something else has locked it. */
+  /** Throws if another vault encrypted the text. */
   unlock(locked: string): Promise<string>;
 }
 
@@ -26,16 +26,16 @@ const CIPHER = 'aes-256-gcm';
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** 128 MiB and about half a second for each guess. */
+/** Each attempt costs 128 MiB and about half a second. */
 const LOG_COST = 17;
 const BLOCK_SIZE = 8;
 const TEST = 'raftdeck';
 
-/** What has to be known beside the passphrase. */
+/** The parameters that derive the key from a passphrase. */
 export const passphraseLock = z.object({
   salt: z.string(),
   logCost: z.number().int().min(10).max(20),
-  /** A text that is known, locked: tells whether a passphrase is the right one. */
+  /** A known text in encrypted form, to verify a passphrase. */
   test: z.string(),
 });
 export type PassphraseLock = z.infer<typeof passphraseLock>;
@@ -49,7 +49,7 @@ export async function newLock(
   return { lock: { salt, logCost, test: await vault.lock(TEST) }, vault };
 }
 
-/** null: another passphrase has locked it. */
+/** Returns null if the passphrase is wrong. */
 export async function openLock(lock: PassphraseLock, passphrase: string): Promise<Vault | null> {
   const vault = await vaultOf(passphrase, lock);
   try {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import { calmly } from './calm.ts';
+import { throttleWhenIdle } from './idle-throttle.ts';
 
 function looks(health: 'healthy' | 'degraded') {
   const clock = new FakeClock();
   const told: number[] = [];
-  const look = calmly(({ atMs }) => told.push(atMs), clock);
+  const look = throttleWhenIdle(({ atMs }) => told.push(atMs), clock);
   /** A second later. */
   const next = (change: object = {}) => {
     clock.advance(1_000);

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { ResponseHeader, StatusResponse } from '../../proto/etcd/rpc.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import { MemberAnswers } from './member-answers.ts';
 import type { MemberAddress } from './member-list.ts';
+import { MemberStatuses } from './member-statuses.ts';
 
 const GIVEN = 'http://127.0.0.1:9000';
 
@@ -27,13 +28,14 @@ function looking(answers: Record<string, (number | RemoteError)[]>, given = [GIV
     const header = { ...ResponseHeader.create(), memberId: BigInt(next) };
     return { ...StatusResponse.create(), header };
   };
-  const all = new MemberAnswers({ status }, () => given);
+  const clock = new FakeClock();
+  const all = new MemberStatuses({ status }, () => given, clock);
   const look = async (members: MemberAddress[]) => {
-    all.ask(members, () => {});
+    all.poll(members, () => {});
     await new Promise((resolve) => setImmediate(resolve));
   };
   const reach = (members: MemberAddress[]) => members.map((one) => all.of(one).reach);
-  return { all, asked, look, reach };
+  return { all, asked, look, reach, clock };
 }
 
 test('sees one of three through a forwarded port, and calls the others unseen', async () => {
@@ -90,18 +92,29 @@ test('takes an address for a node of its own unless it leads to one that is list
   const bare = (url: string) => ({ ...member(0, url), name: url, memberId: null });
   const members = [member(1, GIVEN), ...[balancer, young, gone].map(bare)];
   const { all, look } = looking({ [balancer]: [1], [young]: [2] }, [balancer, young, gone]);
-  const names = () => all.withoutDoubles(members).map(({ name }) => name);
+  const names = () => all.withoutDuplicates(members).map(({ name }) => name);
   // Nobody has been asked yet.
   expect(names()).toHaveLength(1);
   await look(members);
   expect(names().slice(1)).toEqual([young, gone]);
 });
 
-test('tells whether an address has said anything new', async () => {
+test('drops a member behind a shared address that has not responded for ten seconds', async () => {
+  const members = [1, 2].map((id) => member(id));
+  const { look, reach, clock } = looking({ [GIVEN]: [1, 2] });
+  await look(members);
+  clock.advance(9_999);
+  await look(members);
+  expect(reach(members)).toEqual(['answers', 'answers']);
+  clock.advance(1);
+  expect(reach(members)).toEqual(['unseen', 'answers']);
+});
+
+test('reports whether the response at an address has changed', async () => {
   const { all } = looking({ [GIVEN]: [1, 1, 2, 2, refusal('Timeout'), refusal('Timeout'), 2] });
   const news: boolean[] = [];
-  for (let i = 0; i < 7; i++) news.push(await all.askAt(GIVEN));
+  for (let i = 0; i < 7; i++) news.push(await all.pollAt(GIVEN));
   expect(news).toEqual([true, false, true, false, true, false, true]);
   // Two at once: what the first one will hear is not known yet.
-  expect(await Promise.all([all.askAt(GIVEN), all.askAt(GIVEN)])).toEqual([false, true]);
+  expect(await Promise.all([all.pollAt(GIVEN), all.pollAt(GIVEN)])).toEqual([false, true]);
 });

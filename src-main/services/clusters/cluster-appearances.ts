@@ -15,18 +15,18 @@ const lookSchema = z.object({
 const schema = z.object({
   schemaVersion: z.literal(1),
   clusters: z.array(lookSchema),
-  /** Ids; those that are missing come last. */
+  /** Cluster ids. Clusters that are not listed come last. */
   order: z.array(z.string()),
 });
 
-export type ClusterLook = Pick<ClusterTraits, 'color' | 'group'>;
+export type ClusterAppearance = Pick<ClusterTraits, 'color' | 'group'>;
 
-const PLAIN: ClusterLook = { color: null, group: null };
+const PLAIN: ClusterAppearance = { color: null, group: null };
 
-/** Colours and groups by the clusters' ids, and the order of the list. */
-export class ClusterLooks {
+/** Stores each cluster's colour and group, and the order of the cluster list. */
+export class ClusterAppearances {
   readonly #file: JsonFile<z.infer<typeof schema>>;
-  #looks: ReadonlyMap<string, ClusterLook>;
+  #looks: ReadonlyMap<string, ClusterAppearance>;
   #order: readonly string[];
 
   private constructor(
@@ -38,17 +38,17 @@ export class ClusterLooks {
     this.#order = order;
   }
 
-  static async open(dataDir: string, logger: Logger): Promise<ClusterLooks> {
+  static async open(dataDir: string, logger: Logger): Promise<ClusterAppearances> {
     const file = new JsonFile(join(dataDir, FILE), schema, logger);
-    return new ClusterLooks(file, (await file.read()) ?? { clusters: [], order: [] });
+    return new ClusterAppearances(file, (await file.read()) ?? { clusters: [], order: [] });
   }
 
-  of(id: string): ClusterLook {
+  of(id: string): ClusterAppearance {
     return this.#looks.get(id) ?? PLAIN;
   }
 
-  /** Throws DataDir; nothing has changed then. */
-  async set(id: string, { color, group }: ClusterLook): Promise<void> {
+  /** Throws DataDir, in which case nothing has changed. */
+  async set(id: string, { color, group }: ClusterAppearance): Promise<void> {
     const looks = new Map(this.#looks);
     const isPlain = color === null && group === null;
     if (isPlain && !looks.delete(id)) return;
@@ -67,7 +67,10 @@ export class ClusterLooks {
     return this.#save(this.#looks, order);
   }
 
-  async #save(looks: ReadonlyMap<string, ClusterLook>, order: readonly string[]): Promise<void> {
+  async #save(
+    looks: ReadonlyMap<string, ClusterAppearance>,
+    order: readonly string[],
+  ): Promise<void> {
     const clusters = [...looks].map(([id, look]) => ({ id, ...look }));
     await this.#file.write({ schemaVersion: 1, clusters, order: [...order] });
     this.#looks = looks;

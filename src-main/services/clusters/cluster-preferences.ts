@@ -1,0 +1,50 @@
+import type { ClusterSummary, ClusterTraits } from '../../contract/clusters/summary.ts';
+import type { ClusterMarks } from '../session/protection.ts';
+import type { ClusterAppearance, ClusterAppearances } from './cluster-appearances.ts';
+import type { ClusterSet } from './cluster-set.ts';
+
+export interface Marks {
+  readOnly: ClusterMarks;
+  guarded: ClusterMarks;
+}
+
+/** The user's settings that apply to local and remote clusters alike: protection, colour, group and order. */
+export class ClusterPreferences {
+  readonly #clusters: ClusterSet;
+  readonly #marks: Marks;
+  readonly #looks: ClusterAppearances;
+
+  constructor(clusters: ClusterSet, marks: Marks, looks: ClusterAppearances) {
+    this.#clusters = clusters;
+    this.#marks = marks;
+    this.#looks = looks;
+  }
+
+  of(id: string): Pick<ClusterTraits, 'readOnly' | 'guarded'> & ClusterAppearance {
+    const { readOnly, guarded } = this.#marks;
+    return { readOnly: readOnly.has(id), guarded: guarded.has(id), ...this.#looks.of(id) };
+  }
+
+  async mark(id: string, kind: keyof Marks, isMarked: boolean): Promise<ClusterSummary> {
+    const cluster = this.#clusters.get(id);
+    await this.#marks[kind].set(id, isMarked);
+    return this.#clusters.changed(cluster);
+  }
+
+  async setLook(id: string, look: ClusterAppearance): Promise<ClusterSummary> {
+    const cluster = this.#clusters.get(id);
+    await this.#looks.set(id, look);
+    return this.#clusters.changed(cluster);
+  }
+
+  async arrange(clusterIds: readonly string[]): Promise<void> {
+    await this.#looks.arrange(clusterIds);
+    this.#clusters.notify();
+  }
+
+  /** Resets the settings of a removed cluster. It was not read-only, or it could not have been removed. */
+  async forget(id: string): Promise<void> {
+    await this.#marks.guarded.set(id, false);
+    await this.#looks.set(id, { color: null, group: null });
+  }
+}

@@ -1,0 +1,290 @@
+import { errorMessage } from '../../base/errors.ts';
+import type { CallParsed } from '../../contract/calls.ts';
+import { can } from '../../contract/clusters/capabilities.ts';
+import { reachAs } from '../../contract/clusters/reach.ts';
+import type { ClusterSummary, ClusterTraits } from '../../contract/clusters/summary.ts';
+import { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import type { ClusterDefinition } from '../../supervisor/definition.ts';
+import { restoreWithEtcd } from '../../supervisor/etcd-restore.ts';
+import type { OrphanPolicy } from '../../supervisor/node-supervisor.ts';
+import type { CreateCluster } from '../../supervisor/registry.ts';
+import { localCertificates } from '../shared/local-access.ts';
+import { Cluster } from './cluster.ts';
+import { cloneOf, deleteUnusedSnapshots, newSnapshotPath, saveSnapshot } from './cluster-clone.ts';
+import {
+  type ClusterContext,
+  deleteOperations,
+  operationsDir,
+  removeCluster,
+} from './cluster-context.ts';
+import { ClusterSecurity } from './cluster-security.ts';
+import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
+import { type NewClusterSettings, newCluster } from './new-cluster.ts';
+import type { RunState } from './run-state.ts';
+import { dropOldPorts, moveOffTakenPorts } from './taken-ports.ts';
+
+/** Settings of a cluster definition that the contract does not offer. */
+export type ExtraSettings = Pick<CreateCluster, 'jsonGateway' | 'snapshotCount' | 'v2Api'>;
+
+/** Creates, starts, stops, reconfigures and removes the clusters whose nodes Raftdeck runs. */
+export class LocalClusters {
+  readonly #context: ClusterContext;
+  readonly #runState: RunState;
+  readonly #security: ClusterSecurity;
+  /** Aborted at shutdown. No task starts afterwards. */
+  readonly #closing = new AbortController();
+  /** Creations, starts and reconfigurations in progress. Shutdown waits for them. */
+  readonly #tasks = new Set<Promise<unknown>>();
+
+  constructor(context: ClusterContext, runState: RunState) {
+    this.#context = context;
+    this.#runState = runState;
+    this.#security = new ClusterSecurity({
+      logins: context.logins,
+      get: (id) => context.clusters.get(id),
+      start: (id) => this.#startNodes(id),
+      logger: context.logger,
+    });
+  }
+
+  get isClosing(): boolean {
+    return this.#closing.signal.aborted;
+  }
+
+  /** Opens the saved clusters without starting them. It adopts the nodes that an earlier run of the app left behind. */
+  async load(): Promise<void> {
+    const { registry, logger } = this.#context;
+    const { clusters, broken } = await registry.list();
+    for (const { id, error } of broken) logger.error('cannot open a local cluster', { id, error });
+    for (const definition of clusters) {
+      const { id } = definition;
+      try {
+        if (definition.throwAway === true) {
+          (await this.#supervise(definition, 'stop')).dispose();
+          await this.#deleteTemporary(id);
+        } else await this.open(definition);
+      } catch (error) {
+        logger.error('cannot open a local cluster', { id, error: errorMessage(error) });
+      }
+    }
+    // A cluster that cannot be opened may still need one of the snapshots.
+    if (broken.length === 0) await this.#clearCopies();
+  }
+
+  async open(definition: ClusterDefinition): Promise<Cluster> {
+    const { clusters, profiles, preferences, registry, times } = this.#context;
+    const { id } = definition;
+    const supervisor = await this.#supervise(definition, 'adopt');
+    const traits = (): ClusterTraits => {
+      const { name, engine, throwAway = false, securing } = supervisor.definition;
+      const certificates = localCertificates(supervisor);
+      const databaseUrl = engine.kind === 'database' ? engine.url : undefined;
+      return {
+        ...{ name, engine: engine.kind, databaseUrl, throwAway, certificates, securing },
+        ...reachAs(certificates, profiles.localSettings(id).user?.name),
+        ...preferences.of(id),
+        startFailure: this.#runState.failures.get(id),
+      };
+    };
+    const options = { ...times, access: profiles.localSettings(id) };
+    return clusters.add(Cluster.local(supervisor, traits, operationsDir(registry, id), options));
+  }
+
+  create(
+    input: CallParsed<'clusters.createLocal'>,
+    extra: ExtraSettings = {},
+  ): Promise<ClusterSummary> {
+    return this.runTask(async () => {
+      const settings = await newCluster(input, this.#context.engine);
+      return this.#create({ ...settings, ...extra }, input.start);
+    });
+  }
+
+  /** Throws NotFound, Unsupported, or Unavailable if the data cannot be copied. */
+  clone(input: CallParsed<'clusters.clone'>): Promise<ClusterSummary> {
+    return this.runTask(async () => {
+      const { clusters, registry, logins } = this.#context;
+      const source = clusters.get(input.clusterId);
+      const settings = cloneOf(source.requireSupervisor().definition, input.name);
+      if (!input.withData) return this.#create(settings, true);
+      const restoreFrom = newSnapshotPath(registry.dataDir);
+      await saveSnapshot(source, restoreFrom);
+      const clone = await this.#create({ ...settings, restoreFrom }, true);
+      // The snapshot includes the users, so the same login works.
+      await logins.copy(source.id, clone.id);
+      return clone;
+    });
+  }
+
+  /** `otherPorts` moves nodes whose ports are in use to free ones. */
+  async start(id: string, otherPorts = false): Promise<void> {
+    const cluster = this.#context.clusters.get(id);
+    const hasMoved = otherPorts && (await moveOffTakenPorts(cluster));
+    await this.#startNodes(id);
+    if (hasMoved) await dropOldPorts(cluster);
+    if (this.#supervisor(id).definition.securing === undefined) return;
+    void this.runTask(() => this.#security.resume(id)).catch(() => {});
+  }
+
+  /** Stopping a temporary cluster deletes it with its data. */
+  async stop(id: string): Promise<void> {
+    if (this.#supervisor(id).definition.throwAway !== true) await this.#stopNodes(id);
+    else await this.remove(this.#context.clusters.get(id), true);
+  }
+
+  /** Throws NotFound, Unsupported, InvalidArgument, FailedPrecondition. */
+  setDatabase(id: string, url: string): Promise<ClusterSummary> {
+    return this.#reconfigure(id, () =>
+      changeDatabase(
+        this.#supervisor(id),
+        this.#context.profiles,
+        url,
+        this.#runState.shouldRun(id),
+      ),
+    );
+  }
+
+  /** Enables or disables TLS and authentication. Throws NotFound, Unsupported, FailedPrecondition, Unavailable. */
+  setSecure(id: string, isSecure: boolean): Promise<ClusterSummary> {
+    return this.#reconfigure(id, () => this.#security.set(id, isSecure));
+  }
+
+  async rename(cluster: Cluster, name: string): Promise<ClusterSummary> {
+    const definition = await this.#context.registry.rename(cluster.id, name);
+    cluster.requireSupervisor().setName(definition.name);
+    this.#context.clusters.notify();
+    return cluster.monitor.summary();
+  }
+
+  async remove(cluster: Cluster, deleteData: boolean): Promise<void> {
+    const { registry, profiles } = this.#context;
+    await this.#stopNodes(cluster.id);
+    await removeCluster(this.#context, cluster, async () => {
+      await registry.delete(cluster.id, { deleteData });
+      await profiles.secrets.forget(cluster.id);
+    });
+    await this.#clearCopies();
+  }
+
+  /** Runs work that shutdown must wait for. Throws AbortError once shutdown has begun. */
+  async runTask<T>(work: () => Promise<T>): Promise<T> {
+    this.#closing.signal.throwIfAborted();
+    const task = work();
+    this.#tasks.add(task);
+    try {
+      return await task;
+    } finally {
+      this.#tasks.delete(task);
+      await this.#clearCopies();
+    }
+  }
+
+  /** Aborts the tasks in progress, and resolves once each has been rolled back or has completed. */
+  async abortTasks(): Promise<void> {
+    this.#closing.abort();
+    await Promise.allSettled([...this.#tasks]);
+  }
+
+  /** Stops the nodes or leaves them running, and disposes of all clusters. Temporary clusters are always deleted. */
+  async close(nodes: 'stop' | 'leave'): Promise<void> {
+    const clusters = this.#context.clusters.all();
+    const supervisors = clusters.flatMap(({ supervisor }) => supervisor ?? []);
+    const temporary = supervisors.filter(({ definition }) => definition.throwAway === true);
+    const stopping = nodes === 'stop' ? supervisors : temporary;
+    const results = await Promise.allSettled(stopping.map(async (supervisor) => supervisor.stop()));
+    for (const cluster of clusters) cluster.dispose();
+    this.#context.clusters.clear();
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    for (const { definition } of temporary) await this.#deleteTemporary(definition.id);
+  }
+
+  /** If the app crashes partway, its next start completes the creation from the saved definition. */
+  async #create(settings: NewClusterSettings, shouldStart: boolean): Promise<ClusterSummary> {
+    const { registry, profiles, idLock } = this.#context;
+    const definition = await idLock.take(() => registry.create(settings));
+    const { id } = definition;
+    if (shouldStart) await this.#runState.set(id, true);
+    try {
+      await restoreWithEtcd(definition, registry.clusterDir(id), this.#closing.signal);
+    } catch (error) {
+      await this.#runState.set(id, false);
+      await registry.delete(id, { deleteData: true });
+      throw error;
+    }
+    if (settings.databasePassword !== undefined) {
+      await profiles.keepDatabasePassword(id, settings.databasePassword);
+    }
+    const cluster = await this.open(definition);
+    if (shouldStart) await this.start(id);
+    if (shouldStart && can(cluster.description, 'database')) await this.#verifyDatabase(cluster);
+    return cluster.monitor.summary();
+  }
+
+  /** Removes a new cluster again if its nodes cannot use their database. */
+  async #verifyDatabase(cluster: Cluster): Promise<void> {
+    try {
+      await untilOnDatabase(cluster.requireSupervisor());
+    } catch (error) {
+      await this.remove(cluster, true);
+      throw error;
+    }
+  }
+
+  #reconfigure(id: string, change: () => Promise<void>): Promise<ClusterSummary> {
+    return this.runTask(async () => {
+      await change();
+      this.#context.clusters.notify();
+      return this.#context.clusters.get(id).monitor.summary();
+    });
+  }
+
+  async #startNodes(id: string): Promise<void> {
+    const supervisor = this.#supervisor(id);
+    await this.#runState.set(id, true);
+    await supervisor.start();
+    if (supervisor.definition.restoreFrom === undefined) return;
+    const forgotten = supervisor.forgetSnapshot().catch((error: unknown) => {
+      const fields = { cluster: id, error: errorMessage(error) };
+      this.#context.logger.warn('cannot remove the snapshot from the cluster definition', fields);
+    });
+    void forgotten.then(() => this.#clearCopies());
+  }
+
+  async #stopNodes(id: string): Promise<void> {
+    const supervisor = this.#supervisor(id);
+    await this.#runState.set(id, false);
+    await supervisor.stop();
+  }
+
+  /** Deletes the snapshots that clones no longer need. It does nothing during a task, which may be writing one. */
+  async #clearCopies(): Promise<void> {
+    if (this.#tasks.size > 0) return;
+    const { clusters, registry, logger } = this.#context;
+    const needed = clusters.all().map(({ supervisor }) => supervisor?.definition.restoreFrom);
+    try {
+      await deleteUnusedSnapshots(registry.dataDir, needed);
+    } catch (error) {
+      logger.warn('cannot delete the snapshot of a cloned cluster', { error: errorMessage(error) });
+    }
+  }
+
+  async #deleteTemporary(id: string): Promise<void> {
+    await deleteOperations(this.#context.registry, id);
+    await this.#context.registry.delete(id, { deleteData: true });
+  }
+
+  #supervisor(id: string): ClusterSupervisor {
+    return this.#context.clusters.get(id).requireSupervisor();
+  }
+
+  #supervise(definition: ClusterDefinition, orphans: OrphanPolicy): Promise<ClusterSupervisor> {
+    const { registry, profiles, launcher, logger, times } = this.#context;
+    return ClusterSupervisor.open({
+      ...{ definition, orphans, logger, ...times },
+      clusterDir: registry.clusterDir(definition.id),
+      end: this.#closing.signal,
+      databasePassword: () => profiles.databasePassword(definition.id),
+      ...(launcher === undefined ? {} : { launcher }),
+    });
+  }
+}

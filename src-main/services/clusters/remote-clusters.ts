@@ -1,0 +1,136 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { CallOutput, CallParsed } from '../../contract/calls.ts';
+import type {
+  EndpointTest,
+  ImportedProfiles,
+  ProfileView,
+} from '../../contract/clusters/profiles.ts';
+import type { ClusterSummary, ClusterTraits, Reach } from '../../contract/clusters/summary.ts';
+import { Access } from '../../remote/access.ts';
+import { Cluster } from './cluster.ts';
+import { type ClusterContext, operationsDir, removeCluster } from './cluster-context.ts';
+import type { ClusterIds } from './cluster-ids.ts';
+import { clusterIdToSave, testEndpoints } from './endpoint-test.ts';
+import type { RemoteProfile } from './profiles.ts';
+import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
+
+/** Adds, edits, tests and removes connections to remote clusters. */
+export class RemoteClusters {
+  readonly #context: ClusterContext;
+  readonly #clusterIds: ClusterIds;
+
+  constructor(context: ClusterContext, clusterIds: ClusterIds) {
+    this.#context = context;
+    this.#clusterIds = clusterIds;
+  }
+
+  /** Opens the saved connections. */
+  load(): void {
+    for (const profile of this.#context.profiles.list()) this.#open(profile);
+  }
+
+  /** Resolves once all cluster IDs have been written to disk. */
+  flush(): Promise<void> {
+    return this.#clusterIds.written;
+  }
+
+  /** Throws InvalidArgument if the addresses belong to different clusters. */
+  async add(input: CallParsed<'clusters.addRemote'>): Promise<ClusterSummary> {
+    const { profiles } = this.#context;
+    const etcdId = await clusterIdToSave(input, profiles.settingsOf(input, undefined));
+    const profile = await profiles.add(input);
+    this.#clusterIds.set(profile.id, etcdId);
+    return this.#open(profile).monitor.summary();
+  }
+
+  /** Throws NotFound, also for a local cluster. */
+  profile(id: string): ProfileView {
+    return this.#context.profiles.view(id);
+  }
+
+  /** Replaces the connection settings and reconnects. Open streams continue. Throws NotFound. */
+  async edit(input: CallParsed<'profiles.edit'>): Promise<ClusterSummary> {
+    const { clusters, profiles } = this.#context;
+    const { clusterId, ...profile } = input;
+    const cluster = clusters.get(clusterId);
+    const before = profiles.get(clusterId);
+    const etcdId = await clusterIdToSave(input, profiles.settingsOf(input, clusterId));
+    const { endpoints, via } = await profiles.edit(clusterId, profile);
+    // With the same route and one of the same addresses, the user still means the same cluster.
+    const isSameTarget =
+      isDeepStrictEqual(via, before.via) && endpoints.some((url) => before.endpoints.includes(url));
+    if (!isSameTarget || input.etcdClusterId !== undefined) this.#clusterIds.set(clusterId, etcdId);
+    cluster.replaceConnection(
+      endpoints,
+      profiles.settings(clusterId),
+      this.#clusterIds.get(clusterId),
+    );
+    clusters.notify();
+    return cluster.monitor.summary();
+  }
+
+  async rename(cluster: Cluster, name: string): Promise<ClusterSummary> {
+    await this.#context.profiles.rename(cluster.id, name);
+    return this.#context.clusters.changed(cluster);
+  }
+
+  dismissReplacement(id: string): ClusterSummary {
+    const cluster = this.#context.clusters.get(id);
+    this.#clusterIds.set(id, this.#clusterIds.get(id));
+    return this.#context.clusters.changed(cluster);
+  }
+
+  remove(cluster: Cluster): Promise<void> {
+    return removeCluster(this.#context, cluster, async () => {
+      await this.#context.profiles.remove(cluster.id);
+      this.#clusterIds.set(cluster.id, undefined);
+    });
+  }
+
+  export(): CallOutput<'profiles.export'> {
+    const profiles = this.#context.profiles.list();
+    return { text: profilesAsFile(profiles), count: profiles.length };
+  }
+
+  /** Validates the entire file before it adds any connection. Throws InvalidArgument. */
+  async import(text: string): Promise<ImportedProfiles> {
+    const names = new Set(this.#context.clusters.all().map(({ name }) => name));
+    const { profiles, incomplete } = profilesFromFile(text, names);
+    for (const profile of profiles) this.#open(await this.#context.profiles.add(profile));
+    return { names: profiles.map((profile) => profile.name), incomplete };
+  }
+
+  async testEndpoints(input: CallParsed<'clusters.testEndpoints'>): Promise<EndpointTest[]> {
+    const { profiles, times } = this.#context;
+    const { clusterId, ...access } = input;
+    const settings = profiles.settingsOf(access, clusterId);
+    return testEndpoints(input.endpoints, settings, input.etcdClusterId, times.clock);
+  }
+
+  #open(profile: RemoteProfile): Cluster {
+    const { clusters, profiles, preferences, registry, times } = this.#context;
+    const { id, endpoints } = profile;
+    let { name } = profile;
+    const traits = (): ClusterTraits => {
+      // A view may still read the traits after the profile was removed.
+      const current = profiles.list().find((p) => p.id === id);
+      name = current?.name ?? name;
+      return {
+        ...{ name, engine: null, throwAway: false },
+        ...(current === undefined ? {} : clientSettings(profiles.view(id))),
+        ...preferences.of(id),
+        ...this.#clusterIds.traits(id),
+      };
+    };
+    const saved = {
+      clusterId: this.#clusterIds.get(id),
+      onChange: (etcdId: bigint, previous?: bigint) => this.#clusterIds.set(id, etcdId, previous),
+    };
+    const remote = { id, endpoints, access: new Access(profiles.settings(id)), saved };
+    return clusters.add(Cluster.remote(remote, traits, operationsDir(registry, id), times));
+  }
+}
+
+function clientSettings({ tls, user, via }: ProfileView): Omit<Reach, 'endpoints'> {
+  return { tls: tls ?? undefined, user: user ?? undefined, via: via?.kind };
+}

@@ -1,0 +1,234 @@
+/**
+ * Polls Status and keeps each member's latest response. A response is attributed by the member ID in its header,
+ * because one address can lead to several members behind a load balancer or a proxy.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { idToHex } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { MemberReach } from '../../contract/overview/overview.ts';
+import type { StatusResponse } from '../../proto/etcd/rpc.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { type RemoteError, toRemoteError } from '../../remote/errors.ts';
+import type { MemberAddress } from './member-list.ts';
+
+const TIMEOUT_MS = 1_000;
+/** The first request includes connection setup, possibly while many other clusters connect too. */
+const FIRST_TIMEOUT_MS = 3_000;
+/** At an address that alternates between members, each member counts as present for this long. */
+const SHARED_MS = 10_000;
+/** The retry interval for an advertised address at which the member has never responded. */
+const RETRY_MS = 10_000;
+
+/** A member without a name is shown as this many digits of its ID. */
+const NAME_DIGITS = 8;
+
+interface StatusSample {
+  status: StatusResponse;
+  latencyMs: number;
+  atMs: number;
+}
+
+interface AddressState {
+  inFlight: boolean;
+  /** The generation in which the last request was sent. */
+  age: number;
+  requestedAtMs: number;
+  /** Keyed by member ID. */
+  samples: Map<string, StatusSample>;
+  /** The member that sent the last response. */
+  lastId: string | null;
+  failure: RemoteError | null;
+}
+
+export interface MemberStatus {
+  memberId: string | null;
+  reach: MemberReach;
+  /** The address at which the member responds or is expected to; empty if there is none. */
+  url: string;
+  status: StatusResponse | null;
+  latencyMs: number | null;
+  error: string | null;
+  /** The last request timed out, so the member may only be slow. */
+  isSlow: boolean;
+  /** The member has responded at least once. */
+  hasResponded: boolean;
+  /** When the last response arrived, on the monotonic clock; null if the last request failed. */
+  respondedAtMs: number | null;
+}
+
+/** The status of a member that has never responded. */
+const UNSEEN: MemberStatus = {
+  ...{ memberId: null, reach: 'unseen', url: '', status: null, latencyMs: null, error: null },
+  ...{ isSlow: false, hasResponded: false, respondedAtMs: null },
+};
+
+export class MemberStatuses {
+  readonly #etcd: Pick<EtcdConnection, 'status'>;
+  /** Addresses that are known to lead to the cluster. */
+  readonly #given: () => readonly string[];
+  readonly #clock: Clock;
+  readonly #addresses = new Map<string, AddressState>();
+  /** Incremented whenever the cached responses become stale. */
+  #age = 0;
+
+  constructor(etcd: Pick<EtcdConnection, 'status'>, given: () => readonly string[], clock: Clock) {
+    this.#etcd = etcd;
+    this.#clock = clock;
+    this.#given = given;
+  }
+
+  clear(): void {
+    this.#addresses.clear();
+  }
+
+  /** Drops the responses of a process that has exited, but remembers which member uses the address. */
+  forget(url: string): void {
+    this.#addresses.get(url)?.samples.clear();
+  }
+
+  /** Marks all responses as stale. Call it when polling stops. */
+  age(): void {
+    this.#age += 1;
+  }
+
+  /** Returns whether every known address has responded or failed since polling started. */
+  isFresh(): boolean {
+    return this.#given().every((url) => this.#addresses.get(url)?.age === this.#age);
+  }
+
+  /**
+   * Polls every address at which a member may respond. The requests are independent, so one that hangs delays no other.
+   */
+  poll(members: readonly MemberAddress[], onResponse: (hasChanged: boolean) => void): void {
+    const given = this.#given();
+    const advertised = members
+      .filter(({ memberId }) => !given.some((url) => this.#respondsAt(url, memberId)))
+      .flatMap(({ memberId, urls }) => urls.filter((url) => this.#shouldPoll(url, memberId)));
+    for (const url of new Set([...given, ...advertised])) void this.pollAt(url).then(onResponse);
+  }
+
+  of({ memberId, process, urls }: MemberAddress): MemberStatus {
+    if (process !== null || memberId === null) return this.#statusAt(urls[0] ?? '', memberId);
+    const given = this.#given();
+    const candidates = [...new Set([...given, ...urls])];
+    const url =
+      candidates.find((entry) => this.#respondsAt(entry, memberId)) ??
+      candidates.find((entry) => this.#addresses.get(entry)?.lastId === memberId) ??
+      // If the user entered this member's own address, the member is expected to respond there.
+      given.find((entry) => urls.includes(entry) && this.#addresses.get(entry)?.lastId === null);
+    return url === undefined ? { ...UNSEEN, memberId } : this.#statusAt(url, memberId);
+  }
+
+  /**
+   * Derives the members of a cluster that provides no member list, as behind a gRPC proxy: the members that responded
+   * at these addresses, and the addresses that did not respond.
+   */
+  found(addresses: readonly MemberAddress[]): MemberAddress[] {
+    const found = new Map<string, MemberAddress>();
+    for (const address of addresses) {
+      const ids = this.#respondersAt(address.urls[0] ?? '').sort();
+      if (ids.length === 0) found.set(address.name, address);
+      for (const memberId of ids) {
+        const name = ids.length === 1 ? address.name : memberId.slice(0, NAME_DIGITS);
+        if (!found.has(memberId)) found.set(memberId, { ...address, memberId, name });
+      }
+    }
+    return [...found.values()];
+  }
+
+  /**
+   * Removes bare addresses that lead to a listed member, such as a load balancer. The remaining bare addresses stand
+   * for nodes that are missing or that the others do not know yet.
+   */
+  withoutDuplicates(members: readonly MemberAddress[]): MemberAddress[] {
+    const listed = new Set(members.map(({ memberId }) => memberId));
+    return members.filter(({ memberId, process, urls }) => {
+      if (memberId !== null || process !== null) return true;
+      const last = this.#statusAt(urls[0] ?? '', null);
+      return last.memberId === null ? last.reach === 'silent' : !listed.has(last.memberId);
+    });
+  }
+
+  #respondersAt(url: string): string[] {
+    const entry = this.#addresses.get(url);
+    if (entry === undefined || entry.failure !== null) return [];
+    return [...entry.samples.keys()].filter((id) => this.#respondsAt(url, id));
+  }
+
+  #respondsAt(url: string, memberId: string | null): boolean {
+    const entry = this.#addresses.get(url);
+    const sample = memberId === null ? undefined : entry?.samples.get(memberId);
+    if (entry === undefined || sample === undefined || entry.failure !== null) return false;
+    return entry.lastId === memberId || this.#clock.nowMs() - sample.atMs < SHARED_MS;
+  }
+
+  #shouldPoll(url: string, memberId: string | null): boolean {
+    const entry = this.#addresses.get(url);
+    if (entry === undefined || entry.lastId === memberId) return true;
+    return this.#clock.nowMs() - entry.requestedAtMs >= RETRY_MS;
+  }
+
+  #statusAt(url: string, wanted: string | null): MemberStatus {
+    const entry = this.#addresses.get(url);
+    if (entry === undefined) return { ...UNSEEN, memberId: wanted, url };
+    const { failure, lastId, samples } = entry;
+    const memberId = wanted ?? lastId;
+    if (failure === null) {
+      const last = memberId === null ? undefined : samples.get(memberId);
+      if (last === undefined) return { ...UNSEEN, memberId, url };
+      const { status, latencyMs, atMs } = last;
+      const success = { error: null, isSlow: false, hasResponded: true, respondedAtMs: atMs };
+      return { memberId, reach: 'answers', url, status, latencyMs, ...success };
+    }
+    // A rejection proves that the server is running. Only a failed login is an error that the user must fix.
+    const isRefusal = failure.code === 'PermissionDenied' || failure.code === 'Unauthenticated';
+    const error = failure.code === 'PermissionDenied' ? null : failure.message;
+    const isSlow = failure.code === 'Timeout';
+    const reach = isRefusal ? 'refuses' : 'silent';
+    const hasResponded = lastId !== null;
+    const silent = { status: null, latencyMs: null, respondedAtMs: null };
+    return { memberId, reach, url, ...silent, error, isSlow, hasResponded: hasResponded };
+  }
+
+  /**
+   * Polls one address and returns whether its response changed. A request that is still in flight counts as a change.
+   */
+  async pollAt(url: string): Promise<boolean> {
+    const entry = this.#addresses.get(url) ?? newAddressState();
+    this.#addresses.set(url, entry);
+    if (entry.inFlight) return true;
+    const before = lastOf(entry);
+    const age = this.#age;
+    entry.inFlight = true;
+    entry.requestedAtMs = this.#clock.nowMs();
+    try {
+      const timeoutMs = entry.lastId === null ? FIRST_TIMEOUT_MS : TIMEOUT_MS;
+      const status = await this.#etcd.status(url, { timeoutMs });
+      const atMs = this.#clock.nowMs();
+      entry.lastId = idToHex(status.header?.memberId ?? 0n);
+      entry.samples.set(entry.lastId, { status, latencyMs: atMs - entry.requestedAtMs, atMs });
+      entry.failure = null;
+    } catch (error) {
+      entry.failure = toRemoteError(error, { endpoint: url, method: 'Status' });
+    }
+    entry.inFlight = false;
+    entry.age = age;
+    return !isDeepStrictEqual(lastOf(entry), before);
+  }
+}
+
+function lastOf({
+  failure,
+  samples,
+  lastId,
+}: AddressState): RemoteError | StatusResponse | undefined {
+  return failure ?? samples.get(lastId ?? '')?.status;
+}
+
+function newAddressState(): AddressState {
+  const never = Number.NEGATIVE_INFINITY;
+  return {
+    ...{ inFlight: false, age: -1, requestedAtMs: never, samples: new Map(), lastId: null },
+    failure: null,
+  };
+}

@@ -1,0 +1,127 @@
+import type { Clock } from '../../base/clock.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { MemberSampler } from './member-sampler.ts';
+import { isAlive } from './overview-model.ts';
+
+/** full: a view shows the overview. background: only the cluster list is shown. */
+export type Interest = 'full' | 'background';
+
+const POLL_MS = 1_000;
+/** The interval while there is no leader. An election takes a few of these. */
+const ELECTION_POLL_MS = 250;
+const BACKGROUND_POLL_MS = { local: 2_000, remote: 5_000 };
+/**
+ * While nothing changes in a local cluster, its leader's status is enough, and only every third poll goes to all
+ * members. They are polled immediately if the leader reports a change or takes longer than LEADER_LATE_MS.
+ */
+const FULL_POLL_EVERY = 3;
+const LEADER_LATE_MS = 100;
+const MEMBER_LIST_MS: Record<Interest, number> = { full: 1_500, background: 10_000 };
+
+export interface ScheduleOptions {
+  sampler: MemberSampler;
+  state: ClusterState;
+  clock: Clock;
+  /** Returns null if there are no followers, which stops the polling. */
+  interest: () => Interest | null;
+  /** Called for each response and each tick, because the passing of time alone can change the overview. */
+  onChange: () => void;
+}
+
+/** Decides when to poll a cluster, and which members. */
+export class PollSchedule {
+  readonly #options: ScheduleOptions;
+  #listedAtMs = Number.NEGATIVE_INFINITY;
+  /** `ClusterState.applied()` when the member list was last read. */
+  #listedAtApplied: string | null = null;
+  /** Consecutive polls without a change. */
+  #idlePolls = 0;
+  #cancelTick: (() => void) | null = null;
+
+  constructor(options: ScheduleOptions) {
+    this.#options = options;
+  }
+
+  /** Polls all members now, and continues on the schedule. */
+  pollNow(): void {
+    this.#idlePolls = 0;
+    this.#tick();
+  }
+
+  /** Makes the next poll reload the member list. */
+  expireMemberList(): void {
+    this.#listedAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Recomputes the delay of the next poll, if one is scheduled. */
+  reschedule(): void {
+    if (this.#cancelTick !== null) this.#schedule();
+  }
+
+  stop(): void {
+    this.#cancelTick?.();
+    this.#cancelTick = null;
+  }
+
+  #tick(): void {
+    this.stop();
+    if (this.#options.interest() === null) return;
+    this.#refreshMembers();
+    const leaderUrl = this.#idlePolls++ % FULL_POLL_EVERY === 0 ? null : this.#leaderToPoll();
+    if (leaderUrl === null) this.#pollAll();
+    else void this.#pollLeader(leaderUrl);
+    this.#schedule();
+    this.#options.onChange();
+  }
+
+  #schedule(): void {
+    this.stop();
+    this.#cancelTick = this.#options.clock.setTimer(this.#intervalMs(), () => this.#tick());
+  }
+
+  #intervalMs(): number {
+    const { sampler, state, interest } = this.#options;
+    const { leader, members } = state.last;
+    const isElecting = leader === null && members.some(isAlive);
+    const isStarting = members.some((m) => m.process !== null && isAlive(m) && m.status === null);
+    if ((isElecting || isStarting) && sampler.hasProcesses) return ELECTION_POLL_MS;
+    if (interest() !== 'full') return BACKGROUND_POLL_MS[sampler.hasProcesses ? 'local' : 'remote'];
+    return isElecting ? ELECTION_POLL_MS : POLL_MS;
+  }
+
+  #refreshMembers(): void {
+    const { sampler, state, clock, interest } = this.#options;
+    const nowMs = clock.nowMs();
+    const applied = state.applied();
+    const mayHaveChanged = applied === null || applied !== this.#listedAtApplied;
+    const intervalMs =
+      MEMBER_LIST_MS[interest() === 'full' && mayHaveChanged ? 'full' : 'background'];
+    if (nowMs - this.#listedAtMs < intervalMs) return;
+    this.#listedAtMs = nowMs;
+    this.#listedAtApplied = applied;
+    void sampler.refreshMembers().then((hasChanged) => {
+      if (hasChanged) this.#pollAll();
+    });
+  }
+
+  /** Returns the leader's URL if all members respond and are local processes, whose exits the supervisor reports. */
+  #leaderToPoll(): string | null {
+    const { members, leader } = this.#options.state.last;
+    if (members.some(({ process, status }) => process === null || status === null)) return null;
+    return members.find(({ name }) => name === leader?.name)?.clientUrl ?? null;
+  }
+
+  async #pollLeader(url: string): Promise<void> {
+    const cancel = this.#options.clock.setTimer(LEADER_LATE_MS, () => this.pollNow());
+    const hasChanged = await this.#options.sampler.pollOne(url);
+    cancel();
+    if (hasChanged) this.pollNow();
+  }
+
+  #pollAll(): void {
+    this.#options.sampler.pollAll((hasChanged) => {
+      if (hasChanged) this.#idlePolls = 0;
+      this.#options.onChange();
+    });
+  }
+}

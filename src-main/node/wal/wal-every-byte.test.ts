@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { inFull } from '../../../test/support/full.ts';
 import type { CodedError } from '../../base/errors.ts';
 import { recordEnd, SEGMENT_HEADER_BYTES } from './format.ts';
 import { MemoryFiles } from './testing/memory-files.ts';
@@ -125,7 +126,7 @@ async function goesOnAfter(log: Log, content: Buffer, index: number): Promise<vo
   expect((await recover(files)).groups.get(0)?.entries.at(-1)).toEqual(entry(index, 9));
 }
 
-describe.each(Object.entries(LAST))('a last record of %s', (_, last) => {
+describe.each(Object.entries(LAST))('a last record of %s', inFull, (_, last) => {
   describe.each([false, true])('the second of a segment: %s', (rollsOver) => {
     it('is torn as a whole wherever it is cut, and the log goes on before it', async () => {
       const log = await logEndingWith(last, rollsOver);

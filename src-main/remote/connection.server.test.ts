@@ -9,6 +9,7 @@ import {
   TestCluster,
   type TestMember,
 } from '../../test/support/cluster.ts';
+import { inFull } from '../../test/support/full.ts';
 import { closedEndpoint } from '../base/testing/free-ports.ts';
 import { until } from '../base/testing/wait.ts';
 import {
@@ -424,7 +425,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     await expect(connection.range({ key })).rejects.toMatchObject({ code: 'NoLeader' });
   });
 
-  it('sends nobody to a member that was found to hang, and finds it again', async () => {
+  it('sends nobody to a member that was found to hang, and finds it again', inFull, async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -456,7 +457,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     );
   });
 
-  it('learns from a member that nobody can log in to that it has no leader', async () => {
+  it('learns from a member that nobody can log in to that it has no leader', inFull, async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -475,7 +476,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     );
   });
 
-  it('changes a key although a member hangs, connected or not', async () => {
+  it('changes a key although a member hangs, connected or not', inFull, async () => {
     const members = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
       .members;
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
@@ -492,7 +493,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     for (const _ of urls) await old.put({ key });
   });
 
-  it('logs in at the next member where the first one hangs', async () => {
+  it('logs in at the next member where the first one hangs', inFull, async () => {
     const members = await Promise.all([startMember('etcd'), startMember('etcd')]);
     cleanups.push(() => Promise.all(members.map((member) => member.dispose())));
     for (const { address } of members) {
@@ -509,32 +510,36 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     }
   });
 
-  it('answers although a changed network has killed the connection without a word', async () => {
-    const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
-    cleanups.push(() => link.close());
-    const etcd = await startMember('etcd');
-    cleanups.push(() => etcd.dispose());
-    link.leadsTo(etcd.clientUrl);
-    // gRPC itself would notice after many minutes.
-    const connection = connect([link.url], { access: new Access({ keepAliveMs: 3_600_000 }) });
-    await connection.put({ key, value: Buffer.from('v') });
-    const limits = { timeoutMs: 60_000 };
-    link.forget();
-    const [{ kvs }, { header }] = await Promise.all([
-      connection.range({ key }, limits),
-      connection.status(link.url, limits),
-    ]);
-    expect(kvs[0]?.value.toString()).toBe('v');
-    expect(header?.revision).toBe(2);
+  it(
+    'answers although a changed network has killed the connection without a word',
+    inFull,
+    async () => {
+      const link = await SlowLink.open({ roundTripMs: 2, bitsPerSecond: 100_000_000 });
+      cleanups.push(() => link.close());
+      const etcd = await startMember('etcd');
+      cleanups.push(() => etcd.dispose());
+      link.leadsTo(etcd.clientUrl);
+      // gRPC itself would notice after many minutes.
+      const connection = connect([link.url], { access: new Access({ keepAliveMs: 3_600_000 }) });
+      await connection.put({ key, value: Buffer.from('v') });
+      const limits = { timeoutMs: 60_000 };
+      link.forget();
+      const [{ kvs }, { header }] = await Promise.all([
+        connection.range({ key }, limits),
+        connection.status(link.url, limits),
+      ]);
+      expect(kvs[0]?.value.toString()).toBe('v');
+      expect(header?.revision).toBe(2);
 
-    // One that was heard a moment ago is trusted with a change.
-    await after(3_100);
-    link.forget();
-    const put = await connection.put({ key }, limits);
-    expect(put.header?.revision).toBe(3);
-  });
+      // One that was heard a moment ago is trusted with a change.
+      await after(3_100);
+      link.forget();
+      const put = await connection.put({ key }, limits);
+      expect(put.header?.revision).toBe(3);
+    },
+  );
 
-  it('gives a large value the time that a slow link takes for it', async () => {
+  it('gives a large value the time that a slow link takes for it', inFull, async () => {
     const link = await SlowLink.open({ roundTripMs: 20, bitsPerSecond: 1_000_000 });
     cleanups.push(() => link.close());
     const etcd = await startMember('etcd');

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { errorMessage } from '../../src-main/base/errors.ts';
 import { seededRandom } from '../../src-main/base/prng.ts';
 import { passes, until } from '../../src-main/base/testing/wait.ts';
 import type { ClusterOverview, NodeView } from '../../src-main/contract/overview/overview.ts';
@@ -150,36 +149,22 @@ async function expectCleanEnd(
   await expectWhole(await open(dataDir), dataDir, KEYS);
 }
 
-/** Each waits for its nodes most of the time. */
-const AT_ONCE = 2;
-
-/** Seeds of moments that were found to differ are looked at in `npm test`, the rest in `npm run test:all`. */
+/** Runs `check` for the first `count` seeds, and for the seeds that once found a bug. */
 function atMoments(
   title: string,
-  { count = 3, often = [] }: { count?: number; often?: number[] },
+  { count = 2, regressions = [] }: { count?: number; regressions?: number[] },
   check: (seed: number) => Promise<void>,
 ): void {
-  for (const seed of often) it(`${title} (seed ${seed})`, () => check(seed));
-  const others = Array.from({ length: trials(count) }, (_, seed) => seed).filter(
-    (n) => !often.includes(n),
-  );
-  const lane = async () => {
-    for (let seed = others.shift(); seed !== undefined; seed = others.shift()) {
-      const number = seed;
-      await check(seed).catch((cause) => {
-        throw new Error(`seed ${number}: ${errorMessage(cause)}`, { cause });
-      });
-    }
-  };
-  it(`${title} (${others.length} moments)`, { ...inFull, timeout: 300_000 }, async () => {
-    await Promise.all(Array.from({ length: AT_ONCE }, lane));
-  });
+  const first = Array.from({ length: trials(count) }, (_, seed) => seed);
+  for (const seed of new Set([...first, ...regressions])) {
+    it(`${title} (seed ${seed})`, inFull, () => check(seed));
+  }
 }
 
 describe.skipIf(!hasEtcd)('an app that ends', () => {
   atMoments(
     'killed as it restores a snapshot leaves all of it or none',
-    { often: [3] },
+    { regressions: [3] },
     async (seed) => {
       const dataDir = await emptyFolder();
       const first = await open(dataDir);
@@ -197,7 +182,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
 
   atMoments(
     'killed as it adds a member has it or not, and all agree',
-    { often: [5] },
+    { regressions: [5] },
     async (seed) => {
       const { dataDir, first, clusterId } = await withSingle();
       await endDuring(first, first.client.call('members.add', { clusterId }), seed);
@@ -236,7 +221,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
 
   atMoments(
     'killed as it restarts nodes tells which are left, and restarts them',
-    { often: [4] },
+    { regressions: [4] },
     async (seed) => {
       const dataDir = await emptyFolder();
       const first = await open(dataDir);

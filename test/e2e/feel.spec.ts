@@ -67,52 +67,56 @@ test('the palette finds Undo by its Chinese name from another view', async ({ pa
   await expect(page.getByTestId('operations-view')).toBeVisible();
 });
 
-test('keyboard navigation moves the focus and shows it', async ({ page, target: { client } }) => {
-  await client.put('/only', 'one');
-  const main = page.getByRole('main');
-  const isMarked = (part: Element) => getComputedStyle(part, '::after').borderStyle === 'solid';
-  await page.getByTestId('cluster-menu').focus();
-  await page.keyboard.press('Control+4');
-  await expect(page.getByTestId('leases-view')).toBeVisible();
-  await expect(main).toBeFocused();
-  expect(await main.evaluate(isMarked)).toBe(true);
-  // In the palette Tab goes on in the list, and what stands behind it is left alone.
-  await page.keyboard.press('Control+k');
-  const chosen = page.getByTestId('palette').getByRole('option', { selected: true });
-  const first = await chosen.innerText();
-  await page.keyboard.press('Tab');
-  await expect(page.getByTestId('palette-input')).toBeFocused();
-  await expect(chosen).not.toHaveText(first);
-  await page.keyboard.press('Shift+Tab');
-  await expect(chosen).toHaveText(first, { useInnerText: true });
-  await page.keyboard.press('Control+2');
-  await page.keyboard.press('Escape');
-  await expect(page.getByTestId('palette')).toBeHidden();
-  await expect(page.getByTestId('leases-view')).toBeVisible();
-  // There the arrow keys walk the list at once.
-  await page.keyboard.press('Control+2');
-  await expect(page.getByTestId('key-row')).toHaveCount(1);
-  await page.keyboard.press('ArrowDown');
-  await expect(page.getByTestId('keys-list')).toBeFocused();
-  await expect(page.getByTestId('key-name')).toHaveText('/only');
-  await page.keyboard.press('Control+3');
-  await expect(page.getByTestId('watch-view')).toBeVisible();
-  await page.keyboard.press('w');
-  await page.keyboard.type('/a/');
-  await page.keyboard.press('Enter');
-  const pane = page.getByTestId('watch-pane');
-  await expect(pane).toBeFocused();
-  expect(await pane.evaluate(isMarked)).toBe(true);
-  // The button goes with its watch: the part that it stood in has the focus, and not the next button.
-  await page.keyboard.press('w');
-  await page.keyboard.type('/b/');
-  await page.keyboard.press('Enter');
-  await expect(page.getByTestId('watch-session')).toHaveCount(2);
-  await page.getByRole('button', { name: 'Close the watch on /b/' }).press('Enter');
-  await expect(page.getByTestId('watch-session')).toHaveCount(1);
-  await expect(page.locator('main :focus')).toHaveCount(1);
-  await expect(page.locator('main button:focus')).toHaveCount(0);
-});
+test(
+  'keyboard navigation moves the focus and shows it',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await client.put('/only', 'one');
+    const main = page.getByRole('main');
+    const isMarked = (part: Element) => getComputedStyle(part, '::after').borderStyle === 'solid';
+    await page.getByTestId('cluster-menu').focus();
+    await page.keyboard.press('Control+4');
+    await expect(page.getByTestId('leases-view')).toBeVisible();
+    await expect(main).toBeFocused();
+    expect(await main.evaluate(isMarked)).toBe(true);
+    // In the palette Tab goes on in the list, and what stands behind it is left alone.
+    await page.keyboard.press('Control+k');
+    const chosen = page.getByTestId('palette').getByRole('option', { selected: true });
+    const first = await chosen.innerText();
+    await page.keyboard.press('Tab');
+    await expect(page.getByTestId('palette-input')).toBeFocused();
+    await expect(chosen).not.toHaveText(first);
+    await page.keyboard.press('Shift+Tab');
+    await expect(chosen).toHaveText(first, { useInnerText: true });
+    await page.keyboard.press('Control+2');
+    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('palette')).toBeHidden();
+    await expect(page.getByTestId('leases-view')).toBeVisible();
+    // There the arrow keys walk the list at once.
+    await page.keyboard.press('Control+2');
+    await expect(page.getByTestId('key-row')).toHaveCount(1);
+    await page.keyboard.press('ArrowDown');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    await expect(page.getByTestId('key-name')).toHaveText('/only');
+    await page.keyboard.press('Control+3');
+    await expect(page.getByTestId('watch-view')).toBeVisible();
+    await page.keyboard.press('w');
+    await page.keyboard.type('/a/');
+    await page.keyboard.press('Enter');
+    const pane = page.getByTestId('watch-pane');
+    await expect(pane).toBeFocused();
+    expect(await pane.evaluate(isMarked)).toBe(true);
+    // The button goes with its watch: the part that it stood in has the focus, and not the next button.
+    await page.keyboard.press('w');
+    await page.keyboard.type('/b/');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('watch-session')).toHaveCount(2);
+    await page.getByRole('button', { name: 'Close the watch on /b/' }).press('Enter');
+    await expect(page.getByTestId('watch-session')).toHaveCount(1);
+    await expect(page.locator('main :focus')).toHaveCount(1);
+    await expect(page.locator('main button:focus')).toHaveCount(0);
+  },
+);
 
 test(
   'the sheet lists the current shortcuts, and a dialog disables them',
@@ -387,44 +391,45 @@ test('in forced colours what is chosen has a sign of its own', inFull, async ({ 
   await page.emulateMedia({ forcedColors: 'none' });
 });
 
-test('nothing jumps while events come, are held and are read', async ({
-  page,
-  target: { client },
-}) => {
-  await goTo(page, 'watch');
-  await page.getByTestId('watch-key').fill('/');
-  await page.getByTestId('watch-key').press('Enter');
-  const pane = page.getByTestId('watch-pane');
-  await expect(pane.getByTestId('watch-status')).toHaveText('Live');
-  await client.put('/first', 'x');
-  await expect(pane.getByTestId('watch-event')).toHaveCount(1);
-  await page.evaluate(() => {
-    const shifts: string[] = [];
-    Object.assign(window, { shifts });
-    new PerformanceObserver((list) => {
-      for (const entry of list.getEntries() as (PerformanceEntry & {
-        hadRecentInput: boolean;
-        value: number;
-        sources: { node: Node | null }[];
-      })[]) {
-        // A notice or a detail that someone asked for may move things; nothing else may.
-        if (entry.hadRecentInput || entry.value < 0.001) continue;
-        const nodes = entry.sources.map(({ node }) => node?.parentElement?.className).join(', ');
-        shifts.push(`${entry.value.toFixed(4)} ${nodes}`);
-      }
-    }).observe({ type: 'layout-shift' });
-  });
-  for (let i = 0; i < 100; i++) await client.put(`/jump/${i % 7}`, `${i}`.repeat(1 + (i % 40)));
-  await expect(pane.getByTestId('watch-count')).toHaveText('101 events');
-  await page.keyboard.press('Space');
-  for (let i = 0; i < 20; i++) await client.put(`/jump/${i}`, 'held');
-  await expect(pane.getByTestId('watch-held')).toContainText('20 ');
-  await page.keyboard.press('Space');
-  await expect(pane.getByTestId('watch-count')).toHaveText('121 events');
-  const shifts = await page.evaluate(() => (window as unknown as { shifts: string[] }).shifts);
-  expect(shifts).toEqual([]);
-  client.close();
-});
+test(
+  'nothing jumps while events come, are held and are read',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await goTo(page, 'watch');
+    await page.getByTestId('watch-key').fill('/');
+    await page.getByTestId('watch-key').press('Enter');
+    const pane = page.getByTestId('watch-pane');
+    await expect(pane.getByTestId('watch-status')).toHaveText('Live');
+    await client.put('/first', 'x');
+    await expect(pane.getByTestId('watch-event')).toHaveCount(1);
+    await page.evaluate(() => {
+      const shifts: string[] = [];
+      Object.assign(window, { shifts });
+      new PerformanceObserver((list) => {
+        for (const entry of list.getEntries() as (PerformanceEntry & {
+          hadRecentInput: boolean;
+          value: number;
+          sources: { node: Node | null }[];
+        })[]) {
+          // A notice or a detail that someone asked for may move things; nothing else may.
+          if (entry.hadRecentInput || entry.value < 0.001) continue;
+          const nodes = entry.sources.map(({ node }) => node?.parentElement?.className).join(', ');
+          shifts.push(`${entry.value.toFixed(4)} ${nodes}`);
+        }
+      }).observe({ type: 'layout-shift' });
+    });
+    for (let i = 0; i < 100; i++) await client.put(`/jump/${i % 7}`, `${i}`.repeat(1 + (i % 40)));
+    await expect(pane.getByTestId('watch-count')).toHaveText('101 events');
+    await page.keyboard.press('Space');
+    for (let i = 0; i < 20; i++) await client.put(`/jump/${i}`, 'held');
+    await expect(pane.getByTestId('watch-held')).toContainText('20 ');
+    await page.keyboard.press('Space');
+    await expect(pane.getByTestId('watch-count')).toHaveText('121 events');
+    const shifts = await page.evaluate(() => (window as unknown as { shifts: string[] }).shifts);
+    expect(shifts).toEqual([]);
+    client.close();
+  },
+);
 
 /** Names of the field and of our own that stay as they are in every language. */
 const KEPT =

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { inFull } from '../../../test/support/full.ts';
 import { type Random, seededRandom } from '../../base/prng.ts';
 import { LmdbStateStore } from './lmdb-store.ts';
 import { CHUNK_BYTES } from './physical-keys.ts';
@@ -163,9 +164,13 @@ async function run(seed: number, steps: number, inThread: boolean): Promise<void
 
 describe('overlay and LMDB as one ordered view', () => {
   for (let seed = 1; seed <= 4; seed++) {
-    it(`agrees with a sorted array (seed ${seed})`, () => run(seed, 500, false));
+    it(`agrees with a sorted array (seed ${seed})`, seed === 1 ? {} : inFull, () =>
+      run(seed, 500, false),
+    );
   }
   for (let seed = 11; seed <= 12; seed++) {
-    it(`does so when a thread writes it (seed ${seed})`, () => run(seed, 500, true));
+    it(`does so when a thread writes it (seed ${seed})`, seed === 11 ? {} : inFull, () =>
+      run(seed, 500, true),
+    );
   }
 });

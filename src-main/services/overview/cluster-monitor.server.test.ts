@@ -160,6 +160,7 @@ test.skipIf(!hasEtcd)('misses nobody whom it has yet to ask', inFull, async () =
 
 test.skipIf(!hasEtcd)(
   'asks mostly the leader of nodes that rest, and sees the next one',
+  inFull,
   async () => {
     const etcds = (await TestCluster.start({ engine: 'etcd', count: 3, fastElections: true }))
       .members;

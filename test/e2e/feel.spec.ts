@@ -344,7 +344,7 @@ test(
 
     // The last key that is listed takes the list with it: one goes on with another prefix.
     await page.keyboard.press('Delete');
-    await page.getByRole('button', { name: 'Delete the key' }).press('Enter');
+    await page.getByRole('button', { name: 'Delete key' }).press('Enter');
     await expect(page.getByTestId('keys-search')).toBeFocused();
     expect(await textAt('/large/name')).toBeUndefined();
     await page.setViewportSize(before);

@@ -37,7 +37,7 @@ async function counts(client: TestClient): Promise<number[]> {
 }
 
 test(
-  'a move goes on without its page, is found in the list, and undone there',
+  'a move continues after its tab closes, and can be undone from Operations',
   inFull,
   async ({ page, target: { nodes, client } }) => {
     await putMany(client, KEYS, (i) => [`/old/${i}`, `value ${i}`]);
@@ -70,7 +70,7 @@ test(
   },
 );
 
-test('a move whose app was killed is gone on with', inFull, async () => {
+test('a move can be resumed after the app was killed', inFull, async () => {
   const dataDir = tempDir();
   const killed = await serve(dataDir);
   const { page } = await openInBrowser(killed);

@@ -52,10 +52,10 @@ test(
   },
 );
 
-test('a stop says what it comes to, unless that is not wanted', inFull, async ({ page }) => {
+test('stopping a cluster needs confirmation, unless that is disabled', inFull, async ({ page }) => {
   await runFromPalette(page, 'Stop cluster');
   await expectAccessible(page, 'stop-dialog');
-  await expect(page.getByTestId('stop-dialog')).toContainText('3 nodes stop');
+  await expect(page.getByTestId('stop-dialog')).toContainText('3 nodes will stop');
   await screenshots(page, 'stop-cluster');
   await page.keyboard.press('Escape');
   await healthy(page);

@@ -5,7 +5,7 @@ import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
  */
 const en = {
   guard: 'Require confirmation',
-  guarded: 'Confirmation required',
+  guarded: 'Confirm first',
   guardedWhy: 'You must type the cluster’s name before any destructive action',
   made: 'Destructive actions on {name} now require confirmation',
   unguard: 'Stop requiring confirmation…',

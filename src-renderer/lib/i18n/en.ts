@@ -98,7 +98,7 @@ export const en = {
   'cluster.unverifiedWhy':
     'This connection accepts any server certificate, so traffic can be intercepted. To verify it, choose “Edit connection…” in the cluster’s menu.',
   'cluster.readOnly': 'Read-only',
-  'cluster.readOnlyWhy': 'Raftdeck rejects all changes to this cluster',
+  'cluster.readOnlyWhy': 'This cluster is read-only: Raftdeck rejects all changes',
   'cluster.makeReadOnly': 'Make read-only',
   'cluster.madeReadOnly': '{name} is now read-only',
   'cluster.allowWriting': 'Allow writing…',

@@ -96,7 +96,7 @@ export const zh: Translation<typeof en> = {
   'cluster.unverifiedWhy':
     '此连接接受任何服务器证书，流量可能被截获。如需验证，请在集群菜单中选择“编辑连接…”。',
   'cluster.readOnly': '只读',
-  'cluster.readOnlyWhy': 'Raftdeck 会拒绝对此集群的所有更改',
+  'cluster.readOnlyWhy': '此集群为只读：Raftdeck 会拒绝所有更改',
   'cluster.makeReadOnly': '设为只读',
   'cluster.madeReadOnly': '{name} 已设为只读',
   'cluster.allowWriting': '允许写入…',

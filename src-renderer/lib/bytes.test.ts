@@ -59,6 +59,10 @@ describe('displayShort', () => {
     expect(displayShort(utf8Encode('/registry/pods/default/a'), 11)).toBe('/regi…ult/a');
     expect(displayShort(utf8Encode('short'), 11)).toBe('short');
   });
+
+  it('never cuts inside an escape', () => {
+    expect(displayShort(new Uint8Array(8).fill(0xff), 14)).toBe('\\xff…\\xff');
+  });
 });
 
 describe('what is typed', () => {

@@ -57,9 +57,13 @@ export function plainText(bytes: Uint8Array): string {
 export function displayShort(bytes: Uint8Array, maxChars: number): string {
   const chars = [...displayBytes(bytes.length > 4 * maxChars ? joinEnds(bytes, maxChars) : bytes)];
   if (chars.length <= maxChars) return chars.join('');
-  const head = Math.ceil((maxChars - 1) / 2);
-  const tail = maxChars - 1 - head;
-  return `${chars.slice(0, head).join('')}…${chars.slice(chars.length - tail).join('')}`;
+  const splitsEscape = (at: number) =>
+    /\\x[0-9a-f]{2}/.test(chars.slice(Math.max(0, at - 3), at + 3).join(''));
+  let headEnd = Math.ceil((maxChars - 1) / 2);
+  let tailStart = chars.length - (maxChars - 1 - headEnd);
+  while (splitsEscape(headEnd)) headEnd--;
+  while (splitsEscape(tailStart)) tailStart++;
+  return `${chars.slice(0, headEnd).join('')}…${chars.slice(tailStart).join('')}`;
 }
 
 function joinEnds(bytes: Uint8Array, maxChars: number): Uint8Array {

@@ -35,5 +35,3 @@ export async function writeSynced(file: string, data: string): Promise<void> {
     await handle.close();
   }
 }
-
-export { systemErrorCode } from '../base/errors.ts';

@@ -74,7 +74,7 @@ test(
     await expect(page.getByTestId('login')).toContainText('Enter a password');
     await page.getByTestId('login-password').fill('wrong');
     await page.getByTestId('login-password').press('Enter');
-    await expect(page.getByTestId('login')).toContainText('refused this user name or password');
+    await expect(page.getByTestId('login')).toContainText('rejected this user name or password');
     await page.getByTestId('login-password').fill('word');
     await page.getByTestId('login-password').press('Enter');
     await expect(page.getByTestId('users-sentence')).toContainText(

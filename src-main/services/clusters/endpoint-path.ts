@@ -2,7 +2,7 @@
 import { lookup } from 'node:dns/promises';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { CodedError, errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
 import type { Text } from '../../base/message.ts';
 import type { EndpointProblem } from '../../contract/clusters/profiles.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
@@ -11,7 +11,6 @@ import type { Access } from '../../remote/access.ts';
 import { type Endpoint, hostAndPort } from '../../remote/endpoint.ts';
 import type { TlsMaterial } from '../../remote/tls-material.ts';
 import { probeTls, speaksPlainly, type TlsProbe } from '../../remote/tls-probe.ts';
-import { systemErrorCode } from '../../supervisor/atomic-file.ts';
 
 const TIMEOUT_MS = 3_000;
 /** OpenSSL's codes for a certificate that does not chain to a trusted CA. */

@@ -1,11 +1,11 @@
 import { readFile, rename } from 'node:fs/promises';
 import type { z } from 'zod';
-import { errorMessage } from '../../base/errors.ts';
+import { errorMessage, systemErrorCode } from '../../base/errors.ts';
 import { onceFree } from '../../base/held-file.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
-import { systemErrorCode, writeFileAtomic } from '../../supervisor/atomic-file.ts';
+import { writeFileAtomic } from '../../supervisor/atomic-file.ts';
 import { failure } from './errors.ts';
 
 /**

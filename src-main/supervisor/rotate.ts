@@ -1,1 +1,0 @@
-export { rotateIfLarger } from '../base/fs/log-rotation.ts';

@@ -111,7 +111,7 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
       [{ key: pair.key }, 'there is a client key but no client certificate'],
       [{ ca: pair.key }, 'the CA certificate contains a key instead of a certificate'],
       [{ ca: shorter }, 'the CA certificate is not a valid certificate'],
-      [{ ca: text(`${cert}${shorter.pem}`) }, 'number 2 of 2 is damaged'],
+      [{ ca: text(`${cert}${shorter.pem}`) }, 'certificate 2 of 2 is damaged'],
       [{ ca: file(join(dir, 'empty')) }, 'the CA certificate is not a valid certificate'],
       [{ ca: file(join(dir, 'nothing')) }, 'cannot read the CA certificate: ENOENT'],
     ];

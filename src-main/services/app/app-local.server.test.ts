@@ -77,7 +77,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     });
     await expect(stale).rejects.toMatchObject({
       code: 'Conflict',
-      message: expect.stringContaining(`mod revision ${second.revision} now`),
+      message: expect.stringContaining(`modified at revision ${second.revision};`),
     });
     const isNew = client.call('keys.put', { clusterId, key, value: key, expectModRevision: 0 });
     await expect(isNew).rejects.toMatchObject({ code: 'Conflict' });

@@ -14,7 +14,7 @@ import { Authority, hasOpenssl } from '../../remote/testing/certificates.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { SecureEtcd } from '../../remote/testing/secure-etcd.ts';
 import type { App } from '../app/app.ts';
-import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';
+import { bytes, hasLeader, openApp, TestClient, text } from '../testing/client.ts';
 
 let dir: string;
 let app: App;
@@ -62,7 +62,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     const stranger = { ca: file(other.ca), skipVerify: false };
     expect(await tested({ endpoints, tls: stranger })).toMatchObject({
       problem: 'untrusted',
-      hint: expect.stringContaining('did not sign'),
+      hint: expect.stringContaining('was not signed'),
     });
     const named = (serverName: string) => ({ ...trusted(), serverName });
     expect(await tested({ endpoints, tls: named('etcd.example') })).toMatchObject({
@@ -205,7 +205,10 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     });
     const seen = (value: string) =>
       until(`${value} is seen`, () =>
-        JSON.stringify(watch.items, hexed).includes(Buffer.from(value).toString('hex')),
+        watch.items.some(
+          (item) =>
+            item.kind === 'events' && item.events.some((event) => text(event.value) === value),
+        ),
       );
     await until('the watch is open', () => watch.items.some(({ kind }) => kind === 'opened'));
     await put('/app/a', 'before');
@@ -296,7 +299,3 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     });
   });
 });
-
-function hexed(_: string, value: unknown): unknown {
-  return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
-}

@@ -152,7 +152,7 @@ describe('raftdeck clusters, while no app runs', () => {
     await writeFile(join(dir, 'guarded.json'), marks);
     const refused = await run(dir, 'nodes', 'kill', 'dev', 'n1');
     expect(refused).toMatchObject({ code: 1, stdout: '' });
-    expect(refused.stderr).toContain('dev is guarded');
+    expect(refused.stderr).toContain('dev requires its name as confirmation');
     expect(refused.stderr).toContain('hint: to confirm, add --confirm');
     expect(await alive(made)).toEqual([true]);
     await json(dir, 'nodes', 'kill', 'dev', 'n1', '--confirm', 'dev');
@@ -200,7 +200,7 @@ describe('raftdeck clusters, beside the app', () => {
     await lock.release();
     expect(code).toBe(1);
     expect(stderr).toContain(`in use by process ${process.pid}, which does not respond`);
-    expect(stderr).toContain('hint: do it in that Raftdeck, or close it');
+    expect(stderr).toContain('hint: use that Raftdeck instance, or close it');
   });
 });
 

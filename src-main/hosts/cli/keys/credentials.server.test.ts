@@ -235,7 +235,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect((await put('/app/m/a', limited)).stderr).toContain('saved is marked read-only');
     expect((await run(deletion)).stderr).toContain('saved is marked read-only');
     await app.client.call('clusters.setReadOnly', { clusterId, readOnly: false });
-    expect((await run(deletion)).stderr).toContain('saved is guarded');
+    expect((await run(deletion)).stderr).toContain('saved requires its name as confirmation');
     const { code, stderr } = await run([...deletion, '--confirm', 'saved']);
     expect(code).toBe(0);
     expect(stderr).toMatch(/keys undo b100001 --cluster saved .* --user somebody\n/);

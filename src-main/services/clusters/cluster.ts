@@ -131,7 +131,9 @@ export class Cluster implements Disposable {
     this.members = this.#disposables.add(
       new MemberAdmin({ etcd: this.etcd, monitor, supervisor, clock: times.clock }),
     );
-    this.bulk = this.#disposables.add(new BulkOperations(this.etcd, operationsDir));
+    this.bulk = this.#disposables.add(
+      new BulkOperations(this.etcd, operationsDir, { clock: times.clock }),
+    );
     if (supervisor !== null) {
       this.#disposables.add(supervisor.onChange(() => this.monitor.poke()));
     }

@@ -6,7 +6,7 @@ import { getKey, putKey } from './keys.ts';
 
 const clusterId = 'c';
 
-describe.skipIf(!hasEtcd)('an edit that was begun before the cluster was restored', () => {
+describe.skipIf(!hasEtcd)('an edit that started before the cluster was restored', () => {
   let lives: TestMember[];
   let before: EtcdConnection;
   let after: EtcdConnection;
@@ -25,7 +25,7 @@ describe.skipIf(!hasEtcd)('an edit that was begun before the cluster was restore
   });
 
   // Of the larger ones two are too much for one request.
-  it.each([1, 1_000_000])('is no edit of another value of %i bytes', async (size) => {
+  it.each([1, 1_000_000])('conflicts with a different value of %i bytes', async (size) => {
     const key = Buffer.from(`k${size}`);
     const value = (letter: string) => Buffer.alloc(size, letter);
     await before.put({ key, value: value('a') });
@@ -41,7 +41,7 @@ describe.skipIf(!hasEtcd)('an edit that was begun before the cluster was restore
       wanted.equals((await getKey(after, { clusterId, key }, {}))?.value ?? Buffer.alloc(0));
     await expect(save(value('a'))).rejects.toMatchObject({
       code: 'Conflict',
-      message: expect.stringMatching(/another value/),
+      message: expect.stringMatching(/a different value/),
     });
     expect(await has(value('b'))).toBe(true);
     await save(value('b'));

@@ -54,10 +54,10 @@ describe.skipIf(!hasEtcd)('a member among others', () => {
     line.dispose();
   });
 
-  it('is not taken for whoever else answers, nor sought where nothing leads', async () => {
+  it('is unreachable if another member responds or it has no address', async () => {
     const line = lineTo(members[0]?.clientUrl ?? '', ids[1] ?? '');
     await expect(line.status()).rejects.toMatchObject({
-      message: expect.stringContaining('another member does'),
+      message: expect.stringContaining('another member responds there'),
     });
     line.dispose();
     const unseen = lineTo('', ids[1] ?? '').status();

@@ -84,7 +84,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     await result('put', '/i/a', 'one', '--if-rev', '0');
     const refused = await keys('put', '/i/a', 'two', '--if-rev', '0');
     expect(refused).toMatchObject({ code: 1, stdout: '' });
-    expect(refused.stderr).toContain('it was expected not to exist');
+    expect(refused.stderr).toContain('the key already exists');
     expect(await result('get', '/i/a')).toBe('one\n');
   });
 
@@ -189,7 +189,7 @@ describe.runIf(hasEtcd)('bulk operations', () => {
     expect(await below('/f/')).toEqual({ '/f/a': '1', '/f/b': '2', '/f/c': '3' });
     const broken = await imported('{"key":"/f/d"}\n');
     expect(broken).toMatchObject({ code: 1, stdout: '' });
-    expect(broken.stderr).toContain('line 1: "value" is missing');
+    expect(broken.stderr).toContain('line 1: the field "value" is missing');
     for (const flag of ['--skip-errors', '--skip-faults']) {
       const key = `/g/${flag}`;
       await imported(`${file({ [key]: '1' })}{"key":"/g/d"}\n`, flag);

@@ -114,7 +114,7 @@ export async function roles(experiment: ExperimentRun, own: OwnCluster): Promise
   const open = await own.read(first, { key: 'team/plan' });
   const admin = new Admin(experiment, own.url(first));
   await admin.setUp(experiment.key('team/'), experiment.key('team/ann'));
-  const nobody = (await own.tryRead(first, { key: 'team/plan' })).error ?? '';
+  const anonymous = (await own.tryRead(first, { key: 'team/plan' })).error ?? '';
   const wrong =
     (await as(experiment, own.url(first), 'wrong', (etcd) => readKey(experiment, etcd, 'plan'))) ??
     '';
@@ -132,8 +132,8 @@ export async function roles(experiment: ExperimentRun, own: OwnCluster): Promise
   experiment.check(
     'Before authentication was enabled, any client could read: “{value}”. Afterwards the read failed: {error}',
     '启用身份认证之前任何人都能读取：“{value}”。之后则不能：{error}',
-    open === 'plan' && nobody !== '',
-    { value: open, error: nobody },
+    open === 'plan' && anonymous !== '',
+    { value: open, error: anonymous },
   );
   experiment.check('A wrong password was rejected: {error}', '密码错误：{error}', wrong !== '', {
     error: wrong,

@@ -5,7 +5,7 @@
  *       "engine": { "kind": "bundled" },
  *       "nodes": [{ "name": "n1", "clientPort": 24790, "peerPort": 24791,
  *                   "dataDir": "nodes/n1/data" }],
- *       "timing": { "heartbeatMs": 50, "electionMs": 300 },
+ *       "timing": { "heartbeatMs": 50, "electionMs": 600 },
  *       "quotaBytes": 2147483648, "autoCompaction": null, "snapshotCount": 10000,
  *       "createdAt": "2026-11-22T10:00:00.000Z" }
  */
@@ -32,10 +32,11 @@ export const DEFAULT_SNAPSHOT_COUNT = 10_000;
 /** etcd's defaults, for links with real latency. */
 export const ETCD_TIMING: Timing = { heartbeatMs: 100, electionMs: 1_000 };
 /**
- * On one machine a round trip takes well under a millisecond, so a failed leader can be replaced in under a second.
- * etcd requires an election timeout of at least five heartbeats.
+ * On one machine a round trip takes well under a millisecond, but on a busy one the leader can wait over 200 ms for a
+ * CPU. The timeout leaves room for that, and still allows leases of one second (1.5 election timeouts).
  */
-export const LOCAL_TIMING: Timing = { heartbeatMs: 50, electionMs: 300 };
+export const LOCAL_TIMING: Timing = { heartbeatMs: 50, electionMs: 600 };
+/** etcd requires an election timeout of at least five heartbeats. */
 const MIN_ELECTION_HEARTBEATS = 5;
 /** A follower waits between one and two election timeouts, so "paper" gives the Raft paper's 150 to 300 ms. */
 export const TIMINGS: Readonly<Record<TimingPreset, Timing>> = {

@@ -31,7 +31,7 @@ export function addClusterOptions(command: Command): void {
     .addOption(
       new Option(
         '--timing <preset>',
-        "election after 300-600 ms, etcd's 1-2 s, or the Raft paper's 150-300 ms (default: local)",
+        'election timeout: local is 0.6-1.2 s, etcd 1-2 s, paper 150-300 ms (default: local)',
       ).choices(['local', 'etcd', 'paper'] satisfies TimingPreset[]),
     )
     .option(

@@ -112,9 +112,9 @@ test.describe('bulk operations', () => {
     await page.getByTestId('bulk-run').click();
     await expect(outcome).toContainText('4 keys changed');
     expect(count('/tree/')).toBe(3);
-    // The way back can be copied, too; what was made since is left alone.
+    // The undo command can be copied too. It skips a key that was created since.
     await client.put('/tree/b/1', 'made since');
-    await expect(runCode(page, 'bulk-undo-code', 'raftdeck')).rejects.toThrow('1 key left alone');
+    await expect(runCode(page, 'bulk-undo-code', 'raftdeck')).rejects.toThrow('Skipped 1 key');
     expect(count('/tree/')).toBe(7);
     const lastOf = (key: string) => etcdctl(nodes, 'get', key, '--print-value-only').stdout.trim();
     const left = ['/tree/a/1', '/tree/a/2', '/tree/b/1'].map(lastOf);

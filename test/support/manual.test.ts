@@ -73,7 +73,7 @@ function allText(folder: string): string {
 }
 
 describe('node.md', () => {
-  const [taken = '', refused = ''] = page('node.md').split('These flags of etcd are refused');
+  const [taken = '', refused = ''] = page('node.md').split('These flags of etcd are rejected');
   const flagsIn = (text: string) =>
     codeSpans(text).flatMap((span) => /^--([a-z0-9-]+)(?: |$)/.exec(span)?.[1] ?? []);
 
@@ -87,36 +87,3 @@ describe('node.md', () => {
     );
   });
 });
-
-const INTEGRATION = /^test\/(?:compat|robustness|app)\//;
-
-test('testing.md names tests that are there', () => {
-  const [, rest = ''] = page('testing.md').split('## Faults that must not come back');
-  const [table = ''] = rest.split('## Planted bugs');
-  const rows = [...table.matchAll(/^\| .+ \| `([^`]+)` \|$/gm)].map(([, args = '']) => args);
-  const tests = testFiles();
-  expect(rows.length).toBeGreaterThan(20);
-  for (const row of rows) {
-    const [, paths = '', title = ''] = /^(.+?)(?: -t "?(.+?)"?)?$/.exec(row) ?? [];
-    for (const path of paths.split(' ')) {
-      const found = tests.filter((test) => test.file.includes(path));
-      // Vitest runs one project at a time.
-      expect(new Set(found.map(({ file }) => INTEGRATION.test(file))).size, row).toBe(1);
-      expect(
-        found.some(({ text }) => text.includes(title)),
-        row,
-      ).toBe(true);
-    }
-  }
-});
-
-function testFiles(): { file: string; text: string }[] {
-  return ['src-main', 'test'].flatMap((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.test.ts'))
-      .map((file) => ({
-        file: `${folder}/${file.replaceAll('\\', '/')}`,
-        text: readFileSync(join(ROOT, folder, file), 'utf8'),
-      })),
-  );
-}

@@ -6,7 +6,7 @@ import type { PlantedBug } from './types.ts';
 
 const DEFAULT_SEEDS = 150;
 const CATCHES = 'test/sim/planted/catches.json';
-const PAGE = 'docs/testing.md';
+const PAGE = 'test/sim/planted/README.md';
 
 export interface PlantArguments {
   /** Name of a bug, or "all". */

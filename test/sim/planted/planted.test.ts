@@ -28,7 +28,7 @@ test('names are unique, and every bug is caught as it should be, or is known not
 });
 
 test('the page shows what is recorded', () => {
-  const page = readFileSync('docs/testing.md', 'utf8');
+  const page = readFileSync('test/sim/planted/README.md', 'utf8');
   expect(page).toContain(describeCatches(PLANTED, RECORDED));
 });
 

@@ -1,7 +1,6 @@
 // Translates messages of the main process into Chinese.
 import { fillTemplate, type MessageRef } from '../../../src-main/base/message.ts';
 import { TEMPLATES } from '../../../src-main/messages/index.ts';
-import { inChinese } from './said.ts';
 
 /** Parameters with these names hold another message. All others, such as keys and user names, are never translated. */
 const NESTED = new Set(['cause', 'advice', 'step']);
@@ -25,7 +24,7 @@ export function refInChinese({ id, params = {} }: MessageRef): string | undefine
 /** Translates text without an id. Text from elsewhere, such as etcd's errors, stays as it is so that it is searchable. */
 export function textInChinese(text: string): string {
   const ref = identify(text);
-  return (ref && refInChinese(ref)) ?? inChinese(text);
+  return (ref && refInChinese(ref)) ?? text;
 }
 
 /** Returns whether the first letter may be capitalised. Names of keys, hosts and programs must keep their case. */

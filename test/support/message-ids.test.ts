@@ -2,17 +2,16 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { inChinese } from '../../src-renderer/lib/i18n/said.ts';
 
 const MAIN = join(import.meta.dirname, '../../src-main');
 const FOLDERS = ['remote', 'services', 'supervisor', 'node/database'];
-/** What is said in a terminal, in a log or to programs alone. */
+/** These files report only to a terminal, a log or a program. */
 const NOT_SHOWN =
   /testing|\.test\.ts|services\/(session|notes|app)\/|prometheus-text|data-dir|instance-lock|standalone|node\/database\/(?!errors|schema|setting-rows)/;
 const THROWN =
   /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError|WrongClusterError)$/;
 const NAMED = /^(hint|message|why|reason)$/;
-/** Seen by those who change the code, or put together from others. */
+/** Errors that only a developer can cause. */
 const INTERNAL =
   /^(expectModRevision is|nobody plays|must lie inside|electionMs must|a commit that|no \w+ of this kind|x; the write x|x is in usex|x etcdctl get|a key is expected here|the x cannot be readx)/;
 
@@ -37,7 +36,7 @@ function sentencesOf(file: string): string[] {
   return found;
 }
 
-/** With an x for each part that differs. */
+/** Returns the literal texts of an expression, with an x for each interpolated part. */
 function textsOf(node: ts.Node): string[] {
   if (ts.isStringLiteralLike(node)) return [node.text];
   if (ts.isTemplateExpression(node)) {
@@ -47,13 +46,12 @@ function textsOf(node: ts.Node): string[] {
   return ts.isArrowFunction(node) ? textsOf(node.body) : [];
 }
 
-it('has Chinese words for all errors that main tells people', () => {
+it('takes every error that the UI can show from a message catalogue', () => {
   const sentences = FOLDERS.flatMap((folder) =>
     readdirSync(join(MAIN, folder), { recursive: true, encoding: 'utf8' })
       .map((file) => join(MAIN, folder, file))
       .filter((file) => file.endsWith('.ts') && !NOT_SHOWN.test(file))
       .flatMap(sentencesOf),
   ).filter((text) => / [a-z]{2}/.test(text) && !INTERNAL.test(text));
-  expect(sentences.length).toBeGreaterThan(250);
-  expect([...new Set(sentences.filter((text) => inChinese(text) === text))]).toEqual([]);
+  expect([...new Set(sentences)]).toEqual([]);
 });

@@ -167,7 +167,7 @@ describe.runIf(hasEtcd)('naming a cluster', () => {
     await first.kill();
     await second.start('--listen-client-urls', `${second.clientUrl},${first.clientUrl}`);
     for (const value of ['1', '2', '3']) etcdctl('--endpoints', second.address, 'put', '/x', value);
-    expect((await keys('undo', 'b1')).stderr).toContain('another cluster');
+    expect((await keys('undo', 'b1')).stderr).toContain('ran on a different cluster');
     expect(etcdctl('--endpoints', second.address, 'get', '/u/a')).toBe('');
   });
 

@@ -114,8 +114,8 @@ describe('flags', () => {
     );
     expect(config.logLevel).toBe('fatal');
     expect(config.idleFlags).toMatchObject({
-      '--unsafe-no-fsync': 'all is synced before it is acknowledged',
-      '--metrics': 'there are the metrics of "basic"',
+      '--unsafe-no-fsync': 'every write is synced before it is acknowledged',
+      '--metrics': 'only the "basic" metrics are available',
     });
     expect(config.idleFlags).not.toHaveProperty('--proxy');
   });
@@ -123,19 +123,19 @@ describe('flags', () => {
   test.each([
     [['--no-such-flag'], /unknown flag --no-such-flag/],
     [['--listen-client-urls', '127.0.0.1:2379'], /not a URL of the form http:\/\/host:port/],
-    [['--listen-client-urls', 'https://127.0.0.1:2379'], /there is no certificate for it/],
-    [['--listen-peer-urls', 'https://127.0.0.1:2380'], /there is no certificate for it/],
-    [['--cert-file', 'x'], /--cert-file and --key-file go together/],
-    [['--peer-client-key-file', 'x'], /--peer-client-cert-file and .* go together/],
+    [['--listen-client-urls', 'https://127.0.0.1:2379'], /but no certificate is configured/],
+    [['--listen-peer-urls', 'https://127.0.0.1:2380'], /but no certificate is configured/],
+    [['--cert-file', 'x'], /--cert-file and --key-file must be set together/],
+    [['--peer-client-key-file', 'x'], /--peer-client-cert-file and .* must be set together/],
     [['--tls-min-version', 'TLS1.1'], /one of TLS1.2, TLS1.3/],
-    [['--tls-min-version=TLS1.3', '--tls-max-version=TLS1.2'], /is above --tls-max-version/],
-    [['--cipher-suites', 'TLS_RSA_WITH_RC4_128_SHA'], /RC4_128_SHA is not supported here/],
+    [['--tls-min-version=TLS1.3', '--tls-max-version=TLS1.2'], /is higher than --tls-max-version/],
+    [['--cipher-suites', 'TLS_RSA_WITH_RC4_128_SHA'], /RC4_128_SHA is not supported/],
     [
       ['--cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA', '--tls-min-version=TLS1.3'],
-      /is for TLS 1.2/,
+      /applies to TLS 1.2/,
     ],
-    [['--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=a'], /exclude each other/],
-    [['--peer-auto-tls', '--peer-client-cert-auth'], /nobody vouches for/],
+    [['--peer-cert-allowed-cn=a', '--peer-cert-allowed-hostname=a'], /are mutually exclusive/],
+    [['--peer-auto-tls', '--peer-client-cert-auth'], /which peers cannot verify/],
     [['--listen-client-urls', 'http://127.0.0.1:99999'], /not a URL/],
     [['--initial-cluster', 'a=http://127.0.0.1:1'], /has no member "default"/],
     [['--initial-cluster', 'default=http://127.0.0.1:1'], /but --initial-advertise-peer-urls is/],
@@ -169,14 +169,17 @@ describe('flags', () => {
   test.each([
     [['--nam', 'x'], 'Did you mean --name?'],
     [['--experimental-pre-vote'], 'Did you mean --pre-vote?'],
-    [['--discovery', 'x'], "It is etcd's. Discovery is not supported here."],
-    [['--discovery-srv', 'x'], "It is etcd's. Discovery is not supported here."],
+    [['--discovery', 'x'], 'This is an etcd setting. Discovery is not supported by Raftdeck.'],
+    [['--discovery-srv', 'x'], 'This is an etcd setting. Discovery is not supported by Raftdeck.'],
     [
       ['--experimental-enable-v2v3', '/v2'],
-      "It is etcd's. The v2 API under keys of your choice is not supported here.",
+      'This is an etcd setting. The v2 API under a custom prefix is not supported by Raftdeck.',
     ],
-    [['--force-new-cluster'], "It is etcd's. This way to start is not supported here."],
-    [['--proxy', 'on'], "It is etcd's. The v2 proxy is not supported here."],
+    [
+      ['--force-new-cluster'],
+      'This is an etcd setting. This startup option is not supported by Raftdeck.',
+    ],
+    [['--proxy', 'on'], 'This is an etcd setting. The v2 proxy is not supported by Raftdeck.'],
     [['--zzzzzzzzzzzz'], 'See raftdeck node --help.'],
     [['--pre-vote', 'false'], 'Write --pre-vote=false.'],
   ])('%j: a way out', (args, hint) => {
@@ -221,7 +224,11 @@ describe('variables', () => {
   test.each([
     ['ETCD_NAMES', /unknown environment variable ETCD_NAMES/, /Did you mean ETCD_NAME\?/],
     ['ETCD_DISCOVERY', /unknown environment variable ETCD_DISCOVERY/, /Discovery is not supported/],
-    ['ETCD_SERVICE_HOST', /ETCD_SERVICE_HOST/, /Unset it: ETCD_\* variables are settings/],
+    [
+      'ETCD_SERVICE_HOST',
+      /ETCD_SERVICE_HOST/,
+      /Unset it: the node reads every ETCD_\* variable as a setting/,
+    ],
     ['ETCD_SNAPSHOT_COUNT', /ETCD_SNAPSHOT_COUNT "x": it must be an integer/, undefined],
   ])('%s is refused by name', (variable, message, hint) => {
     const error = refusal(() => parseWith({ [variable]: 'x' }));

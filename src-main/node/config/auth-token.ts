@@ -1,13 +1,13 @@
 import { ConfigError } from './errors.ts';
 import { duration } from './values.ts';
 
-/** How the tokens of users are made. */
+/** The value of --auth-token: how auth tokens are issued. */
 export type AuthToken =
   | { type: 'simple' }
   | {
       type: 'jwt';
       signMethod: string;
-      /** PEM files; of a method with a shared secret the private key is the secret. */
+      /** Paths of PEM files. For an HMAC method, the private key file holds the shared secret. */
       publicKey: string | undefined;
       privateKey: string | undefined;
       ttlMs: number;
@@ -18,7 +18,7 @@ const SIGN_METHODS = ['RS', 'PS', 'ES', 'HS'].flatMap((kind) =>
 );
 const OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl'];
 
-/** etcd's form: `simple`, or `jwt,sign-method=RS256,priv-key=app.rsa,pub-key=app.rsa.pub,ttl=10m`. */
+/** Parses etcd's syntax: `simple`, or `jwt,sign-method=RS256,priv-key=app.rsa,pub-key=app.rsa.pub,ttl=10m`. */
 export function authToken(text: string): AuthToken {
   const [type, ...pairs] = text.split(',');
   const options = readOptions(pairs);
@@ -44,8 +44,8 @@ function readOptions(pairs: readonly string[]): Map<string, string> {
     if (value === undefined || rest.length > 0) {
       throw new ConfigError(`"${pair}" is not of the form name=value`);
     }
-    if (options.has(name)) throw new ConfigError(`${name} comes twice`);
-    if (!OPTIONS.includes(name)) throw new ConfigError(`"${name}" is none of ${OPTIONS.join()}`);
+    if (options.has(name)) throw new ConfigError(`${name} is specified twice`);
+    if (!OPTIONS.includes(name)) throw new ConfigError(`"${name}" is not one of ${OPTIONS.join()}`);
     if (value !== '') options.set(name, value);
   }
   return options;

@@ -47,13 +47,13 @@ peer-transport-security:
     ...{ watchProgressIntervalMs: 600_000, logOutputs: ['stderr'] },
     clientTls: { allowedHostnames: ['a.example'] },
     peerTls: { trustedCa: { flag: '--peer-trusted-ca-file' }, allowedCommonNames: ['member'] },
-    idleFlags: { '--enable-pprof': 'there is nothing of this kind' },
+    idleFlags: { '--enable-pprof': 'profiling and tracing are not supported' },
   });
 });
 
 test('what is no such file, or has a setting that there is not, is refused by name', async () => {
   await expect(flagsInFile('/nowhere')).rejects.toThrow('--config-file /nowhere: ENOENT');
-  await expect(flagsInFile(file('just words'))).rejects.toThrow('it has no settings');
+  await expect(flagsInFile(file('just words'))).rejects.toThrow('the file contains no settings');
   const flags = await flagsInFile(file('snapshot-cuont: 5'));
   expect(() => parseNodeFlags(flags)).toThrow('unknown flag --snapshot-cuont');
 });

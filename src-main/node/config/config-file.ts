@@ -7,7 +7,7 @@ import { duration } from './values.ts';
 const NAME = 'config-file';
 const FLAG = /^--?config-file(?:=(.*))?$/s;
 
-/** What the file has in a group of its own, by the flags' names. */
+/** The nested sections of the file, each with the keys whose flag has a different name. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'client-transport-security': { 'allowed-hostname': 'client-cert-allowed-hostname' },
   'peer-transport-security': {
@@ -16,7 +16,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** The file of --config-file or its variable. */
+/** Returns the path given by --config-file or ETCD_CONFIG_FILE. */
 export function configFileOf(args: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
   const at = args.findLastIndex((arg) => FLAG.test(arg));
   const given = at < 0 ? undefined : (FLAG.exec(args[at] as string)?.[1] ?? args[at + 1] ?? '');
@@ -24,8 +24,8 @@ export function configFileOf(args: readonly string[], env: NodeJS.ProcessEnv): s
 }
 
 /**
- * etcd's file of settings as the flags that say the same. As in etcd other flags and variables do not count beside it.
- * Throws ConfigError.
+ * Converts an etcd configuration file to the equivalent flags. As in etcd, other flags and environment variables are
+ * ignored when a file is given. Throws ConfigError.
  */
 export async function flagsInFile(path: string): Promise<string[]> {
   const settings = await read(path);
@@ -41,21 +41,21 @@ export async function flagsInFile(path: string): Promise<string[]> {
 
 async function read(path: string): Promise<object> {
   try {
-    // Few nodes need it, and it would take every one longer to start.
+    // Imported lazily, because few nodes need it and it slows down startup.
     const { parse } = await import('yaml');
     const settings: unknown = parse(readFileSync(path, 'utf8'));
     if (typeof settings === 'object' && settings !== null) return settings;
-    throw new Error('it has no settings');
+    throw new Error('the file contains no settings');
   } catch (error) {
     throw new ConfigError(`--${NAME} ${path}: ${errorMessage(error)}`);
   }
 }
 
-/** None for a setting without a value. */
+/** Returns no flag for an empty setting. */
 function flagOf(name: string, value: unknown): string[] {
   if (value === null || value === undefined || value === '') return [];
   const known = flagNamed(name);
-  // A file has durations in nanoseconds.
+  // Numeric durations in the file are nanoseconds.
   const isDuration = known !== undefined && FLAGS[known].parse === duration;
   return [`--${name}=${value}${isDuration && typeof value === 'number' ? 'ns' : ''}`];
 }

@@ -1,54 +1,54 @@
-/** Flags of etcd 3.4 to 3.7 that a node does not have, without their `experimental-`. */
+/** Flags of etcd 3.4 to 3.7 that a node does not implement, without the `experimental-` prefix, grouped by reason. */
 import { ConfigError } from './errors.ts';
 import type { Given } from './flag.ts';
 
 type ByReason = Readonly<Record<string, string>>;
 
-/** Taken, since a node without them is no other one than was asked for. */
+/** Accepted and ignored, because the node still behaves as the user expects. */
 const IDLE: ByReason = {
-  'a member that lags behind the log gets a snapshot': 'snapshot-catchup-entries',
-  'the state is in LMDB, not in bbolt':
+  'a member that falls behind the log receives a snapshot': 'snapshot-catchup-entries',
+  'the state is stored in LMDB, not in bbolt':
     'backend-batch-interval backend-batch-limit backend-bbolt-freelist-type memory-mlock' +
     ' bootstrap-defrag-threshold-megabytes txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag',
-  'a client that has vanished is noticed within three minutes':
+  'a dead client is detected within three minutes':
     'grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout',
-  'the members have a protocol of their own':
+  'members use their own peer protocol':
     'raft-read-timeout raft-write-timeout set-member-localaddr',
-  'a new cluster elects its leader at once': 'initial-election-tick-advance',
-  'a port is free again as soon as its node has ended': 'socket-reuse-port socket-reuse-address',
+  'a new cluster elects its leader immediately': 'initial-election-tick-advance',
+  'a port can be reused as soon as its node exits': 'socket-reuse-port socket-reuse-address',
   'there is no v2 store': 'v2-deprecation',
-  'the JSON gateway calls no server': 'client-cert-file client-key-file',
-  'all is synced before it is acknowledged': 'unsafe-no-fsync',
-  'the time that leases have left is always kept':
+  'the JSON gateway makes no client connections': 'client-cert-file client-key-file',
+  'every write is synced before it is acknowledged': 'unsafe-no-fsync',
+  'remaining lease TTLs are always persisted':
     'enable-lease-checkpoint enable-lease-checkpoint-persist',
   '--experimental-corrupt-check-time compares all the data':
     'compact-hash-check-enabled compact-hash-check-time',
-  'the version of the cluster only rises': 'downgrade-check-time',
-  'the log has lines of JSON, and is left to logrotate':
+  'downgrades are not supported': 'downgrade-check-time',
+  'the log is always JSON lines; use logrotate to rotate it':
     'log-format enable-log-rotation log-rotation-config-json',
-  'times are in the metrics, not in the log':
+  'latencies are reported in the metrics, not in the log':
     'warning-apply-duration warning-unary-request-duration',
-  'there are the metrics of "basic"': 'metrics',
-  'there is nothing of this kind':
+  'only the "basic" metrics are available': 'metrics',
+  'profiling and tracing are not supported':
     'enable-pprof enable-distributed-tracing distributed-tracing-address' +
     ' distributed-tracing-service-name distributed-tracing-instance-id distributed-tracing-sampling-rate',
-  'it is for discovery, which is not supported':
+  'discovery is not supported':
     'discovery-fallback discovery-proxy discovery-srv-name discovery-dial-timeout discovery-request-timeout' +
     ' discovery-keepalive-time discovery-keepalive-timeout discovery-insecure-transport' +
     ' discovery-insecure-skip-tls-verify discovery-cert discovery-key discovery-cacert discovery-user' +
     ' discovery-password',
-  'it is for the v2 proxy, which is not supported':
+  'the v2 proxy is not supported':
     'proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout proxy-read-timeout',
 };
 
-/** Refused: who gives them expects something else than a node would do. */
+/** Rejected, because ignoring them would not do what the user expects. */
 const REFUSED: ByReason = {
-  'This old way to name an authority': 'ca-file peer-ca-file',
+  'This deprecated form of the CA flag': 'ca-file peer-ca-file',
   Discovery: 'discovery discovery-srv discovery-token discovery-endpoints',
   'The v2 proxy': 'proxy',
-  'The v2 API under keys of your choice': 'enable-v2v3',
-  'This way of logging': 'debug log-package-levels',
-  'This way to start': 'force-new-cluster wal-dir',
+  'The v2 API under a custom prefix': 'enable-v2v3',
+  'This logging option': 'debug log-package-levels',
+  'This startup option': 'force-new-cluster wal-dir',
 };
 
 const SWITCHES = new Set(
@@ -60,17 +60,19 @@ const SWITCHES = new Set(
     ' discovery-insecure-skip-tls-verify debug force-new-cluster'
   ).split(' '),
 );
-/** As good as leaving the flag out. */
+/** Values that are equivalent to omitting the flag. */
 const OFF = new Set(['', 'false', 'off']);
 
 export interface EtcdFlag {
-  /** It takes no value. */
+  /** True for a boolean flag, which takes no value. */
   readonly isSwitch: boolean;
-  /** Why it has no effect with this value; undefined if nobody need be told. Throws ConfigError if it is refused. */
+  /**
+   * Returns why the flag is ignored, or undefined if no warning is needed. Throws ConfigError if the flag is rejected.
+   */
   effect(given: Given): string | undefined;
 }
 
-/** Undefined if etcd has no such flag, or the node has it, too. */
+/** Returns undefined if etcd has no such flag, or if the node implements it. */
 export function etcdFlag(name: string): EtcdFlag | undefined {
   const plain = name.replace(/^experimental-/, '');
   const reason = reasonFor(IDLE, plain);
@@ -82,7 +84,7 @@ export function etcdFlag(name: string): EtcdFlag | undefined {
       if (OFF.has(text) || refused === undefined) return reason;
       throw new ConfigError(
         `unknown ${where.startsWith('--') ? 'flag' : 'environment variable'} ${where}`,
-        `It is etcd's. ${refused} is not supported here.`,
+        `This is an etcd setting. ${refused} is not supported by Raftdeck.`,
       );
     },
   };

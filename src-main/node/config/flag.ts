@@ -1,17 +1,17 @@
 import { boolean } from './values.ts';
 
-/** What a user wrote, and where, for messages. */
+/** A value as the user wrote it, and the flag or variable that it came from, for error messages. */
 export interface Given {
   text: string;
   where: string;
 }
 
-/** One setting: a flag, and a variable of the same name. */
+/** A setting that can be given as a flag or as an environment variable. */
 export interface Flag<T> {
-  /** What stands for the value in the help; undefined for a switch, which needs none. */
+  /** The placeholder for the value in --help; undefined for a boolean flag. */
   takes: string | undefined;
   parse(value: string): T;
-  /** In the form in which a user would write it; undefined if there is none. */
+  /** The default, as a user would write it; undefined if there is none. */
   fallback: string | undefined;
   help: string;
 }
@@ -25,7 +25,7 @@ export function flag<T>(
   return { takes, parse, fallback, help };
 }
 
-/** Without a default. */
+/** Defines a flag without a default. */
 export function optional<T>(
   takes: string,
   parse: (value: string) => T,
@@ -34,7 +34,7 @@ export function optional<T>(
   return { takes, parse, fallback: undefined, help };
 }
 
-/** Go's boolean flag: `--x`, `--x=true`, `--x=false`. */
+/** Defines a Go-style boolean flag: `--x`, `--x=true`, `--x=false`. */
 export function onOff(fallback: boolean, help: string): Flag<boolean> {
   return { takes: undefined, parse: boolean, fallback: String(fallback), help };
 }

@@ -16,61 +16,76 @@ import {
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'dpanic', 'panic', 'fatal'] as const;
 
-/** Every setting of a node. The names and, where they are not noted as ours, the meanings are etcd's. */
+/** Every setting of a node. Names and meanings are etcd's, unless marked "Raftdeck only". */
 export const FLAGS = {
   name: flag('<name>', nonEmpty, 'default', 'human-readable name of this member'),
-  'data-dir': optional('<dir>', text, 'data folder (default: <name>.raftdeck)'),
+  'data-dir': optional('<dir>', text, 'data directory (default: <name>.raftdeck)'),
   'database-url': optional(
     '<url>',
     text,
-    "a PostgreSQL that keeps the keys for any number of nodes (ours, not etcd's)",
+    'store the keys in this PostgreSQL database, which any number of nodes can share (Raftdeck only)',
   ),
-  'listen-client-urls': flag('<urls>', urls, 'http://127.0.0.1:2379', 'where to serve clients'),
-  'advertise-client-urls': optional('<urls>', urls, 'client URLs told to others'),
+  'listen-client-urls': flag(
+    '<urls>',
+    urls,
+    'http://127.0.0.1:2379',
+    'URLs to listen on for clients',
+  ),
+  'advertise-client-urls': optional('<urls>', urls, 'client URLs to advertise'),
   'listen-client-http-urls': flag(
     '<urls>',
     optionalUrls,
     '',
-    'where to serve clients, too, for those who keep HTTP apart',
+    'additional client URLs, for setups that separate HTTP from gRPC',
   ),
   'listen-metrics-urls': flag(
     '<urls>',
     optionalUrls,
     '',
-    'where to serve /metrics and the probes alone, as /health',
+    'URLs that serve only /metrics and probes such as /health',
   ),
-  'listen-peer-urls': flag('<urls>', urls, 'http://127.0.0.1:2380', 'where to serve members'),
-  'initial-advertise-peer-urls': optional('<urls>', urls, 'peer URLs told to others'),
-  'initial-cluster': optional('<list>', parseInitialCluster, 'name=peerUrl,… of the first members'),
+  'listen-peer-urls': flag('<urls>', urls, 'http://127.0.0.1:2380', 'URLs to listen on for peers'),
+  'initial-advertise-peer-urls': optional('<urls>', urls, 'peer URLs to advertise'),
+  'initial-cluster': optional('<list>', parseInitialCluster, 'initial members, as name=peerUrl,…'),
   'initial-cluster-state': flag('<state>', choice('new', 'existing'), 'new', 'new or existing'),
-  'initial-cluster-token': flag('<token>', text, 'etcd-cluster', 'sets clusters apart'),
-  'strict-reconfig-check': onOff(true, 'refuse changes of membership that would lose the quorum'),
+  'initial-cluster-token': flag(
+    '<token>',
+    text,
+    'etcd-cluster',
+    'token that distinguishes this cluster from others',
+  ),
+  'strict-reconfig-check': onOff(true, 'reject membership changes that would cause quorum loss'),
   'strict-capability': onOff(
     false,
-    "a new cluster serves only once every member has joined (ours, not etcd's)",
+    'reject requests in a new cluster until every member has joined (Raftdeck only)',
   ),
   'heartbeat-interval': flag(
     '<ms>',
     integer(1),
     '100',
-    'time between heartbeats; one about every election timeout if there is nothing to tell',
+    'time between heartbeats; an idle leader sends about one per election timeout',
   ),
   'election-timeout': flag('<ms>', integer(10), '1000', 'time without a leader before an election'),
-  'pre-vote': onOff(true, 'ask before an election, so that nobody who rejoins disturbs a leader'),
+  'pre-vote': onOff(true, 'run a pre-vote, so that a rejoining member does not disrupt the leader'),
   'snapshot-count': flag('<n>', integer(1), '10000', 'applied entries between log compactions'),
   'max-wals': flag(
     '<n>',
     integer(0),
     '5',
-    'taken as in etcd; log files that no restart needs always go at once, the others never',
+    'accepted for compatibility; WAL files are deleted as soon as no restart needs them',
   ),
   'max-snapshots': flag(
     '<n>',
     integer(0),
     '5',
-    'taken as in etcd; there is one state, and no snapshot files are kept',
+    'accepted for compatibility; no snapshot files are kept',
   ),
-  'quota-backend-bytes': flag('<n>', integer(-1), '0', '0: 2 GiB; negative: no limit'),
+  'quota-backend-bytes': flag(
+    '<n>',
+    integer(-1),
+    '0',
+    'storage quota; 0: 2 GiB; negative: no limit',
+  ),
   'auto-compaction-mode': flag(
     '<mode>',
     choice('periodic', 'revision'),
@@ -79,34 +94,34 @@ export const FLAGS = {
   ),
   'auto-compaction-retention': flag('<value>', text, '0', 'how much history to keep; 0: all'),
   ...TLS_FLAGS,
-  'enable-grpc-gateway': onOff(true, 'serve the methods of gRPC as JSON over HTTP, under /v3/'),
-  'enable-v2': onOff(false, 'serve the API of etcd 2 under /v2/, for old tools'),
+  'enable-grpc-gateway': onOff(true, 'serve the gRPC methods as JSON over HTTP, under /v3/'),
+  'enable-v2': onOff(false, 'serve the etcd v2 API under /v2/, for legacy tools'),
   cors: flag(
     '<origins>',
     set,
     '',
-    'sites whose pages may call this member, such as https://ui.example, or *; none by default (etcd: *)',
+    'origins allowed by CORS, such as https://ui.example, or *; none by default (etcd: *)',
   ),
   'host-whitelist': flag(
     '<names>',
     set,
     '*',
-    'names by which clients without TLS may reach this member; pages need theirs in it, or an address',
+    'host names accepted from HTTP clients without TLS; browsers must use a listed name or an IP address',
   ),
-  'max-txn-ops': flag('<n>', integer(1), '128', 'operations in one transaction'),
-  'max-request-bytes': flag('<n>', integer(1), '1572864', 'largest request'),
+  'max-txn-ops': flag('<n>', integer(1), '128', 'maximum operations in a transaction'),
+  'max-request-bytes': flag('<n>', integer(1), '1572864', 'maximum request size'),
   'max-concurrent-streams': flag(
     '<n>',
     integer(1, 2 ** 32 - 1),
     '100000',
-    'calls that one connection may have open at once; its client has further ones wait',
+    'maximum concurrent calls per connection; the client queues further calls',
   ),
-  'experimental-max-learners': flag('<n>', integer(0), '1', 'learners in the cluster'),
+  'experimental-max-learners': flag('<n>', integer(0), '1', 'maximum learners in the cluster'),
   'feature-gates': flag(
     '<list>',
     set,
     '',
-    'InitialCorruptCheck=true is --experimental-initial-corrupt-check; others have no effect',
+    'InitialCorruptCheck=true sets --experimental-initial-corrupt-check; other gates are ignored',
   ),
   'experimental-initial-corrupt-check': onOff(
     false,
@@ -116,7 +131,7 @@ export const FLAGS = {
     '<duration>',
     duration,
     '0s',
-    'time between comparisons of the data with the other members; 0: none',
+    'time between corruption checks against the other members; 0 disables them',
   ),
   'experimental-watch-progress-notify-interval': flag(
     '<duration>',
@@ -128,40 +143,40 @@ export const FLAGS = {
     '<n>',
     integer(1, 100_000),
     '50',
-    'rows of history that a compaction removes before it lets requests pass (etcd: 1000)',
+    'history rows that a compaction deletes per batch before it yields to requests (etcd: 1000)',
   ),
   'experimental-compaction-sleep-interval': flag(
     '<duration>',
     duration,
     '0s',
-    'least rest of a compaction after each of these; it rests three times as long as it worked',
+    'minimum pause between compaction batches; a compaction pauses three times as long as it worked',
   ),
   'experimental-fault-lab': onOff(
     false,
-    "let clients cut links, slow down or break the disk of this member (ours, not etcd's); on 127.0.0.1 only",
+    'allow clients to inject network and disk faults into this member; requires 127.0.0.1 (Raftdeck only)',
   ),
   'experimental-restore-from': optional(
     '<file>',
     text,
-    "a first start begins with this snapshot's keys and leases (ours, not etcd's)",
+    'on the first start, restore keys and leases from this snapshot (Raftdeck only)',
   ),
   'auth-token': flag(
     '<kind>',
     authToken,
     'simple',
-    'simple: tokens that members remember; or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m',
+    'token type: simple, or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m',
   ),
-  'auth-token-ttl': flag('<s>', integer(0), '300', 'life of a simple token that is not used'),
-  'bcrypt-cost': flag('<n>', integer(0), '10', 'strength of the hashes of passwords, 4 to 31'),
-  logger: flag('<kind>', choice('zap'), 'zap', 'zap: lines of JSON, the only kind there is'),
-  'log-level': flag('<level>', choice(...LEVELS), 'info', `least level to log: ${LEVELS.join()}`),
-  'log-outputs': flag('<list>', list, 'stderr', 'default, stderr, stdout or files'),
+  'auth-token-ttl': flag('<s>', integer(0), '300', 'seconds until an unused simple token expires'),
+  'bcrypt-cost': flag('<n>', integer(0), '10', 'bcrypt cost for password hashes, 4 to 31'),
+  logger: flag('<kind>', choice('zap'), 'zap', 'log format; only zap (JSON lines) is supported'),
+  'log-level': flag('<level>', choice(...LEVELS), 'info', `minimum log level: ${LEVELS.join()}`),
+  'log-outputs': flag('<list>', list, 'stderr', 'default, stderr, stdout or file paths'),
 };
 
 export type FlagName = keyof typeof FLAGS;
 export type Settings = { [Name in FlagName]: ReturnType<(typeof FLAGS)[Name]['parse']> };
 
-/** etcd's rule: `--initial-cluster` is ETCD_INITIAL_CLUSTER. */
+/** As in etcd, the variable for `--initial-cluster` is ETCD_INITIAL_CLUSTER. */
 export const VARIABLE_PREFIX = 'ETCD_';
 
 export function variableOf(name: string): string {
@@ -176,13 +191,13 @@ function isFlag(name: string): name is FlagName {
   return Object.hasOwn(FLAGS, name);
 }
 
-/** The same settings as etcd 3.6 and later call them. */
+/** Flags that lost their `experimental-` prefix in etcd 3.6. Both names are accepted. */
 const NO_EXPERIMENTS = new Set([
   ...['max-learners', 'corrupt-check-time', 'watch-progress-notify-interval'],
   ...['compaction-batch-limit', 'compaction-sleep-interval', 'peer-skip-client-san-verification'],
 ]);
 
-/** Under whatever name somebody gives it; undefined if there is no such flag. */
+/** Resolves a flag name or its alias. Returns undefined for an unknown flag. */
 export function flagNamed(name: string): FlagName | undefined {
   const known = NO_EXPERIMENTS.has(name) ? `experimental-${name}` : name;
   return isFlag(known) ? known : undefined;

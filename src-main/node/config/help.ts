@@ -4,16 +4,16 @@ import { FLAGS } from './flags.ts';
 const WIDTH = 100;
 const INDENT = 8;
 
-/** The text of `raftdeck node --help`. */
+/** Returns the text of `raftdeck node --help`. */
 export function helpText(): string {
   const lines = [
     'Usage: raftdeck node [flags]',
     '',
-    "Run one store node in the foreground. Takes etcd's flags of the same names, and their",
-    'environment variables: --initial-cluster is ETCD_INITIAL_CLUSTER. A flag wins over its variable.',
+    "Run an etcd-compatible node in the foreground. Accepts etcd's flags and environment variables:",
+    'ETCD_INITIAL_CLUSTER sets --initial-cluster. A flag overrides its variable.',
     'Durations are written as 500ms, 30s, 1h30m.',
-    "--config-file <file> takes etcd's file of settings in YAML instead of all flags and variables.",
-    'Other flags of etcd are taken, too; the log says why they have no effect.',
+    '--config-file <file> reads an etcd YAML configuration file and ignores all flags and variables.',
+    'Most other etcd flags are accepted and ignored; the log explains why.',
     '',
   ];
   for (const [name, { takes, fallback, help }] of Object.entries<Flag<unknown>>(FLAGS)) {

@@ -17,14 +17,14 @@ export type CommandLine =
   | { wants: 'help' | 'version' }
   | { wants: 'run'; settings: Settings; idle: IdleFlags };
 
-/** Flags that have no effect, and why. */
+/** The ignored flags, each with the reason. */
 export type IdleFlags = Record<string, string>;
 
 class GivenSettings {
   readonly byName = new Map<FlagName, Given>();
   readonly idle: IdleFlags = {};
 
-  /** False if there is no such flag. Throws ConfigError for one of etcd's that is refused. */
+  /** Returns false for an unknown flag. Throws ConfigError for an etcd flag that is rejected. */
   add(name: string, given: Given): boolean {
     const known = flagNamed(name);
     if (known !== undefined) this.byName.set(known, given);
@@ -35,7 +35,7 @@ class GivenSettings {
   }
 }
 
-/** etcd's rule: a flag wins over its variable, the variable over the default. Throws ConfigError. */
+/** As in etcd, a flag overrides its variable, which overrides the default. Throws ConfigError. */
 export function readSettings(args: string[], env: NodeJS.ProcessEnv): CommandLine {
   const given = new GivenSettings();
   const flags = readFlags(args);
@@ -54,7 +54,9 @@ export function readSettings(args: string[], env: NodeJS.ProcessEnv): CommandLin
   return { wants: 'run', settings, idle: given.idle };
 }
 
-/** Go's flag syntax: one dash or two, the value after = or as the next argument, the last one wins. */
+/**
+ * Parses Go's flag syntax: one or two dashes, and the value after = or as the next argument. The last occurrence wins.
+ */
 function readFlags(args: string[]): Map<string, Given> | 'help' | 'version' {
   const given = new Map<string, Given>();
   for (let i = 0; i < args.length; i++) {
@@ -73,7 +75,7 @@ function readFlags(args: string[]): Map<string, Given> | 'help' | 'version' {
   return given;
 }
 
-/** Undefined if there is no such flag. */
+/** Returns undefined for an unknown flag. */
 function takesNoValue(name: string): boolean | undefined {
   const known = flagNamed(name);
   return known === undefined ? etcdFlag(name)?.isSwitch : FLAGS[known].takes === undefined;
@@ -85,11 +87,11 @@ function stray(arg: string, before: string | undefined): ConfigError {
     `unexpected argument "${arg}"`,
     takesNoValue(name)
       ? `Write --${name}=${arg}.`
-      : 'A node takes flags only. See raftdeck node --help.',
+      : 'A node accepts only flags. See raftdeck node --help.',
   );
 }
 
-/** As in etcd, a variable that is empty is one that is not set. */
+/** As in etcd, an empty variable counts as unset. */
 function readVariables(env: NodeJS.ProcessEnv, given: GivenSettings): void {
   for (const [variable, value] of Object.entries(env).sort()) {
     if (!variable.startsWith(VARIABLE_PREFIX) || value === undefined || value === '') continue;

@@ -4,57 +4,64 @@ import { ConfigError } from './errors.ts';
 import { type Flag, flag, onOff, optional } from './flag.ts';
 import { integer, list } from './values.ts';
 
-/** Node refuses dates after the year 9999. */
+/** Node.js rejects dates after the year 9999. */
 const MAX_YEARS = 1_000;
 
-/** As in etcd an empty value is none. */
+/** As in etcd, an empty value counts as unset. */
 const file = (help: string) => optional('<file>', (path) => path || undefined, help);
 const names = (value: string) => list(value).filter((name) => name !== '');
 
-/** Certificates and how they are checked; `https` in the listen URLs turns TLS on. */
+/** The certificate flags. TLS itself is enabled by `https` in a listen URL. */
 export const TLS_FLAGS = {
-  'cert-file': file('certificate for clients, PEM; other certificates of its chain may follow'),
-  'key-file': file('its private key, PEM, without a passphrase'),
-  'trusted-ca-file': file('clients must show a certificate of one of these authorities'),
+  'cert-file': file(
+    'server certificate for client connections (PEM), optionally followed by its chain',
+  ),
+  'key-file': file('private key for --cert-file (PEM, without a passphrase)'),
+  'trusted-ca-file': file('require client certificates signed by one of these CAs'),
   'client-cert-auth': onOff(
     false,
-    'clients must show a certificate; its common name is their user, if they log in as no other',
+    'require a client certificate; its common name is the user unless the client sends a token',
   ),
-  'client-crl-file': file('revoked certificates of clients, PEM or DER'),
+  'client-crl-file': file('revocation list for client certificates (PEM or DER)'),
   'client-cert-allowed-hostname': optional(
     '<list>',
     names,
-    "hosts or addresses, one of which a client's certificate must be for",
+    'a client certificate must be valid for one of these host names or addresses',
   ),
-  'auto-tls': onOff(false, 'make a certificate for clients if none is given'),
-  'peer-cert-file': file('certificate for the other members'),
-  'peer-key-file': file('its private key'),
-  'peer-client-cert-file': file('certificate to connect to them with (default: --peer-cert-file)'),
-  'peer-client-key-file': file('its private key'),
-  'peer-trusted-ca-file': file('members must show a certificate of one of these authorities'),
-  'peer-client-cert-auth': onOff(false, 'members must show a certificate'),
-  'peer-crl-file': file('revoked certificates of members'),
-  'peer-cert-allowed-cn': optional('<list>', names, "common names that a member's may have"),
+  'auto-tls': onOff(false, 'generate a self-signed certificate if --cert-file is not set'),
+  'peer-cert-file': file('certificate for peer connections'),
+  'peer-key-file': file('private key for --peer-cert-file'),
+  'peer-client-cert-file': file(
+    'certificate for outgoing peer connections (default: --peer-cert-file)',
+  ),
+  'peer-client-key-file': file('private key for --peer-client-cert-file'),
+  'peer-trusted-ca-file': file('require peer certificates signed by one of these CAs'),
+  'peer-client-cert-auth': onOff(false, 'require a certificate from peers'),
+  'peer-crl-file': file('revocation list for peer certificates'),
+  'peer-cert-allowed-cn': optional('<list>', names, 'allowed common names of peer certificates'),
   'peer-cert-allowed-hostname': optional(
     '<list>',
     names,
-    "hosts or addresses, one of which a member's must be for",
+    'a peer certificate must be valid for one of these host names or addresses',
   ),
-  'peer-auto-tls': onOff(false, 'make a certificate for members if none is given'),
+  'peer-auto-tls': onOff(
+    false,
+    'generate a self-signed certificate if --peer-cert-file is not set',
+  ),
   'experimental-peer-skip-client-san-verification': onOff(
     false,
-    'take a certificate of a member from any address, not only from those that it is for',
+    "do not check a peer's address against the SANs of its certificate",
   ),
   'self-signed-cert-validity': flag(
     '<years>',
     integer(1, MAX_YEARS),
     '1',
-    'for how long the certificates that are made are good',
+    'validity period of generated certificates',
   ),
   'cipher-suites': optional(
     '<list>',
     ciphers,
-    'of TLS 1.2, such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
+    'allowed TLS 1.2 cipher suites, such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
   ),
   'tls-min-version': version('TLS1.2'),
   'tls-max-version': version('TLS1.3'),
@@ -75,5 +82,5 @@ function ciphers(value: string): string | undefined {
   if (value === '') return undefined;
   const { known, unknown } = opensslCiphers(names(value));
   if (unknown.length === 0) return known.join(':');
-  throw new ConfigError(`${unknown.join(', ')} is not supported here`);
+  throw new ConfigError(`${unknown.join(', ')} is not supported`);
 }

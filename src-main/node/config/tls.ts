@@ -49,13 +49,13 @@ export function peerTls(settings: Settings, dataDir: string): PeerTlsOptions {
   };
   if (selfSigned && (wantsCertificates(options) || isPicky(options))) {
     throw new ConfigError(
-      '--peer-auto-tls makes certificates that nobody vouches for, so members cannot check them',
-      'Give --peer-cert-file and --peer-key-file, or leave out what checks them.',
+      '--peer-auto-tls generates self-signed certificates, which peers cannot verify',
+      'Set --peer-cert-file and --peer-key-file, or remove the flags that verify peer certificates.',
     );
   }
   if (options.allowedCommonNames.length > 0 && options.allowedHostnames.length > 0) {
     throw new ConfigError(
-      '--peer-cert-allowed-cn and --peer-cert-allowed-hostname exclude each other',
+      '--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive',
     );
   }
   return options;
@@ -70,10 +70,10 @@ function common(settings: Settings) {
   const maxVersion = settings['tls-max-version'];
   const ciphers = settings['cipher-suites'];
   if (minVersion > maxVersion)
-    throw new ConfigError('--tls-min-version is above --tls-max-version');
+    throw new ConfigError('--tls-min-version is higher than --tls-max-version');
   if (minVersion === 'TLSv1.3' && ciphers !== undefined) {
     throw new ConfigError(
-      '--cipher-suites is for TLS 1.2, which --tls-min-version TLS1.3 excludes',
+      '--cipher-suites applies to TLS 1.2, which --tls-min-version TLS1.3 excludes',
     );
   }
   return { minVersion, maxVersion, ciphers };
@@ -84,11 +84,11 @@ function fileOf(settings: Settings, name: FileFlag): NamedFile | undefined {
   return path === undefined ? undefined : { flag: `--${name}`, path };
 }
 
-/** Both or none. */
+/** Returns a certificate and its key. Throws ConfigError if only one of them is set. */
 function pair(settings: Settings, certFlag: FileFlag, keyFlag: FileFlag) {
   const [cert, key] = [fileOf(settings, certFlag), fileOf(settings, keyFlag)];
   if ((cert === undefined) !== (key === undefined)) {
-    throw new ConfigError(`--${certFlag} and --${keyFlag} go together`);
+    throw new ConfigError(`--${certFlag} and --${keyFlag} must be set together`);
   }
   return { cert, key };
 }
@@ -115,7 +115,7 @@ function checkServed(
   if (url === undefined || hasCertificate) return;
   const [cert, key] = flag === 'listen-peer-urls' ? ['peer-cert', 'peer-key'] : ['cert', 'key'];
   throw new ConfigError(
-    `--${flag} has ${url}, and there is no certificate for it`,
-    `Give --${cert}-file and --${key}-file, or --${auto} to have one made.`,
+    `--${flag} includes ${url}, but no certificate is configured`,
+    `Set --${cert}-file and --${key}-file, or use --${auto} to generate one.`,
   );
 }

@@ -1,9 +1,10 @@
+// Errors for unknown flags and variables, with spelling suggestions.
 import { ConfigError } from './errors.ts';
 import { FLAGS, nameOf, VARIABLE_PREFIX, variableOf } from './flags.ts';
 
-/** Read by etcd, but no setting; node-args of the supervisor lets it pass for older etcds. */
+/** etcd reads this variable, but it is not a setting. The supervisor passes it on for older etcd versions. */
 const NO_SETTINGS = new Set([variableOf('unsupported-arch')]);
-/** A name that differs by more than this is not taken for a typing mistake. */
+/** The largest edit distance that counts as a typo. */
 const MAX_DISTANCE = 3;
 
 export function unknownFlag(name: string): ConfigError {
@@ -17,7 +18,7 @@ export function unknownVariable(variable: string): ConfigError {
   const more = hint(nameOf(variable), variableOf);
   return new ConfigError(
     `unknown environment variable ${variable}`,
-    `${more} Unset it: ${VARIABLE_PREFIX}* variables are settings of the node.`,
+    `${more} Unset it: the node reads every ${VARIABLE_PREFIX}* variable as a setting.`,
   );
 }
 
@@ -32,7 +33,7 @@ function hint(name: string, spell: (known: string) => string): string {
 
 function nearest(name: string): string | undefined {
   const ranked = Object.keys(FLAGS)
-    // The distance is at least that of the lengths; to count it for a very long name would take long.
+    // The distance is at least the difference in length, so this skips the slow comparison for very long names.
     .filter((known) => Math.abs(known.length - name.length) <= MAX_DISTANCE)
     .map((known) => ({ known, distance: editDistance(name, known) }))
     .filter(({ known, distance }) => distance <= Math.min(MAX_DISTANCE, known.length / 2))
@@ -41,7 +42,7 @@ function nearest(name: string): string | undefined {
   return Object.hasOwn(FLAGS, plain) ? plain : ranked[0]?.known;
 }
 
-/** Levenshtein's: insertions, deletions and replacements from one to the other. */
+/** Returns the Levenshtein distance. */
 function editDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, i) => i);
   for (let i = 1; i <= from.length; i++) {

@@ -3,7 +3,7 @@ import { ConfigError } from './errors.ts';
 export interface Address {
   host: string;
   port: number;
-  /** https */
+  /** True for https. */
   secure: boolean;
 }
 
@@ -14,13 +14,13 @@ export interface InitialMember {
 
 export interface AutoCompaction {
   mode: 'periodic' | 'revision';
-  /** Milliseconds for periodic, revisions for revision; 0 is off. */
+  /** Milliseconds in periodic mode, revisions in revision mode. 0 disables auto-compaction. */
   retention: number;
 }
 
-/* Each of these reads a flag's text and throws a ConfigError that says what it wants instead. */
+/* Each parser below takes a flag's text, and throws a ConfigError that describes the expected form. */
 
-/** Brackets hold an IPv6 address, which may end as an IPv4 one does. */
+/** An IPv6 address is in brackets, and may end in dotted IPv4 notation. */
 const URL_PATTERN = /^http(s?):\/\/(\[[0-9a-fA-F:.]+\]|[^:/[\]\s?#@]+):(\d{1,5})\/?$/;
 
 /** Splits `http://host:port` and `https://host:port`. */
@@ -61,7 +61,7 @@ export function list(value: string): string[] {
   return value.split(',').map((item) => item.trim());
 }
 
-/** Items without order; none of an empty text. */
+/** Parses a comma-separated set. An empty string gives an empty set. */
 export function set(value: string): ReadonlySet<string> {
   return new Set(list(value).filter((item) => item !== ''));
 }
@@ -87,7 +87,7 @@ export function choice<T extends string>(...choices: T[]): (value: string) => T 
 const TRUE = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
 const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
 
-/** What Go's strconv.ParseBool takes. */
+/** Accepts the same values as Go's strconv.ParseBool. */
 export function boolean(value: string): boolean {
   if (!TRUE.has(value) && !FALSE.has(value)) throw new ConfigError('it must be true or false');
   return TRUE.has(value);
@@ -103,13 +103,13 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
 };
-/** setTimeout takes no more than 2^31 - 1 ms, and nobody waits longer than 24 days. */
+/** The longest delay that setTimeout accepts, about 24 days. */
 export const MAX_DURATION_MS: number = 2 ** 31 - 1;
 
-/** Longer texts are refused before they are parsed: endless digits would take endless time. */
+/** Longer text is rejected before parsing, because a long run of digits makes the pattern slow. */
 const MAX_DURATION_CHARS = 100;
 
-/** A duration as Go writes it, such as 1h30m, 1.5s or 0, in milliseconds. Negative ones are refused. */
+/** Parses a Go duration, such as 1h30m, 1.5s or 0, into milliseconds. Rejects negative durations. */
 export function duration(value: string): number {
   if (/^[+-]?0$/.test(value)) return 0;
   const text = value.length > MAX_DURATION_CHARS ? '' : value;
@@ -122,7 +122,7 @@ export function duration(value: string): number {
   return ms;
 }
 
-/** `name=url,name=url`; a name that comes twice has several URLs, as in etcd. */
+/** Parses `name=url,name=url`. As in etcd, a repeated name gives that member several URLs. */
 export function parseInitialCluster(value: string): InitialMember[] {
   const members = new Map<string, string[]>();
   for (const part of value.split(',')) {
@@ -136,7 +136,10 @@ export function parseInitialCluster(value: string): InitialMember[] {
   return [...members].map(([name, peerUrls]) => ({ name, peerUrls }));
 }
 
-/** etcd's rule: a bare number is hours for periodic and revisions for revision; else a duration. */
+/**
+ * As in etcd, a bare number means hours in periodic mode and revisions in revision mode. Periodic mode also accepts a
+ * duration.
+ */
 export function parseRetention(mode: AutoCompaction['mode'], value: string): number {
   const isNumber = /^\d+$/.test(value);
   if (mode === 'revision') {

@@ -1,7 +1,7 @@
-/** Who may call a member over HTTP besides programs that use an address. */
+/** Restricts which browser origins and host names can reach a member over HTTP. */
 export interface WebAccess {
-  /** Origins whose pages may call this member; `*` is every one. From --cors. */
+  /** The origins allowed by --cors. `*` allows all. */
   readonly origins: ReadonlySet<string>;
-  /** Names by which clients without TLS may reach it; `*` is every one. From --host-whitelist. */
+  /** The host names that --host-whitelist allows for clients without TLS. `*` allows all. */
   readonly hosts: ReadonlySet<string>;
 }

@@ -1,7 +1,8 @@
 /** Our node on a PostgreSQL, beside kine on the same one and a node that keeps its keys itself. */
 import { totalmem } from 'node:os';
 import { until } from '../../src-main/base/testing/wait.ts';
-import { Connections, type Statement } from '../../src-main/node/database/connections.ts';
+import { Connections } from '../../src-main/node/database/connections.ts';
+import type { Statement } from '../../src-main/node/database/session.ts';
 import { ensureKine } from '../support/kine.mjs';
 import { TestPostgres } from '../support/postgres.ts';
 import { FOLDER_KEYS } from './client/messages.ts';

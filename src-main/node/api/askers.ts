@@ -7,15 +7,12 @@ import type { ApiDeps } from './deps.ts';
 import { apiError } from './errors.ts';
 import { SimpleTokens } from './simple-tokens.ts';
 
-/** Signed tokens that were checked once, at most; their users log in again and again. */
+/** The size limit of the cache of verified JWTs. Every login creates a new token, so the cache must be bounded. */
 const MAX_VERIFIED = 10_000;
 
 type Verified = NonNullable<Awaited<ReturnType<SignedTokens['verify']>>>;
 
-/** Who makes a call, asked anew for each thing that it does: it may last long. Throws InvalidAuthToken. */
-export type AskerNow = () => Asker | undefined;
-
-/** Says who makes a call: by its token, or else by the name in the client's certificate. */
+/** Identifies the caller by its token, or else by the common name in its client certificate. */
 export class Askers {
   readonly #backend: Backend;
   readonly #deps: ApiDeps;
@@ -30,12 +27,12 @@ export class Askers {
     this.#simple = new SimpleTokens(this.#users, deps.clock, deps.secrets.tokenTtlMs);
   }
 
-  /** While access control is off nobody has to be anybody. */
+  /** True if authentication is enabled. */
   get isOn(): boolean {
     return this.#users.enabled;
   }
 
-  /** Undefined for nobody, and while access control is off. Throws InvalidAuthToken. */
+  /** Returns undefined for an anonymous caller, or while authentication is disabled. Throws InvalidAuthToken. */
   of(context: CallContext): Asker | undefined {
     if (!this.#users.enabled) return undefined;
     const token = tokenOf(context);
@@ -45,13 +42,13 @@ export class Askers {
     return asker;
   }
 
-  /** Whether `of` can answer, as for every call but a client's first. */
+  /** Returns true if `of` needs no prior token lookup, as for every call except a client's first. */
   knows(context: CallContext): boolean {
     const token = tokenOf(context);
     return token === undefined || this.#read(token) !== undefined;
   }
 
-  /** Makes `of` know the call's token, if it is good. */
+  /** Looks up or verifies the call's token, so that `of` recognises it if it is valid. */
   async meet(context: CallContext): Promise<void> {
     const token = tokenOf(context);
     if (token === undefined || this.knows(context)) return;
@@ -59,7 +56,10 @@ export class Askers {
     await (signed === undefined ? this.#catchUp(token) : this.#verify(signed, token));
   }
 
-  /** A token for a user whose password was right at that revision. Throws AuthOldRevision if that was too long ago. */
+  /**
+   * Issues a token to a user whose password was verified at `authRevision`. Throws AuthOldRevision if that revision is
+   * outdated.
+   */
   async logIn(user: string, authRevision: number): Promise<string> {
     const { signed, randomLetters } = this.#deps.secrets;
     if (signed !== undefined) return signed.sign(user, authRevision);
@@ -77,8 +77,8 @@ export class Askers {
   }
 
   /**
-   * The user has logged in at another member, and this one may not have heard of it yet: the token ends with the index
-   * of its entry.
+   * Waits for a login through another member that this member has not applied yet. A simple token ends with the index
+   * of its log entry.
    */
   async #catchUp(token: string): Promise<void> {
     const index = /^[a-zA-Z]+\.(\d{1,15})$/.exec(token)?.[1];
@@ -95,7 +95,7 @@ export class Askers {
 
   #byCertificate({ commonName, metadata }: CallContext): Asker | undefined {
     if (commonName === undefined || commonName === '') return undefined;
-    // etcd's JSON gateway shows its own certificate, whoever asks it.
+    // etcd's JSON gateway presents its own certificate for every client, so that name must not be trusted.
     if (metadata.get('grpcgateway-accept') !== undefined) return undefined;
     return { user: commonName, authRevision: this.#users.revision, isMember: false };
   }
@@ -103,7 +103,7 @@ export class Askers {
 
 const BEARER = 'Bearer ';
 
-/** As etcd's clients send it, or as programs that speak HTTP do. */
+/** Reads the token from `token`, which etcd clients send, or from an HTTP `authorization` header. */
 function tokenOf({ metadata }: CallContext): string | undefined {
   const token = metadata.get('token') ?? metadata.get('authorization');
   const text = token?.toString();

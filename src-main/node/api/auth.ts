@@ -31,14 +31,17 @@ import type { Backend } from './backend.ts';
 import { apiError } from './errors.ts';
 import type { Guard } from './guard.ts';
 
-/** What etcd says of root's role, whatever was granted to it. */
+/** The permission that etcd reports for the root role, regardless of its grants. */
 const EVERYTHING: Permission = {
   permType: Permission_Type.READWRITE,
   key: Buffer.alloc(0),
   rangeEnd: Buffer.of(0),
 };
 
-/** Users and roles. secured.ts takes the read barrier and checks the caller; a change is checked again when it is applied. */
+/**
+ * Manages users and roles. secured.ts takes the read barrier and checks the caller; a change is checked again when it
+ * is applied.
+ */
 export function authService(
   backend: Backend,
   guard: Guard,
@@ -54,7 +57,7 @@ export function authService(
       descriptor,
       guard.unary(async (request, context) => answer(request, context)),
     );
-  /** A request that goes into the log as it is. */
+  /** Defines a method whose request is proposed unchanged. */
   const change = <K extends ChangeKind>(
     descriptor: UnaryDescriptor<ChangeOf<K>, { header: ResponseHeader | undefined }>,
     $case: K,
@@ -136,7 +139,7 @@ class AuthApi {
     return { header: this.#backend.header(), enabled, authRevision: revision };
   }
 
-  /** The password is checked again if users have changed meanwhile, since it may have been changed, too. */
+  /** Checks the password again if the auth revision changes meanwhile, because the password may have changed too. */
   async authenticate(
     { name, password }: AuthenticateRequest,
     context: CallContext,
@@ -159,7 +162,7 @@ class AuthApi {
     }
   }
 
-  /** Only the hash goes into the log. */
+  /** Only the password hash is written to the log. */
   async userAdd(request: AuthUserAddRequest, context: CallContext): Promise<AuthUserAddResponse> {
     const hasNone = request.options?.noPassword === true;
     const hashedPassword = hasNone ? '' : await this.#hash(request.password);

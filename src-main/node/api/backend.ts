@@ -20,7 +20,6 @@ import type { Faults } from '../faults/faults.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { StoreSize } from '../storage/types.ts';
-import type { AskerNow } from './askers.ts';
 import type { EncodedRange } from './range-writer.ts';
 
 export interface NodeStatus {
@@ -29,32 +28,32 @@ export interface NodeStatus {
   commitIndex: number;
   appliedIndex: number;
   isLearner: boolean;
-  /** As etcd words them: "NOSPACE", "etcdserver: no leader". */
+  /** In etcd's wording: "NOSPACE", "etcdserver: no leader". */
   errors: string[];
 }
 
 export interface NodeLimits {
   maxTxnOps: number;
   maxRequestBytes: number;
-  /** Leases shorter than this get this TTL: a lease must outlive an election. */
+  /** Shorter TTLs are raised to this, because a lease must outlive an election. */
   minLeaseTtlSeconds: number;
 }
 
-/** The state at one moment as an etcd database. The caller must close it. */
+/** A point-in-time copy of the state in etcd's database format. The caller must close it. */
 export interface StateSnapshot {
   readonly bytes: number;
-  /** Of 32 KiB each; the last one may be shorter. */
+  /** Chunks of 32 KiB; the last may be shorter. */
   readonly chunks: AsyncIterable<Buffer>;
   close(): Promise<void>;
 }
 
-/** The caller that waits for an answer. An AbortSignal will do; the call itself is cheaper. */
+/** The caller that waits for a response. An AbortSignal fits, but passing the call context is cheaper. */
 export interface Caller {
-  /** True if nobody waits for the answer any more. A request that was not proposed yet is then dropped. */
+  /** True if the call was cancelled. A request that has not been proposed yet is then dropped. */
   readonly aborted: boolean;
 }
 
-/** What each node has in memory, whoever keeps the keys. */
+/** The state that every node has in memory, wherever its keys are stored. */
 export type KnownState = Pick<
   StateMachine,
   | 'access'
@@ -69,15 +68,18 @@ export type KnownState = Pick<
   | 'users'
 >;
 
+/** Returns a call's current principal. Call it for each operation, because a call can outlive its token. Throws InvalidAuthToken. */
+export type AskerNow = () => Asker | undefined;
+
 export interface FoundKeys {
   kvs: KeyValue[];
-  /** At which they were read. */
+  /** The revision of the read. */
   revision: number;
 }
 
 /**
- * Reads of keys and leases, which may be kept elsewhere. Linearizable unless the request says otherwise. Where an asker
- * is taken, its rights are looked at in the moment of the read. Each throws NodeError.
+ * Reads keys and leases from local storage or a database. Reads are linearizable unless the request is serializable. A
+ * principal's permissions are checked at the moment of the read. Every method throws NodeError.
  */
 export interface StateReads {
   range(
@@ -85,13 +87,13 @@ export interface StateReads {
     caller: CallContext,
     asker: AskerNow,
   ): Promise<RangeResponse | EncodedRange>;
-  /** One that only compares and reads. */
+  /** Runs a read-only transaction. */
   txn(request: TxnRequest, caller: CallContext, asker: AskerNow): Promise<TxnResponse>;
-  /** For what the node itself does with the answer. */
+  /** Reads decoded keys for the node's own use. */
   keys(request: RangeRequest, asker: AskerNow, signal?: AbortSignal): Promise<FoundKeys>;
-  /** Without a quorum round. */
+  /** Lists the leases, without a read barrier. */
   leases(): Promise<LeaseView[]>;
-  /** Without a quorum round, in key order. */
+  /** Lists a lease's keys in order, without a read barrier. */
   leaseKeys(id: bigint): Promise<Buffer[]>;
   /** Resolves once the history up to that revision is removed. */
   compacted(revision: number): Promise<void>;
@@ -107,25 +109,28 @@ export interface CatchUpState {
   waitOrAcceptStale(): Promise<void>;
 }
 
-/** What the gRPC services need of the node. server/ implements it. */
+/** The interface between the gRPC services and a node. server/ and database/ implement it. */
 export interface Backend {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   readonly state: KnownState;
-  /** Its state is in a database, where others write, too: a watch "from now" begins with a read of the revision. */
+  /**
+   * True if the state is in a database that other nodes also write to. A watch must then read the current revision
+   * first.
+   */
   readonly keepsNothing?: boolean;
   /** Undefined for a node that reads the current state before it listens for clients. */
   readonly catchUp?: CatchUpState;
   readonly reads: StateReads;
   readonly limits: NodeLimits;
-  /** How large the state may get; 0: nobody has set a limit. */
+  /** The storage quota; 0 if none is set. */
   readonly quotaBytes: number;
 
-  /** Cluster, member, term and the current revision. */
+  /** Returns a response header. The revision defaults to the current one. */
   header(revision?: number): ResponseHeader;
   /**
-   * Proposes, waits until applied here, answers. Forwarded to the leader where this member is none. Throws NodeError, also
-   * if the asker may not have it done; without one nobody is known to ask.
+   * Proposes a request and resolves once this member has applied it. A follower forwards it to the leader. Without a
+   * principal the request is anonymous. Throws NodeError, also if permission is denied.
    */
   propose<K extends RequestKind>(
     request: Extract<InternalRequestBody, { $case: K }>,
@@ -135,45 +140,45 @@ export interface Backend {
   /** Resolves once the local state includes every write acknowledged before the call (ReadIndex, thesis 6.4). Throws NodeError. */
   linearizableRead(caller?: Caller): Promise<void>;
   /**
-   * Renews a lease; a follower asks the leader. Returns the granted TTL in seconds, 0 if the lease is unknown or
-   * expired.
+   * Renews a lease; a follower forwards the request to the leader. Returns the granted TTL in seconds, or 0 if the
+   * lease is unknown or expired.
    */
   leaseRenew(id: bigint, signal?: AbortSignal): Promise<number>;
-  /** Seconds left and as granted, by the leader's clock; undefined if there is no such lease. */
+  /** Returns the remaining and granted TTL in seconds, by the leader's clock, or undefined for an unknown lease. */
   leaseTimeToLive(
     id: bigint,
     signal?: AbortSignal,
   ): Promise<{ ttl: number; grantedTtl: number } | undefined>;
-  /** A lease id that no other member hands out. */
+  /** Returns a lease ID that no other member generates. */
   nextLeaseId(): bigint;
 
   members(): Member[];
-  /** This member does not vote and may lack part of the state. */
+  /** A learner does not vote and may lack part of the state. */
   readonly isLearner: boolean;
-  /** Whether requests are served: with --strict-capability not before the cluster has agreed on a version. */
+  /** False while requests are rejected: with --strict-capability, until the cluster has agreed on a version. */
   readonly isCapable: boolean;
-  /** Adds a voter or a learner and answers its record. Throws NodeError, as the others do. */
+  /** Adds a voter or a learner and returns its record. All membership methods throw NodeError. */
   memberAdd(peerUrls: string[], isLearner: boolean, signal?: AbortSignal): Promise<Member>;
   memberRemove(id: bigint, signal?: AbortSignal): Promise<void>;
   memberUpdate(id: bigint, peerUrls: string[]): Promise<void>;
-  /** Makes a learner that has caught up a voter. */
+  /** Promotes a learner that has caught up. */
   memberPromote(id: bigint, signal?: AbortSignal): Promise<void>;
   status(): NodeStatus;
   size(): StoreSize;
   defragment(): Promise<void>;
-  /** Throws TooManyRequests above a limit of snapshots at once. */
+  /** Throws TooManyRequests if too many snapshots are open. */
   openSnapshot(signal: AbortSignal): Promise<StateSnapshot>;
-  /** Sum over the history at a revision, 0 for the current one. Throws Compacted and FutureRev. */
+  /** Hashes the history up to a revision (0 for the current one). Throws Compacted and FutureRev. */
   hashKv(revision: number, signal?: AbortSignal): Promise<KvHash>;
-  /** Sum over the whole state, and its revision. */
+  /** Hashes the entire state. */
   hash(signal?: AbortSignal): Promise<{ hash: number; revision: number }>;
-  /** Hands leadership to a voter. */
+  /** Transfers leadership to a voter. */
   moveLeader(target: bigint, signal?: AbortSignal): Promise<void>;
 }
 
-/** What our own services, which etcd does not have, need of the node. */
+/** The interface between Raftdeck's own gRPC services and a node. */
 export interface InspectBackend {
-  /** Raft as this member sees it, and what happened to it after the event of that number. */
+  /** Returns this member's Raft state and the events after the given event number. */
   inspectRaft(afterEvent: number): RaftResponse;
   /** Undefined without --experimental-fault-lab. */
   readonly faults: Faults | undefined;

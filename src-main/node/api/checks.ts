@@ -1,6 +1,6 @@
 /**
- * What etcd checks of a request before it proposes it (server/etcdserver/api/v3rpc/key.go).
- * Every function throws CodedError<NodeErrorCode>.
+ * The checks that etcd runs before it proposes a request (server/etcdserver/api/v3rpc/key.go). Every function throws
+ * CodedError<NodeErrorCode>.
  */
 import {
   DeleteRangeRequest,
@@ -35,8 +35,8 @@ export function checkDeleteRange(request: DeleteRangeRequest): void {
 }
 
 /**
- * The form of a transaction, at most `maxOps` compares and operations on any path, and that no key
- * is written twice.
+ * Checks that a transaction is well formed, has at most `maxOps` comparisons and operations on any path, and writes no
+ * key twice.
  */
 export function checkTxn(request: TxnRequest, maxOps: number): void {
   checkTxnForm(request, maxOps, 1);
@@ -44,7 +44,7 @@ export function checkTxn(request: TxnRequest, maxOps: number): void {
 }
 
 function checkTxnForm(request: TxnRequest, maxOps: number, depth: number): void {
-  // The codec refuses what is nested deeper, and an entry that cannot be decoded would stop every member.
+  // The codec rejects deeper nesting, and an entry that cannot be decoded would crash every member.
   if (depth > MAX_TXN_DEPTH) throw apiError('TooManyOps');
   const { compare, success, failure } = request;
   const ops = Math.max(compare.length, success.length, failure.length);
@@ -75,20 +75,15 @@ function checkOp(op: RequestOp, maxNestedOps: number, depth: number): void {
 }
 
 /**
- * Bytes that etcd's entry has beyond its request: a header with an id of nine or ten bytes, a tag
- * and a length. Ours needs fewer, but what a client may send should be the same to the byte.
+ * The size that etcd's log entry adds to a request: a header with an ID of nine or ten bytes, a tag and a length. Our
+ * entries are smaller, but the limit for clients must match etcd's exactly.
  */
 const ENTRY_OVERHEAD_BYTES = 18;
 
-/**
- * Bytes of one operation or compare beyond its keys and values, at most: tags, lengths and numbers.
- */
+/** An upper bound on the tags, lengths and numbers of one operation or comparison. */
 const OP_OVERHEAD_BYTES = 96;
 
-/**
- * etcd's limit on what goes into an entry, --max-request-bytes. The exact size is computed only
- * near the limit.
- */
+/** Enforces --max-request-bytes. The exact size is computed only near the limit. */
 export function checkPutSize(request: PutRequest, maxBytes: number): void {
   if (putBytes(request) + ENTRY_OVERHEAD_BYTES <= maxBytes) return;
   checkEncodedSize(PutRequest.encode(request).finish().length, maxBytes);

@@ -85,7 +85,7 @@ class ClusterApi {
     return { header: this.#header(), members: this.#backend.members() };
   }
 
-  /** etcd's answers about members carry no revision: membership has none. */
+  /** As in etcd, membership responses carry no revision. */
   #header(): ResponseHeader {
     return { ...this.#backend.header(), revision: 0 };
   }

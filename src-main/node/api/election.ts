@@ -18,8 +18,8 @@ import {
   serverStream,
   unary,
 } from '../rpc/service.ts';
-import type { AskerNow, Askers } from './askers.ts';
-import type { Backend } from './backend.ts';
+import type { Askers } from './askers.ts';
+import type { AskerNow, Backend } from './backend.ts';
 import { callEnded, concurrencyError, withoutStatus } from './concurrency/errors.ts';
 import { Observer } from './concurrency/observer.ts';
 import {
@@ -129,7 +129,7 @@ class ElectionApi {
     await this.#waiting.hold(signal, () => observer.run());
   }
 
-  /** Resigning after the leadership was lost is no error. */
+  /** Resigning after leadership was lost is not an error. */
   async resign({ leader }: ResignRequest, context: CallContext): Promise<ResignResponse> {
     const asker = () => this.#askers.of(context);
     const { place } = await this.#resume(leader, asker);
@@ -137,7 +137,7 @@ class ElectionApi {
     return { header: this.#backend.header(revision) };
   }
 
-  /** A candidate that campaigns again with another value. */
+  /** Updates the value of a candidate that campaigns again. */
   async #revalue(place: Place, value: Buffer, lease: bigint, asker: AskerNow): Promise<void> {
     try {
       const { done } = await updatePlace(this.#backend, place, value, lease, asker);
@@ -149,9 +149,8 @@ class ElectionApi {
   }
 
   /**
-   * As in etcd a candidate whose wait fails keeps its place, for it to campaign again, unless it
-   * was the caller who gave up. Nor is it noticed that a lease has ended meanwhile: the leadership
-   * that is answered then is none, and proclaiming under it fails.
+   * Waits for leadership. As in etcd, a candidate whose wait fails keeps its key, unless the caller cancelled. Also as
+   * in etcd, a lease that expires during the wait is not detected: the call succeeds, but a later Proclaim fails.
    */
   async #win(queue: Queue, place: TakenPlace, signal: AbortSignal): Promise<void> {
     try {
@@ -162,7 +161,7 @@ class ElectionApi {
     }
   }
 
-  /** What a client knows of its leadership. */
+  /** Converts a client's LeaderKey back to its key and lease. */
   async #resume(
     leader: LeaderKey | undefined,
     asker: AskerNow,
@@ -173,10 +172,10 @@ class ElectionApi {
     return { place: { key, createRevision: rev }, lease };
   }
 
-  /** If it fails, the end of the lease deletes the key. */
+  /** If the deletion fails, the key disappears when its lease expires. */
   async #leave(place: Place): Promise<void> {
     await leavePlace(this.#backend, place, () => MEMBER).catch((error: unknown) =>
-      this.#deps.logger.debug('a candidate was not withdrawn', { reason: String(error) }),
+      this.#deps.logger.debug('failed to withdraw a candidate', { reason: String(error) }),
     );
   }
 }

@@ -2,22 +2,19 @@ import { CodedError } from '../../base/errors.ts';
 import type { NodeErrorCode } from '../errors.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
-/** Errors that only the API itself finds. */
+/** Errors that only the API layer raises. */
 export const API_ERROR_CODES = ['BadLeaderTransferee'] as const;
 export type ApiErrorCode = (typeof API_ERROR_CODES)[number];
 
 interface GrpcError {
   status: RpcStatus;
-  /**
-   * Clients compare it word by word, so it must be etcd's (api/v3rpc/rpctypes/error.go of etcd
-   * 3.5).
-   */
+  /** Clients compare the message exactly, so it must match etcd's (api/v3rpc/rpctypes/error.go of etcd 3.5). */
   message: string;
 }
 
 const S = RpcStatus;
 
-/** The one table from error codes to gRPC. */
+/** Maps every error code to its gRPC status and message. */
 const GRPC_ERRORS: Record<NodeErrorCode | ApiErrorCode, GrpcError> = {
   EmptyKey: { status: S.INVALID_ARGUMENT, message: 'etcdserver: key is not provided' },
   KeyNotFound: { status: S.INVALID_ARGUMENT, message: 'etcdserver: key not found' },
@@ -41,7 +38,7 @@ const GRPC_ERRORS: Record<NodeErrorCode | ApiErrorCode, GrpcError> = {
     message: 'etcdserver: mvcc: required revision is a future revision',
   },
   NoSpace: { status: S.RESOURCE_EXHAUSTED, message: 'etcdserver: mvcc: database space exceeded' },
-  // etcd has none: it stops when its disk is full.
+  // etcd has no such error, because it exits when its disk is full.
   DiskFull: {
     status: S.RESOURCE_EXHAUSTED,
     message: 'etcdserver: the disk of this member is full, nothing is written until there is room',
@@ -50,8 +47,8 @@ const GRPC_ERRORS: Record<NodeErrorCode | ApiErrorCode, GrpcError> = {
   LeaseExist: { status: S.FAILED_PRECONDITION, message: 'etcdserver: lease already exists' },
   LeaseTtlTooLarge: { status: S.OUT_OF_RANGE, message: 'etcdserver: too large lease TTL' },
   RequestTooLarge: { status: S.INVALID_ARGUMENT, message: 'etcdserver: request is too large' },
-  // This and MemberNotEnoughStarted leave etcd without the code that its table has for them, in
-  // 3.4 and 3.5 alike: clients go by the message.
+  // etcd 3.4 and 3.5 return this and MemberNotEnoughStarted as UNKNOWN, despite the codes in their own table. Clients
+  // match the message.
   TooManyRequests: { status: S.UNKNOWN, message: 'etcdserver: too many requests' },
   InvalidClientApiVersion: {
     status: S.INVALID_ARGUMENT,
@@ -172,12 +169,12 @@ export function grpcError(code: MappedCode): GrpcError {
   return GRPC_ERRORS[code];
 }
 
-/** An error that the API throws itself, with etcd's message. */
+/** Creates an error with etcd's message. */
 export function apiError(code: MappedCode): CodedError<MappedCode> {
   return new CodedError(code, GRPC_ERRORS[code].message);
 }
 
-/** Maps coded errors; anything else is a defect, which the transport logs and answers INTERNAL. */
+/** Maps a coded error to gRPC. Any other error is a bug, which the transport logs and returns as INTERNAL. */
 export function toRpcError(error: unknown): unknown {
   if (error instanceof CodedError && isMappedCode(error.code)) {
     const { status, message } = GRPC_ERRORS[error.code];

@@ -3,7 +3,7 @@ import { type Faults, refusalOfFaults } from '../faults/faults.ts';
 import { type ServiceImplementation, unary } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
-/** Disturbs this member on purpose; served with --experimental-fault-lab alone. */
+/** Injects faults into this member. Served only with --experimental-fault-lab. */
 export function faultLabService(faults: Faults): ServiceImplementation {
   return {
     name: 'raftdeck.inspect.FaultLab',

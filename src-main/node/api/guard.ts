@@ -8,21 +8,18 @@ import type { Backend } from './backend.ts';
 import { type ApiDeps, DEFAULT_LEADER_CHECK_INTERVAL_MS } from './deps.ts';
 import { apiError, toRpcError } from './errors.ts';
 
-/**
- * Sent by clients that would rather fail than wait for a leader
- * (rpctypes.MetadataRequireLeaderKey).
- */
+/** The metadata key of clients that prefer failing to waiting for a leader (rpctypes.MetadataRequireLeaderKey). */
 const REQUIRE_LEADER_KEY = 'hasleader';
 
 /**
- * A stream that requires a leader survives an election: it is ended at this many checks in a row
- * without one.
+ * A stream that requires a leader is closed after this many consecutive checks without one, so it survives a normal
+ * election.
  */
 const MAX_LEADERLESS_CHECKS = 3;
 
 /**
- * Wraps every handler: checks that this member may answer and that there is a leader if the client requires one, and
- * maps errors.
+ * Wraps every handler: checks that this member can serve the call and has a leader if the client requires one, and maps
+ * errors to gRPC.
  */
 export class Guard {
   readonly #backend: Backend;
@@ -33,7 +30,7 @@ export class Guard {
     this.#deps = deps;
   }
 
-  /** `forLearners` says which requests a learner answers, too; none by default. */
+  /** `forLearners` selects the requests that a learner may serve; the default is none. */
   unary<Request, Response>(
     handler: UnaryHandler<Request, Response>,
     forLearners: (request: Request) => boolean = () => false,
@@ -49,7 +46,7 @@ export class Guard {
     };
   }
 
-  /** Of the streams, a learner answers Snapshot alone, as in etcd since 3.4.28. */
+  /** Snapshot is the only stream that a learner serves, as in etcd since 3.4.28. */
   serverStream<Request, Response>(
     handler: ServerStreamHandler<Request, Response>,
     forLearners = false,
@@ -78,13 +75,16 @@ export class Guard {
     }
   }
 
-  /** A learner lacks part of the state, so it answers only requests that accept old data (etcd's interceptor). */
+  /**
+   * A learner may lack part of the state, so it serves only requests that accept stale data, as etcd's interceptor
+   * does.
+   */
   #checkServing(forLearners: boolean): void {
     if (!this.#backend.isCapable) throw apiError('NotCapable');
     if (!forLearners && this.#backend.isLearner) throw apiError('NotSupportedForLearner');
   }
 
-  /** Rejects when the leader stays away; the transport then aborts the handler's signal. */
+  /** Rejects if the member stays leaderless. The transport then aborts the handler's signal. */
   #whileLed(run: () => Promise<void>): Promise<void> {
     const { clock, leaderCheckIntervalMs = DEFAULT_LEADER_CHECK_INTERVAL_MS } = this.#deps;
     return new Promise((resolve, reject) => {
@@ -102,7 +102,7 @@ export class Guard {
   }
 }
 
-/** Throws NoLeader if the client requires a leader and this member knows none. */
+/** Throws NoLeader if the client requires a leader and this member has none. */
 export function checkLeader(backend: Backend, context: CallContext): void {
   if (requiresLeader(context) && backend.status().leader === 0n) throw apiError('NoLeader');
 }
@@ -115,7 +115,7 @@ function requiresLeader(context: CallContext): boolean {
   return context.metadata.get(REQUIRE_LEADER_KEY) === 'true';
 }
 
-/** Resolves when the call is over. */
+/** Resolves when the call ends. */
 export function callEnd(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();

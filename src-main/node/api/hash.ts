@@ -7,7 +7,7 @@ import type {
 import type { CallContext } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 
-/** What etcd answers as long as nothing was compacted. */
+/** The compact revision that etcd reports before the first compaction. */
 const NEVER_COMPACTED = -1;
 
 export async function hash(

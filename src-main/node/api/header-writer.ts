@@ -7,24 +7,24 @@ const TAG_MEMBER_ID = 0x10;
 const TAG_REVISION = 0x18;
 const TAG_RAFT_TERM = 0x20;
 
-/** A field of a number, at most. */
+/** The maximum size of an encoded numeric field. */
 export const NUMBER_FIELD_BYTES: number = 1 + MAX_VARINT_BYTES;
-/** A header as a field of an answer, at most. */
+/** The maximum size of an encoded header field. */
 export const HEADER_FIELD_BYTES: number = 2 + 4 * NUMBER_FIELD_BYTES;
 
-/** Writes the header of an answer as its field 1. Cluster and member hardly ever change: they are encoded once. */
+/** Encodes a response header as field 1. The cluster and member IDs rarely change, so their encoding is cached. */
 export class HeaderWriter {
   #clusterId = 0n;
   #memberId = 0n;
   #ids: Buffer = Buffer.alloc(0);
 
-  /** Answers where the next field starts. */
+  /** Returns the offset of the next field. */
   write(bytes: Buffer, start: number, header: ResponseHeader): number {
     const { clusterId, memberId, revision, raftTerm } = header;
     if (clusterId !== this.#clusterId || memberId !== this.#memberId) this.#encodeIds(header);
     const length = this.#ids.length + numberBytes(revision) + numberBytes(raftTerm);
     bytes[start] = TAG_HEADER;
-    // At most 44, so its length is one byte.
+    // The header has at most 44 bytes, so its length fits in one byte.
     bytes[start + 1] = length;
     bytes.set(this.#ids, start + 2);
     const at = writeNumber(bytes, TAG_REVISION, revision, start + 2 + this.#ids.length);
@@ -46,7 +46,7 @@ export function writeId(bytes: Buffer, tag: number, id: bigint, at: number): num
   return writeVarint64(bytes, Number(id >> 32n), Number(BigInt.asUintN(32, id)), at + 1);
 }
 
-/** Bytes of a field whose tag has one byte; protobuf leaves zero out. */
+/** Returns the size of a numeric field with a one-byte tag. Protobuf omits a zero. */
 export function numberBytes(value: number): number {
   return value === 0 ? 0 : 1 + varintBytes(value);
 }

@@ -6,12 +6,12 @@ import { type ServiceImplementation, serverStream, unary } from '../rpc/service.
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { callEnd } from './guard.ts';
 
-/** The name of the server as a whole: the only one that etcd registers. */
+/** The name for the entire server, which is the only one that etcd registers. */
 const WHOLE_SERVER = '';
 
 /**
- * gRPC's standard health service, which answers like grpc-go's in etcd. Load balancers and probes ask it. It has no
- * guard: a member that would refuse a request now need not be taken out of service.
+ * The standard gRPC health service for load balancers and probes, matching grpc-go's in etcd. It bypasses Guard,
+ * because a member that temporarily rejects requests should not be taken out of service.
  */
 export function healthService(): ServiceImplementation {
   return {
@@ -22,7 +22,7 @@ export function healthService(): ServiceImplementation {
         return { status: ServingStatus.SERVING };
       }),
       serverStream(HealthService.watch, async ({ service }, responses, { signal }) => {
-        // A service may be registered later, so the stream of an unknown one stays open as well.
+        // The stream for an unknown service also stays open, because the service may be registered later.
         const known = service === WHOLE_SERVER;
         responses.write({ status: known ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN });
         await callEnd(signal);

@@ -3,10 +3,7 @@ import { type ServiceImplementation, unary } from '../rpc/service.ts';
 import type { InspectBackend } from './backend.ts';
 import { faultLabService } from './fault-lab.ts';
 
-/**
- * Our own service beside etcd's: what the app's Raft view shows. Every member answers it, also learners and those
- * without a leader.
- */
+/** Serves the data for the app's Raft view. Learners and leaderless members serve it too. */
 function inspectService(backend: InspectBackend): ServiceImplementation {
   return {
     name: 'raftdeck.inspect.Inspect',
@@ -16,7 +13,7 @@ function inspectService(backend: InspectBackend): ServiceImplementation {
   };
 }
 
-/** Our own services. */
+/** Creates the services that etcd does not have. */
 export function createOwnServices(backend: InspectBackend): ServiceImplementation[] {
   const { faults } = backend;
   return [inspectService(backend), ...(faults === undefined ? [] : [faultLabService(faults)])];

@@ -1,7 +1,7 @@
 /**
- * Codecs for the most frequent messages: a plain put, a read of one key, and their answers. They are written by hand,
- * in one pass and with one buffer. Messages of another shape use the generated codec. Both give the same bytes; a test
- * checks that.
+ * Specialised codecs for the most frequent messages: a plain put, a single-key read, and their responses. They use one
+ * pass and one buffer. Other message shapes use the generated codec, and a test checks that both produce the same
+ * bytes.
  */
 import { varintBytes, writeVarint } from '../../base/varint.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
@@ -30,11 +30,14 @@ const TAG_5_BYTES = 0x2a;
 const TAG_2_VARINT = 0x10;
 const TAG_3_VARINT = 0x18;
 const TAG_4_VARINT = 0x20;
-/** RangeRequest.serializable, which is true whenever it is sent. */
+/** RangeRequest.serializable, which is encoded only when true. */
 const TAG_7_VARINT = 0x38;
 const EMPTY: Buffer = Buffer.alloc(0);
 
-/** The descriptors of KVService with these codecs. One for each server: `headers` remembers its member's ids. */
+/**
+ * Returns the KVService descriptors with these codecs. Create them per server, because `headers` caches the member's
+ * IDs.
+ */
 export function kvDescriptors(headers: HeaderWriter): {
   put: UnaryDescriptor<PutRequest, PutResponse>;
   range: UnaryDescriptor<RangeRequest, RangeResponse | EncodedRange>;
@@ -54,7 +57,7 @@ export function kvDescriptors(headers: HeaderWriter): {
   };
 }
 
-/** Key and value are views. Throws for bytes that are no such request. */
+/** The returned key and value are views of `bytes`. Throws for a malformed request. */
 export function decodePut(bytes: Buffer): PutRequest {
   if (bytes[0] !== TAG_1_BYTES) return PutRequest.decode(bytes);
   const keyAt = contentAt(bytes, 0);
@@ -67,7 +70,7 @@ export function decodePut(bytes: Buffer): PutRequest {
   return { key, value, lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false };
 }
 
-/** The key is a view. Throws for bytes that are no such request. */
+/** The returned key is a view of `bytes`. Throws for a malformed request. */
 export function decodeRange(bytes: Buffer): RangeRequest {
   if (bytes[0] !== TAG_1_BYTES) return RangeRequest.decode(bytes);
   const keyAt = contentAt(bytes, 0);
@@ -92,14 +95,14 @@ export function decodeRange(bytes: Buffer): RangeRequest {
   };
 }
 
-/** Where the content of the field begins whose tag of one byte stands at `at`. */
+/** Returns the content offset of the length-delimited field whose one-byte tag is at `at`. */
 function contentAt(bytes: Buffer, at: number): number {
   let next = at + 1;
   while ((bytes[next] ?? 0) >= 0x80) next++;
   return next + 1;
 }
 
-/** The length of that content; Infinity if it is not written as we would. */
+/** Returns the content length of the field at `at`, or Infinity if the length takes more than four bytes. */
 function lengthBefore(bytes: Buffer, at: number): number {
   let length = 0;
   let factor = 1;
@@ -157,7 +160,7 @@ function pairBytes({ key, value, createRevision, modRevision, version }: KeyValu
   );
 }
 
-/** Protobuf leaves out what is empty or zero. */
+/** Protobuf omits empty fields. */
 function bytesFieldBytes(length: number): number {
   return length === 0 ? 0 : 1 + varintBytes(length) + length;
 }

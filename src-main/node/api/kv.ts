@@ -86,7 +86,7 @@ class KvApi {
     this.#askers = askers;
   }
 
-  /** Not async: it is called most, and each promise costs something. */
+  /** Not async, because this is the hottest method and each extra promise has a cost. */
   range(request: RangeRequest, caller: CallContext): Promise<RangeResponse | EncodedRange> {
     checkRange(request);
     return this.#backend.reads.range(request, caller, () => this.#askers.of(caller));

@@ -58,7 +58,7 @@ export function leaseService(
 
 const ONE_KEY: Buffer = Buffer.alloc(0);
 
-/** Grants a lease; it gets a new id if the request has none. */
+/** Grants a lease, generating an ID if the request has none. */
 export async function grantLease(
   backend: Backend,
   request: LeaseGrantRequest,
@@ -100,7 +100,7 @@ class LeaseApi {
     return { header: this.#backend.header(revision) };
   }
 
-  /** One request at a time: answers keep their order, and a stream holds one request at most. */
+  /** Handles one request at a time, which keeps responses in order and bounds the stream's memory. */
   async keepAlive(
     requests: RequestStream<LeaseKeepAliveRequest>,
     responses: ResponseSink<LeaseKeepAliveResponse>,
@@ -113,11 +113,11 @@ class LeaseApi {
     for await (const { ID } of requests) {
       // The leader renews without checking permissions, and they may have changed since the previous request.
       await this.#backend.linearizableRead();
-      // Made before the renewal, so that its revision is not later. Else a client could take a revocation that follows
-      // for one that came before.
+      // The header is built before the renewal, so that its revision is not later. Otherwise a client could mistake a
+      // later revocation for an earlier one.
       const header = this.#backend.header();
       await this.#checkRenewal(ID, context);
-      // Without the signal: a stream lives long, and each renewal would leave a listener on it.
+      // The signal is omitted, because each renewal would leave a listener on the long-lived stream.
       const TTL = await this.#backend.leaseRenew(ID);
       const drain = new Promise<void>((resolve) => {
         drained = resolve;
@@ -136,7 +136,7 @@ class LeaseApi {
     if (found === undefined) {
       return { header: this.#backend.header(), ID, TTL: -1, grantedTTL: 0, keys: [] };
     }
-    // The time comes from the leader, and our keys may be older: read them after a quorum round.
+    // The TTL comes from the leader, and the local keys may be older, so take a read barrier first.
     if (keys) await this.#backend.linearizableRead(signal);
     const attached = keys ? await this.#readableKeys(ID, context) : [];
     return {
@@ -159,10 +159,10 @@ class LeaseApi {
     return { header: this.#backend.header(), leases: leases.map(({ id }) => ({ ID: id })) };
   }
 
-  /** Whoever renews a lease keeps its keys, and so must be allowed to write them, as for its end. */
+  /** Renewing a lease keeps its keys alive, so it needs write permission on them, as revoking does. */
   async #checkRenewal(id: bigint, context: CallContext): Promise<void> {
     if (!this.#askers.isOn) return;
-    // Access control may have been enabled after the stream was opened.
+    // Authentication may have been enabled after the stream was opened.
     await this.#askers.meet(context);
     const asker = this.#askers.of(context);
     const { access } = this.#backend.state;
@@ -173,7 +173,9 @@ class LeaseApi {
     }
   }
 
-  /** All that hang on the lease, or a refusal: an incomplete list would be taken for the whole. */
+  /**
+   * Returns all keys of a lease, or throws if any is not readable. A partial list would be mistaken for a complete one.
+   */
   async #readableKeys(id: bigint, context: CallContext): Promise<Buffer[]> {
     const { state, reads } = this.#backend;
     const keys = await reads.leaseKeys(id);

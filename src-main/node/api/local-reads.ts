@@ -9,14 +9,13 @@ import type {
 import type { StateMachine } from '../apply/types.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { CallContext } from '../rpc/service.ts';
-import type { AskerNow } from './askers.ts';
-import type { Backend, FoundKeys, StateReads } from './backend.ts';
+import type { AskerNow, Backend, FoundKeys, StateReads } from './backend.ts';
 import { HeaderWriter } from './header-writer.ts';
 import { EncodedRange, RangeWriter } from './range-writer.ts';
 import { costOf, costOfBytes, ReadTurns } from './read-turns.ts';
 import { withOpHeaders } from './txn-headers.ts';
 
-/** What a node needs to have for its own state to be read. */
+/** The parts of a node that LocalReads needs. */
 export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
   readonly state: StateMachine;
   header(revision?: number): ResponseHeader;
@@ -24,7 +23,7 @@ export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
   countPast(request: RangeRequest, signal?: AbortSignal): Promise<number>;
 }
 
-/** Reads from the state that this member has, after a quorum round where one is asked for. */
+/** Reads from this member's own state, after a read barrier unless the request is serializable. */
 export class LocalReads implements StateReads {
   readonly #node: LocalNode;
   readonly #turns: ReadTurns;
@@ -46,7 +45,7 @@ export class LocalReads implements StateReads {
     if (node.state.countsFromHistory(request)) {
       this.#checkRange(request, asker);
       const count = await node.countPast(request, caller.signal);
-      // It took a while.
+      // Permissions may have changed during the count.
       this.#checkRange(request, asker);
       return { header: node.header(), kvs: [], more: false, count };
     }
@@ -85,7 +84,10 @@ export class LocalReads implements StateReads {
     return this.#node.state.compactionFinished(revision);
   }
 
-  /** A revision that another member told may be a moment ahead of this one. Without a quorum there is none to wait for. */
+  /**
+   * Catches up for a revision that the client may have learned from another member. Without a quorum, the read proceeds
+   * on local state.
+   */
   #catchUp(): Promise<void> {
     return this.#node.linearizableRead().catch(() => {});
   }
@@ -121,8 +123,7 @@ function costOfTxn({ responses }: TxnResponse): number {
 }
 
 /**
- * Serves the transaction from local state if every read in it is serializable. A transaction with compares only does
- * not say, so it is linearizable.
+ * Returns true if every read in the transaction is serializable. A transaction with only comparisons is linearizable.
  */
 export function isSerializable({ success, failure }: TxnRequest): boolean {
   const ops = [...success, ...failure];

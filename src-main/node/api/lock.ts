@@ -64,7 +64,7 @@ class LockApi {
     const queue = new Queue(this.#backend, name, asker);
     const place = await queue.take(lease, NO_VALUE);
     if (!place.hasTurn) return this.#wait(queue, place, signal);
-    // A client that had the lock before this call keeps it.
+    // A client that held the lock before this call keeps it.
     if (signal.aborted && place.isNew) {
       await this.#leave(place);
       throw callEnded();
@@ -84,7 +84,7 @@ class LockApi {
     return { header: this.#backend.header(revision) };
   }
 
-  /** As in etcd 3.5 a place that was lost meanwhile is noticed when its turn comes. */
+  /** Waits for the lock. As in etcd 3.5, an expired key is detected only when it would have become the owner. */
   async #wait(queue: Queue, place: Place, signal: AbortSignal): Promise<LockResponse> {
     try {
       await this.#waiting.hold(signal, (either) => queue.turnOf(place, either));
@@ -96,10 +96,10 @@ class LockApi {
     return { header: this.#backend.header(), key: place.key };
   }
 
-  /** If it fails, the end of the lease deletes the key. */
+  /** If the deletion fails, the key disappears when its lease expires. */
   async #leave(place: Place): Promise<void> {
     await leavePlace(this.#backend, place, () => MEMBER).catch((error: unknown) =>
-      this.#deps.logger.debug('a lock was not released', { reason: String(error) }),
+      this.#deps.logger.debug('failed to release a lock', { reason: String(error) }),
     );
   }
 }

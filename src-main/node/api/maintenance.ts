@@ -127,13 +127,13 @@ class MaintenanceApi {
 
   async defragment(): Promise<DefragmentResponse> {
     await this.#backend.defragment();
-    // etcd's answer is empty.
+    // etcd's response has no header.
     return { header: undefined };
   }
 
   /**
-   * No older version could go on with the data of a member, so every target is refused, as etcd refuses all but one. To
-   * cancel what was never begun is no error since 3.6.
+   * Rejects every target version, because no older version can read a member's data. As in etcd 3.6, cancelling a
+   * downgrade that never started succeeds.
    */
   async downgrade({ action, version }: DowngradeRequest): Promise<DowngradeResponse> {
     const isCancel = action === DowngradeRequest_DowngradeAction.CANCEL;
@@ -144,7 +144,7 @@ class MaintenanceApi {
     return { header: this.#backend.header(), version: ETCD_API_VERSION };
   }
 
-  /** Only the leader hands itself over, as in etcd; etcdctl asks each endpoint for it. */
+  /** As in etcd, only the leader accepts this call. etcdctl finds the leader among its endpoints. */
   async moveLeader(
     { targetID }: MoveLeaderRequest,
     { signal }: CallContext,
@@ -153,7 +153,7 @@ class MaintenanceApi {
     const target = this.#backend.members().find(({ ID }) => ID === targetID);
     if (target === undefined || target.isLearner) throw apiError('BadLeaderTransferee');
     await this.#backend.moveLeader(targetID, signal);
-    // etcd's answer is empty.
+    // etcd's response has no header.
     return { header: undefined };
   }
 }

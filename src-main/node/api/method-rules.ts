@@ -3,7 +3,10 @@ import { MemberListRequest, RangeRequest, TxnRequest } from '../../proto/etcd/rp
 import { FaultSet } from '../../proto/raftdeck/inspect.ts';
 import { isSerializable } from './local-reads.ts';
 
-/** Who may call a method while access control is on. With `keys` the handler checks the keys or names in the request. */
+/**
+ * Who may call a method while authentication is enabled. With `keys` the handler checks the keys or names in the
+ * request.
+ */
 export type Callers = 'anybody' | 'keys' | 'users' | 'root';
 
 /**
@@ -13,7 +16,7 @@ export type Callers = 'anybody' | 'keys' | 'users' | 'root';
  * - `configuration`: a joining member must have received its first snapshot.
  * - `catchUp`: this run of the member must have caught up once. That is enough where permissions are checked again when
  *   the entry is applied, or after the handler's own read barrier.
- * - `barrierWithAuth`: a read barrier while access control is on. Applying a lease request rejects an anonymous caller,
+ * - `barrierWithAuth`: a read barrier while authentication is enabled. Applying a lease request rejects an anonymous caller,
  *   but not a token that has been invalidated.
  * - `barrierOrNoUsers`: a read barrier. If that fails, a member that has never had users or roles serves its own copy,
  *   which holds nothing that an anonymous serializable read would not return.
@@ -68,7 +71,7 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   '/etcdserverpb.Maintenance/Status': { callers: 'anybody', needs: 'configuration' },
   // Changes of alarms are checked again when they are applied.
   '/etcdserverpb.Maintenance/Alarm': { callers: 'users', needs: 'barrier' },
-  // A snapshot of a surviving member is the way to recover from a lost quorum.
+  // A snapshot of a surviving member is needed to recover from a lost quorum.
   '/etcdserverpb.Maintenance/Snapshot': { callers: 'root', needs: 'barrierOrNoUsers' },
   // A hash reveals less than a snapshot, and shows which survivor to take it from.
   '/etcdserverpb.Maintenance/Hash': { callers: 'root', needs: 'barrierOrNoUsers' },

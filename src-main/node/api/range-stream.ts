@@ -14,7 +14,7 @@ const FIRST_KEYS = 10;
 
 type Range = (request: RangeRequest) => Promise<RangeResponse | EncodedRange>;
 
-/** etcd 3.7 streams keys in their order alone. */
+/** etcd 3.7 streams only in ascending key order and without filters. */
 export function checkRangeStream(request: RangeRequest): void {
   const { sortTarget, sortOrder } = request;
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
@@ -26,8 +26,8 @@ export function checkRangeStream(request: RangeRequest): void {
 }
 
 /**
- * Answers a range in parts of about `partBytes`, all of the revision of the first. Put together they are the answer of
- * Range: the header and the count come last.
+ * Streams a range in parts of about `partBytes`, all at the revision of the first part. Merged, they equal the Range
+ * response; the header and count are in the last part.
  */
 export async function streamRange(
   request: RangeRequest,
@@ -62,7 +62,7 @@ export async function streamRange(
       ...next,
       key: Buffer.concat([last.key, Buffer.of(0)]),
       revision: request.revision || (header?.revision ?? 0),
-      // The first one has waited for the others.
+      // The first part has already taken the read barrier.
       serializable: true,
       limit: Math.min(Math.max(1, Math.floor(next.limit * factor)), wanted - sent),
     };

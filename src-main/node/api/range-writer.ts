@@ -1,6 +1,6 @@
 /**
- * Encodes the answer to a read of many keys while they are read. So no object is made for each key, and the garbage
- * collector has only the answer's bytes to handle. A test compares it with the generated codec.
+ * Encodes a range response while its keys are read. This creates no object per key, so the garbage collector handles
+ * only the response buffer. A test compares it with the generated codec.
  */
 import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '../../base/varint.ts';
 import type { ResponseHeader } from '../../proto/etcd/rpc.ts';
@@ -29,15 +29,15 @@ const TAG_VERSION = 0x20;
 const TAG_VALUE = 0x2a;
 const TAG_LEASE = 0x30;
 
-/** Fits the pool of small buffers. */
+/** Small enough to come from Node's buffer pool. */
 const FIRST_BYTES = 2_048;
 const GROWTH = 2;
 const NOTHING: Buffer = Buffer.alloc(0);
 const TAIL_BYTES = 2 + NUMBER_FIELD_BYTES;
-/** Around one key and its value. */
+/** The overhead of a response with one key. */
 const ONE_KEY_BYTES = HEADER_FIELD_BYTES + 7 * NUMBER_FIELD_BYTES + TAIL_BYTES;
 
-/** A RangeResponse that is encoded already. */
+/** An already encoded RangeResponse. */
 export class EncodedRange {
   readonly bytes: Buffer;
   readonly pairs: number;
@@ -48,20 +48,20 @@ export class EncodedRange {
   }
 }
 
-/** Writes one answer after the other: `begin`, the keys, `finish`. */
+/** Encodes responses one at a time: call `begin`, then `add` for each key, then `finish`. */
 export class RangeWriter implements PairSink {
   readonly #headers: HeaderWriter;
   #bytes = NOTHING;
   #at = 0;
   #pairs = 0;
-  /** Of the last answer: whoever reads much often reads as much again. */
+  /** The size of the previous response, which predicts the next large one. */
   #lastBytes = 0;
 
   constructor(headers: HeaderWriter) {
     this.#headers = headers;
   }
 
-  /** `content`: bytes of the one key that follows, with its value. */
+  /** For a single-key response, `content` is the size of its key and value. */
   begin(header: ResponseHeader, content = FIRST_BYTES): void {
     this.#bytes = Buffer.allocUnsafe(Math.min(FIRST_BYTES, ONE_KEY_BYTES + content));
     this.#at = this.#headers.write(this.#bytes, 0, header);
@@ -111,7 +111,7 @@ export class RangeWriter implements PairSink {
     const needed = this.#at + more;
     const { length } = this.#bytes;
     if (needed <= length) return this.#bytes;
-    // What is not written to costs no memory, and to grow means to copy.
+    // Over-allocating is cheap, because untouched pages use no memory, whereas growing copies.
     const last = this.#lastBytes + this.#lastBytes / 16;
     const bytes = Buffer.allocUnsafe(Math.max(GROWTH * length, needed, last));
     bytes.set(this.#bytes.subarray(0, this.#at));
@@ -120,21 +120,21 @@ export class RangeWriter implements PairSink {
   }
 }
 
-/** Protobuf leaves out what is empty. */
+/** Protobuf omits empty fields. */
 function contentBytes(length: number): number {
   return length === 0 ? 0 : 1 + varintBytes(length) + length;
 }
 
-/** No key is empty. */
+/** Keys are never empty. */
 function writeKey(bytes: Buffer, key: Buffer, at: number): number {
   bytes[at] = TAG_KEY;
   const start = writeVarint(bytes, key.length, at + 1);
-  // By itself and not by a view of its `buffer`: V8 would move a small one out of its heap for that.
+  // Copies the key directly, because accessing its `buffer` makes V8 move a small array off the heap.
   bytes.set(key, start);
   return start + key.length;
 }
 
-/** What `holder` has from `from` on. It may stand in a larger buffer: see StateStore.peek. */
+/** Writes `holder` from offset `from` on. It may be a view of a larger buffer; see StateStore.peek. */
 function writeValue(bytes: Buffer, holder: Buffer, from: number, at: number): number {
   const length = holder.length - from;
   if (length === 0) return at;

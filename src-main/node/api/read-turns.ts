@@ -4,15 +4,15 @@ import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
 /**
- * Bytes read before other requests get their turn: one or two milliseconds of work. A larger read has a turn of its
- * own.
+ * The bytes read per event-loop tick before yielding: one or two milliseconds of work. A larger read gets a tick to
+ * itself.
  */
 const TURN_BYTES = 512 * 1024;
-/** What an entry costs beside its value, in bytes that could be copied meanwhile. */
+/** The overhead of an entry, as the number of bytes that could be copied in the same time. */
 const ENTRY_BYTES = 256;
-/** Reads below this are not worth counting. */
+/** Smaller reads do not count against the budget. */
 const SMALL_BYTES = 4 * 1024;
-/** How soon a client that takes no answers is looked at again. */
+/** The interval for rechecking a congested client. */
 const RETRY_MS = 10;
 
 type Reader = Pick<CallContext, 'peer' | 'aborted' | 'isCongested'>;
@@ -24,15 +24,15 @@ interface Waiting {
 }
 
 /**
- * Spreads large reads over several turns of the event loop. Else a client that asks a thousand times for all keys would
- * block everybody. Clients take turns, and a client that does not read its answers waits, so they cannot pile up. Small
- * reads pass at once.
+ * Spreads large reads over several event-loop ticks, so that a client that requests all keys a thousand times cannot
+ * block the others. Clients are served round-robin, and a client that is not reading its responses waits, so they
+ * cannot pile up. Small reads do not use up the budget.
  */
 export class ReadTurns {
   readonly #clock: Clock;
-  /** Of this turn. */
+  /** The remaining budget of this tick. */
   #leftBytes = TURN_BYTES;
-  /** By client, whoever had its last turn longest ago first. */
+  /** The queued reads by client, least recently served first. */
   readonly #waiting = new Map<string, Waiting[]>();
   #isNextAsked = false;
 
@@ -40,7 +40,7 @@ export class ReadTurns {
     this.#clock = clock;
   }
 
-  /** `bytesOf` tells what an answer has cost; see `costOf`. */
+  /** Runs `read` now or in a later tick. `bytesOf` returns the cost of its result; see `costOf`. */
   take<Answer>(
     reader: Reader,
     read: () => Answer,
@@ -87,7 +87,7 @@ export class ReadTurns {
   #next(): void {
     this.#isNextAsked = false;
     this.#leftBytes = TURN_BYTES;
-    // A client with more reads queues again behind the others.
+    // A client with more reads goes to the back of the queue.
     for (const [peer, reads] of this.#waiting) {
       if (this.#leftBytes <= 0) break;
       const [first] = reads;
@@ -108,7 +108,7 @@ export function costOf(kvs: readonly KeyValue[]): number {
   return bytes;
 }
 
-/** The same of an answer that is encoded already. */
+/** Like `costOf`, for an encoded response. */
 export function costOfBytes({ bytes, pairs }: { bytes: Buffer; pairs: number }): number {
   return bytes.length + pairs * ENTRY_BYTES;
 }

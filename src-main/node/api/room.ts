@@ -1,6 +1,6 @@
 import type { ResponseSink } from '../rpc/service.ts';
 
-/** Writes one message at a time, each once there is room for it. */
+/** Writes stream messages one at a time, with backpressure. */
 export class Room<Response> {
   readonly #responses: ResponseSink<Response>;
   readonly #signal: AbortSignal;
@@ -13,7 +13,7 @@ export class Room<Response> {
     signal.addEventListener('abort', () => this.#release(), { once: true });
   }
 
-  /** Resolves when the next message may be written, or the call is over. */
+  /** Resolves when the next message may be written, or the call ends. */
   async write(response: Response): Promise<void> {
     if (this.#signal.aborted || this.#responses.write(response)) return;
     await new Promise<void>((resolve) => {

@@ -15,7 +15,7 @@ import { maintenanceService } from './maintenance.ts';
 import { secured } from './secured.ts';
 import { watchService } from './watch.ts';
 
-/** The gRPC services that etcd serves, over a node, and what else it serves, for those who may call them. */
+/** Creates etcd's gRPC services for a node, adds `others`, and wraps them all in the auth check. */
 export function createServices(
   backend: Backend,
   deps: ApiDeps,

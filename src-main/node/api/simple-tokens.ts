@@ -4,14 +4,14 @@ import type { AccessTable } from '../auth/access-table.ts';
 import type { LoginListener } from '../auth/types.ts';
 
 interface Session {
-  /** The same object as long as it holds: its encoding is kept with it. */
+  /** Reused while it is current, because its encoding is cached by object identity. */
   asker: Asker;
   expiresAtMs: number;
 }
 
-/** The tokens that this member has heard of, each with its user. One that is not used for a while is forgotten. */
+/** The simple tokens that this member knows, with their users. A token expires after it is unused for its TTL. */
 export class SimpleTokens implements LoginListener {
-  /** The one that was used longest ago comes first. */
+  /** Least recently used first. */
   readonly #sessions = new Map<string, Session>();
   readonly #users: AccessTable;
   readonly #clock: Clock;
@@ -26,13 +26,13 @@ export class SimpleTokens implements LoginListener {
     users.onLogins(this);
   }
 
-  /** It counts as used. */
+  /** Returns the token's principal and extends the token's lifetime. */
   read(token: string): Asker | undefined {
     const nowMs = this.#clock.nowMs();
     const session = this.#sessions.get(token);
     if (session === undefined || session.expiresAtMs <= nowMs) return undefined;
     const isCurrent = session.asker.authRevision === this.#users.revision;
-    // Most calls come soon after the one before, and change nothing.
+    // Most calls closely follow the previous one, so the update can be skipped.
     if (isCurrent && session.expiresAtMs - nowMs > this.#ttlMs - this.#precisionMs) {
       return session.asker;
     }

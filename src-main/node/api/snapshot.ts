@@ -6,8 +6,8 @@ import type { Backend } from './backend.ts';
 import { Room } from './room.ts';
 
 /**
- * Streams the state as etcd's database and then its SHA-256, as etcd does. The client's pace is the
- * stream's. What was written for it is removed, however the call ends.
+ * Streams the state as an etcd database followed by its SHA-256, at the client's pace. The temporary file is removed
+ * however the call ends.
  */
 export async function streamSnapshot(
   backend: Backend,

@@ -1,9 +1,8 @@
 import type { ResponseHeader, ResponseOp, TxnResponse } from '../../proto/etcd/rpc.ts';
 
 /**
- * Gives each operation's response the header that etcd gives it: no ids, and the revision that the
- * operation saw. That is the transaction's own from its first write on, and the one before until
- * then.
+ * Gives each operation's response the header that etcd gives it: no IDs, and the revision that the operation saw. That
+ * is the previous revision until the first write, and the transaction's own from then on.
  */
 export function withOpHeaders(response: TxnResponse, revision: number): TxnResponse {
   const before = writes(response.responses) ? revision - 1 : revision;
@@ -38,7 +37,7 @@ class HeaderPass {
         return { response: { ...response, value: { ...response.value, header: this.#header() } } };
       case 'responseTxn': {
         const nested = this.txn(response.value);
-        // etcd fills in the outermost transaction's revision alone.
+        // etcd sets the revision only for the outermost transaction.
         return { response: { ...response, value: { ...nested, header: EMPTY_HEADER } } };
       }
       case undefined:

@@ -1,7 +1,7 @@
 /**
- * The codec of watch responses. One change may go to thousands of watchers, whose responses differ only in the watch
- * id. So each event is encoded once, and for the next watcher only the id is replaced. Other responses use the
- * generated codec, which gives the same bytes.
+ * Encodes watch responses. One change may go to thousands of watchers whose responses differ only in the watch ID, so
+ * each event is encoded once and only the ID is replaced. Other responses use the generated codec, which produces the
+ * same bytes.
  */
 import { varintBytes, writeVarint } from '../../base/varint.ts';
 import { Event } from '../../proto/etcd/kv.ts';
@@ -26,16 +26,16 @@ const TAG_WATCH_ID = 0x10;
 const TAG_FRAGMENT = 0x38;
 const TAG_EVENTS = 0x5a;
 
-/** Clients may choose any number of 64 bits. Only one that needs them all is a bigint. */
+/** Clients may choose any 64-bit ID. It is a bigint only if it is not a safe integer. */
 export type WatchId = number | bigint;
 
-/** A response whose events are shared with others. */
+/** A response whose events are shared with other responses. */
 export interface WatchAnswer extends Omit<WatchResponse, 'events' | 'watchId'> {
   watchId: WatchId;
   events: readonly WatchEvent[];
 }
 
-/** WatchService.watch with this codec. One for each server: it remembers its member's ids. */
+/** Returns WatchService.watch with this codec. Create one per server, because it caches the member's IDs. */
 export function watchDescriptor(): BidiDescriptor<WatchRequest, WatchAnswer> {
   const encoder = new WatchEncoder();
   return {
@@ -47,13 +47,13 @@ export function watchDescriptor(): BidiDescriptor<WatchRequest, WatchAnswer> {
 
 export class WatchEncoder {
   readonly #headers = new HeaderWriter();
-  /** What was encoded last, and its bytes. Nobody changes events that were encoded. */
+  /** The last response encoded. Events are never modified after they are encoded. */
   #last: WatchAnswer | undefined;
   #bytes: Buffer = Buffer.alloc(0);
   #idAt = 0;
   #idBytes = 0;
 
-  /** The bytes are good until the next call. */
+  /** The result is valid until the next call. */
   encode(answer: WatchAnswer): Buffer {
     const { header, watchId, events } = answer;
     if (typeof watchId === 'bigint') {
@@ -112,7 +112,7 @@ function isSameHeader(a: ResponseHeader | undefined, b: ResponseHeader): boolean
   );
 }
 
-/** With tag and length. */
+/** Returns the cached encoding of an event, including its tag and length. */
 function encodedEvent(event: WatchEvent): Buffer {
   event.encoded ??= encodeEvent(event);
   return event.encoded;

@@ -1,18 +1,13 @@
 import type { Event, KeyValue } from '../../proto/etcd/kv.ts';
 import type { WatchEvent } from '../mvcc/types.ts';
 
-/** Bytes of a response beyond its events, at most. */
+/** An upper bound on the size of a response without its events. */
 const RESPONSE_OVERHEAD_BYTES = 128;
 
-/**
- * Bytes of an event beyond its keys and values, at most: tags, lengths and two sets of revisions.
- */
+/** An upper bound on an event's tags, lengths and two sets of revisions. */
 const EVENT_OVERHEAD_BYTES = 128;
 
-/**
- * Splits events, in order, into parts that fit into responses of `maxBytes`. An event larger than
- * that is a part of its own.
- */
+/** Splits events, in order, into parts that fit in responses of `maxBytes`. A larger event gets its own part. */
 export function fragmentEvents(events: readonly WatchEvent[], maxBytes: number): WatchEvent[][] {
   const parts: WatchEvent[][] = [];
   let part: WatchEvent[] = [];

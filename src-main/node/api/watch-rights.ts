@@ -7,7 +7,7 @@ import { grpcError } from './errors.ts';
 
 const ONE_KEY: Buffer = Buffer.alloc(0);
 
-/** Why the asker, or nobody, may not watch these keys. */
+/** Returns the cancel reason if the principal may not watch these keys. */
 export function watchRefusal(
   { access }: KnownState,
   asker: Asker | undefined,
@@ -21,7 +21,7 @@ export function watchRefusal(
   }
 }
 
-/** As Go prints such an error: by these very words etcd's client knows that it has to log in again. */
+/** Formats an error as Go does. etcd's client matches this exact text to decide that it must log in again. */
 export function refusalText(error: unknown): string {
   if (!isNodeError(error)) throw error;
   const { status, message } = grpcError(error.code);

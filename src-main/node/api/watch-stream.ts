@@ -11,49 +11,44 @@ import type { AccessTable } from '../auth/access-table.ts';
 import type { WatchBatch, WatchEvent, Watcher, WatchSink, WatchSpec } from '../mvcc/types.ts';
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
 import type { RequestStream, ResponseSink } from '../rpc/service.ts';
-import type { AskerNow } from './askers.ts';
-import type { Backend } from './backend.ts';
+import type { AskerNow, Backend } from './backend.ts';
 import type { ApiDeps } from './deps.ts';
 import { grpcError } from './errors.ts';
 import type { WatchAnswer, WatchId } from './watch-codec.ts';
 import { fragmentEvents } from './watch-fragment.ts';
 import { refusalText, watchRefusal } from './watch-rights.ts';
 
-/** The watch id of responses that concern no watcher, or all of them. */
+/** The watch ID of responses that concern no watcher, or all of them. */
 const NO_WATCH_ID = -1;
 
-/** Far beyond any client; each watcher costs the hub some hundred bytes. */
+/** Far above what any client uses. Each watcher costs the hub a few hundred bytes. */
 const MAX_WATCHERS_PER_STREAM = 100_000;
 
-/** How soon a progress request is looked at again while a watcher is still catching up. */
+/** The retry interval of a progress request while a watcher is catching up. */
 const PROGRESS_RETRY_MS = 100;
 const BARRIER_RETRY_MS = 100;
 
-/**
- * etcd's messages (server/storage/mvcc/watcher.go): a refused watcher is created and cancelled in
- * one response.
- */
+/** etcd's messages (server/storage/mvcc/watcher.go). A rejected watcher is created and cancelled in one response. */
 const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
 const EMPTY_RANGE = 'mvcc: watcher range is empty';
 const TOO_MANY_WATCHERS = 'etcdserver: too many watchers on the stream';
 
 const NO_EVENTS: readonly WatchEvent[] = [];
 
-/** Whose rights count, or why nobody's do. */
+/** The caller's principal, or the reason why its token was rejected. */
 interface Caller {
   asker?: Asker | undefined;
   refusal?: string;
 }
 
-/** What an entry tells its stream. */
+/** The callbacks from an entry to its stream. */
 interface EntryOwner {
   delivered(entry: Entry, batch: WatchBatch): boolean;
   compacted(entry: Entry, revision: number): void;
 }
 
 /**
- * One watcher of a stream. It is itself the hub's sink: with many watchers, another object for each would slow down
- * every event.
+ * One watcher of a stream. It is also the hub's sink, because an extra object per watcher would slow down every event.
  */
 class Entry implements WatchSink {
   readonly id: WatchId;
@@ -61,15 +56,15 @@ class Entry implements WatchSink {
   readonly progressNotify: boolean;
   readonly startRevision: number;
   readonly spec: WatchSpec;
-  /** Whose rights count; undefined for nobody. */
+  /** The user whose permissions apply; undefined for an anonymous watcher. */
   readonly user: string | undefined;
-  /** The last change of users and roles after which those were looked at. */
+  /** The value of `AccessTable.changes` when the permissions were last checked. */
   seenChanges: number;
-  /** Undefined until the hub has taken it. */
+  /** Undefined until it is registered with the hub. */
   watcher: Watcher | undefined;
-  /** Nothing was sent since the last tick of the progress timer, so the next one notifies. */
+  /** True if nothing was sent since the progress timer last fired, so a notification is due. */
   idle = true;
-  /** Cancelled, or compacted. */
+  /** True once cancelled or compacted. */
   closed = false;
   readonly #owner: EntryOwner;
 
@@ -90,7 +85,7 @@ class Entry implements WatchSink {
   }
 
   deliver(batch: WatchBatch): boolean {
-    // Cancelled while the hub was about to deliver: it counts as taken.
+    // A batch for a watcher that was just cancelled counts as delivered.
     return this.closed || this.#owner.delivered(this, batch);
   }
 
@@ -100,8 +95,8 @@ class Entry implements WatchSink {
 }
 
 /**
- * One Watch call with all its watchers. Events are sent in order, each revision whole. When the client is slow its
- * watchers pause, and the events they missed are read from disk later.
+ * One Watch call with all its watchers. Events are sent in order, in complete revisions. If the client is slow, its
+ * watchers pause and later replay the missed events from disk.
  */
 export class WatchStream implements EntryOwner {
   readonly #backend: Backend;
@@ -112,12 +107,12 @@ export class WatchStream implements EntryOwner {
   readonly #responses: ResponseSink<WatchAnswer>;
   readonly #maxFragmentBytes: number;
   readonly #entries = new Map<WatchId, Entry>();
-  /** Told to wait by `deliver`, longest first. */
+  /** The watchers paused by backpressure, longest waiting first. */
   readonly #held = new Set<Entry>();
   #nextId = 0;
-  /** The sink is full: no request is read and no watcher may deliver. */
+  /** True while the sink is full. No request is read and no watcher delivers. */
   #blocked = false;
-  /** A watcher is about to be created. */
+  /** True while a create request waits for its read barrier. */
   #opening = false;
   #isClosed = false;
   #progressRequested = false;
@@ -168,7 +163,7 @@ export class WatchStream implements EntryOwner {
         this.#answerProgress();
         break;
       case undefined:
-        this.#deps.logger.debug('a watch request of an unknown kind was ignored');
+        this.#deps.logger.debug('ignored a watch request of an unknown type');
     }
   }
 
@@ -180,7 +175,7 @@ export class WatchStream implements EntryOwner {
     return this.#backend.keepsNothing === true || this.#users.isUsed;
   }
 
-  /** What the client sends next may be about this watcher, so it waits, too. */
+  /** Pauses the request stream too, because the next request may refer to this watcher. */
   #createAfterRead(request: WatchCreateRequest): void {
     this.#opening = true;
     this.#requests.pause();
@@ -212,7 +207,7 @@ export class WatchStream implements EntryOwner {
       changes: this.#users.changes,
     });
     this.#entries.set(entry.id, entry);
-    // Before the hub knows it, so that no event overtakes this response.
+    // Sent before registering with the hub, so that no event overtakes this response.
     this.#send({ watchId: entry.id, created: true });
     entry.watcher = this.#backend.state.hub.watch(spec, entry);
     if (entry.progressNotify) this.#startProgressTimer();
@@ -246,10 +241,10 @@ export class WatchStream implements EntryOwner {
     this.#send({ watchId, canceled: true });
   }
 
-  /** For the entries alone. */
+  /** Called only by Entry. */
   compacted(entry: Entry, compactRevision: number): void {
     this.#forget(entry);
-    // As etcd, which tells no other revision then.
+    // As in etcd, the header of this response has no revision.
     const header = this.#backend.header(0);
     this.#send({ header, watchId: entry.id, canceled: true, compactRevision });
   }
@@ -262,11 +257,11 @@ export class WatchStream implements EntryOwner {
     }
   }
 
-  /** Users or roles have changed: the right to see these keys may have been taken away. */
+  /** Rechecks read permission after users or roles have changed, and cancels the watcher if it was revoked. */
   #mayGoOn(entry: Entry): boolean {
     entry.seenChanges = this.#users.changes;
     const { user, spec } = entry;
-    // A watch outlives its token: from now on the rights count that its user has.
+    // A watch outlives its token, so the user's current permissions apply.
     const asker =
       user === undefined
         ? undefined
@@ -285,7 +280,7 @@ export class WatchStream implements EntryOwner {
     this.#held.delete(entry);
   }
 
-  /** For the entries alone. */
+  /** Called only by Entry. */
   delivered(entry: Entry, { events }: WatchBatch): boolean {
     if (entry.seenChanges !== this.#users.changes && !this.#mayGoOn(entry)) return true;
     entry.idle = false;
@@ -329,7 +324,7 @@ export class WatchStream implements EntryOwner {
   #drained(): void {
     this.#blocked = false;
     for (const entry of [...this.#held]) {
-      // A resumed watcher may fill the sink again at once. The others keep their place in the queue.
+      // A resumed watcher may fill the sink again immediately. The others keep their place in the queue.
       if (this.#blocked) return;
       this.#held.delete(entry);
       entry.watcher?.resume();
@@ -340,8 +335,8 @@ export class WatchStream implements EntryOwner {
   }
 
   /**
-   * "Every event up to header.revision has been sent": true only when every watcher has caught up,
-   * so the answer waits for that (etcd 3.5.8 and later drop the request instead).
+   * Responds to a progress request. The response promises that every event up to header.revision has been sent, so it
+   * waits until all watchers have caught up. etcd 3.5.8 and later drop the request instead.
    */
   #answerProgress(): void {
     if (!this.#progressRequested) return;
@@ -357,7 +352,10 @@ export class WatchStream implements EntryOwner {
     }
   }
 
-  /** A watcher that starts at a future revision gets no progress: an earlier revision would set its client back. */
+  /**
+   * A watcher that starts at a future revision gets no progress notification, because an earlier revision would rewind
+   * its client.
+   */
   #isSynced({ watcher, startRevision }: Entry): boolean {
     const { revision } = this.#backend.state;
     return (
@@ -391,8 +389,8 @@ function watchIdOf({ watchId }: WatchCancelRequest): WatchId {
 }
 
 /**
- * etcd's reading of the range: an empty key is the first one, no range_end is one key, "\0" is
- * "from key on".
+ * Interprets the range as etcd does: an empty key is the smallest key, no range_end selects one key, and "\0" selects
+ * all keys from `key` on.
  */
 function watchSpec(request: WatchCreateRequest): WatchSpec {
   return {

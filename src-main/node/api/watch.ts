@@ -20,8 +20,7 @@ export function watchService(
         guard.bidi(async (requests, responses, context) => {
           const asker = () => askers.of(context);
           const stream = new WatchStream(backend, deps, asker, requests, responses);
-          // A client that half-closes goes on listening, so only the end of the call ends the
-          // stream.
+          // A client that half-closes keeps listening, so the stream stays open until the call ends.
           await callEnd(context.signal);
           stream.close();
         }),

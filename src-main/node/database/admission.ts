@@ -1,11 +1,11 @@
 import type { Logger } from '../../base/logger.ts';
-import type { Session } from './connections.ts';
 import { bumpRevision, compareHistory, type Lineage } from './lineage.ts';
 import { type ClusterIdentity, findSchema, openSchema, useSchema } from './schema.ts';
 import type { Seen } from './seen.ts';
+import type { Session } from './session.ts';
 import { durabilityWarnings } from './session-settings.ts';
 
-/** What a node passes to its successor when it discards its state. */
+/** The state that a node passes to its replacement after a reset. */
 export interface Handover extends Lineage {
   schema: string;
 }

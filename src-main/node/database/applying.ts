@@ -1,3 +1,4 @@
+// Runs a batch of requests in memory, with the code of apply/, over the rows loaded from the database.
 import type { Asker } from '../../proto/raftdeck/internal.ts';
 import { applyRequest } from '../apply/apply-request.ts';
 import type { ApplyContext } from '../apply/context.ts';
@@ -24,7 +25,7 @@ export interface Asked {
   readonly asker: Asker | undefined;
 }
 
-/** Users, roles and alarms. */
+/** Returns true if the request changes users, roles or alarms. */
 export function changesSettings({ request: { $case } }: Asked): boolean {
   if ($case === 'put' || $case === 'txn') return false;
   return $case === 'alarm' || /^(?:auth|user|role)/.test($case);
@@ -34,7 +35,7 @@ export type Answer =
   | { response: ApplyResponses[RequestKind]; revision: number }
   | { refusal: NodeError };
 
-/** What came of a batch; `answers` may be of its beginning alone. */
+/** The result of a batch. It may cover only the first requests; the rest go into the next batch. */
 export interface Applied {
   answers: Answer[];
   revision: number;
@@ -42,7 +43,7 @@ export interface Applied {
   operations: Readonly<KvOperations>;
 }
 
-/** The leases in the database, as apply/ wants them. Its clock is the database's. */
+/** Adapts the loaded lease rows to the interface of apply/. Expiry uses the database's clock. */
 class LoadedLeases {
   readonly #rows: LoadedRows;
 
@@ -85,8 +86,8 @@ function contextOf(state: LoadedState, kv: KvState, settings: SettingTables): Ap
 }
 
 /**
- * Runs the requests one after the other over what was loaded, each in its own revision. Undefined if more has to be
- * loaded first: all of them are run all the same, so that everything that is missing is known at once.
+ * Applies the requests in order to the loaded rows, each in its own revision. Returns undefined if more rows must be
+ * loaded. It runs every request even then, so that one round trip can load all missing rows.
  */
 export function applyAll(
   state: LoadedState,
@@ -106,7 +107,7 @@ export function applyAll(
       if (error === NOT_LOADED) isComplete = false;
       else if (error === TOO_NEW) break;
       else if (isNodeError(error)) answers.push({ refusal: error });
-      // After something that was missing, the state is no longer what the next ones may rely on.
+      // After a missing row the state is incomplete, so errors of later requests are meaningless.
       else if (isComplete) throw error;
     }
     kv.commit();

@@ -17,26 +17,27 @@ import {
 import { decodeLease } from '../storage/schema/small-tables.ts';
 import type { Applied } from './applying.ts';
 import { arrayOf, type Element } from './binary.ts';
-import { prepared, type SqlValue, type Statement } from './connections.ts';
+import { prepared } from './connections.ts';
 import { HEAD_TABLE, type Head } from './head.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 import { encodeEvents, isMove, type LogEvent, withoutInnerVersions } from './log-events.ts';
+import type { SqlValue, Statement } from './session.ts';
 import { SETTINGS } from './settings.ts';
 import { VERSION_COLUMNS } from './version-rows.ts';
 import { nameOf } from './wants.ts';
 
-/** A version of a key, as a row of `live`; with `until`, of `past`. */
+/** A version of a key: a row of `live`, or of `past` if `until` is set. */
 interface Version {
   key: Buffer;
   bytes: Buffer;
   until: number;
 }
 
-/** What the changes of a batch come to, key by key. */
+/** The net effect of a batch on each key. */
 interface KeyChanges {
-  /** In the database, and replaced in that revision. */
+  /** Keys that exist in the database, with the revision that replaced them. */
   replaced: { key: Buffer; until: number }[];
-  /** Made and replaced within the batch. */
+  /** Versions that were both created and replaced within the batch. */
   passed: Version[];
   deleted: Buffer[];
   made: Version[];
@@ -79,7 +80,7 @@ function changesOf(events: readonly LogEvent[]): KeyChanges {
 
 const VERSION_TYPES = ['bytea', 'bytea', 'int8', 'int8', 'int4', 'int8', 'int8'] as const;
 
-/** Keys that came, and keys that went: with the negative revision. */
+/** Returns the created and deleted keys with their revisions. A deletion has a negative revision. */
 function movesOf(events: readonly LogEvent[]): { keys: Buffer[]; at: number[] } {
   const moves = events.filter(isMove);
   return {
@@ -88,7 +89,7 @@ function movesOf(events: readonly LogEvent[]): { keys: Buffer[]; at: number[] } 
   };
 }
 
-/** Values to write, column by column. */
+/** Transposes versions into one array per column. */
 function columnsOf(versions: readonly Version[]): Column[] {
   return [
     versions.map(({ key }) => key),
@@ -103,7 +104,7 @@ function columnsOf(versions: readonly Version[]): Column[] {
 
 type Column = readonly (Buffer | number | bigint)[];
 
-/** Builds one statement of which each part writes only if `head` is still at the turn that was seen. */
+/** Builds one statement whose parts write only if `head` still has the expected commit sequence number. */
 class BatchStatement {
   readonly #parts: string[] = [];
   readonly #values: SqlValue[] = [];
@@ -112,12 +113,12 @@ class BatchStatement {
     return `$${this.#values.push(value)}`;
   }
 
-  /** `h` is the row of `head`, or nothing. */
+  /** Adds a part. It can join `h`, which holds the updated row of `head`, or no row if the check failed. */
   add(sql: string): void {
     this.#parts.push(`p${this.#parts.length} AS (${sql})`);
   }
 
-  /** Rows of several columns, as a table for FROM. */
+  /** Returns a FROM expression for rows that are given column by column. */
   rows(columns: readonly Column[], types: readonly Element[]): string {
     const lists = columns.map((column, i) => this.list(column, types[i] as Element));
     return `unnest(${lists.join(', ')})`;
@@ -167,7 +168,7 @@ function addKeys(statement: BatchStatement, changes: KeyChanges): void {
   }
 }
 
-/** Each key belongs to the last block that starts at or before it. */
+/** Updates the key counts. A key belongs to the last block that starts at or before it. */
 function addCounts(statement: BatchStatement, moved: string, at: string): void {
   statement.add(
     'UPDATE block SET keys = keys + c.change FROM h, (' +
@@ -201,12 +202,12 @@ function addLeases(statement: BatchStatement, rows: LoadedRows): void {
   }
 }
 
-/** The database has signed numbers alone. */
+/** PostgreSQL has only signed integers. */
 function signed(id: bigint): bigint {
   return idKey(id).readBigInt64BE();
 }
 
-/** Answers whether there was anything to write. */
+/** Returns true if any setting changed. */
 function addSettings(statement: BatchStatement, rows: LoadedRows): boolean {
   const latest = new Map(
     rows.written
@@ -227,8 +228,8 @@ function addSettings(statement: BatchStatement, rows: LoadedRows): boolean {
 }
 
 /**
- * Writes all that a batch has changed, if nobody else has changed anything since `head` was read: then the statement
- * answers a row. Undefined if nothing has changed.
+ * Returns the statement that writes a batch, or undefined if the batch changes nothing. The statement takes effect, and
+ * returns a row, only if no other write has committed since `head` was read.
  */
 export function statementOf(
   head: Head,
@@ -246,7 +247,7 @@ export function statementOf(
     `revision = ${statement.value(revision)}`,
     `compacted = ${statement.value(compacted)}`,
   ];
-  // A restored database can reach the same turn again, but the revision is advanced then.
+  // A restored database can reach the same sequence number again, but the revision is advanced then.
   const seen =
     `turn = ${statement.value(head.turn)} AND revision = ${statement.value(head.revision)} ` +
     `AND ${HEAD_TABLE} = ${statement.value(head.table)}`;

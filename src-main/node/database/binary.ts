@@ -1,15 +1,15 @@
-/* PostgreSQL's binary formats: bytes as they are, where its text has two digits for each. `pg` sends them, but reads text alone. */
+/* PostgreSQL's binary formats, which avoid hex-encoding every byte. `pg` can send them, but parses only text. */
 import type { Duplex } from 'node:stream';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import { writeU64 } from '../storage/schema/numbers.ts';
 
 const DATA_ROW = 0x44;
-/** Of a message, a column or an element. */
+/** The size of the length prefix of a message, column or array element. */
 const LENGTH_BYTES = 4;
-/** How many columns a row has. */
+/** The size of a row's column count. */
 const COUNT_BYTES = 2;
 
-/** Types as `pg_type` numbers them. */
+/** Type OIDs from `pg_type`. */
 const ELEMENTS = { bytea: 17, int8: 20, int4: 23 } as const;
 export type Element = keyof typeof ELEMENTS;
 const ARRAY_HEADER_BYTES = 20;
@@ -26,8 +26,8 @@ interface Packets {
 }
 
 /**
- * As pg-protocol's `parse`, but a row that comes in binary has one field: a reader of all its columns, which is the same for
- * every row.
+ * Replaces pg-protocol's `parse`. A binary row is delivered with a single field: a RowReader, which is reused for every
+ * row.
  */
 export function readMessages(stream: Duplex, take: (message: Message) => void): void {
   const parser = new Parser() as unknown as Packets;
@@ -59,7 +59,7 @@ export class RowReader {
     this.#at = at + COUNT_BYTES;
   }
 
-  /** Undefined for NULL. A view, which is written over once the next rows come. */
+  /** Returns undefined for NULL. The result is a view that later rows overwrite. */
   bytes(): Buffer | undefined {
     const length = this.#row.readInt32BE(this.#at);
     this.#at += LENGTH_BYTES;
@@ -84,7 +84,7 @@ export class RowReader {
     return Number(this.int8());
   }
 
-  /** Copies a number of so many bytes. */
+  /** Copies an integer column of the given size. */
   copyNumber(target: Buffer, to: number, bytes: number): void {
     const start = this.#at + LENGTH_BYTES;
     this.#at = start + bytes;
@@ -92,18 +92,18 @@ export class RowReader {
   }
 }
 
-/** A parameter for `$1::bytea[]` and the like. */
+/** Encodes an array parameter, such as `$1::bytea[]`. */
 export function arrayOf(type: Element, values: readonly (Buffer | number | bigint)[]): Buffer {
   const numberBytes = type === 'int4' ? 4 : 8;
   const size = (value: Buffer | number | bigint) =>
     typeof value === 'object' ? value.length : numberBytes;
   const bytes = values.reduce((sum: number, value) => sum + LENGTH_BYTES + size(value), 0);
   const array = Buffer.allocUnsafe(ARRAY_HEADER_BYTES + bytes);
-  // Dimensions, whether there are NULLs, the type; then of the one dimension its length and first index.
+  // The header: dimension count, has-NULLs flag, element type, then the length and lower bound of the only dimension.
   let at = 0;
   for (const number of [1, 0, ELEMENTS[type], values.length, 1])
     at = array.writeInt32BE(number, at);
-  // By index: these arrays are of many kinds, for which an iterator makes an object at each step.
+  // An index loop, because this call site is polymorphic and an iterator would allocate at each step.
   for (let i = 0; i < values.length; i++) {
     const value = values[i] as Buffer | number | bigint;
     at = array.writeInt32BE(size(value), at);

@@ -1,14 +1,15 @@
 /*
- * The table `block`: how many keys there are from `start` up to the next block's. A count adds up whole blocks, and visits
- * only the keys before the first and behind the last of them.
+ * Maintains the table `block`, which stores the number of keys from each `start` up to the next. A count sums the
+ * complete blocks in its range, and scans only the keys at both edges.
  */
-import type { Connections, Session } from './connections.ts';
+import type { Connections } from './connections.ts';
 import { MAX_KEY_BYTES } from './key-length.ts';
+import type { Session } from './session.ts';
 
-/** Keys of a new block. One of twice as many is split. */
+/** The number of keys in a new block. A block is split at twice this size. */
 const KEYS = 1_000;
 
-/** Behind every key. */
+/** Sorts after every key. */
 export const END: Buffer = Buffer.alloc(MAX_KEY_BYTES + 1, 0xff);
 
 const UNEVEN = `keys > ${2 * KEYS} OR (keys = 0 AND start <> '')`;
@@ -22,14 +23,14 @@ export async function evenBlocks(connections: Connections): Promise<void> {
   if (uneven.length === 0) return;
   await connections.session(async (session) => {
     await session.run({ text: 'BEGIN' });
-    // Nodes that write without a lock go by the turn.
+    // Advancing the sequence number makes concurrent lock-free writes retry.
     await session.run({ text: 'UPDATE head SET turn = turn + 1' });
     await splitBlocks(session);
     await session.run({ text: 'COMMIT' });
   });
 }
 
-/** Only under the lock on `head`. */
+/** The caller must hold the lock on `head`. */
 export async function splitBlocks(session: Session): Promise<void> {
   await session.run({
     text:
@@ -45,8 +46,8 @@ export async function splitBlocks(session: Session): Promise<void> {
 }
 
 /**
- * Counts keys from one on, up to but without another one. `visited` is an expression that counts them one by one. At an old
- * revision `at` the blocks have what came since, and lack what went: `log` knows both.
+ * Returns SQL that counts the keys in [from, to). `visited` builds an expression that counts by scanning. For a past
+ * revision `at`, the block counts are corrected by the creations and deletions that `log` has recorded since.
  */
 export function countIn(
   from: string,
@@ -65,7 +66,7 @@ export function countIn(
     '(SELECT coalesce(sum(CASE WHEN m.at > 0 THEN 1 ELSE -1 END), 0) ' +
     'FROM log CROSS JOIN LATERAL unnest(moved, moved_at) AS m(key, at) ' +
     `WHERE e.first < e.last AND log.last > ${at} AND abs(m.at) > ${at} AND ${isBetween('m.key')})`;
-  // Earlier rows of `log` do not tell.
+  // Rows of `log` before revision `counted` do not record creations and deletions.
   const isKnown = `${at} >= (SELECT counted FROM head)`;
   const then = `CASE WHEN ${isKnown} THEN ${now} - ${since} ELSE ${visited(from, to)} END`;
   return `SELECT (${then})::int8 AS count ${edges}`;

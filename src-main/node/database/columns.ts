@@ -1,4 +1,4 @@
-/* What the database's text means. */
+/* Decodes columns that are in PostgreSQL's text format. */
 
 import { assert } from '../../base/assert.ts';
 
@@ -14,7 +14,7 @@ export function numberOf(text: string | null | undefined): number {
   return Number(text);
 }
 
-/** Of a lease: signed in the database, as in etcd. */
+/** Decodes a lease ID, which is signed in the database, as in etcd. */
 export function idOf(text: string | null | undefined): bigint {
   return text === '0' || text === null || text === undefined ? 0n : BigInt(text);
 }

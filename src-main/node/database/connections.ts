@@ -6,31 +6,16 @@ import type { DatabaseMetrics } from '../metrics/database-figures.ts';
 import { type RowReader, readMessages } from './binary.ts';
 import { REQUEST_TIMEOUT_MS } from './deadlines.ts';
 import { isConflict, isFollowUp, isLost } from './errors.ts';
+import type { Session, SqlRow, SqlValue, Statement } from './session.ts';
 import { configureSession } from './session-settings.ts';
-
-type Scalar = Buffer | string | number | bigint | boolean | null;
-export type SqlValue = Scalar | readonly Scalar[];
-/** Columns as the database writes them; see the functions in columns.ts. */
-export type SqlRow = readonly (string | null)[];
-
-export interface Statement {
-  text: string;
-  values?: readonly SqlValue[];
-  /** For one that comes again and again; see `prepared`. */
-  name?: string;
-}
-
-/** Where statements go, one after the other. Both reject with what the driver says: `isLost` and `isConflict` tell what it means. */
-export interface Session {
-  run(statement: Statement): Promise<SqlRow[]>;
-  /** The same for many rows: `take` gets each as it comes, and only for the moment. */
-  read(statement: Statement, take: (row: RowReader) => void): Promise<void>;
-}
 
 const names = new Map<string, string>();
 const MAX_NAMES = 200;
 
-/** Statements that are put together have one of a few shapes. Each connection has a common one planned only once. */
+/**
+ * Names a generated statement, so that each connection plans it only once. Generated statements have few distinct
+ * shapes.
+ */
 export function prepared(text: string, values: readonly SqlValue[]): Statement {
   let name = names.get(text);
   if (name === undefined && names.size < MAX_NAMES) {
@@ -43,14 +28,17 @@ export function prepared(text: string, values: readonly SqlValue[]): Statement {
 const MAX_TRIES = 20;
 const RETRY_MS = 50;
 const CONNECT_TIMEOUT_MS = 5_000;
-/** A connection that is silent for longer is given up: long enough for a count of many million keys, and for a batch. */
+/**
+ * A connection that is silent for this long is closed. The first limit allows counting many millions of keys; the
+ * second allows one batch.
+ */
 const SILENCE_MS = 60_000;
 export const WRITE_SILENCE_MS = 10_000;
 
-/** Everything as text: rows are read by column, and most of what the driver would make of them is not needed. */
+/** Disables the driver's type parsers, because most of their output would be unused. */
 const AS_TEXT = { getTypeParser: () => (text: string) => text };
 
-/** `sslmode` means what it does in psql: as the driver takes it, "require" refuses most databases that are rented. */
+/** Gives `sslmode` its libpq meaning. With the driver's meaning, "require" rejects most hosted databases. */
 function likeLibpq(text: string): string {
   const url = new URL(text);
   if (url.searchParams.has('sslmode')) url.searchParams.set('uselibpqcompat', 'true');
@@ -72,7 +60,10 @@ class Client extends pg.Client {
   }
 }
 
-/** Hands out rows as they come. The driver's own query names their columns and keeps them, for several times the work. */
+/**
+ * Delivers rows as they arrive. The driver's own query builds and keeps an object per row, which costs several times as
+ * much.
+ */
 class RowQuery extends pg.Query {
   readonly name: string | undefined;
   readonly binary = true;
@@ -86,7 +77,8 @@ class RowQuery extends pg.Query {
     take: (row: RowReader) => void,
     done: (error: unknown) => void,
   ) {
-    // The driver would copy an object of options, which takes longer than all else here.
+    // Positional arguments, because the driver would copy an options object, which costs more than the rest of this
+    // call.
     super(text, values as SqlValue[], done);
     this.name = name;
     this.query_timeout = silenceMs;
@@ -126,10 +118,10 @@ function readRows(
   });
 }
 
-/** The connections of one node to its database. */
+/** A node's pool of database connections. */
 export class Connections implements Session {
   readonly #pool: pg.Pool;
-  /** How many there have been. */
+  /** The number of connections opened so far. */
   opened = 0;
 
   /** `onError` is called when an idle connection breaks. A new connection is used only after `admit` has resolved. */
@@ -145,7 +137,7 @@ export class Connections implements Session {
       connectionString: likeLibpq(url),
       application_name: `raftdeck ${name}`,
       max,
-      // Those in steady use need no timer to close them.
+      // Connections below the minimum need no idle timer.
       min: Math.ceil(max / 2),
       connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
       onConnect: async (client) => {
@@ -154,23 +146,23 @@ export class Connections implements Session {
         await admit?.(session);
       },
       keepAlive: true,
-      // Statements that do not need each other's answers share a round trip.
+      // Independent statements share a round trip.
       pipeline: true,
     });
     this.#pool.on('error', onError);
-    // Whoever waits for an answer hears of a broken connection, too. Without a listener it would end the process.
+    // An unhandled error event would crash the process. A pending query receives the error as well.
     this.#pool.on('connect', (client) => {
       this.opened++;
       client.on('error', () => {});
     });
   }
 
-  /** Not again after a conflict, since some rows may have been taken. */
+  /** Does not retry after a conflict, because some rows may have been delivered. */
   read(statement: Statement, take: (row: RowReader) => void): Promise<void> {
     return this.session((session) => session.read(statement, take));
   }
 
-  /** One statement by itself. What another transaction was in the way of has done nothing, and is run again. */
+  /** Runs one statement in its own transaction. A conflict has no effect on the data, so the statement is retried. */
   async run(statement: Statement): Promise<SqlRow[]> {
     for (let tries = 1; ; tries++) {
       try {
@@ -181,12 +173,15 @@ export class Connections implements Session {
     }
   }
 
-  /** For a client that waits. */
+  /** Runs a statement for a client request, and retries until the request timeout. */
   ask(statement: Statement, clock: Clock): Promise<SqlRow[]> {
     return untilDone(() => this.run(statement), clock);
   }
 
-  /** One connection for several statements. It is closed if `work` fails, and with it an open transaction. */
+  /**
+   * Runs several statements on one connection. If `work` fails, the connection is closed, which rolls back an open
+   * transaction.
+   */
   async session<T>(
     work: (session: Session) => Promise<T>,
     silenceMs: number = SILENCE_MS,
@@ -213,7 +208,7 @@ export class Connections implements Session {
   }
 }
 
-/** Again after a lost connection or a conflict, until the time of a client is up. Not for what must be done only once. */
+/** Retries after a lost connection or a conflict, until the request timeout. `work` must be idempotent. */
 export async function untilDone<T>(work: () => Promise<T>, clock: Clock): Promise<T> {
   const end = clock.nowMs() + REQUEST_TIMEOUT_MS;
   for (;;) {

@@ -2,18 +2,18 @@ import type { Clock } from '../../base/clock.ts';
 import { IdTable } from '../../base/id-table.ts';
 import { nodeError } from '../errors.ts';
 
-/** etcd's: five seconds and two election time-outs. */
+/** etcd's default: five seconds plus two election timeouts. */
 export const REQUEST_TIMEOUT_MS = 7_000;
 const CHECK_MS = 250;
 
 export interface Expiring {
-  /** It is being served, and may take its time: a long list is no reason to give up. */
+  /** True while the request is being served. It does not time out then, because a long list can take longer. */
   readonly isServed?: boolean;
-  /** It removes itself then, as when it is answered. */
+  /** Fails the request. The implementation must also remove its deadline. */
   fail(error: unknown): void;
 }
 
-/** Ends requests that wait for too long. One timer does for all, and there is none while nothing waits. */
+/** Times out requests that wait too long. All share one timer, which runs only while a request is waiting. */
 export class Deadlines {
   readonly #clock: Clock;
   readonly #waiting = new IdTable<{ one: Expiring; endMs: number }>();
@@ -24,14 +24,14 @@ export class Deadlines {
     this.#clock = clock;
   }
 
-  /** Answers by what it is removed. */
+  /** Returns the ID to pass to `remove`. */
   add(one: Expiring): number {
     this.#waiting.set(++this.#lastId, { one, endMs: this.#clock.nowMs() + REQUEST_TIMEOUT_MS });
     this.#checkLater();
     return this.#lastId;
   }
 
-  /** It is answered. Most are soon, and then cost the garbage collector nothing. */
+  /** Removes a finished request. Most finish quickly, so their entries are cheap to garbage-collect. */
   remove(id: number): void {
     this.#waiting.delete(id);
   }

@@ -21,13 +21,13 @@ export interface Answered extends Walked {
   response: RangeResponse | EncodedRange;
 }
 
-/** Whether it leaves keys out by their revisions. Negative ones let nothing pass. */
+/** Returns true if the request filters keys by revision. A negative bound also counts as a filter. */
 export function isFiltered(request: RangeRequest): boolean {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   return (minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) !== 0;
 }
 
-/** Whether it asks for keys in their order, and for all that there are. */
+/** Returns true if the request lists a range in key order, without filters. */
 export function isPlainList(request: RangeRequest): boolean {
   const { countOnly, sortTarget } = request;
   const range = keyRangeOf(request.key, request.rangeEnd);
@@ -36,8 +36,8 @@ export function isPlainList(request: RangeRequest): boolean {
 }
 
 /**
- * The answer to a list. The database sends the keys in order, so each is written into the answer as it comes, and kept nowhere
- * else.
+ * Builds the response to a list request. The database sends keys in order, so each is encoded as it arrives and is not
+ * stored anywhere else.
  */
 export class DirectList implements KeySink {
   isCut = false;
@@ -47,7 +47,9 @@ export class DirectList implements KeySink {
   readonly #writer = new RangeWriter(new HeaderWriter());
   #found = 0;
   #hasBegun = false;
-  /** The header comes first in the answer, and was not known when the first key came. */
+  /**
+   * True if a key arrived before the head row. The header must be encoded first, so the list must then be read again.
+   */
   #isLate = false;
 
   constructor(
@@ -70,7 +72,7 @@ export class DirectList implements KeySink {
     else this.#writer.add(key, version, version, CURRENT_BYTES);
   }
 
-  /** Throws NOT_LOADED if the answer needs more than came. */
+  /** Throws NOT_LOADED if the response needs more rows than were received. */
   finish(kv: KvState): Answered {
     const { key, rangeEnd, limit } = this.#request;
     const more = limit > 0 && this.#found > limit;

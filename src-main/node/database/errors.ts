@@ -1,16 +1,23 @@
 /* Classifies the errors of the driver and the server. */
 import pg from 'pg';
-import { CodedError, errorMessage } from '../../base/errors.ts';
+import { CodedError, errorMessage, systemErrorCode } from '../../base/errors.ts';
+import type { Text } from '../../base/message.ts';
+import { databaseMessage } from '../../messages/database.ts';
 import { isNodeError, nodeError } from '../errors.ts';
 
 /** The server was reached but must not be used at present. Callers retry, as for a server that is down. */
 export class RefusedConnection extends Error {
-  constructor(reason: string, remedy: string) {
-    super(`${reason}; ${remedy}`);
+  readonly reason: Text;
+  readonly advice: Text;
+
+  constructor(reason: Text, advice: Text) {
+    super(`${reason}; ${advice}`);
+    this.reason = reason;
+    this.advice = advice;
   }
 }
 
-/** The database's own code; empty for an error of the connection. */
+/** Returns the SQLSTATE, or an empty string for an error that did not come from the server. */
 function stateOf(error: unknown): string {
   return error instanceof pg.DatabaseError ? (error.code ?? '') : '';
 }
@@ -22,8 +29,8 @@ function stateOf(error: unknown): string {
 const LOST = /^(?:08...|57...|25006|25P0[34]|53300|40003|58000|XX000)$/;
 
 /**
- * Whether the connection broke, or its server no longer serves writes. Nobody knows then whether a statement that was
- * under way has been done.
+ * Returns true if the connection broke or its server no longer accepts writes. The outcome of a statement that was in
+ * flight is then unknown.
  */
 export function isLost(error: unknown): boolean {
   if (error instanceof CodedError) return false;
@@ -32,7 +39,7 @@ export function isLost(error: unknown): boolean {
   return state === '' ? isOfConnection(error) : LOST.test(state);
 }
 
-/** Errors of the disk have codes, too, and so has the end of a client's wish. */
+/** Local disk errors have a `code` too, as does AbortError, but they are not connection errors. */
 const OF_DISK = /^(?:ENOSPC|EDQUOT|EROFS|EIO)$/;
 
 function isOfConnection(error: unknown): boolean {
@@ -42,7 +49,7 @@ function isOfConnection(error: unknown): boolean {
   return 'code' in error || /connection|timeout|not queryable|client/i.test(error.message);
 }
 
-/** Another transaction was in the way, and nothing was done: a deadlock, or what an engine refuses instead of waiting. */
+/** Returns true for a serialization failure, deadlock or lock timeout. The statement had no effect. */
 export function isConflict(error: unknown): boolean {
   return ['40001', '40P01', '55P03'].includes(stateOf(error));
 }
@@ -51,42 +58,52 @@ export function isCancelled(error: unknown): boolean {
   return stateOf(error) === '57014';
 }
 
-/** Whether a statement failed only because an earlier one in its transaction had failed. */
+/** Returns true if a statement failed only because an earlier one in its transaction had failed. */
 export function isFollowUp(error: unknown): boolean {
   return stateOf(error) === '25P02';
 }
 
-/** By the code of the database, or of the connection. */
-const REMEDIES: Readonly<Record<string, string>> = {
-  NO_PASSWORD: 'write the password into its address',
-  '3D000': 'make it with createdb',
-  '28000': 'make that user, or let it in (pg_hba.conf)',
-  '28P01': 'correct the password in the URL',
-  '42501': 'the user must own the database, or be allowed to create tables there',
-  ECONNREFUSED: 'start the database, or correct its address',
-  ERR_TLS_CERT_ALTNAME_INVALID: 'use a name that is in its certificate',
+/** Advice by SQLSTATE or system error code. */
+const ADVICE: Readonly<Record<string, Text>> = {
+  '3D000': databaseMessage('createDatabase'),
+  '28000': databaseMessage('createUser'),
+  '28P01': databaseMessage('correctPassword'),
+  '42501': databaseMessage('grantCreate'),
+  ECONNREFUSED: databaseMessage('startDatabase'),
+  ERR_TLS_CERT_ALTNAME_INVALID: databaseMessage('useCertificateName'),
 };
-const UNKNOWN_AUTHORITY = /self-signed|unable to (get|verify)/i;
 
-/** Why a node cannot start, and what to do. What only people can mend is a CodedError: no restart helps. */
+/** Returns the cause of a startup error and, where known, the fix. */
+function diagnose(error: Error): { cause: Text; advice: Text | undefined } {
+  if (error instanceof RefusedConnection) return { cause: error.reason, advice: error.advice };
+  // The driver has no code for a missing password.
+  if (/password must be a/.test(error.message)) {
+    return { cause: databaseMessage('passwordRequired'), advice: databaseMessage('addPassword') };
+  }
+  const isUnknownCa = /self-signed|unable to (get|verify)/i.test(error.message);
+  const advice = isUnknownCa
+    ? databaseMessage('addRootCert')
+    : ADVICE[systemErrorCode(error) ?? ''];
+  return { cause: error.message, advice };
+}
+
+/** Explains why a node cannot start. The result is a CodedError if the user must act, so a restart would not help. */
 export function unusable(error: unknown): unknown {
   if (!(error instanceof Error) || (error instanceof CodedError && !isNodeError(error)))
     return error;
-  const code = 'code' in error ? String(error.code) : '';
-  const remedy = UNKNOWN_AUTHORITY.test(error.message)
-    ? 'add sslrootcert=FILE to its URL, with the certificate of its authority'
-    : // The driver has no code for that.
-      REMEDIES[/password must be a/.test(error.message) ? 'NO_PASSWORD' : code];
-  const said = remedy === REMEDIES.NO_PASSWORD ? 'it wants a password' : error.message;
-  const reason = `the database cannot be used: ${said}`;
-  const message = remedy === undefined ? reason : `${reason}; ${remedy}`;
-  const mayPass = remedy === undefined || code === 'ECONNREFUSED';
-  return mayPass
-    ? new Error(message, { cause: error })
+  const { cause, advice } = diagnose(error);
+  if (advice === undefined) {
+    return new Error(String(databaseMessage('unusable', { cause })), { cause: error });
+  }
+  const message = databaseMessage('unusableWithAdvice', { cause, advice });
+  const isTransient =
+    error instanceof RefusedConnection || systemErrorCode(error) === 'ECONNREFUSED';
+  return isTransient
+    ? new Error(String(message), { cause: error })
     : new CodedError('DatabaseUnusable', message, { cause: error });
 }
 
-/** What a client is told of an error that is no conflict and no lost connection. */
+/** Maps an error that is neither a conflict nor a lost connection to the error for the client. */
 export function refusalOf(error: unknown): unknown {
   // Disk full, or out of memory on the server.
   return ['53100', '53200'].includes(stateOf(error))

@@ -4,9 +4,9 @@ import { KEPT_TURNS } from './history-cleaner.ts';
 import type { Ready } from './next-batch.ts';
 
 /**
- * What became of a batch whose answer never came. A statement that is still on its way can no longer do anything once the
- * turn has changed, so what is not in the log by then never will be. But it may have been there, and be compacted away.
- * Rejects where it is worth asking again.
+ * Determines the outcome of an ambiguous commit. Advancing the sequence number disables a statement that is still in
+ * flight, so a batch that is not in the log by then never will be. The outcome is unknown if compaction may have
+ * removed the batch from the log. Rejects if the check should be retried.
  */
 export async function fateOf(
   { id, state, applied }: Ready,

@@ -4,13 +4,13 @@ import { keyOf } from './version-rows.ts';
 
 export interface Get {
   readonly key: Buffer;
-  /** Once it is loaded. */
+  /** Valid after loading. */
   version: Version;
-  /** Another one whose key has the same hash. */
+  /** The next entry whose key has the same hash. */
   readonly next: Get | undefined;
 }
 
-/** Single keys that are asked for together. They go from their rows to the answers, without a store between. */
+/** Single-key reads that share a statement. Their rows go straight into the responses, bypassing LoadedRows. */
 export class Gets {
   readonly all: Get[] = [];
   readonly #byHash = new Map<number, Get>();
@@ -33,7 +33,7 @@ export class Gets {
     if (get !== undefined) get.version = version;
   }
 
-  /** Before they are loaded again. */
+  /** Clears the results before a reload. */
   forget(): void {
     for (const get of this.all) get.version = null;
   }

@@ -1,25 +1,26 @@
 import { assert } from '../../base/assert.ts';
 import type { RowReader } from './binary.ts';
-import type { Session } from './connections.ts';
+import type { Session } from './session.ts';
 
-/** The row that orders everything, as it was when something was read or written. */
+/** A copy of the row of `head`, which orders all writes. */
 export interface Head {
+  /** The commit sequence number, stored in the column `turn`. Every write increments it. */
   turn: number;
   revision: number;
-  /** -1 if nothing was ever compacted, as in etcd. */
+  /** -1 if nothing has been compacted, as in etcd. */
   compacted: number;
-  /** The turn in which access control or alarms changed last. */
+  /** The sequence number of the last change to users, roles or alarms. */
   settings: number;
   /**
-   * Identifies the newest row of `log` as "last turn batch"; empty if there is none. A failover can hand out turns and
-   * revisions twice, but a batch id is random and so belongs to one history.
+   * Identifies the newest row of `log` as "last turn batch"; empty if there is none. A failover can reuse sequence
+   * numbers and revisions, but a batch id is random and so belongs to one history.
    */
   lastBatch: string;
   /** The OID of the table `head`. It changes when a dump is restored, also under open connections. */
   table: number;
 }
 
-export const HEAD_MISSING = 'the database has lost the head of the cluster';
+export const HEAD_MISSING = 'the table head has no row';
 
 /** An expression for `lastBatch`, over a row of `log`. */
 export const BATCH_NAME = "concat_ws(' ', log.last, log.turn, log.batch)::bytea";

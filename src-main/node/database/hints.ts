@@ -1,6 +1,6 @@
 /*
- * What requests are likely to read, so that it can be loaded together before any of them runs. It need not be right: what is
- * missing is loaded when it is asked for, by another round trip.
+ * Predicts the rows that requests will read, so that one statement can load them in advance. A wrong prediction only
+ * costs another round trip.
  */
 import {
   type Compare,
@@ -20,7 +20,7 @@ import type { LoadedState } from './loading.ts';
 import type { Counted, RecentCounts } from './recent-counts.ts';
 import type { KeySink } from './wants.ts';
 
-/** Keys that a range without a limit is asked for at first. */
+/** The number of keys that is first loaded for a range without a limit. */
 const FIRST_KEYS = 1_000;
 const MAX_KEYS = 10_000;
 
@@ -46,7 +46,7 @@ export function hintRequest(state: LoadedState, request: InternalRequestBody): v
   }
 }
 
-/** Keys of a list go to `sink` if there is one. */
+/** The keys of a list go to `sink`, if it is given. */
 export function hintRange(
   state: LoadedState,
   request: RangeRequest,
@@ -69,7 +69,7 @@ export function hintRange(
     from: range.key,
     to: isOpenEnd(range.end) ? undefined : range.end,
     reverse: byKey && request.sortOrder === SortOrder.DESCEND,
-    // One more says that there are more, and whoever walks over the keys looks for another one before it stops.
+    // One extra row shows whether there are more, and the range iterator reads one row ahead of that.
     limit: byKey && limit > 0 ? Math.min(limit + 2, MAX_KEYS) : FIRST_KEYS,
     values: !keysOnly || request.sortTarget === SortTarget.VALUE,
     sink,
@@ -77,7 +77,7 @@ export function hintRange(
 }
 
 function hintCount(rows: LoadedRows, range: KeyRange, known: Counted | undefined): void {
-  // As an end, a zero byte would mean all keys.
+  // A zero byte as the end of a range would mean "all keys".
   if (known === undefined || isOpenEnd(range.key)) {
     rows.wants.count(range);
     return;
@@ -106,7 +106,7 @@ function hintKeys(
   }
 }
 
-/** Most compares hold: what the other branch reads is left for when it is needed. */
+/** Most comparisons succeed, so the failure branch is loaded only on demand. */
 function hintTxn(state: LoadedState, { compare, success, failure }: TxnRequest): void {
   for (const one of compare) hintCompare(state.present, one);
   for (const op of success) hintOp(state, op);

@@ -3,10 +3,13 @@ import { numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import { readPage } from './log-pages.ts';
 
-/** Rows of the log that stay in any case, for nodes that are slow, and for those that look for their last batch. */
+/**
+ * The number of log rows that survive any compaction, for slow nodes and for writers that must check an ambiguous
+ * commit.
+ */
 export const KEPT_TURNS = 1_000;
 
-/** Removes what a compaction has given up. Several nodes may do so at a time: each finds less to do. */
+/** Deletes compacted history. It is safe for several nodes to do this concurrently. */
 export class HistoryCleaner {
   readonly #connections: Connections;
 
@@ -14,7 +17,7 @@ export class HistoryCleaner {
     this.#connections = connections;
   }
 
-  /** Resolves once no version is left that only revisions before this one have. */
+  /** Deletes every version that is visible only before this revision. */
   async cleanTo(revision: number): Promise<void> {
     const connections = this.#connections;
     const [row] = await connections.run({ text: 'SELECT cleaned FROM sweep' });
@@ -22,7 +25,7 @@ export class HistoryCleaner {
     while (next <= revision) {
       const page = await readPage(connections, next);
       if (page === undefined) break;
-      // Each change names the version that it has replaced.
+      // Each event identifies the version that it replaced.
       const ended = page.events.filter(
         ({ place, row }) => previousMain(row) > 0 && revisionMain(place) <= revision,
       );

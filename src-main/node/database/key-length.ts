@@ -1,10 +1,10 @@
 import type { RequestOp } from '../../proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 
-/** PostgreSQL's indexes take no entries of a third of a page or more. */
+/** A PostgreSQL index entry must be smaller than a third of a page. */
 export const MAX_KEY_BYTES = 2_600;
 
-/** Whether it would write a key that the database cannot take. */
+/** Returns true if the request would write a key that is too long for the database. */
 export function hasLongKey(request: InternalRequestBody): boolean {
   if (request.$case === 'put') return request.value.key.length > MAX_KEY_BYTES;
   if (request.$case !== 'txn') return false;

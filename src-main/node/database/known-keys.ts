@@ -6,52 +6,52 @@ import { nameOf } from './wants.ts';
 
 const MAX_BYTES = 32 * 1024 * 1024;
 /**
- * Once the memory is full only one in so many keys that are read is kept: among millions most are not asked for again. One that
- * is asked for often gets in all the same.
+ * When the cache is full, it admits only one in this many keys, because among millions of keys most are not read again.
+ * A frequently read key still gets in.
  */
 const ONE_IN = 31;
-/** Of key and value. A larger pair is worth its own way to the database. */
+/** The largest key and value that is cached. For a larger pair, a database read adds little. */
 const MAX_PAIR_BYTES = 16 * 1024;
-/** What is read of the log before a read is answered; with more changes than that it is quicker to ask for the keys. */
+/** Limits how much of the log a read fetches to update the cache. Beyond that, reading the keys is faster. */
 export const MAX_ROWS = 16;
 export const MAX_EVENT_BYTES = 64 * 1024;
-/** Reads that go without it after it was of no use: longer each time. */
+/** The maximum number of reads that bypass the cache after it fell behind. The backoff doubles each time. */
 const MAX_REST = 1_000;
 
-/** Keys as they are at one revision, as far as they are known. */
+/** The cached keys at one revision. */
 export interface KeysAt {
   readonly revision: number;
-  /** Only for the moment. Undefined if it is not known. */
+  /** Returns a temporary view, or undefined if the key is not cached. */
   find(key: Uint8Array): Version | undefined;
 }
 
 export interface LogRow {
   first: number;
   last: number;
-  /** Undefined if there are too many. */
+  /** Undefined if the events exceed MAX_EVENT_BYTES. */
   events: Buffer | undefined;
 }
 
 /**
- * Keys that were read lately. They are as good as new once the log says what has changed since, which the statement of
- * every read asks: so nothing old is ever answered, and most reads need nothing else from the database.
+ * A cache of recently used keys. Every read also fetches the log since the cache's revision and applies it, so the
+ * cache never serves stale data, and most reads need nothing else from the database.
  */
 export class KnownKeys implements KeysAt {
   readonly #versions = new VersionRing(MAX_BYTES);
   #newcomers = 0;
-  /** All versions are as they were then. */
+  /** The revision at which all cached versions are current. */
   #revision = 0;
-  /** The log had nothing new when it was last asked. */
+  /** True if the last read of the log found no changes. */
   isQuiet = false;
   #rest = 1;
   #restsLeft = 0;
 
-  /** 0: nothing is known. */
+  /** 0 if the cache is empty. */
   get revision(): number {
     return this.#versions.isEmpty ? 0 : this.#revision;
   }
 
-  /** False after many changes: then for some reads it is left alone. */
+  /** Returns false while the cache is bypassed after a burst of changes. Each call counts down the backoff. */
   isOfUse(): boolean {
     if (this.#restsLeft === 0) return true;
     this.#restsLeft--;
@@ -66,10 +66,13 @@ export class KnownKeys implements KeysAt {
     return this.#versions.get(key);
   }
 
-  /** As they will be at `to`, if these changes are written at `from`. Only for the moment: nothing is learned of it. */
+  /**
+   * Returns a temporary view of the keys at `to`, assuming these events are written at `from`. The cache is not
+   * changed.
+   */
   after(from: number, to: number, events: readonly LogEvent[]): KeysAt {
     const changed = new Map(events.map(({ row }) => [nameOf(revisionUserKey(row)), row]));
-    // A read may have seen them in the log already.
+    // A read may already have applied these events from the log.
     const isUpToDate = this.revision === from || this.revision === to;
     return {
       revision: to,
@@ -81,7 +84,7 @@ export class KnownKeys implements KeysAt {
     };
   }
 
-  /** Keys that were asked for, as they are at `revision`. */
+  /** Caches keys that were read at `revision`. */
   learn(found: readonly { key: Buffer; version: Version }[], revision: number): void {
     if (this.#versions.isEmpty) this.#revision = revision;
     if (this.#revision !== revision) return;
@@ -90,21 +93,21 @@ export class KnownKeys implements KeysAt {
     }
   }
 
-  /** What this node has written itself, without anybody in between: these keys are known now, and the others still. */
+  /** Caches this node's own write. The other entries stay valid if no other write came in between. */
   wrote(first: number, last: number, events: readonly LogEvent[]): void {
-    // A read may have been here before.
+    // A read may already have advanced the cache further.
     if (first > last || this.revision > last) return;
     if (this.revision !== first - 1 && this.revision !== last) this.#versions.clear();
     for (const { row } of events) this.#set(revisionUserKey(row), versionIn(row));
     this.#revision = last;
   }
 
-  /** Goes on to `head`, or forgets everything if these are not all changes up to there. */
+  /** Advances the cache to `head`, or clears it if `rows` do not cover every change up to there. */
   follow(rows: readonly LogRow[], head: number): void {
     this.isQuiet = rows.length === 0;
     if (this.#versions.isEmpty) return;
     for (const { first, last, events } of rows) {
-      // Another read may have been here before.
+      // Another read may already have applied this row.
       if (last <= this.#revision) continue;
       if (first !== this.#revision + 1 || events === undefined) break;
       for (const { row } of decodeEvents(events)) {

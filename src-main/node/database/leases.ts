@@ -17,7 +17,7 @@ export interface TimeToLive {
   grantedTtl: number;
 }
 
-/** What clients do with leases beside granting and revoking. Time is the database's. */
+/** Renews leases and reads their TTLs, by the database's clock. Grants and revocations go through the writer. */
 export class Leases {
   readonly #connections: Connections;
   readonly #deadlines: Deadlines;
@@ -31,7 +31,7 @@ export class Leases {
     this.#clock = clock;
   }
 
-  /** Answers the granted seconds; 0 if there is no such lease, or if it is ending. */
+  /** Returns the granted TTL in seconds, or 0 if the lease does not exist or is being revoked. */
   renew(id: bigint): Promise<number> {
     return new Promise((resolve, reject) => {
       const renewal = {
@@ -57,17 +57,17 @@ export class Leases {
   }
 
   async timeToLive(id: bigint): Promise<TimeToLive | undefined> {
-    // As the sweeper counts: after an outage each has its whole time again.
+    // Matches the sweeper: after an outage, every lease gets its full TTL again.
     const text =
       "SELECT ceil(extract(epoch FROM greatest(expires, since + ttl * interval '1 second') - now())), ttl " +
       'FROM lease, sweep WHERE id = $1 AND NOT ending';
     const statement = { name: 'lease', text, values: [id] };
     const [row] = await this.#connections.ask(statement, this.#clock);
-    // One that has run out lives until it is swept.
+    // An expired lease exists until the sweeper revokes it.
     return row && { ttl: Math.max(0, numberOf(row[0])), grantedTtl: numberOf(row[1]) };
   }
 
-  /** Those that arrive while a statement is under way share the next one. */
+  /** Renewals that arrive while a statement is in flight share the next statement. */
   async #renewAll(): Promise<void> {
     this.#isRenewing = true;
     while (this.#waiting.length > 0) {
@@ -89,7 +89,7 @@ export class Leases {
   async #update(ids: bigint[]): Promise<Map<bigint, number>> {
     const rows = await this.#connections.run({
       name: 'renew',
-      // In the order of their ids, as every node does it: so none waits for another in a circle.
+      // Every node locks the rows in ID order, which prevents deadlocks.
       text:
         'WITH due AS (SELECT id FROM lease WHERE id = ANY($1::int8[]) AND NOT ending ORDER BY id FOR UPDATE) ' +
         "UPDATE lease SET expires = now() + ttl * interval '1 second' FROM due " +

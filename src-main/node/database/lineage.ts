@@ -1,14 +1,14 @@
 /* Checks that a database still has the history that a node has served, and makes a loss visible to clients. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
-import type { Session } from './connections.ts';
 import { RefusedConnection } from './errors.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
 import { KEPT_TURNS } from './history-cleaner.ts';
 import { type ClusterIdentity, requireCompleteTables } from './schema.ts';
 import { BUMPED, divergence, REVISION_BUMP } from './seen.ts';
+import type { Session } from './session.ts';
 
-/** What a node knows about its database. It is kept when the node discards the rest of its state. */
+/** The identity and history of a node's database. It survives a reset of the node. */
 export interface Lineage extends ClusterIdentity {
   head: Head;
   /** The value of `INSTANCE` where the history was last verified. */

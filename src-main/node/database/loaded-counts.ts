@@ -3,9 +3,9 @@ import type { Counts } from '../mvcc/kv-state.ts';
 import type { KeyRange } from '../mvcc/types.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 
-/** Counts as the database made them, and what was added and removed since. */
+/** Key counts from the database, adjusted for the keys that the batch has added and removed. */
 export class LoadedCounts implements Counts {
-  /** Nobody knows; each request that counts says what. */
+  /** The total is not tracked; each range is counted on demand. */
   readonly total = 0;
   readonly #rows: LoadedRows;
   readonly #changes: { key: Buffer; change: 1 | -1 }[] = [];

@@ -19,10 +19,13 @@ import {
 import type { LoadedKey } from './version-rows.ts';
 import { nameOf, nameOfRange, type Span, Wants } from './wants.ts';
 
-/** Thrown where something is read that was not loaded; `wants` then says what. One for all, since it comes often. */
-export const NOT_LOADED = new CodedError('NotLoaded', 'this has to be read from the database');
+/**
+ * Thrown on a read of a row that is not loaded, after recording the row as missing. It is frequent, so one instance is
+ * shared.
+ */
+export const NOT_LOADED = new CodedError('NotLoaded', 'the row must be loaded from the database');
 
-/** Rows of a span that are asked for at first. Each further time it is four times as many. */
+/** The number of rows that is first loaded for a span. Each further load is GROWTH times larger. */
 const FIRST_ROWS = 1_000;
 const GROWTH = 4;
 
@@ -35,17 +38,17 @@ interface Fact {
 }
 
 /**
- * What was read from the database at one moment, as the store that the code of apply/ and mvcc/ works on. It keeps what
- * they write, too. Whoever reads what is not there notes it in `wants` and throws NOT_LOADED: the caller loads it and
- * runs the same code again.
+ * Rows from one database snapshot, presented as the store that apply/ and mvcc/ use. It also buffers their writes.
+ * Reading a row that is not loaded records it as missing and throws NOT_LOADED; the caller then loads the row and runs
+ * the same code again.
  */
 export class LoadedRows implements StateStore {
   wants = new Wants();
-  /** Changes of keys since the last `rewind`, each as a key and a row of `revisions`. */
+  /** Key changes since the last `rewind`, each as a key and value of the table `revisions`. */
   events: { place: Buffer; row: Buffer }[] = [];
-  /** Rows of other tables that were written since, without those that follow from the keys. */
+  /** Rows written to other tables since the last `rewind`, except those derived from key changes. */
   written: Fact[] = [];
-  /** Whether keys of a span are wanted with their values. */
+  /** Whether missing keys are loaded with their values. */
   wantsValues = true;
   readonly #covered: Span[] = [];
   readonly #asked: Wants['keys'][] = [];
@@ -53,12 +56,12 @@ export class LoadedRows implements StateStore {
   readonly #ends = new Map<string, { whole: number; before: KeyRange }>();
   readonly #leaseKeys = new Set<bigint>();
   #tables = emptyTables();
-  /** What was loaded, once it is written over. */
+  /** A copy of the loaded rows, taken before the first write. */
   #loaded: Fact[] | undefined;
   #rowCount = 0;
   #spanRows = FIRST_ROWS;
 
-  /** Forgets what was written. */
+  /** Discards all writes. */
   rewind(): void {
     if (this.#loaded === undefined) return;
     const loaded = this.#loaded;
@@ -69,19 +72,19 @@ export class LoadedRows implements StateStore {
     for (const { table, key, value } of loaded) this.#tables[table].set(key, value);
   }
 
-  /** Rows that were loaded. */
+  /** The number of loaded rows. */
   get rowCount(): number {
     return this.#rowCount;
   }
 
-  /** Forgets everything. */
+  /** Discards all rows. */
   clear(): void {
     this.#loaded = [];
     this.#rowCount = 0;
     this.rewind();
   }
 
-  /** Copies both. */
+  /** Adds a loaded row. The key and the value are copied. */
   learn(table: TableName, key: Uint8Array, value: Uint8Array | typeof TOMBSTONE): void {
     this.rewind();
     this.#rowCount++;
@@ -90,7 +93,7 @@ export class LoadedRows implements StateStore {
 
   learnKey({ key, version, hasValue }: LoadedKey): void {
     this.learn('current', key, version);
-    // A row with a value is taken as it is, but one without could also be one whose value is elsewhere.
+    // An empty value looks like one that is stored in `revisions`, so that row is added too.
     if (!hasValue || version.length > CURRENT_BYTES) return;
     const place = revisionKey(currentMod(version), currentSub(version));
     this.learn('revisions', place, encodePut(key, EMPTY, numbersOf(version), 0, 0));
@@ -104,7 +107,7 @@ export class LoadedRows implements StateStore {
     this.wants = new Wants();
   }
 
-  /** Those of them that are not learned are not there. */
+  /** Records that these keys were queried, so a key without a row does not exist. */
   learnAsked(keys: Wants['keys']): void {
     this.#asked.push(keys);
   }
@@ -122,12 +125,12 @@ export class LoadedRows implements StateStore {
     for (const key of keys) this.learn('leaseKeys', leaseKeyKey(lease, key), PRESENT);
   }
 
-  /** The range is the end of a larger one whose count is known: what comes before it is `before`. */
+  /** Records that `range` is the tail of a larger range with `whole` keys, whose first part is `before`. */
   learnEnd(range: KeyRange, whole: number, before: KeyRange): void {
     this.#ends.set(nameOfRange(range), { whole, before });
   }
 
-  /** Keys in the range when it was loaded. */
+  /** Returns the number of keys in the range at load time. */
   countOf(range: KeyRange): number {
     const name = nameOfRange(range);
     const count = this.#counts.get(name);
@@ -138,7 +141,9 @@ export class LoadedRows implements StateStore {
     throw NOT_LOADED;
   }
 
-  /** As `get` for what is here; null for what is known to be nowhere. */
+  /**
+   * Looks up a row without throwing. Returns null if the row is known not to exist, and undefined if it is not loaded.
+   */
   find(table: TableName, key: Uint8Array): Buffer | typeof TOMBSTONE | undefined {
     return this.#tables[table].get(key);
   }
@@ -186,7 +191,7 @@ export class LoadedRows implements StateStore {
       return;
     }
     const { gte = EMPTY, lte, lt, reverse = false } = bounds;
-    assert(bounds.gt === undefined, 'keys are read from one on, not from behind it');
+    assert(bounds.gt === undefined, 'an exclusive lower bound is not supported');
     if (lte !== undefined) {
       const value = this.get(table, lte);
       if (value !== undefined) yield { key: Buffer.from(lte), value };
@@ -219,7 +224,7 @@ export class LoadedRows implements StateStore {
     this.#loaded ??= this.#rows();
   }
 
-  /** As they are now. */
+  /** Returns all current rows. */
   #rows(): Fact[] {
     const rows: Fact[] = [];
     for (const table of TABLES) {
@@ -254,7 +259,7 @@ export class LoadedRows implements StateStore {
     );
   }
 
-  /** What is loaded of a span, piece by piece. The end of what is there is an end for now. */
+  /** Yields the loaded pieces of a span in order. Throws NOT_LOADED at the first gap. */
   *#onwards(start: Uint8Array, to: Uint8Array | undefined): Iterable<Span> {
     let from = start;
     while (to === undefined || compareBytes(from, to) < 0) {
@@ -293,7 +298,7 @@ export class LoadedRows implements StateStore {
     throw NOT_LOADED;
   }
 
-  /** The bounds are those of one lease, which begin with its id. */
+  /** The bounds cover one lease and start with its ID. */
   #requireLeaseKeys({ gte = EMPTY }: RangeBounds): void {
     const lease = Buffer.from(gte).readBigInt64BE();
     if (this.#leaseKeys.has(lease)) return;
@@ -301,7 +306,7 @@ export class LoadedRows implements StateStore {
     throw NOT_LOADED;
   }
 
-  /** The key was loaded without its value, which is needed after all. */
+  /** Requests the value of a key that was loaded without it. */
   #missingValue(place: Uint8Array): never {
     const wanted = nameOf(place);
     for (const { table, key, value } of this.#loaded ?? this.#rows()) {
@@ -311,7 +316,7 @@ export class LoadedRows implements StateStore {
         this.wants.key(key, true);
       }
     }
-    assert(!this.wants.isEmpty, 'a version is asked for that nobody has loaded');
+    assert(!this.wants.isEmpty, 'the requested version belongs to no loaded key');
     throw NOT_LOADED;
   }
 }
@@ -328,7 +333,7 @@ function firstOf(a: Uint8Array | undefined, b: Uint8Array | undefined): Uint8Arr
   return compareBytes(a, b) < 0 ? a : b;
 }
 
-/** What nobody asks of rows that are gone after the request. */
+/** Stands in for StateStore methods that are never called on loaded rows. */
 function notHere<T>(): T {
-  throw new Error('not part of loaded rows');
+  throw new Error('not supported by LoadedRows');
 }

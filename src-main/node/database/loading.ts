@@ -7,7 +7,7 @@ import { idKey } from '../storage/schema/numbers.ts';
 import { encodeLease } from '../storage/schema/small-tables.ts';
 import { arrayOf, type RowReader } from './binary.ts';
 import { countIn, END } from './blocks.ts';
-import { prepared, type Session, type SqlValue } from './connections.ts';
+import { prepared } from './connections.ts';
 import type { Gets } from './gets.ts';
 import {
   decodeBatchName,
@@ -26,24 +26,25 @@ import {
 } from './known-keys.ts';
 import { LoadedCounts } from './loaded-counts.ts';
 import { LoadedRows } from './loaded-rows.ts';
+import type { Session, SqlValue } from './session.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
 import type { WantedSpan, Wants } from './wants.ts';
 
-/** Thrown for a read at a revision that the same batch has just made: it has to wait for the next one. */
+/** Thrown for a read at a revision that the same batch has created. The request must wait for the next batch. */
 export const TOO_NEW = new CodedError('TooNew', 'this revision is not written yet');
 
-/** One part of a statement, and who takes its rows. All parts have the same columns. */
+/** One SELECT of a UNION, with the handler for its rows. All parts have the same columns. */
 interface Part {
   select: string;
   take(row: RowReader): void;
-  /** After the last row. */
+  /** Called after the last row. */
   end?(): void;
 }
 
 const COLUMNS = VERSION_COLUMNS.join(', ');
 const WITHOUT_VALUE = COLUMNS.replace('value', 'NULL::bytea AS value');
 
-/** In the columns of a key. */
+/** Returns a select list that carries two numbers in the columns of a key row. */
 function numbers(first: string, second = '0'): string {
   return `NULL::bytea, NULL::bytea, ${first}::int8, ${second}::int8, 0, 0::int8, 0::int8`;
 }
@@ -54,14 +55,14 @@ function numbersOf(row: RowReader): [bigint, number] {
   return [row.int8(), row.number()];
 }
 
-/** The keys of one moment: as they are, and as they were at older revisions. */
+/** The rows loaded from one database snapshot, for the current revision and for past ones. */
 export class LoadedState {
   #present: LoadedRows | undefined;
   readonly #past = new Map<number, LoadedRows>();
   readonly #gets: Gets[] = [];
   #head: Head | undefined;
 
-  /** Only once something was loaded. */
+  /** Valid only after a load. */
   get head(): Head {
     assert(this.#head !== undefined, 'nothing was loaded yet');
     return this.#head;
@@ -76,7 +77,7 @@ export class LoadedState {
     return this.#head !== undefined;
   }
 
-  /** As it was at a revision that is over. */
+  /** Returns the rows of a past revision. */
   at(revision: number): LoadedRows {
     let rows = this.#past.get(revision);
     if (rows === undefined) {
@@ -86,11 +87,11 @@ export class LoadedState {
     return rows;
   }
 
-  /** What reads and writes keys as they are now. Whoever writes needs one of its own, and `present` rewound. */
+  /** Returns a KvState for the current revision. A writer needs its own instance, and must rewind `present` first. */
   keys(operations: KvOperations): KvState {
     const { revision, compacted } = this.head;
     const past = (asked: number): KvState => {
-      // The writes of this very batch are not in the database yet.
+      // This batch's own writes are not in the database yet.
       if (asked > revision) throw TOO_NEW;
       const rows = this.at(asked);
       return keysIn(rows, asked, -1, { counts: new LoadedCounts(rows), operations, past });
@@ -99,19 +100,19 @@ export class LoadedState {
     return keysIn(this.present, revision, compacted, { counts, operations, past });
   }
 
-  /** They are filled by the next `load`. */
+  /** Registers single-key reads for the next `load`. */
   want(gets: Gets): void {
     if (gets.all.length > 0) this.#gets.push(gets);
   }
 
-  /** Whether something has to be read. */
+  /** True if rows are missing and `load` must be called. */
   get isWanting(): boolean {
     return (
       !this.present.wants.isEmpty || [...this.#past.values()].some((rows) => !rows.wants.isEmpty)
     );
   }
 
-  /** Takes from memory what is known of the keys as they are at `head`. The others are still wanted. */
+  /** Fills missing keys from the cache, if it is at `head`. Uncached keys stay missing. */
   recall(known: KeysAt, head: Head): void {
     this.#head = head;
     if (known.revision !== head.revision) return;
@@ -131,7 +132,7 @@ export class LoadedState {
     present.learnAsked(found);
   }
 
-  /** Reads all that is wanted, in one statement and so from one moment. `known` learns from it. */
+  /** Loads all missing rows in one statement, and so from one snapshot. Also updates the cache, if it is given. */
   async load(session: Session, known?: KnownKeys): Promise<Head> {
     const since = known?.revision ?? 0;
     const isQuiet = since === 0 || known?.isQuiet === true;
@@ -166,7 +167,7 @@ function keysIn(
   compacted: number,
   elsewhere: Elsewhere,
 ): KvState {
-  // Nothing is done in later turns: there is no index of counts to build.
+  // No background work is scheduled, because there is no count index to build.
   const never = () => {};
   const kv = new KvState(rows, never, never, elsewhere);
   kv.reset(revision, compacted, 0);
@@ -174,8 +175,8 @@ function keysIn(
 }
 
 /**
- * Tables that `live` stands for: at an old revision, what was replaced since belongs to it, too. `order` is for each of
- * them, so that none is read further than a limit says.
+ * Returns a SELECT over `live`, and for a past revision also over `past`. `order` is applied to each table, so that
+ * neither is read beyond the limit.
  */
 function sourceAt(
   revision: string | undefined,
@@ -207,7 +208,7 @@ class LoadStatement {
     });
   }
 
-  /** What the log has behind a revision, as far as it is quickly read. */
+  /** Fetches the log after a revision, up to the limits of the cache. */
   changes(since: number, found: LogRow[]): void {
     const events = `CASE WHEN octet_length(events) <= ${MAX_EVENT_BYTES} THEN events END`;
     this.#parts.push({
@@ -333,7 +334,7 @@ class LoadStatement {
     });
   }
 
-  /** With their rows, since whoever asks is about to delete them. */
+  /** Also loads the keys' rows, because the caller is about to delete them. */
   #addLeaseKeys(rows: LoadedRows, lease: bigint): void {
     const where = `lease = ${this.#value(lease)}::int8 AND lease <> 0`;
     const keys: Buffer[] = [];
@@ -349,7 +350,7 @@ class LoadStatement {
   }
 }
 
-/** An end of one zero byte is none. */
+/** Returns undefined for an end of one zero byte, which means "no end". */
 function openEnd(end: Uint8Array | undefined): Uint8Array | undefined {
   return end?.length === 1 && end[0] === 0 ? undefined : end;
 }

@@ -1,4 +1,7 @@
-/* The column `events` of `log`: rows of storage/schema/revisions.ts, each behind its place and its length. */
+/*
+ * Encodes the column `log.events`. Each event is its revision key, a length, and a row as in
+ * storage/schema/revisions.ts.
+ */
 import {
   isDelete,
   previousMain,
@@ -14,13 +17,13 @@ import { nameOf } from './wants.ts';
 
 const LENGTH_BYTES = 4;
 
-/** One change of a key. `place` is its main revision and its number within it. */
+/** One change of a key. `place` encodes its main revision and sub-revision. */
 export interface LogEvent {
   place: Buffer;
   row: Buffer;
 }
 
-/** Whether a key came or went. */
+/** Returns true if the event creates or deletes a key. */
 export function isMove({ row }: LogEvent): boolean {
   return isDelete(row) === previousMain(row) > 0;
 }
@@ -50,8 +53,8 @@ export function decodeEvents(bytes: Buffer): LogEvent[] {
 }
 
 /**
- * A transaction may change a key twice. Each change then names the version before the revision as the one that it
- * replaces: only that one can be read later, and it is what watchers are told.
+ * Handles a transaction that changes a key twice: each event is made to refer to the version before the transaction.
+ * Only that version can be read later, and watchers receive it as the previous value.
  */
 export function withoutInnerVersions(events: readonly LogEvent[]): readonly LogEvent[] {
   if (events.every(({ place }) => revisionSub(place) === 0)) return events;

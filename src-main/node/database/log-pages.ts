@@ -8,33 +8,33 @@ import {
   revisionUserKey,
 } from '../storage/schema/revisions.ts';
 import { arrayOf } from './binary.ts';
-import type { Session } from './connections.ts';
 import { BATCH_NAME, decodeBatchName } from './head.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';
+import type { Session } from './session.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
 import { nameOf } from './wants.ts';
 
-/** Rows of `log` that are read at a time; each has a megabyte at most, or one large transaction. */
+/** The number of log rows per page. A row holds at most a megabyte, or one large transaction. */
 const ROWS = 16;
 
-/** As in etcd: nothing has changed at revision 1, and a watch may begin there. */
+/** As in etcd, revision 1 has no changes, but a watch may start there. */
 const FIRST_CHANGE = 2;
 
-/** Whole revisions, in order. */
+/** The events of consecutive, complete revisions. */
 export interface LogPage {
-  /** Every revision from here to `last` is in it. */
+  /** The page contains every revision from `first` to `last`. */
   first: number;
   last: number;
-  /** In which `last` was written. */
+  /** The sequence number of the commit that wrote `last`. */
   turn: number;
   /** Identifies the row of `last`, as in `Head`. */
   lastBatch: string;
   events: LogEvent[];
-  /** The turn in which access control or alarms had changed last when this was read. */
+  /** `Head.settings` at the time of the read. */
   settings: number;
 }
 
-/** Changes from a revision on; undefined if there are none yet, or no longer. */
+/** Returns the changes from a revision on, or undefined if the log has none. */
 export async function readPage(session: Session, from: number): Promise<LogPage | undefined> {
   const rows: LogPage[] = [];
   const statement = {
@@ -64,10 +64,10 @@ export async function readPage(session: Session, from: number): Promise<LogPage 
   };
 }
 
-/** A version that was replaced, as a row of `revisions` with its place. */
+/** Replaced versions, as rows of `revisions`, by revision key. */
 export type ReplacedVersions = Map<string, LogEvent>;
 
-/** What the events of a page have replaced, by place, as far as it is not compacted. */
+/** Reads the versions that these events replaced, except those that are compacted. */
 export async function readReplaced(
   session: Session,
   events: readonly LogEvent[],

@@ -1,20 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { type Applied, type Asked, applyAll } from './applying.ts';
 import { statementOf } from './batch-statement.ts';
-import type { Statement } from './connections.ts';
 import { batchName, type Head } from './head.ts';
 import { hintRequest } from './hints.ts';
 import type { KnownKeys } from './known-keys.ts';
 import { LoadedState } from './loading.ts';
+import type { Statement } from './session.ts';
 import type { SettingTables } from './settings.ts';
 
-/** A batch that has been run in memory, and only has to be sent. */
+/** A batch that has been applied in memory and is ready to send. */
 export interface Ready {
   id: string;
   batch: readonly Asked[];
   state: LoadedState;
   applied: Applied;
-  /** Undefined if it changes nothing. */
+  /** Undefined if the batch changes nothing. */
   statement: Statement | undefined;
 }
 
@@ -30,8 +30,9 @@ export function headAfter({ id, state: { head }, applied: { revision, compacted 
 }
 
 /**
- * Runs a batch as if the one before it were written, which the database is still doing: otherwise each would wait for the other
- * half of the time. It counts only once that one is written as it was sent. Undefined if the database would have to be asked.
+ * Speculatively applies a batch while the previous one is still being written, so that the node and the database work
+ * in parallel. The result is valid only if the previous batch commits as sent. Returns undefined if the batch needs
+ * rows that are not cached.
  */
 export function readyAfter(
   before: Ready,
@@ -48,7 +49,7 @@ export function readyAfter(
     const applied = state.isWanting ? undefined : applyAll(state, settings, batch);
     return applied && readyOf(batch, state, applied);
   } catch {
-    // It fails again in its turn, where the one who is at fault is found and told.
+    // The batch will fail again on the normal path, which isolates and rejects the failing request.
     return undefined;
   }
 }

@@ -43,11 +43,11 @@ import { Tail } from './tail.ts';
 import { Writer } from './writer.ts';
 
 const READ_CONNECTIONS = 8;
-/** To bring a large database up to date, all keys are counted. */
+/** A long timeout, because migrating a large database counts all its keys. */
 const SCHEMA_MS = 3_600_000;
 /** There are no elections. */
 const TERM = 1;
-/** As short as etcd's with its default election timeout. */
+/** Matches etcd with its default election timeout. */
 const MIN_LEASE_TTL_SECONDS = 2;
 
 export interface DatabaseNodeDeps {
@@ -61,7 +61,7 @@ export interface DatabaseNodeDeps {
   previous?: Handover | undefined;
 }
 
-/** One of any number of nodes that keep their keys in one database, and nothing themselves. */
+/** A stateless node. Any number of these nodes can share one database. */
 export class DatabaseNode implements ServedNode {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -87,7 +87,7 @@ export class DatabaseNode implements ServedNode {
   readonly #outage: Outage;
   readonly #clock: Clock;
 
-  /** Connects, and makes the tables if there are none. */
+  /** Connects to the database, and creates the tables if they do not exist. */
   static async open(deps: DatabaseNodeDeps): Promise<DatabaseNode> {
     const { url, config, logger } = deps;
     const seen = new Seen(deps.onReset);
@@ -98,11 +98,11 @@ export class DatabaseNode implements ServedNode {
         config.name,
         max,
         (error) =>
-          logger.debug('an idle connection to the database has ended', { reason: error.message }),
+          logger.debug('an idle database connection was closed', { reason: error.message }),
         (session) => admission.admit(session),
       );
     const connections = connect(READ_CONNECTIONS);
-    // Of its own, so that long reads do not keep it waiting.
+    // The writer has its own connection, so that long reads cannot block it.
     const forWrites = connect(1);
     try {
       const identity = await connections
@@ -111,7 +111,7 @@ export class DatabaseNode implements ServedNode {
       if (config.restoreFrom !== undefined) {
         const restored = await restoreDatabase(connections, config.restoreFrom);
         if (restored !== undefined) logger.info('restored from a snapshot', { ...restored });
-        else logger.warn('the database has been written to before: the snapshot is not read');
+        else logger.warn('skipped the snapshot, because the database has already been written to');
       }
       const node = new DatabaseNode({ ...deps, seen, admission }, connections, forWrites, identity);
       await node.linearizableRead().catch(cannotStart);
@@ -192,7 +192,7 @@ export class DatabaseNode implements ServedNode {
     this.state = this.#known(settings);
   }
 
-  /** Nobody leads, no disk is ours, and there are no other members to talk to. */
+  /** This node has no leader, local disk or peers. */
   readonly leaderChanges = 0;
   readonly quotaBytes = 0;
   readonly roundTrips: NodeMetrics['roundTrips'] = new Map();
@@ -261,17 +261,17 @@ export class DatabaseNode implements ServedNode {
     return this.#nodes.size;
   }
 
-  /** The database looks after its files itself. */
+  /** Does nothing, because the database manages its own files. */
   async defragment(): Promise<void> {}
 
   readonly memberAdd = notOurs('start another node with the same --database-url');
   readonly memberRemove = notOurs('stop the node');
-  readonly memberUpdate = notOurs('start the node with other URLs');
+  readonly memberUpdate = notOurs('restart the node with the new URLs');
   readonly memberPromote = notOurs('there are no learners');
   readonly moveLeader = notOurs('there is no leader');
-  readonly hash = notOurs('HashKV sums up the keys');
+  readonly hash = notOurs('use HashKV');
 
-  /** In etcd's format, with which a member can begin. */
+  /** Returns a snapshot in etcd's format, from which a member can be restored. */
   openSnapshot(signal: AbortSignal): Promise<StateSnapshot> {
     return untilDone(() => this.#snapshots.open(signal), this.#clock);
   }
@@ -315,7 +315,7 @@ export class DatabaseNode implements ServedNode {
     };
   }
 
-  /** Each node may want the same. */
+  /** Errors are ignored, because another node may have compacted to the same revision. */
   #compact(revision: number): void {
     const request = { $case: 'compaction', value: { revision, physical: false } } as const;
     this.#writer.write(request, MEMBER).catch(() => {});
@@ -326,10 +326,10 @@ function cannotStart(error: unknown): never {
   throw unusable(error);
 }
 
-/** A call that makes no sense for such a node, and what to do instead. */
+/** Returns a method that rejects as unimplemented and names the alternative. */
 function notOurs(instead: string): () => Promise<never> {
   return () => {
-    const message = `etcdserver: not implemented by nodes that keep their keys in a database: ${instead}`;
+    const message = `etcdserver: not implemented by nodes that store their keys in a database: ${instead}`;
     return Promise.reject(new RpcError(RpcStatus.UNIMPLEMENTED, message));
   };
 }

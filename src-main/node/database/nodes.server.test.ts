@@ -220,7 +220,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
     postgres.sql('CREATE DATABASE theirs', 'postgres');
     postgres.sql('CREATE TABLE log (line text)', 'theirs');
     await expect(open('n', postgres.url('theirs'))).rejects.toThrow(
-      /tables of another program: log$/,
+      /tables of another application: log$/,
     );
     const tables = "SELECT tablename FROM pg_tables WHERE schemaname = 'public'";
     expect(postgres.sql(tables, 'theirs')).toEqual(['log']);
@@ -268,7 +268,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
   test('notice that a failover has lost what was committed', inFull, async () => {
     postgres.sql('UPDATE head SET turn = turn - 3, revision = revision - 3');
     await until('the loss', () => losses.length > 0 || undefined);
-    expect(losses[0]).toMatch(/^the database is at turn \d+ and was at \d+ before$/);
+    expect(losses[0]).toMatch(/^the database went back from commit \d+ to commit \d+$/);
   });
 
   function endConnections() {

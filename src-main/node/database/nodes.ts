@@ -8,14 +8,14 @@ import type { Outage } from './outage.ts';
 import { TABLE_NAMES } from './schema.ts';
 
 const REPORT_MS = 3_000;
-/** A node that was not heard of for longer is left out of the list. */
+/** A node that has not reported for this long is dropped from the member list. */
 const GONE = "interval '30 seconds'";
-/** And is no longer the one that stands for a leader. */
+/** A node that has not reported for this long is no longer named as the leader. */
 const SILENT = "interval '10 seconds'";
 
 /**
- * Of the two estimates of rows the first is of the last vacuum, and the second is lost when the server crashes: then that
- * of a table that has yet to be vacuumed is not known.
+ * Uses two row estimates: `reltuples` dates from the last vacuum, and `n_live_tup` is lost in a server crash. After a
+ * crash, the row count of a table that was never vacuumed is unknown.
  */
 const TABLE_SIZES = `SELECT c.relname, pg_total_relation_size(c.oid),
   CASE WHEN greatest(reltuples, n_live_tup, n_dead_tup) > 0 OR pg_relation_size(c.oid) = 0
@@ -29,7 +29,7 @@ export interface Self {
   clientUrls: readonly string[];
 }
 
-/** The nodes that serve this database. Each writes down that it is there, and reads who else is. */
+/** The nodes that share this database. Each periodically writes its own row and reads the others. */
 export class Nodes {
   readonly #self: Self;
   readonly #connections: Connections;
@@ -53,7 +53,10 @@ export class Nodes {
     return this.#members;
   }
 
-  /** The first of the list stands for a leader, so that all nodes name the same; nobody does while the database is silent. */
+  /**
+   * The first live node is reported as the leader, so that all nodes agree. There is no leader during a long database
+   * outage.
+   */
   get leader(): bigint {
     return this.#outage.isLong ? 0n : this.#first || this.#self.id;
   }
@@ -67,12 +70,12 @@ export class Nodes {
     return { fileBytes: bytes, inUseBytes: bytes };
   }
 
-  /** As the database estimates it. */
+  /** The database's estimate. */
   get keyCount(): number {
     return this.#tables.find(({ name }) => name === 'live')?.rows ?? 0;
   }
 
-  /** Versions that only older revisions had are gone. */
+  /** The oldest revision whose versions have not been deleted. */
   get oldestRevision(): number {
     return Math.max(1, this.#cleaned);
   }

@@ -4,7 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 
 const LONG_MS = 10_000;
 
-/** What is done again and again fails again and again while the database is away: the log says it once, and when it is over. */
+/** Tracks database outages. Periodic tasks fail repeatedly during an outage, so only its start and end are logged. */
 export class Outage {
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -17,27 +17,28 @@ export class Outage {
     this.#heardAtMs = clock.nowMs();
   }
 
-  /** It has not answered for so long that clients are told to ask another node. */
+  /** True if the outage has lasted long enough that clients should try another node. */
   get isLong(): boolean {
     return this.#clock.nowMs() - this.#heardAtMs > LONG_MS;
   }
 
-  /** What was asked last was answered. */
+  /** True if the last periodic query succeeded. */
   get isOver(): boolean {
     return this.#reason === '';
   }
 
   failed(error: unknown): void {
     const reason = errorMessage(error);
-    if (this.#reason === '') this.#logger.warn('the database does not answer', { reason });
-    else if (reason !== this.#reason) this.#logger.debug('it still does not answer', { reason });
+    if (this.#reason === '') this.#logger.warn('the database is not responding', { reason });
+    else if (reason !== this.#reason)
+      this.#logger.debug('the database is still not responding', { reason });
     this.#reason = reason;
   }
 
-  /** It has answered. */
+  /** Records a successful query. */
   over(): void {
     this.#heardAtMs = this.#clock.nowMs();
-    if (this.#reason !== '') this.#logger.info('the database answers again');
+    if (this.#reason !== '') this.#logger.info('the database is responding again');
     this.#reason = '';
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { isNodeError } from '../errors.ts';
-import type { Connections, Session } from './connections.ts';
+import type { Connections } from './connections.ts';
 import type { Deadlines, Expiring } from './deadlines.ts';
 import { isConflict, isLost } from './errors.ts';
 import { type Get, Gets } from './gets.ts';
@@ -9,29 +9,32 @@ import type { KnownKeys } from './known-keys.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
 import { LoadedState } from './loading.ts';
 import type { Seen } from './seen.ts';
+import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
 
-/** Statements of reads under way at a time. Callers who come meanwhile share the next one. */
+/** The maximum number of read statements in flight. Reads that arrive meanwhile share the next statement. */
 const MAX_UNDER_WAY = 2;
 const MAX_BATCH = 500;
-/** Looking them up costs the database more than the statement itself. */
+/** With this many keys, the lookups cost the database more than the statement's overhead. */
 const MANY_KEYS = 16;
-/** How long a statement waits for more callers at most. */
+/** The longest time that a statement waits for more callers. */
 const GATHER_MS = 1;
-/** How slowly it is forgotten that there were more callers, with each statement. */
+/** The decay per statement of the estimated number of concurrent callers. */
 const MEMORY = 0.98;
-/** Callers share a question for so long at most, since they share its deadline, too. */
+/** Callers can join a shared read only for this long, because they also share its deadline. */
 const SHARED_MS = 100;
-/** Reads that take several statements, each on a connection of its own. Fewer than there are connections. */
+/**
+ * The maximum number of concurrent multi-statement reads. Each holds a connection, so this must be below the pool size.
+ */
 const MAX_LONG = 4;
 const RETRY_MS = 50;
 
-/** One snapshot for all statements, so that a long range is of one moment. */
+/** Gives all statements of a long range the same snapshot. */
 const BEGIN = { text: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY' };
 
-/** Says what it is likely to need. */
+/** Registers the rows that a read is likely to need. */
 type Hint = (state: LoadedState) => void;
-/** Throws NOT_LOADED if that was not enough. */
+/** Builds the result. Throws NOT_LOADED if more rows are needed. */
 type Answer<T> = (state: LoadedState) => T;
 
 class Read<T = unknown> implements Expiring {
@@ -55,7 +58,7 @@ class Read<T = unknown> implements Expiring {
     this.#deadline = deadlines.add(this);
   }
 
-  /** False if more has to be loaded. */
+  /** Returns false if more rows must be loaded. */
   tryAnswer(state: LoadedState): boolean {
     if (this.isOver) return true;
     try {
@@ -95,18 +98,20 @@ export interface ReaderDeps {
   deadlines: Deadlines;
 }
 
-/** Reads for the clients of this node. Each sees every write that was answered before it was asked for. */
+/**
+ * Batches this node's reads into shared statements. Each read sees every write that was acknowledged before it started.
+ */
 export class Reader {
   readonly #deps: ReaderDeps;
   #waiting: Read[] = [];
-  /** Of the reads that wait. */
+  /** The number of callers of the waiting reads. */
   #callers = 0;
-  /** What those share who only ask how far the database is, or for one key. */
+  /** The read that is shared by callers that need only the head or a single key. */
   #question: Question | undefined;
   #underWay = 0;
-  /** Of the reads under way. */
+  /** The number of callers of the reads in flight. */
   #servedCallers = 0;
-  /** How many there are at a time, those who are about to come back included. */
+  /** The estimated number of concurrent callers, including those about to send another read. */
   #crowd = 0;
   #endGathering: (() => void) | undefined;
   #isAsked = false;
@@ -121,12 +126,12 @@ export class Reader {
     return this.#add(hint, answer).result;
   }
 
-  /** How far the database has come. */
+  /** Reads the current head. */
   head(): Promise<Head> {
     return this.#join().read.result;
   }
 
-  /** `get` has the key as it is at `head`, once that has come. */
+  /** Reads one key. `get.version` is valid once `head` has resolved. */
   get(key: Buffer): { get: Get; head: Promise<Head> } {
     const { gets, read } = this.#join();
     return { get: gets.add(key), head: read.result };
@@ -157,8 +162,8 @@ export class Reader {
   }
 
   /**
-   * A statement costs as much as many reads. So it waits for half of the callers, while the other half is answered; but not
-   * for long, since they may not come back.
+   * Schedules the next statement. A statement costs as much as many reads, so it waits for half of the callers while
+   * the other half is served. The wait is short, because they may not return.
    */
   #askForNext(): void {
     if (this.#isAsked || this.#underWay >= MAX_UNDER_WAY || this.#waiting.length === 0) return;
@@ -170,8 +175,8 @@ export class Reader {
     this.#endGathering?.();
     this.#endGathering = undefined;
     this.#isAsked = true;
-    // What arrives in the same turn of the event loop belongs together. But with many keys to look up the database is the
-    // slower part, and should not wait until this node has answered others.
+    // Reads that arrive in the same event-loop tick share a statement. With many keys, though, the database is the
+    // bottleneck and should not wait while this node responds to other callers.
     const hasMany = (this.#question?.gets.all.length ?? 0) >= MANY_KEYS;
     (hasMany ? queueMicrotask : setImmediate)(() => this.#send());
   }
@@ -201,7 +206,7 @@ export class Reader {
       for (const { hint } of left) hint(state);
       await this.#load(state, connections, known.isOfUse() ? known : undefined);
       for (const read of left) {
-        // The others need not wait for one that takes more.
+        // A read that needs more statements continues separately, so that it does not delay the others.
         if (!read.tryAnswer(state)) this.#long.push(read);
       }
       this.#nextLong();
@@ -243,7 +248,7 @@ export class Reader {
     while (!settings.areOf(head.settings)) await settings.refresh(connections);
   }
 
-  /** Again after a lost connection or a conflict, as long as somebody waits. */
+  /** Retries after a lost connection or a conflict while any of the reads is still waiting. */
   async #untilThere(reads: Read[], run: () => Promise<void>): Promise<void> {
     while (reads.some(({ isOver }) => !isOver)) {
       try {

@@ -6,8 +6,7 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '../../proto/etcd/rpc.ts';
-import type { AskerNow } from '../api/askers.ts';
-import type { FoundKeys, StateReads } from '../api/backend.ts';
+import type { AskerNow, FoundKeys, StateReads } from '../api/backend.ts';
 import { HeaderWriter } from '../api/header-writer.ts';
 import { type EncodedRange, RangeWriter } from '../api/range-writer.ts';
 import { ReadTurns } from '../api/read-turns.ts';
@@ -22,13 +21,14 @@ import type { KvOperations } from '../mvcc/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { bytesOf, idOf, numberOf } from './columns.ts';
-import type { Connections, SqlRow, Statement } from './connections.ts';
+import type { Connections } from './connections.ts';
 import { type Answered, DirectList, isFiltered, isPlainList } from './direct-list.ts';
 import { hintRange, hintRequest } from './hints.ts';
 import type { KnownKeys } from './known-keys.ts';
 import type { LoadedState } from './loading.ts';
 import type { Reader } from './reader.ts';
 import { RecentCounts } from './recent-counts.ts';
+import type { SqlRow, Statement } from './session.ts';
 import type { Settings } from './settings.ts';
 
 export interface ReadsDeps {
@@ -42,13 +42,13 @@ export interface ReadsDeps {
   compacted(revision: number): Promise<void>;
 }
 
-/** Reads of keys and leases, from the database. */
+/** Reads keys and leases from the database. */
 export class DatabaseReads implements StateReads {
   readonly #deps: ReadsDeps;
   readonly #turns: ReadTurns;
   readonly #writer = new RangeWriter(new HeaderWriter());
   readonly #counts = new RecentCounts();
-  /** Made once for all requests that share a statement. */
+  /** Requests that share a statement also share a KvState. */
   readonly #keys = new WeakMap<LoadedState, KvState>();
 
   constructor(deps: ReadsDeps) {
@@ -61,13 +61,13 @@ export class DatabaseReads implements StateReads {
     caller: CallContext,
     asker: AskerNow,
   ): Promise<RangeResponse | EncodedRange> {
-    // A client that does not read its answers gets no more of them.
+    // Backpressure: a client that is not reading its responses must wait.
     if (caller.isCongested === true) await this.#turns.take(caller, nothing, nothing);
     const { reader, known } = this.#deps;
     if (isPlainGet(request)) {
       const { key } = request;
       if (known.has(key) && (await reader.head()).revision <= known.revision) {
-        // It may have been forgotten meanwhile.
+        // The key may have been evicted during the wait.
         const version = known.find(key);
         if (version !== undefined) return this.#answerGet(version, known.revision, request, asker);
       }
@@ -75,7 +75,7 @@ export class DatabaseReads implements StateReads {
       const { revision } = await head;
       return this.#answerGet(get.version, revision, request, asker);
     }
-    // Whatever it lacks is read in the other way.
+    // Only the first attempt streams into the response. A retry goes through LoadedRows.
     let isDirect = isPlainList(request);
     let list: DirectList | undefined;
     return reader.read(
@@ -124,7 +124,7 @@ export class DatabaseReads implements StateReads {
       (state) => hintRequest(state, value),
       (state) => {
         const { users, access } = this.#deps.settings;
-        // One that only reads concerns no leases.
+        // A read-only transaction touches no leases.
         const leases = { keys: () => [] };
         if (users.enabled) checkRights({ access, leases }, asker(), value);
         const response = readTxn(this.#kvOf(state), request);
@@ -176,7 +176,10 @@ export class DatabaseReads implements StateReads {
     return kv;
   }
 
-  /** The keys at the revision that is asked for, if the asker may see them and it can still be read. */
+  /**
+   * Returns the keys at the requested revision. Throws if the principal lacks permission or the revision is
+   * unavailable.
+   */
   #keysAt(state: LoadedState, request: RangeRequest, asker: AskerNow): KvState {
     const { users, access } = this.#deps.settings;
     if (users.enabled) access.requireRead(asker(), request.key, request.rangeEnd);
@@ -186,7 +189,7 @@ export class DatabaseReads implements StateReads {
   }
 }
 
-/** Whether it asks for one key as it is now. */
+/** Returns true if the request reads one key at the current revision. */
 function isPlainGet(request: RangeRequest): boolean {
   const { rangeEnd, revision, keysOnly, countOnly } = request;
   return rangeEnd.length === 0 && revision === 0 && !keysOnly && !countOnly && !isFiltered(request);

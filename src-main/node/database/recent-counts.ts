@@ -4,18 +4,19 @@ import { nameOf } from './wants.ts';
 
 const MAX_COUNTS = 1_000;
 
-/** Keys from `key` to the end that it was asked for, at one revision. */
+/** The number of keys from `key` to the end of a range, at one revision. */
 export interface Counted {
   key: Uint8Array;
   count: number;
 }
 
 /**
- * How many keys there were. etcd tells with each page of a list how many keys are left, and to count them all for each page
- * would take longer than to read it. The next page has the same end and revision, so only what lies between is counted.
+ * Caches key counts for paginated lists. etcd returns the number of remaining keys with each page, and counting them
+ * all would take longer than reading the page. The next page has the same end and revision, so only the keys in between
+ * are counted.
  */
 export class RecentCounts {
-  /** By end and revision, the oldest first. */
+  /** Keyed by range end and revision, oldest first. */
   readonly #counts = new Map<string, Counted>();
 
   note(revision: number, { key, end }: KeyRange, count: number): void {
@@ -29,7 +30,7 @@ export class RecentCounts {
     }
   }
 
-  /** A count from an earlier key on to the same end. */
+  /** Returns a cached count for the same end and revision that starts at or before this range. */
   before(revision: number, { key, end }: KeyRange): Counted | undefined {
     const known = this.#counts.get(nameOfEnd(revision, end));
     return known !== undefined && compareBytes(known.key, key) <= 0 ? known : undefined;

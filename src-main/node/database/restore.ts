@@ -10,22 +10,23 @@ import { revisionMain } from '../storage/schema/revisions.ts';
 import type { TableName } from '../storage/types.ts';
 import { statementOf } from './batch-statement.ts';
 import { splitBlocks } from './blocks.ts';
-import type { Connections, Session } from './connections.ts';
+import type { Connections } from './connections.ts';
 import type { Head } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
 import { LoadedState } from './loading.ts';
 import type { LogEvent } from './log-events.ts';
+import type { Session } from './session.ts';
 
-/** Changes that are written together. */
+/** The number of events per statement. */
 const EVENTS = 2_000;
 
-/** Takes what a snapshot is read into, and writes it to an empty database: whole revisions, some thousand changes at a time. */
+/** A store that receives a snapshot and writes it to an empty database, in batches of complete revisions. */
 class RestoringRows extends LoadedRows {
-  /** What the caller waits for before it goes on. */
+  /** Backpressure: the caller awaits this before it writes more. */
   pressure: Promise<void> | undefined;
   readonly #session: Session;
   #head: Head;
-  /** As the snapshot says at its end. */
+  /** Set from the metadata at the end of the snapshot. */
   #revision = 1;
   #compacted = -1;
 
@@ -35,7 +36,7 @@ class RestoringRows extends LoadedRows {
     this.#head = head;
   }
 
-  /** Asked only whether there is anything yet. */
+  /** The caller uses this only to check that the store is empty. */
   override *keys(): Iterable<Buffer> {}
 
   override put(table: TableName, key: Uint8Array, value: Uint8Array): void {
@@ -49,7 +50,7 @@ class RestoringRows extends LoadedRows {
       this.written.push({ table, key, value: row });
   }
 
-  /** What follows from the changes is not stored. */
+  /** Deletions affect only derived tables, which are not stored. */
   override delete(): void {}
 
   override endBatch(): void {
@@ -69,7 +70,7 @@ class RestoringRows extends LoadedRows {
     });
   }
 
-  /** The last revision may not be whole yet, and then waits. */
+  /** Holds back the newest revision until the end, because it may be incomplete. */
   async #write(isEnd: boolean): Promise<void> {
     const all = this.events;
     const newest = all.at(-1);
@@ -89,7 +90,9 @@ class RestoringRows extends LoadedRows {
   }
 }
 
-/** Fills a database that has never been written to, in one transaction. Undefined, and nothing is done, if it has been. */
+/**
+ * Restores a snapshot in one transaction. Does nothing and returns undefined if the database has ever been written to.
+ */
 export function restoreDatabase(
   connections: Connections,
   path: string,

@@ -1,20 +1,23 @@
 import { randomBytes } from 'node:crypto';
 import pg from 'pg';
 import { CodedError } from '../../base/errors.ts';
+import { databaseMessage } from '../../messages/database.ts';
 import { splitBlocks } from './blocks.ts';
 import { bytesOf, idOf } from './columns.ts';
-import type { Session } from './connections.ts';
 import { isConflict, RefusedConnection } from './errors.ts';
+import type { Session } from './session.ts';
 
-/** Raised when a node of an older version could no longer work with the tables. 2 has `block`. */
+/** Incremented when older nodes can no longer use the tables. Format 2 added `block`. */
 const FORMAT = 2;
 
 /**
- * `head` has one row, which orders everything: whoever changes anything locks it first. `turn` counts those changes;
- * `settings` is the turn in which access control or alarms changed last, and `secret` signs the tokens of users. `past` has only versions that were replaced,
- * each with the revision that ended it. A row of `log` has the changes of one turn, as storage/schema/revisions.ts
- * writes them; `moved` are the keys that came or went, and `moved_at` their revisions, negative for those that went. That is
- * so from revision `counted` on. blocks.ts tells of `block`.
+ * - `head` has one row, which every writer locks first. `turn` is the commit sequence number, `settings` is the
+ * sequence
+ *   number of the last change to users, roles or alarms, and `secret` signs auth tokens.
+ * - `past` holds replaced versions, each with the revision that replaced it.
+ * - `log` has one row per commit, with its events encoded as in storage/schema/revisions.ts. From revision
+ *   `head.counted` on, `moved` lists the created and deleted keys and `moved_at` their revisions (negative for deletions).
+ * - blocks.ts describes `block`.
  */
 const TABLES = [
   `head (one int PRIMARY KEY, turn int8 NOT NULL, revision int8 NOT NULL, compacted int8 NOT NULL,
@@ -45,7 +48,9 @@ const FIRST_ROWS = [
   "INSERT INTO block VALUES ('', 0) ON CONFLICT DO NOTHING",
 ];
 
-/** From format 1. The last of them ends the writing of older nodes, which would not count: they can still read. */
+/**
+ * The migration from format 1. The last change makes older nodes read-only, because they would not maintain the counts.
+ */
 const NEW_COLUMNS = [
   'head ADD COLUMN IF NOT EXISTS counted int8 NOT NULL DEFAULT 0',
   "log ADD COLUMN IF NOT EXISTS moved bytea[] NOT NULL DEFAULT '{}'",
@@ -53,19 +58,19 @@ const NEW_COLUMNS = [
   'log ALTER COLUMN moved DROP DEFAULT',
 ];
 
-/** Nodes that start at the same time may make the same table: then PostgreSQL refuses one of them in one of these ways. */
+/** The SQLSTATEs that PostgreSQL can return when two starting nodes create the same table concurrently. */
 const MADE_MEANWHILE = new Set(['23505', '42P07', '42710']);
 const MAX_TRIES = 20;
 
 export interface ClusterIdentity {
   clusterId: bigint;
-  /** Signs the tokens of users. */
+  /** Signs auth tokens. */
   secret: Buffer;
 }
 
 /**
- * Another program may have a table `log` or `node`, too. `head` is made first, so there are others without it, or
- * without its columns, only if they are not ours.
+ * Rejects another application's tables with names such as `log` or `node`. `head` is created first, so tables without a
+ * valid `head` are foreign.
  */
 async function refuseForeignTables(session: Session): Promise<void> {
   const rows = await session.run({
@@ -77,8 +82,8 @@ async function refuseForeignTables(session: Session): Promise<void> {
   });
   if (rows.length === 0 || rows.some(([name, turns]) => name === 'head' && turns === '1')) return;
   const names = rows.map(([name]) => name).join(', ');
-  throw new CodedError('DatabaseInUse', `the database has tables of another program: ${names}`, {
-    hint: 'Create a database for the nodes alone, and name it in --database-url.',
+  throw new CodedError('DatabaseInUse', databaseMessage('foreignTables', { names }), {
+    hint: databaseMessage('foreignTablesHint'),
   });
 }
 
@@ -103,8 +108,8 @@ export async function findSchema(session: Session): Promise<string> {
   if (schema !== undefined) return schema;
   throw new CodedError(
     'DatabaseUnusable',
-    `the search_path of the database user does not include the schema ${ours[0] ?? 'public'}`,
-    { hint: 'Add the schema to search_path, and grant the user access to it.' },
+    databaseMessage('schemaNotInPath', { name: ours[0] ?? 'public' }),
+    { hint: databaseMessage('schemaNotInPathHint') },
   );
 }
 
@@ -123,8 +128,8 @@ export async function requireCompleteTables(session: Session): Promise<void> {
   });
   if (complete.length === 0)
     throw new RefusedConnection(
-      'the tables are missing or incomplete',
-      'finish restoring the database',
+      databaseMessage('tablesIncomplete'),
+      databaseMessage('finishRestore'),
     );
 }
 
@@ -137,12 +142,12 @@ async function refuseIncompleteTables(session: Session): Promise<void> {
   if (hasSetting === 't' || rows.length > 0) await requireCompleteTables(session);
 }
 
-/** Makes the tables in a database that has none. */
+/** Creates or migrates the tables, and returns the cluster's identity. */
 export async function openSchema(session: Session): Promise<ClusterIdentity> {
   await refuseForeignTables(session);
   await refuseIncompleteTables(session);
   const [[version = ''] = []] = await session.run({ text: 'SELECT version()' });
-  // There the first column of a key is hashed unless it says so, and ranges of keys would be read from every tablet.
+  // YugabyteDB hashes the first key column by default, which would make range reads visit every tablet.
   const order = /yugabyte|-YB-/i.test(version ?? '') ? 'ASC' : '';
   for (const table of TABLES) {
     await make(session, `CREATE TABLE IF NOT EXISTS ${table.replace('%', order)}`);
@@ -158,8 +163,8 @@ export async function openSchema(session: Session): Promise<ClusterIdentity> {
   if (Number(format) !== FORMAT) {
     throw new CodedError(
       'DatabaseFormat',
-      `the database is in format ${format}, this version knows ${FORMAT}`,
-      { hint: 'Start the version that made it, or a newer one.' },
+      databaseMessage('unsupportedFormat', { format: String(format), supported: FORMAT }),
+      { hint: databaseMessage('unsupportedFormatHint') },
     );
   }
   return { clusterId: BigInt.asUintN(64, idOf(cluster)), secret: bytesOf(secret) };
@@ -171,7 +176,7 @@ async function bringUpToDate(session: Session): Promise<void> {
   for (const change of NEW_COLUMNS) await make(session, `ALTER TABLE ${change}`);
   await session.run({ text: 'BEGIN' });
   const [[format] = []] = await session.run({ text: 'SELECT format FROM head FOR UPDATE' });
-  // Another node may have been first.
+  // Another node may have migrated the tables meanwhile.
   if (format === '1') {
     await session.run({
       text: "UPDATE block SET keys = (SELECT count(*) FROM live) WHERE start = ''",

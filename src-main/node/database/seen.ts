@@ -46,8 +46,9 @@ export class Seen {
   }
 
   /**
-   * Records a head that was read, or throws if it does not continue the known history. `from` is the turn that was known when
-   * the statement was sent, because responses can overtake each other; omit it for a read from an older snapshot.
+   * Records a head that was read, or throws if it does not continue the known history. `from` is the sequence number
+   * that was known when the statement was sent, because responses can overtake each other; omit it for a read from an
+   * older snapshot.
    */
   saw(head: Head, from = -1): void {
     const reason = this.#isReset ? '' : divergence(this.#head, head, from);
@@ -83,7 +84,7 @@ export class Seen {
 /** Returns why `head` cannot follow `known`, or undefined if it can. */
 export function divergence(known: Head, head: Head, from: number): string | undefined {
   if (known.turn < 0) return undefined;
-  if (head.turn < from) return `the database is at turn ${head.turn} and was at ${from} before`;
+  if (head.turn < from) return `the database went back from commit ${from} to commit ${head.turn}`;
   if (head.turn === known.turn && head.lastBatch !== known.lastBatch && head.lastBatch !== '') {
     return `the database has a different commit at revision ${head.revision}`;
   }

@@ -1,6 +1,8 @@
 /* PostgreSQL settings that the node depends on. A server, database, role, URL or PGOPTIONS can change any of their defaults. */
-import type { Session } from './connections.ts';
+
+import { databaseMessage } from '../../messages/database.ts';
 import { isCancelled, RefusedConnection } from './errors.ts';
+import type { Session } from './session.ts';
 
 /** The server ends the transaction of a frozen node after this time, so that other nodes can write again. */
 const FROZEN_MS = 2_000;
@@ -45,11 +47,11 @@ export async function configureSession(session: Session): Promise<void> {
   const [[isStandby, readOnly, commit] = []] = await session.run({ text: CHECK });
   // Read-only mode is not overridden, because it is also used to fence a former primary.
   if (isStandby !== 'f')
-    throw new RefusedConnection('the server is a standby', 'connect to the primary');
+    throw new RefusedConnection(databaseMessage('standby'), databaseMessage('usePrimary'));
   if (readOnly !== 'off')
     throw new RefusedConnection(
-      'the server is read-only',
-      'connect to the primary, or turn default_transaction_read_only off',
+      databaseMessage('readOnly'),
+      databaseMessage('usePrimaryOrAllowWrites'),
     );
   await session.run({
     text: `SET synchronous_commit = ${commit === 'remote_apply' ? commit : 'on'}`,

@@ -1,4 +1,5 @@
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import { databaseMessage } from '../../messages/database.ts';
 import {
   decodeAccess,
   decodeRole,
@@ -34,8 +35,8 @@ export function checkSettingRows(rows: readonly SettingRow[], hadUsers: boolean)
   } catch (error) {
     throw new CodedError(
       'DatabaseUnusable',
-      `the access settings in the database cannot be decoded: ${errorMessage(error)}`,
-      { hint: 'Restore the database from a backup.', cause: error },
+      databaseMessage('undecodableSettings', { reason: errorMessage(error) }),
+      { hint: databaseMessage('undecodableSettingsHint'), cause: error },
     );
   }
 }

@@ -4,13 +4,13 @@ import { AlarmTable } from '../alarm/alarm-table.ts';
 import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';
 import type { TableName } from '../storage/types.ts';
-import type { Session } from './connections.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
 import type { Seen } from './seen.ts';
+import type { Session } from './session.ts';
 import { checkSettingRows, type SettingRow } from './setting-rows.ts';
 
-/** Tables that every node has in memory as a whole, since they are small and each request asks them. */
+/** Tables that every node keeps fully in memory, because they are small and every request reads them. */
 export const SETTINGS: ReadonlySet<TableName> = new Set<TableName>(['meta', 'alarms']);
 
 const READ = {
@@ -28,7 +28,7 @@ function tablesIn(rows: LoadedRows): SettingTables {
   return { users, access: new Access(users), alarms: new AlarmTable(rows) };
 }
 
-/** Users, roles and alarms, as they were in a certain turn. */
+/** The in-memory users, roles and alarms, as of one commit. */
 export class Settings implements SettingTables {
   readonly #rows = new LoadedRows();
   readonly users: AccessTable;
@@ -46,12 +46,14 @@ export class Settings implements SettingTables {
     this.alarms = alarms;
   }
 
-  /** Whether they are those of the turn that a head names. */
+  /** Returns true if the settings include the change with this sequence number (`Head.settings`). */
   areOf(turn: number): boolean {
     return this.#turn >= turn;
   }
 
-  /** Several callers share a refresh, so the turn has to be looked at again. */
+  /**
+   * Reloads the settings. Concurrent callers share one refresh, so each must check afterwards that it is recent enough.
+   */
   async refresh(session: Session): Promise<void> {
     this.#refreshing ??= this.#read(session).finally(() => {
       this.#refreshing = undefined;
@@ -59,7 +61,7 @@ export class Settings implements SettingTables {
     await this.#refreshing;
   }
 
-  /** A copy that can be changed: it works on `rows`, which note what is written. */
+  /** Returns a mutable copy that is backed by `rows`, which record its writes. */
   copyTo(rows: LoadedRows): SettingTables {
     for (const table of SETTINGS) {
       for (const { key, value } of this.#rows.range(table, {})) rows.learn(table, key, value);

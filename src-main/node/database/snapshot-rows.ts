@@ -6,9 +6,9 @@ import {
   revisionUserKey,
 } from '../storage/schema/revisions.ts';
 import type { Row } from '../storage/types.ts';
-import type { Session } from './connections.ts';
 import type { LogEvent } from './log-events.ts';
 import { readPage } from './log-pages.ts';
+import type { Session } from './session.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
 import { nameOf } from './wants.ts';
 
@@ -16,8 +16,8 @@ const ROWS = 1_000;
 const COLUMNS = VERSION_COLUMNS.join(', ');
 
 /**
- * The history as `revisions` of a member has it once all that is compacted is removed: first the versions that were there
- * at the compact revision, then every change since. The session must read from one moment.
+ * Yields the history as a member's `revisions` table holds it after compaction: first the versions that were live at
+ * the compact revision, then every later change. The session must read from one snapshot.
  */
 export async function* historyRows(
   session: Session,
@@ -31,8 +31,9 @@ export async function* historyRows(
 }
 
 /**
- * What etcd sums up for a revision (bolt/hash.ts has the rules): of what is compacted those versions that are still there at
- * the revision, or if there is no key at all then, those that compaction leaves; and every change since.
+ * Yields the rows that etcd hashes for a revision (see bolt/hash.ts): the compacted versions that are still live at
+ * that revision, then every later change. If no key is live at that revision, the versions that survive compaction are
+ * used instead.
  */
 export async function* hashedRows(
   session: Session,
@@ -66,7 +67,7 @@ async function* pagesFrom(session: Session, from: number): AsyncGenerator<LogEve
   }
 }
 
-/** Versions of up to a revision that were still there at another one, in the order of their making. */
+/** Yields the versions written up to `upTo` that were still live at `at`, in revision order. */
 async function* versions(
   session: Session,
   upTo: number,
@@ -91,7 +92,7 @@ async function* versions(
   }
 }
 
-/** Of several changes of a key in the compact revision itself only the last one stays. */
+/** Keeps only the last change of each key within the compact revision. */
 function newestOnly(events: readonly LogEvent[], compacted: number): LogEvent[] {
   const last = new Map<string, LogEvent>();
   for (const event of events) {

@@ -15,16 +15,17 @@ import { idKey } from '../storage/schema/numbers.ts';
 import { encodeLease } from '../storage/schema/small-tables.ts';
 import type { Row } from '../storage/types.ts';
 import { idOf, numberOf } from './columns.ts';
-import type { Connections, Session } from './connections.ts';
+import type { Connections } from './connections.ts';
 import type { Head } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
 import { LoadedState } from './loading.ts';
+import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
 import { hashedRows, historyRows } from './snapshot-rows.ts';
 
 const schedule = (task: () => void) => void setImmediate(task);
 
-/** Runs `work` on the database as it is at one moment, for as long as it takes. */
+/** Runs `work` on one snapshot of the database, without an idle timeout. */
 function atOneMoment<T>(
   connections: Connections,
   work: (session: Session, head: Head) => Promise<T>,
@@ -38,7 +39,7 @@ function atOneMoment<T>(
   });
 }
 
-/** Writes all keys with their history, leases and users as an etcd database: the way back to members. */
+/** Writes all keys, history, leases and users as an etcd database, from which a Raft cluster can be restored. */
 export function writeSnapshot(
   connections: Connections,
   settings: Settings,
@@ -72,7 +73,7 @@ async function* etcdRows(
   return undefined;
 }
 
-/** All but the keys. */
+/** Loads every table except the keys. */
 async function smallTables(
   session: Session,
   { turn, revision, compacted, settings: changed }: Head,
@@ -95,7 +96,7 @@ async function smallTables(
   return rows;
 }
 
-/** etcd's sum over the history up to a revision, 0 for the present one: equal wherever the keys and the history are. */
+/** Returns etcd's HashKV up to a revision (0 for the current one). It is equal wherever the history is equal. */
 export function hashHistory(connections: Connections, asked: number): Promise<KvHash> {
   return atOneMoment(connections, async (session, { revision, compacted }) => {
     if (asked > 0 && asked < compacted) throw nodeError('Compacted');

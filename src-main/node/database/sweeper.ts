@@ -8,9 +8,9 @@ import type { Outage } from './outage.ts';
 import type { Seen } from './seen.ts';
 
 const SWEEP_MS = 500;
-/** Without a sweep for so long, leases could not be renewed either: each gets its whole time again. */
+/** A gap this long between sweeps means that leases could not be renewed either, so each gets its full TTL again. */
 const OUTAGE = "interval '5 seconds'";
-/** Leases that are ended at a time. */
+/** The maximum number of leases revoked per sweep. */
 const MAX_ENDING = 1_000;
 
 export interface SweeperDeps {
@@ -20,14 +20,14 @@ export interface SweeperDeps {
   outage: Outage;
   cleaner: HistoryCleaner;
   nodeId: bigint;
-  /** Asks how far the database is, and for new users and roles. */
+  /** Refreshes the head, users and roles. */
   look(): Promise<void>;
   revoke(lease: bigint): Promise<unknown>;
 }
 
 /**
- * Twice a second one of the nodes ends the leases that have run out, and removes what is compacted. Whoever comes first
- * does it, and takes up what a node that died has left.
+ * Revokes expired leases and deletes compacted history twice a second. The first node to claim a sweep runs it, and
+ * finishes any work that a crashed node left.
  */
 export class Sweeper {
   readonly #deps: SweeperDeps;
@@ -74,7 +74,9 @@ export class Sweeper {
     if (numberOf(turn[0]) < seen.compacted) await cleaner.cleanTo(seen.compacted);
   }
 
-  /** Marked first: from then on nobody can renew them, and whoever sweeps next finds them. */
+  /**
+   * Marks expired leases before revoking them, so that they cannot be renewed and the next sweep finds any that remain.
+   */
   async #endLeases(): Promise<void> {
     const { connections, revoke } = this.#deps;
     await connections.run({
@@ -89,7 +91,7 @@ export class Sweeper {
     });
     const revoked = ending.map(([id]) =>
       revoke(idOf(id)).catch((error: unknown) => {
-        // Its client was faster.
+        // The client revoked the lease first.
         if (!isNodeError(error) || error.code !== 'LeaseNotFound') throw error;
       }),
     );

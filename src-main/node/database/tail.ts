@@ -21,31 +21,31 @@ import type { Seen } from './seen.ts';
 import type { Settings } from './settings.ts';
 import { nameOf } from './wants.ts';
 
-/** How often the log is looked at while somebody watches: what other nodes write is seen this late at most. */
+/** The polling interval while there are watchers. It bounds the delay of events that other nodes write. */
 const POLL_MS = 20;
 const RETRY_MS = 200;
 
-/** Thrown where a replay needs a page that is not there. */
+/** Thrown when a replay needs a page that is not loaded. */
 class PageMissing extends Error {
   readonly from: number;
 
   constructor(from: number) {
-    super('this part of the log has to be read');
+    super('this page of the log must be loaded');
     this.from = from;
   }
 }
 
-/** The page of the log that watchers who are behind read at the moment. */
+/** The log page that lagging watchers are currently reading. */
 class PageRows extends LoadedRows {
   first = 0;
   last = -1;
 
-  /** `upTo`: the rest is handed out live. */
+  /** Replaces the page. Revisions after `upTo` are omitted, because they are delivered live. */
   show({ first, last, events }: LogPage, replaced: ReplacedVersions, upTo: number): void {
     this.clear();
     this.first = first;
     this.last = Math.min(last, upTo);
-    // Events name what they have replaced, so they come last where a version is both.
+    // If a version is in both lists, the event must win, because only it refers to its predecessor.
     for (const { place, row } of [...replaced.values(), ...events]) {
       if (revisionMain(place) <= upTo) this.learn('revisions', place, row);
     }
@@ -59,13 +59,13 @@ class PageRows extends LoadedRows {
     return super.range(table, bounds);
   }
 
-  /** What is compacted has no version any more. */
+  /** Returns undefined for a compacted version. */
   override get(table: Parameters<LoadedRows['get']>[0], key: Uint8Array): Buffer | undefined {
     return this.find(table, key) ?? undefined;
   }
 }
 
-/** How far the watchers of this node have got. */
+/** The state that the watch hub reads: the last published revision and the current page. */
 class TailState extends KvState {
   readonly page: PageRows;
 
@@ -73,7 +73,7 @@ class TailState extends KvState {
     const page = new PageRows();
     const never = () => {};
     const past = () => {
-      throw new Error('watchers read the log alone');
+      throw new Error('watchers can only read the log');
     };
     const operations = { put: 0, delete: 0, range: 0, txn: 0 };
     super(page, never, never, { counts: new LoadedCounts(page), operations, past });
@@ -84,7 +84,7 @@ class TailState extends KvState {
     return Math.min(this.page.last, this.revision);
   }
 
-  /** Versions come with their values here. */
+  /** Versions in the log already include their values. */
   override versionOf(row: Buffer): Buffer {
     return row;
   }
@@ -100,20 +100,20 @@ export interface TailDeps {
 }
 
 /**
- * Follows the log, and hands to the watchers of this node what every node has written: each revision once, and in order.
- * While nobody watches it does not look.
+ * Polls the log and delivers every node's writes to this node's watchers, in order and exactly once. It polls only
+ * while there are watchers.
  */
 export class Tail implements WatchHub {
   readonly #deps: TailDeps;
   readonly #state = new TailState();
   readonly #hub: ReplayingWatchHub;
-  /** Once somebody wants old values, all pages are read with them. */
+  /** Once any watcher requests previous values, they are loaded for all pages. */
   #wantsReplaced = false;
   #isRunning = false;
   #isStopped = false;
   #wake: () => void = () => {};
   #isWoken = false;
-  /** Replays, one after the other. */
+  /** Runs replays sequentially. */
   #replays: Promise<void> = Promise.resolve();
 
   constructor(deps: TailDeps) {
@@ -125,12 +125,14 @@ export class Tail implements WatchHub {
     return this.#hub.watcherCount;
   }
 
-  /** From the next revision on, or from an old one. `seen` must know of every write that was answered by now. */
+  /**
+   * Starts a watch at the next revision or a past one. The observed head must include every write acknowledged so far.
+   */
   watch(spec: WatchSpec, sink: WatchSink): Watcher {
     const { seen } = this.#deps;
     this.#wantsReplaced ||= spec.prevKv;
     this.#state.compactRevision = seen.compacted;
-    // Nobody has missed what came while nobody watched.
+    // There were no watchers, so earlier revisions can be skipped.
     if (!this.#isRunning) this.#jump(seen.revision);
     const startRevision = spec.startRevision > 0 ? spec.startRevision : seen.revision + 1;
     const watcher = this.#hub.watch({ ...spec, startRevision }, sink);
@@ -138,7 +140,7 @@ export class Tail implements WatchHub {
     return watcher;
   }
 
-  /** There may be something new. */
+  /** Polls immediately. */
   wake(): void {
     this.#isWoken = true;
     this.#wake();
@@ -180,7 +182,7 @@ export class Tail implements WatchHub {
     });
   }
 
-  /** Who may see these changes is known here once they are handed out: another node may have taken a right away. */
+  /** Reads a page and refreshes the permissions before it is delivered, because another node may have revoked one. */
   async #read(from: number): Promise<LogPage | undefined> {
     const { connections, settings, seen } = this.#deps;
     const page = await readPage(connections, from);
@@ -191,7 +193,7 @@ export class Tail implements WatchHub {
     return page;
   }
 
-  /** One page; false if there was none. */
+  /** Publishes one page. Returns false if there was none. */
   async #follow(): Promise<boolean> {
     const { connections } = this.#deps;
     const next = this.#state.revision + 1;
@@ -202,7 +204,7 @@ export class Tail implements WatchHub {
       return true;
     }
     let replaced: ReplacedVersions | undefined;
-    // Somebody may begin to want them while the page is read.
+    // A watcher that needs previous values may start while the page is being read.
     while (this.#wantsReplaced && replaced === undefined) {
       replaced = await readReplaced(connections, page.events);
     }
@@ -210,9 +212,11 @@ export class Tail implements WatchHub {
     return true;
   }
 
-  /** This node was away until the log was compacted: its watchers are told, or read what is left. */
+  /**
+   * Skips revisions that were compacted before this node read them. Its watchers are cancelled or replay what remains.
+   */
   #skip(revision: number): void {
-    this.#deps.logger.warn('the log was compacted before it was read here', { revision });
+    this.#deps.logger.warn('the log was compacted before this node read it', { revision });
     this.#state.compactRevision = Math.max(this.#deps.seen.compacted, revision);
     this.#state.revision = revision;
     this.#hub.reload();
@@ -232,7 +236,7 @@ export class Tail implements WatchHub {
     if (this.#state.revision < last) this.#jump(last);
   }
 
-  /** Runs a step of the hub. If it needs another page of the log, it runs again with that. */
+  /** Runs a replay step of the hub. If the step needs another page, loads the page and runs the step again. */
   #replay(task: () => void): void {
     this.#replays = this.#replays.then(async () => {
       while (!this.#isStopped) {
@@ -251,10 +255,10 @@ export class Tail implements WatchHub {
   async #turnTo(from: number): Promise<void> {
     const { connections, outage, clock } = this.#deps;
     const state = this.#state;
-    // Not of later: what is written while the page is read may be missing in it.
+    // Captured before the read, because the page may lack revisions that are written during it.
     const last = state.revision;
     try {
-      // Nothing is there of a revision that was imported.
+      // An imported revision may have no row in the log.
       const page = (await this.#read(from)) ?? {
         first: from,
         last,

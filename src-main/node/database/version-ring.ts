@@ -1,24 +1,30 @@
-/** Null: there is no such key. */
+/** Null means that the key does not exist. */
 export type Version = Buffer | null;
 
-/** An entry of the ring: the lengths of key and version, then both. A version is never empty, so 0 stands for null. */
+/**
+ * A ring entry is the key length, the version length, the key and the version. A version is never empty, so length 0
+ * means null.
+ */
 const LENGTHS_BYTES = 8;
-/** A slot of the index: the hash of a key, and the position of its entry. */
+/** An index slot is a key's hash and the position of its entry. */
 const SLOT = 2;
-/** A key is in one of so many slots, which lie in one line of the processor's cache. */
+/** A bucket has four slots, which fit in one CPU cache line. */
 const BUCKET = 4 * SLOT;
-/** Bytes of the ring for each bucket: entries of 250 bytes fill half of the slots. */
+/** Ring bytes per bucket. Entries of 250 bytes fill half of the slots. */
 const BUCKET_SHARE = 512;
 const NONE = -1;
 
 /**
- * Versions by key, in memory of a fixed size: new ones write over the oldest. They are no objects, because with a Map of
- * buffers the garbage collector took a sixth of a node's time once keys came and went.
+ * Maps keys to versions in a fixed-size ring buffer, where new entries overwrite the oldest. It avoids objects, because
+ * with a Map of buffers, garbage collection took a sixth of a node's time under key churn.
  */
 export class VersionRing {
   readonly #ring: Buffer;
   readonly #index: Float64Array;
-  /** Positions only grow; an entry stands at its position modulo the size. Those before `#start` are gone. */
+  /**
+   * Positions only increase, and an entry's offset is its position modulo the size. Entries before `#start` are
+   * evicted.
+   */
   #start = 1;
   #end = 1;
 
@@ -28,12 +34,12 @@ export class VersionRing {
     this.#index = new Float64Array((bytes / BUCKET_SHARE) * BUCKET);
   }
 
-  /** Nothing was set since it was cleared. */
+  /** True if nothing has been set since the last `clear`. */
   get isEmpty(): boolean {
     return this.#start === this.#end;
   }
 
-  /** Each new entry takes the place of older ones. */
+  /** True if each new entry evicts older ones. */
   get isFull(): boolean {
     return this.#end - this.#start === this.#ring.length;
   }
@@ -42,7 +48,7 @@ export class VersionRing {
     return this.#slotOf(key, hashOf(key)) !== NONE;
   }
 
-  /** A view, which the next `set` may write over. */
+  /** Returns a view, which the next `set` may overwrite. */
   get(key: Uint8Array): Version | undefined {
     const slot = this.#slotOf(key, hashOf(key));
     if (slot === NONE) return undefined;
@@ -52,7 +58,7 @@ export class VersionRing {
     return length === 0 ? null : this.#ring.subarray(from, from + length);
   }
 
-  /** Copies both. */
+  /** Copies the key and the version. */
   set(key: Uint8Array, version: Version): void {
     const hash = hashOf(key);
     const length = version?.length ?? 0;
@@ -74,7 +80,7 @@ export class VersionRing {
     this.#start = this.#end;
   }
 
-  /** Answers the position of a new entry, whose version is still to be written. */
+  /** Appends an entry and returns its position. The caller writes the version. */
   #append(key: Uint8Array, versionBytes: number): number {
     const ring = this.#ring;
     const bytes = LENGTHS_BYTES + key.length + versionBytes;
@@ -129,13 +135,13 @@ export class VersionRing {
   }
 }
 
-/** For keys this is quicker than a call of `Buffer.compare`. */
+/** Returns true if `bytes` contains `key` at the offset. For short keys this is faster than `Buffer.compare`. */
 export function standsAt(key: Uint8Array, bytes: Uint8Array, at: number): boolean {
   for (let i = 0; i < key.length; i++) if (bytes[at + i] !== key[i]) return false;
   return true;
 }
 
-/** FNV-1a, folded to a small integer. Keys that collide only push each other out. */
+/** FNV-1a, folded to a small integer. Colliding keys only evict each other. */
 export function hashOf(key: Uint8Array): number {
   let hash = 0x811c9dc5 | 0;
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] as number), 0x01000193);

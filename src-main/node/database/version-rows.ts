@@ -1,17 +1,17 @@
-/* Rows of `live` and `past` as versions, which is what apply/ and mvcc/ read. */
+/* Converts rows of `live` and `past` to the version encoding that apply/ and mvcc/ read. */
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import type { RowReader } from './binary.ts';
 
-/** Behind the key and the value as they stand in a version: see storage/schema/current.ts. */
+/** The columns after key and value are in the order of storage/schema/current.ts. */
 export const VERSION_COLUMNS = [
   ...['key', 'value', 'created', 'modified', 'sub', 'version', 'lease'],
 ] as const;
 const NUMBER_BYTES = [8, 8, 4, 8, 8];
 
-/** A row of `live` or `past`. Both buffers are used again for the next one. */
+/** A row of `live` or `past`. Both buffers are reused for the next row. */
 export interface LoadedKey {
   key: Buffer;
-  /** Without a value if that was not asked for. */
+  /** Has no value unless the value was requested. */
   version: Buffer;
   hasValue: boolean;
 }
@@ -23,7 +23,7 @@ function borrow(length: number): Buffer {
   return scratch.subarray(0, length);
 }
 
-/** With an `allocate` of its own the caller may keep the version. */
+/** Decodes a row. A caller that keeps the version must pass its own `allocate`. */
 export function keyOf(row: RowReader, allocate = borrow): LoadedKey {
   const key = row.bytes() ?? Buffer.alloc(0);
   const value = row.bytes();

@@ -1,29 +1,29 @@
 import type { KeyRange } from '../mvcc/types.ts';
 import type { LoadedKey } from './version-rows.ts';
 
-/** A part of the key space: from a key on, up to but without another one, or to the end. */
+/** The key range [from, to). It has no end if `to` is undefined. */
 export interface Span {
   from: Uint8Array;
   to: Uint8Array | undefined;
 }
 
-/** Gets keys in their order, instead of whoever would read them later. */
+/** Receives the keys of a span in order, in place of LoadedRows. */
 export interface KeySink {
-  /** Set if there may be more than came. */
+  /** True if the limit was reached, so more keys may follow. */
   isCut: boolean;
   add(found: LoadedKey): void;
 }
 
 export interface WantedSpan extends Span {
-  /** From its end. */
+  /** Loads in descending order. */
   reverse: boolean;
-  /** Rows at most; what lies behind them is wanted again if somebody gets there. */
+  /** The maximum number of rows. Further rows are loaded if a reader reaches them. */
   limit: number;
   values: boolean;
   sink?: KeySink | undefined;
 }
 
-/** Each byte is one character: different keys have different names. */
+/** Converts a key to a unique string, one character per byte. */
 export function nameOf(key: Uint8Array): string {
   const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.length);
   return bytes.toString('latin1');
@@ -33,14 +33,14 @@ export function nameOfRange({ key, end }: KeyRange): string {
   return `${key.length} ${nameOf(key)} ${nameOf(end ?? new Uint8Array())}`;
 }
 
-/** What has to be read from the database before requests can be answered, at one revision. */
+/** The rows at one revision that must be loaded before the requests can run. */
 export class Wants {
-  /** By name; whether its value is wanted, too. */
+  /** Keyed by `nameOf`. `value` is true if the value is needed too. */
   readonly keys = new Map<string, { key: Uint8Array; value: boolean }>();
   readonly spans: WantedSpan[] = [];
   readonly counts = new Map<string, KeyRange>();
   readonly leases = new Set<bigint>();
-  /** Leases whose keys are wanted. */
+  /** Leases whose attached keys are needed. */
   readonly leaseKeys = new Set<bigint>();
 
   get isEmpty(): boolean {

@@ -2,33 +2,33 @@ import type { Clock } from '../../base/clock.ts';
 import { type Asked, changesSettings } from './applying.ts';
 import type { Ready } from './next-batch.ts';
 
-/** What one statement writes at most. */
+/** The limits of one batch. */
 const MAX_BATCH = 1_000;
 const MAX_BATCH_BYTES = 1024 * 1024;
-/** How long a batch waits for those who were answered with the last one and often write again at once. */
+/** How long a batch waits for the clients of the previous batch, which often write again immediately. */
 const GATHER_MS = 1;
-/** Fewer requests are not worth making ready while the batch before them is written. */
+/** The smallest batch that is worth preparing while the previous one is being written. */
 const MIN_AHEAD = 8;
 
 export interface Queued extends Asked {
   readonly bytes: number;
 }
 
-/** Made ready while the batch with the id `after` was written. */
+/** A batch that was prepared while the batch with the id `after` was being written. */
 export type Next = Ready & { after: string };
 
 type Prepare = (before: Ready, batch: readonly Asked[]) => Ready | undefined;
 
-/** Writes that wait, and which of them make the next batch. */
+/** Queues writes and groups them into batches. */
 export class WriteQueue<One extends Queued> {
   readonly #clock: Clock;
   readonly #prepare: Prepare;
   readonly #waiting: One[] = [];
-  /** As many as make a batch worth its way: half of the last one. */
+  /** The queue length at which a batch is sent without waiting: half the size of the previous batch. */
   #enough = 0;
   #onEnough: (() => void) | undefined;
   #underWay: { ready: Ready; hasNext: boolean } | undefined;
-  /** Of the first that wait. */
+  /** The prepared batch for the front of the queue. */
   #next: Next | undefined;
 
   constructor(clock: Clock, prepare: Prepare) {
@@ -45,14 +45,14 @@ export class WriteQueue<One extends Queued> {
     this.#prepareSoon();
   }
 
-  /** They come first again. */
+  /** Returns requests to the front of the queue. */
   putBack(early: readonly One[]): void {
     if (early.length === 0) return;
     this.#waiting.unshift(...early);
     this.#next = undefined;
   }
 
-  /** Somebody must wait. `next` is of just this batch. */
+  /** Removes the next batch from the queue, which must not be empty. `next` is its prepared form, if there is one. */
   async take(): Promise<{ batch: One[]; next: Next | undefined }> {
     if (this.#next === undefined && this.length < this.#enough) await this.#gather();
     const next = this.#next;
@@ -62,7 +62,7 @@ export class WriteQueue<One extends Queued> {
     return { batch, next };
   }
 
-  /** While one batch is being written the next one may be made ready. */
+  /** Marks a batch as in flight, so that the next one can be prepared meanwhile. */
   during<T>(ready: Ready, writing: Promise<T>): Promise<T> {
     this.#underWay = { ready, hasNext: false };
     this.#prepareSoon();
@@ -71,7 +71,7 @@ export class WriteQueue<One extends Queued> {
     });
   }
 
-  /** Once as many wait as are being written, and with those that arrive in the same turn of the event loop. */
+  /** Prepares the next batch at the end of the event-loop tick, once the queue is as long as the batch in flight. */
   #prepareSoon(): void {
     const before = this.#underWay;
     if (before === undefined || before.hasNext) return;
@@ -85,7 +85,7 @@ export class WriteQueue<One extends Queued> {
     });
   }
 
-  /** Two small batches cost the database more than one. */
+  /** Waits briefly for more requests, because two small batches cost the database more than one large batch. */
   async #gather(): Promise<void> {
     await new Promise<void>((resolve) => {
       const cancel = this.#clock.setTimer(GATHER_MS, resolve);
@@ -97,7 +97,7 @@ export class WriteQueue<One extends Queued> {
     this.#onEnough = undefined;
   }
 
-  /** A change of users or alarms is a batch of its own: the others go by what was before it, or by what is after. */
+  /** A change to users, roles or alarms gets its own batch, so that all requests in a batch see the same settings. */
   #batchSize(): number {
     let bytes = 0;
     for (const [count, one] of this.#waiting.entries()) {

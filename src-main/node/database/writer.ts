@@ -8,7 +8,7 @@ import { nodeError } from '../errors.ts';
 import type { DatabaseFigures } from '../metrics/database-figures.ts';
 import type { KvOperations } from '../mvcc/types.ts';
 import { type Answer, type Applied, applyAll, changesSettings } from './applying.ts';
-import { type Connections, type Session, WRITE_SILENCE_MS } from './connections.ts';
+import { type Connections, WRITE_SILENCE_MS } from './connections.ts';
 import type { Deadlines } from './deadlines.ts';
 import { isConflict, isLost, refusalOf } from './errors.ts';
 import { fateOf } from './fate.ts';
@@ -18,12 +18,13 @@ import type { KnownKeys } from './known-keys.ts';
 import { LoadedState } from './loading.ts';
 import { headAfter, type Ready, readyAfter, readyOf } from './next-batch.ts';
 import type { Seen } from './seen.ts';
+import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
 import { type Next, type Queued, WriteQueue } from './write-queue.ts';
 
-/** Keys that a batch may read, and so the most that one request can delete. */
+/** The maximum number of keys that a batch may load, and so the most that one request can delete. */
 const MAX_KEYS = 100_000;
-/** Before a database that is away is tried again. */
+/** The delay before retrying an unavailable database. */
 const RETRY_MS = 50;
 
 export interface Done {
@@ -31,10 +32,10 @@ export interface Done {
   revision: number;
 }
 
-/** A request that waits for its answer. */
+/** A request that is waiting for its result. */
 interface Waiting extends Queued {
   readonly caller: Caller | undefined;
-  /** Answered, be it that it took too long. */
+  /** True once the request has succeeded, failed or timed out. */
   isOver: boolean;
   answer(answer: Answer): void;
   fail(error: unknown): void;
@@ -49,24 +50,24 @@ export interface WriterDeps {
   deadlines: Deadlines;
   figures: DatabaseFigures;
   logger: Logger;
-  /** Called after each batch that was written. */
+  /** Called after each committed batch. */
   onWritten(): void;
 }
 
-/** What a batch left behind. */
+/** The last batch that this node committed. */
 interface Written {
   id: string;
   head: Head;
-  /** Nobody else had written since the batch before. */
+  /** True if no other node had written since the previous batch. */
   isAlone: boolean;
-  /** How many connections there had been. Another server may lack what was written. */
+  /** `Connections.opened` at the time. A newer connection may lead to a server that lacks this batch. */
   connection: number;
 }
 
 /**
- * Writes what the clients of this node want changed. While one batch is under way the next one gathers. A batch holds the
- * lock on `head` from before its keys are read until it is committed, so nobody else can write in between. A node that
- * writes alone needs no lock, and does not read again what it has written.
+ * Writes this node's requests in batches; the next batch accumulates while one is in flight. A batch holds the lock on
+ * `head` from before it reads its keys until it commits. A node that is the only writer skips the lock and reads its
+ * own writes from the cache.
  */
 export class Writer {
   readonly #deps: WriterDeps;
@@ -118,7 +119,7 @@ export class Writer {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    // What arrives in the same turn of the event loop belongs together.
+    // Requests that arrive in the same event-loop tick share a batch.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.#queue.length > 0) {
       const { batch, next } = await this.#queue.take();
@@ -126,7 +127,7 @@ export class Writer {
         () => true,
         (error: unknown) => this.#refuse(batch, error),
       );
-      // One of them may be what cannot be done: the others must not suffer for it.
+      // One request may have caused the failure, so each is retried on its own.
       if (!isDone) {
         for (const one of batch) {
           await this.#finish([one]).catch((error: unknown) => this.#refuse([one], error));
@@ -136,7 +137,7 @@ export class Writer {
     this.#isRunning = false;
   }
 
-  /** False if it is not known whose fault it is. */
+  /** Fails a batch of one request. Returns false for a larger batch, where the failing request is unknown. */
   #refuse(batch: Waiting[], error: unknown): boolean {
     const [first, ...others] = batch;
     if (others.length > 0) return false;
@@ -181,7 +182,7 @@ export class Writer {
     throw failure;
   }
 
-  /** False if it was not written, and may be sent again. */
+  /** Resolves an ambiguous commit. Returns false if the batch was not written and can be sent again. */
   async #settle(batch: Waiting[], sent: Ready): Promise<boolean> {
     const fate = await fateOf(sent, this.#deps.connections);
     if (fate === 'written') {
@@ -192,7 +193,7 @@ export class Writer {
     return fate !== 'lost';
   }
 
-  /** `onSend` is told just before the statement goes out: from then on it may have been done. */
+  /** Calls `onSend` just before the statement is sent. From then on, the batch may have committed. */
   async #writeAll(
     batch: Waiting[],
     next: Next | undefined,
@@ -208,8 +209,8 @@ export class Writer {
   }
 
   /**
-   * Without a lock: the statement does nothing if anybody else has written meanwhile. Undefined if that was so, or if others write,
-   * too.
+   * Writes optimistically, without the lock: the statement does nothing if another node has written meanwhile. Returns
+   * undefined in that case, or if other nodes are known to be writing.
    */
   async #writeAlone(
     session: Session,
@@ -223,13 +224,13 @@ export class Writer {
     const { turn } = last.head;
     if (seen.turn !== turn || batch.some(changesSettings)) return undefined;
     const startedMs = performance.now();
-    // Some may have left meanwhile.
+    // Requests may have timed out or been cancelled since the batch was prepared.
     const isReady = next?.after === last.id && next.batch.length === batch.length;
     const ready = isReady ? next : await this.#prepare(session, batch, last.head);
     if (ready === undefined) return undefined;
     const { state, applied, statement } = ready;
     if (statement === undefined) {
-      // What was read has to be true, too.
+      // The batch writes nothing, but its reads must still be validated.
       return isSameHead(await state.load(session), last.head) ? applied : undefined;
     }
     this.#last = undefined;
@@ -243,7 +244,7 @@ export class Writer {
     return applied;
   }
 
-  /** Undefined if anybody has written since `head`. */
+  /** Returns undefined if another write has committed since `head`, or if the batch loads too many keys. */
   async #prepare(session: Session, batch: Waiting[], head: Head): Promise<Ready | undefined> {
     const state = new LoadedState();
     for (const { request } of batch) hintRequest(state, request);
@@ -287,13 +288,13 @@ export class Writer {
     }
     onSend(ready);
     const [written] = await Promise.all([session.run(statement), session.run({ text: 'COMMIT' })]);
-    if (written.length === 0) throw new Error('the head of the cluster has changed under a lock');
+    if (written.length === 0) throw new Error('the table head changed while it was locked');
     const isAlone = this.#last?.head.turn === head.turn;
     this.#note(ready, { startedMs, waitedMs, isAlone });
     return applied;
   }
 
-  /** What was written. */
+  /** Records a committed batch in the metrics, the observed head and the cache. */
   #note(
     ready: Ready,
     { startedMs, waitedMs, isAlone }: { startedMs: number; waitedMs: number; isAlone: boolean },
@@ -330,10 +331,10 @@ export class Writer {
       this.operations[kind] += operations[kind];
     }
     const answerAll = () => answers.forEach((answer, i) => void batch[i]?.answer(answer));
-    // The database gets the next batch first, and writes it while these answers are encoded.
+    // Sends the next batch first, so that the database writes it while these responses are encoded.
     if (this.#queue.length > 0) setImmediate(answerAll);
     else answerAll();
-    // Those that were too early for this batch.
+    // Requests that read a revision created by this batch go into the next one.
     this.#queue.putBack(batch.slice(answers.length));
     this.#deps.onWritten();
   }

@@ -2,7 +2,7 @@ import { CodedError } from '../../../base/errors.ts';
 import { RpcError, RpcStatus } from '../../rpc/status.ts';
 import { toRpcError } from '../errors.ts';
 
-/** What locks and elections find themselves. */
+/** Errors specific to locks and elections. */
 export const CONCURRENCY_ERROR_CODES = [
   'NotElected',
   'NothingElected',
@@ -11,7 +11,7 @@ export const CONCURRENCY_ERROR_CODES = [
 ] as const;
 export type ConcurrencyErrorCode = (typeof CONCURRENCY_ERROR_CODES)[number];
 
-/** Clients compare them word by word, so they are etcd's (client/v3/concurrency, v3election). */
+/** Clients compare these messages exactly, so they must match etcd's (client/v3/concurrency, v3election). */
 const MESSAGES: Record<ConcurrencyErrorCode, string> = {
   NotElected: 'election: not leader',
   NothingElected: 'election: no leader',
@@ -27,14 +27,14 @@ function isConcurrencyCode(code: string): code is ConcurrencyErrorCode {
   return Object.hasOwn(MESSAGES, code);
 }
 
-/** The call ended while it waited; nobody hears this. */
+/** Returns the error for a call that was cancelled while it waited. The client never receives it. */
 export function callEnded(): RpcError {
   return new RpcError(RpcStatus.CANCELLED, 'context canceled');
 }
 
 /**
- * etcd serves locks and elections through a client inside the server. Errors lose their status on
- * that way, so every one of them is UNKNOWN and only its message tells what it is.
+ * Converts errors to status UNKNOWN. etcd serves locks and elections through an internal client, which drops the status
+ * and keeps only the message.
  */
 export async function withoutStatus<T>(run: () => Promise<T>): Promise<T> {
   try {

@@ -1,12 +1,12 @@
 import type { WatchBatch, Watcher, WatchHub, WatchSpec } from '../../mvcc/types.ts';
 
-/** more: go on; full: go on after `resume`; enough: the end. */
+/** `more` continues, `full` pauses until `resume`, and `enough` stops. */
 export type Verdict = 'more' | 'full' | 'enough';
 
 export interface Follower {
   /**
-   * Resolves when `take` has had enough, when the call is over, or when compaction has overtaken
-   * the watcher. Whoever follows looks at the state again in any case.
+   * Resolves when `take` returns `enough`, the call ends, or the watcher is compacted. In each case the caller must
+   * read the state again.
    */
   readonly ended: Promise<void>;
   resume(): void;
@@ -14,7 +14,7 @@ export interface Follower {
 
 type KeysFrom = Pick<WatchSpec, 'key' | 'end' | 'startRevision'>;
 
-/** Hands what happens to keys to `take`, as long as it wants. */
+/** Watches keys and passes each batch of events to `take`. */
 export function follow(
   hub: WatchHub,
   keys: KeysFrom,
@@ -45,7 +45,7 @@ export function follow(
       },
       compacted: end,
     });
-    // It may have had something to deliver before it was ours to cancel.
+    // The hub may have delivered events before `watch` returned.
     if (over) watcher.cancel();
   });
   return { ended, resume: () => watcher?.resume() };

@@ -10,13 +10,13 @@ import type { Queue } from './queue.ts';
 
 interface Sighting {
   kv: KeyValue;
-  /** The leader is followed from the next one on. */
+  /** The leader key is watched from the revision after this one. */
   revision: number;
 }
 
 /**
- * One Observe call: sends the present leader, its new values, and later the next leaders. Leaders that were there only
- * briefly may be skipped, but never the last one.
+ * Serves one Observe call: sends the current leader, its new values, and its successors. Short-lived leaders may be
+ * skipped, but never the latest.
  */
 export class Observer {
   readonly #backend: Backend;
@@ -36,7 +36,7 @@ export class Observer {
     this.#signal = signal;
   }
 
-  /** Ends with the call, or, as in etcd without an error, when the leader cannot be read. */
+  /** Resolves when the call ends or the leader cannot be read. As in etcd, the latter is not an error. */
   async run(): Promise<void> {
     while (!this.#signal.aborted) {
       const found = await this.#queue.holder(this.#signal).catch(() => undefined);
@@ -50,7 +50,7 @@ export class Observer {
     }
   }
 
-  /** The next key of the queue; undefined if it was missed. */
+  /** Waits for the next candidate's key. Returns undefined if the watch ended first. */
   async #firstAfter(revision: number): Promise<Sighting | undefined> {
     let sighting: Sighting | undefined;
     const { prefix } = this.#queue;
@@ -81,7 +81,7 @@ export class Observer {
     return this.#sink.full ? 'full' : 'more';
   }
 
-  /** The right to see the leader may have been taken away. The next look at the queue then ends the call. */
+  /** Returns false if read permission was revoked. The next read of the queue then ends the call. */
   #mayGoOn(): boolean {
     try {
       this.#queue.requireRead();

@@ -1,11 +1,11 @@
 import type { ResponseSink } from '../../rpc/service.ts';
 
-/** A sink that can be waited for. */
+/** A response sink whose backpressure can be awaited. */
 export class PacedSink<Response> {
   readonly #sink: ResponseSink<Response>;
   readonly #signal: AbortSignal;
   #full = false;
-  /** Called when there is room again. */
+  /** Called when the sink drains. */
   onRoom: () => void = () => {};
 
   constructor(sink: ResponseSink<Response>, signal: AbortSignal) {
@@ -25,7 +25,7 @@ export class PacedSink<Response> {
     if (!this.#sink.write(response)) this.#full = true;
   }
 
-  /** Resolves once there is room, or the call is over. */
+  /** Resolves once the sink can accept more, or the call ends. */
   room(): Promise<void> {
     return new Promise((resolve) => {
       if (!this.#full || this.#signal.aborted) {

@@ -1,8 +1,7 @@
 /**
- * The queue behind a lock or an election (etcd's recipe, client/v3/concurrency): one key
- * `name/<lease in hex>` per candidate, in the order of creation. The oldest has the turn, and each
- * of the others waits for the deletion of the one before it alone, so that a release wakes one
- * candidate and not all of them.
+ * The queue behind a lock or an election (etcd's recipe, client/v3/concurrency). Each candidate has a key `name/<lease
+ * in hex>`, and the oldest key is the owner. Every other candidate waits only for the deletion of its predecessor, so a
+ * release wakes a single candidate.
  */
 import { prefixEnd } from '../../../base/bytes.ts';
 import { Event_EventType as EventType, type KeyValue } from '../../../proto/etcd/kv.ts';
@@ -20,8 +19,7 @@ import {
   type TxnResponse,
 } from '../../../proto/etcd/rpc.ts';
 import { MEMBER } from '../../auth/types.ts';
-import type { AskerNow } from '../askers.ts';
-import type { Backend } from '../backend.ts';
+import type { AskerNow, Backend } from '../backend.ts';
 import { checkTxn, checkTxnSize } from '../checks.ts';
 import { callEnded } from './errors.ts';
 import { follow } from './follow.ts';
@@ -29,17 +27,17 @@ import { follow } from './follow.ts';
 /** A candidate's key. */
 export interface Place {
   readonly key: Buffer;
-  /** Tells this key from a later one of the same name. */
+  /** Distinguishes this key from a later one with the same name. */
   readonly createRevision: number;
 }
 
 export interface TakenPlace extends Place {
-  /** False: the lease had a place already, and keeps it. */
+  /** False if the lease already had a key in the queue. */
   readonly isNew: boolean;
   readonly hasTurn: boolean;
-  /** As it was before, if the place is not new. */
+  /** The existing value, if the key is not new. */
   readonly value: Buffer;
-  /** Of the transaction. */
+  /** The revision of the transaction. */
   readonly revision: number;
 }
 
@@ -54,7 +52,7 @@ export class Queue {
     this.prefix = Buffer.concat([name, Buffer.from('/')]);
   }
 
-  /** Makes a key for the lease, or finds the one that it has. */
+  /** Creates the lease's key, or returns its existing one. */
   async take(lease: bigint, value: Buffer): Promise<TakenPlace> {
     const key = Buffer.concat([this.prefix, Buffer.from(lease.toString(16))]);
     const { response, revision } = await proposeTxn(this.#backend, this.#asker, {
@@ -76,7 +74,7 @@ export class Queue {
     };
   }
 
-  /** Resolves once no older key is left. Rejects when the call ends before. */
+  /** Resolves once no older key remains. Rejects if the call ends first. */
   async turnOf({ createRevision }: Place, signal: AbortSignal): Promise<void> {
     const { hub } = this.#backend.state;
     const older = RangeRequest.fromPartial({
@@ -99,13 +97,13 @@ export class Queue {
     }
   }
 
-  /** The key that has the turn, if any has, and the revision at which it had. Linearizable. */
+  /** Returns the owner's key, if any, and the revision of the read, which is linearizable. */
   async holder(signal: AbortSignal): Promise<{ kv: KeyValue | undefined; revision: number }> {
     const { kvs, revision } = await this.#backend.reads.keys(this.#oldest(), this.#asker, signal);
     return { kv: kvs[0], revision };
   }
 
-  /** Throws NodeError unless the caller may see all candidates. */
+  /** Throws NodeError unless the caller may read all candidates. */
   requireRead(): void {
     const { key, rangeEnd } = this.#all();
     this.#backend.state.access.requireRead(this.#asker(), key, rangeEnd);
@@ -125,7 +123,7 @@ export class Queue {
   }
 }
 
-/** Whether the key is still the same one, in the state of this member. */
+/** Returns true if the same key still exists in this member's state. */
 export async function isPresent(
   backend: Backend,
   { key, createRevision }: Place,
@@ -136,12 +134,12 @@ export async function isPresent(
 }
 
 export interface Outcome {
-  /** False: the key is gone, or another one of the same name is there. */
+  /** False if the key was deleted or re-created. */
   done: boolean;
   revision: number;
 }
 
-/** Gives the key another value, if it is still there. */
+/** Updates the key's value, if the key still exists. */
 export async function updatePlace(
   backend: Backend,
   { key, createRevision }: Place,
@@ -152,7 +150,7 @@ export async function updatePlace(
   return ifPresent(backend, asker, key, createRevision, putOp(key, value, lease));
 }
 
-/** Deletes the key, if it is still there. */
+/** Deletes the key, if it still exists. */
 export async function leavePlace(
   backend: Backend,
   { key, createRevision }: Place,
@@ -180,8 +178,8 @@ async function ifPresent(
 }
 
 /**
- * Without the signal of the call: whether a key was made must be known, also when nobody waits for
- * the answer any more, or it would stay behind until its lease ends.
+ * Proposes without the call's signal. The outcome must be known even after a cancellation, or a created key would
+ * remain until its lease expires.
  */
 async function proposeTxn(
   backend: Backend,

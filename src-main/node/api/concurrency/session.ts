@@ -1,14 +1,13 @@
-import type { AskerNow } from '../askers.ts';
-import type { Backend } from '../backend.ts';
+import type { AskerNow, Backend } from '../backend.ts';
 import { grantLease } from '../lease.ts';
 
-/** Seconds; what etcd's sessions live for. */
+/** The TTL of etcd's sessions, in seconds. */
 const SESSION_TTL = 60;
 
 /**
- * The lease of a call's key: the caller's own, or for 0 a new one. As in etcd, nobody renews the new one, not even
- * while the call waits. A client that needs it for longer than a minute brings its own lease, or renews this one by the
- * id at the end of its key.
+ * Returns the caller's lease, or grants a new one if it is 0. As in etcd, the new lease is never renewed, even while
+ * the call waits. A client that needs more than a minute must pass its own lease, or renew this one using the ID at the
+ * end of its key.
  */
 export async function sessionLease(
   backend: Backend,

@@ -2,13 +2,13 @@ import { RpcError, RpcStatus } from '../../rpc/status.ts';
 import { apiError, grpcError } from '../errors.ts';
 
 /**
- * Calls of one node that may wait at once for a lock, for an election or for news of one. Each
- * holds a watcher and an open call; more are refused with TooManyRequests. Well below the number of
- * proposals that may wait, so that all of them can leave their queues at once.
+ * The maximum number of waiting Lock, Campaign and Observe calls per node. Each holds a watcher and an open call;
+ * further calls fail with TooManyRequests. It is well below the limit on pending proposals, so that all can leave their
+ * queues concurrently.
  */
 export const MAX_WAITING_CALLS = 10_000;
 
-/** The calls of a node that wait for other clients. A node that stops does not wait with them. */
+/** Tracks the calls that wait for other clients, and aborts them when the node stops. */
 export class WaitingCalls {
   readonly #limit: number;
   readonly #stopping: AbortSignal | undefined;
@@ -22,7 +22,7 @@ export class WaitingCalls {
     });
   }
 
-  /** `wait` gets a signal for the end of the call and for the stop of the node. */
+  /** Runs `wait` with a signal that aborts when the call ends or the node stops. */
   async hold<T>(callSignal: AbortSignal, wait: (signal: AbortSignal) => Promise<T>): Promise<T> {
     if (this.#ends.size >= this.#limit) throw apiError('TooManyRequests');
     const controller = new AbortController();
@@ -33,7 +33,7 @@ export class WaitingCalls {
     try {
       return await wait(controller.signal);
     } catch (error) {
-      // With a status that lets the client try another member.
+      // UNAVAILABLE makes the client try another member.
       if (this.#stopping?.aborted === true && !callSignal.aborted) {
         throw new RpcError(RpcStatus.UNAVAILABLE, grpcError('Stopped').message, { cause: error });
       }

@@ -27,7 +27,7 @@ import type { WatchBatch, Watcher, WatchHub, WatchSink, WatchSpec } from '../../
 import type { Backend, NodeStatus, StateSnapshot } from '../backend.ts';
 import { LocalReads } from '../local-reads.ts';
 
-/** A watcher as the hub's side sees it, for a test to play the hub. */
+/** A watcher through which a test acts as the hub. */
 export class TestWatcher implements Watcher {
   readonly spec: WatchSpec;
   readonly sink: WatchSink;
@@ -41,7 +41,7 @@ export class TestWatcher implements Watcher {
     this.sink = sink;
   }
 
-  /** One revision of one put per key. */
+  /** Delivers one revision with a put for each key. */
   deliver(revision: number, ...keys: string[]): boolean {
     return this.sink.deliver(batchOf(revision, ...keys));
   }
@@ -74,7 +74,7 @@ export function batchOf(revision: number, ...keys: string[]): WatchBatch {
 
 class TestHub implements WatchHub {
   readonly watchers: TestWatcher[] = [];
-  /** Called before `watch` returns, as a hub does that has something to deliver at once. */
+  /** Called before `watch` returns, to imitate a hub that delivers immediately. */
   onWatch = (_watcher: TestWatcher): void => {};
 
   get watcherCount(): number {
@@ -115,7 +115,7 @@ const EMPTY_RESPONSES: ApplyResponses = {
   roleRevokePermission: {},
 };
 
-/** A Backend whose answers a test sets, and which notes what the services asked of it, in order. */
+/** A Backend with stubbed responses that records the calls it receives, in order. */
 export class TestBackend implements Backend {
   readonly clusterId = 11n;
   readonly memberId = 22n;
@@ -126,7 +126,7 @@ export class TestBackend implements Backend {
   readonly asked: string[] = [];
   readonly proposed: InternalRequestBody[] = [];
   revision = 10;
-  /** What `propose` answers per kind, over an empty response. */
+  /** The response of `propose` for each request kind. The default is an empty response. */
   responses: Partial<ApplyResponses> = {};
   proposalRevision: number | undefined;
   /** Thrown by the named call. */
@@ -150,7 +150,7 @@ export class TestBackend implements Backend {
     return this.currentStatus.isLearner;
   }
   kvHash: KvHash = { hash: 77, hashRevision: 10, compactRevision: 0, revision: 10 };
-  /** What `openSnapshot` streams. */
+  /** The chunks that `openSnapshot` streams. */
   snapshotChunks: AsyncIterable<Buffer> = (async function* () {})();
   snapshotBytes = 0;
   memberList: Member[] = [Member.fromPartial({ ID: 22n, name: 'm1' })];
@@ -263,7 +263,7 @@ export class TestBackend implements Backend {
     const backend = this;
     const users = new AccessTable(new MemoryStore());
     const unexpected = (): never => {
-      throw new Error('not part of what the API may call');
+      throw new Error('the API must not call this method');
     };
     return {
       appliedIndex: 99,

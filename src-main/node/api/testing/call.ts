@@ -13,13 +13,13 @@ import type { ApiDeps } from '../deps.ts';
 import { createServices } from '../services.ts';
 import { TEST_SECRETS } from './secrets.ts';
 
-/** What a client has of a method: the other half of the codec. */
+/** The client's half of a method's codec. */
 interface ClientCodec<Request, Response> {
   requestSerialize: (request: Request) => Buffer;
   responseDeserialize: (bytes: Buffer) => Response;
 }
 
-/** Calls the services as a transport does, by encoded messages. */
+/** Calls the services with encoded messages, as a transport does. */
 export class TestCaller {
   readonly clock = new FakeClock();
   readonly #methods: Map<string, MethodImplementation>;
@@ -70,12 +70,12 @@ export class TestCaller {
   }
 }
 
-/** A server-streaming call seen from the client, with a sink whose room the test controls. */
+/** The client side of a server-streaming call, with backpressure that the test controls. */
 export class TestServerStream<Response> {
   readonly received: Response[] = [];
-  /** Settles as the handler does. */
+  /** Settles with the handler. */
   readonly ended: Promise<void>;
-  /** The sink answers false while this is set. */
+  /** `write` returns false while this is set. */
   full = false;
   readonly #abort = new AbortController();
   #onDrain: () => void = () => {};
@@ -104,19 +104,19 @@ export class TestServerStream<Response> {
     this.#abort.abort();
   }
 
-  /** The client has read everything. */
+  /** Signals that the client has read everything. */
   drain(): void {
     this.full = false;
     this.#onDrain();
   }
 }
 
-/** A bidi call seen from the client, with a sink whose room the test controls. */
+/** The client side of a bidirectional call, with backpressure that the test controls. */
 export class TestStream<Request, Response> {
   readonly received: Response[] = [];
-  /** Settles as the handler does. */
+  /** Settles with the handler. */
   readonly ended: Promise<void>;
-  /** The sink answers false while this is set. */
+  /** `write` returns false while this is set. */
   full = false;
   paused = false;
   readonly #codec: ClientCodec<Request, Response>;
@@ -167,7 +167,7 @@ export class TestStream<Request, Response> {
     this.#flush();
   }
 
-  /** Seen after everything that was sent. */
+  /** The handler sees the end after all messages sent so far. */
   halfClose(): void {
     this.#halfClosed = true;
     this.#flush();
@@ -177,7 +177,7 @@ export class TestStream<Request, Response> {
     this.#abort.abort();
   }
 
-  /** The client has read everything. */
+  /** Signals that the client has read everything. */
   drain(): void {
     this.full = false;
     this.#onDrain();

@@ -14,8 +14,8 @@ import type { Backend, Caller, NodeStatus } from '../backend.ts';
 import { LocalReads } from '../local-reads.ts';
 
 /**
- * A Backend over a real state machine: what is proposed is applied in the next microtask. For
- * services whose calls act on each other through the state.
+ * A Backend over a real state machine, which applies each proposal in the next microtask. Use it for services whose
+ * calls interact through the state.
  */
 export class LiveBackend implements Backend {
   readonly clusterId = 11n;
@@ -25,7 +25,7 @@ export class LiveBackend implements Backend {
   readonly machine = new Machine(new MemoryStore());
   /** Thrown by the next linearizable reads. */
   readFailure: Error | undefined;
-  /** Called before something is applied. */
+  /** Called before each request is applied. */
   beforeApply: (request: InternalRequestBody) => void = () => {};
   quorumReads = 0;
   #lastLeaseId = 4000n;
@@ -105,7 +105,7 @@ export class LiveBackend implements Backend {
   readonly moveLeader = notHere;
 }
 
-/** What needs more of a node than its state machine. */
+/** Stands in for the methods that need more than a state machine. */
 async function notHere(): Promise<never> {
   throw new Error('not part of this backend');
 }

@@ -1,6 +1,6 @@
 import type { Secrets } from '../../auth/types.ts';
 
-/** Passwords that are stored as they are, and tokens that anybody can guess: what a test needs, at no cost. */
+/** Plain-text passwords and predictable tokens, which keep tests fast. */
 export const TEST_SECRETS: Secrets = {
   passwords: {
     hash: async (password) => Buffer.from(password),

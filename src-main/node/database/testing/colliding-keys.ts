@@ -1,6 +1,6 @@
 import { hashOf } from '../version-ring.ts';
 
-/** Two keys of one length and with one hash. */
+/** Returns two keys with the same length and hash. */
 export function collidingKeys(): [Buffer, Buffer] {
   const seen = new Map<number, Buffer>();
   for (let i = 0; ; i++) {

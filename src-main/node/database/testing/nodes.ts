@@ -11,7 +11,7 @@ import type { CallContext } from '../../rpc/service.ts';
 import { DatabaseNode, type DatabaseNodeDeps } from '../node.ts';
 import type { OnReset } from '../seen.ts';
 
-/** A node in this process. */
+/** Opens a node in this process. */
 export function openNode(
   name: string,
   url: string,
@@ -30,7 +30,7 @@ export function openNode(
   });
 }
 
-/** What a client is answered. */
+/** Returns the decoded response that a client would receive. */
 export async function readRange(node: DatabaseNode, request: RangeRequest): Promise<RangeResponse> {
   const caller = { peer: '', aborted: false } as CallContext;
   const answer = await node.reads.range(request, caller, () => MEMBER);

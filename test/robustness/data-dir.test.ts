@@ -180,7 +180,7 @@ test('a state of a newer version is refused', async () => {
   await root.close();
   says(
     await refused(folder),
-    /state is in format 9, this version knows \d$/,
+    /state uses format 9, but this version supports format \d$/,
     /version that wrote it/,
   );
 });

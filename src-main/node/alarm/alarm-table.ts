@@ -5,7 +5,7 @@ import type { StateStore } from '../storage/types.ts';
 /** The alarms that members have raised. */
 export class AlarmTable {
   readonly #store: StateStore;
-  /** By the row's key as latin1; a few at most. */
+  /** Keyed by the row key as latin1. There are only ever a few. */
   #alarms = new Map<string, AlarmMember>();
 
   constructor(store: StateStore) {
@@ -29,7 +29,7 @@ export class AlarmTable {
     return false;
   }
 
-  /** The alarm, whether or not it was active before; undefined for the type NONE. */
+  /** Returns the alarm, even if it was already active, or undefined for the type NONE. */
   activate(alarm: AlarmMember): AlarmMember | undefined {
     if (alarm.alarm === AlarmType.NONE) return undefined;
     const key = alarmKey(alarm);
@@ -41,7 +41,7 @@ export class AlarmTable {
     return { ...alarm };
   }
 
-  /** The alarm that was active; undefined if there was none. */
+  /** Returns the alarm, or undefined if it was not active. */
   deactivate(alarm: AlarmMember): AlarmMember | undefined {
     const key = alarmKey(alarm);
     if (!this.#alarms.delete(key.toString('latin1'))) return undefined;

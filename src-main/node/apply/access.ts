@@ -1,4 +1,7 @@
-/** Changes of access control, with etcd's rules and errors (server/auth/store.go). Who asks was checked before. */
+/**
+ * Applies changes to users and roles, with etcd's rules and errors (server/auth/store.go). The principal has already
+ * been checked.
+ */
 import { compareBytes, equalBytes } from '../../base/bytes.ts';
 import type {
   AuthRoleAddRequest,
@@ -36,7 +39,7 @@ export function applyAuthDisable({ users }: ApplyContext): Nothing {
   return {};
 }
 
-/** The token that the user is known by from now on. */
+/** Registers a simple token for the user and returns it. */
 export function applyLogin({ users, appliedIndex }: ApplyContext, login: Login): { token: string } {
   if (!users.enabled) throw nodeError('AuthNotEnabled');
   if (login.authRevision !== users.revision) throw nodeError('AuthOldRevision');
@@ -83,7 +86,7 @@ export function applyUserGrantRole(
   { user: name, role }: AuthUserGrantRoleRequest,
 ): Nothing {
   const user = userOf(users, name);
-  // Root's role need not exist.
+  // The root role can be granted without existing.
   if (role !== ROOT) roleOf(users, role);
   if (user.roles.includes(role)) return {};
   users.putUser({ ...user, roles: [...user.roles, role].sort(byBytes) });
@@ -131,7 +134,7 @@ export function applyRoleGrantPermission(
   if (perm === undefined) throw nodeError('PermissionNotGiven');
   if (!isValid(perm)) throw nodeError('InvalidAuthMgmt');
   const role = roleOf(users, name);
-  // One permission for each range: a new one takes the old one's place.
+  // A role has one permission per range, so a new one replaces the old.
   const others = role.keyPermission.filter((known) => !isSameRange(known, perm));
   const keyPermission = [...others, perm].sort(
     (a, b) => compareBytes(a.key, b.key) || compareBytes(a.rangeEnd, b.rangeEnd),

@@ -7,10 +7,7 @@ import {
 } from '../../proto/etcd/rpc.ts';
 import type { ApplyContext } from './context.ts';
 
-/**
- * Answers the alarms that the request is about, as etcd does: none if it deactivates one that was
- * not active.
- */
+/** Returns the affected alarms. As in etcd, deactivating an inactive alarm returns none. */
 export function applyAlarm(context: ApplyContext, request: AlarmRequest): AlarmResponse {
   return { header: undefined, alarms: affected(context, request) };
 }

@@ -29,12 +29,12 @@ import { checkRights } from './rights.ts';
 import { applyTxn } from './txn.ts';
 import type { ApplyResponses, RequestKind } from './types.ts';
 
-/** Throws a NodeError before anything is written, or changes the state and answers. */
+/** Applies a request and returns its response, or throws a NodeError before writing anything. */
 export function applyRequest(
   context: ApplyContext,
   { request, asker }: InternalRequest,
 ): ApplyResponses[RequestKind] {
-  // A kind that only newer members know.
+  // The request kind is known only to newer members.
   if (request === undefined) throw nodeError('NotImplemented');
   checkAlarms(context, request);
   if (context.users.enabled) checkRights(context, asker, request);

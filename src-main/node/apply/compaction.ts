@@ -1,7 +1,7 @@
 import type { CompactionRequest, CompactionResponse } from '../../proto/etcd/rpc.ts';
 import type { ApplyContext } from './context.ts';
 
-/** Reads below the revision are refused from now on; removal follows in slices. */
+/** Rejects reads below the revision from now on. The rows are deleted later, in slices. */
 export function applyCompaction(
   { compactor }: ApplyContext,
   { revision }: CompactionRequest,

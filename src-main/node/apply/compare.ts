@@ -15,13 +15,12 @@ import {
 } from '../storage/schema/current.ts';
 
 /**
- * etcd's compare (server/etcdserver/apply.go): a range holds if every key in it does. Where there
- * is no key, numbers compare as zero, and a comparison of values fails, since an empty value is not
- * a missing one.
+ * Evaluates a comparison as etcd does (server/etcdserver/apply.go). A range matches if every key in it does. For a
+ * missing key, numbers compare as zero and a value comparison always fails.
  */
 export function compareHolds(kv: KvState, compare: Compare): boolean {
   const range = keyRangeOf(compare.key, compare.rangeEnd);
-  // Most conditions are for one key, which is cheaper to get than to scan for.
+  // Most comparisons name one key, and a lookup is cheaper than a scan.
   if (isSingleKey(range)) return rowHolds(kv, compare, kv.currentRow(compare.key));
   let found = false;
   if (!isEmptyRange(range)) {
@@ -33,7 +32,7 @@ export function compareHolds(kv: KvState, compare: Compare): boolean {
   return found || rowHolds(kv, compare, undefined);
 }
 
-/** `row`: of the key in `current`, if there is one. */
+/** `row` is the key's row in `current`, if the key exists. */
 function rowHolds(kv: KvState, compare: Compare, row: Buffer | undefined): boolean {
   if (compare.target !== Target.VALUE) return holds(compare, orderOf(compare, row));
   return row !== undefined && holds(compare, orderOf(compare, kv.versionOf(row)));
@@ -55,8 +54,8 @@ function holds({ result }: Compare, order: number): boolean {
 }
 
 /**
- * The key's row, or its version where the value counts, against what the compare names, as a sign. A
- * target union of another kind counts as zero.
+ * Returns the sign of the actual value compared with the expected one. For a value comparison, `row` must be the full
+ * version. A target union of the wrong kind counts as zero.
  */
 function orderOf({ target, targetUnion: union }: Compare, row: Buffer | undefined): number {
   switch (target) {

@@ -8,10 +8,9 @@ import type { Compactor } from '../mvcc/compaction.ts';
 import type { KvState } from '../mvcc/kv-state.ts';
 
 /**
- * The parts of the replicated state that applying a request may read and change. A handler checks
- * everything before its first write: it throws a NodeError and has changed nothing, or it succeeds.
- * It knows no clock and looks at nothing that may differ between members (file sizes, flags, how
- * far a removal has come).
+ * The parts of the replicated state that a request handler may read and change. A handler runs all checks before its
+ * first write, so it either succeeds or throws a NodeError without changing anything. It must not depend on anything
+ * that can differ between members: clocks, file sizes, flags or compaction progress.
  */
 export interface ApplyContext {
   readonly kv: KvState;
@@ -21,8 +20,8 @@ export interface ApplyContext {
   readonly compactor: Pick<Compactor, 'schedule'>;
   readonly users: AccessTable;
   readonly access: Access;
-  /** Of the entry that is applied. */
+  /** Returns the index of the entry being applied. */
   appliedIndex(): number;
-  /** Tells the leader's expiry clock, after the request is committed. */
+  /** Queues a notification for the leader's lease clock, which runs after the request commits. */
   onCommit(notify: (events: LeaseEvents) => void): void;
 }

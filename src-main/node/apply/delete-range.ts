@@ -6,10 +6,10 @@ import { keyValueOf } from '../storage/schema/current.ts';
 import type { RangeBounds, Row } from '../storage/types.ts';
 import type { ApplyContext } from './context.ts';
 
-/** Rows that are read before they are deleted: what is read cannot be changed at the same time. */
+/** Rows are read in chunks and then deleted, because the store cannot be modified during a scan. */
 const CHUNK_ROWS = 1_000;
 
-/** Deletes in key order. One that finds nothing takes no revision. */
+/** Deletes in key order. A delete that matches nothing creates no revision. */
 export function applyDeleteRange(
   { kv }: ApplyContext,
   request: DeleteRangeRequest,
@@ -31,7 +31,7 @@ export function applyDeleteRange(
     while (bounds !== undefined) {
       const rows = readChunk(kv, bounds);
       for (const { key, value } of rows) remove(key, value);
-      // What was deleted is not found again, so each chunk starts where the last one did.
+      // The next chunk can start at the last key of this one, because that key is now deleted.
       if (rows.length === 0) bounds = undefined;
       else bounds = { ...userKeyBounds(range), gte: (rows[rows.length - 1] as Row).key };
     }

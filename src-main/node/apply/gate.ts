@@ -4,7 +4,7 @@ import type { ApplyContext } from './context.ts';
 import { hasPut } from './txn.ts';
 import type { InternalRequestBody, RequestKind } from './types.ts';
 
-/** What a cluster with a corrupt member no longer does (etcd's applierV3Corrupt). */
+/** The requests that the CORRUPT alarm blocks (etcd's applierV3Corrupt). */
 const NOT_WHILE_CORRUPT: ReadonlySet<RequestKind> = new Set([
   'put',
   'deleteRange',
@@ -15,8 +15,8 @@ const NOT_WHILE_CORRUPT: ReadonlySet<RequestKind> = new Set([
 ]);
 
 /**
- * What active alarms refuse. Throws Corrupt or NoSpace. Without space only that is refused which
- * makes the state grow: deletes, compactions and the disarming itself must go on.
+ * Throws Corrupt or NoSpace if an active alarm blocks the request. NOSPACE blocks only requests that grow the state,
+ * because recovery needs deletes, compaction and disarming the alarm.
  */
 export function checkAlarms({ alarms }: ApplyContext, request: InternalRequestBody): void {
   if (alarms.isActive(AlarmType.CORRUPT) && NOT_WHILE_CORRUPT.has(request.$case)) {

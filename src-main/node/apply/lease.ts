@@ -10,7 +10,7 @@ import { nodeError } from '../errors.ts';
 import { MAX_LEASE_TTL_SECONDS } from '../lease/lease-table.ts';
 import type { ApplyContext } from './context.ts';
 
-/** The proposer has picked the id and raised the TTL to the smallest one that may be granted. */
+/** The proposer has already chosen the ID and raised the TTL to the minimum. */
 export function applyLeaseGrant(
   { leases, onCommit }: ApplyContext,
   { ID, TTL }: LeaseGrantRequest,
@@ -41,7 +41,7 @@ export function applyLeaseRevoke(
   return { header: undefined };
 }
 
-/** A lease that was revoked meanwhile is passed over. */
+/** Skips leases that have been revoked meanwhile. */
 export function applyLeaseCheckpoint(
   { leases, onCommit }: ApplyContext,
   { checkpoints }: LeaseCheckpointRequest,

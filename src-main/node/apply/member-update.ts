@@ -3,7 +3,7 @@ import { nodeError } from '../errors.ts';
 import { updateRefusal } from '../membership/change-check.ts';
 import type { ApplyContext } from './context.ts';
 
-/** New peer URLs. No change of Raft's configuration: the member stays who it is. */
+/** Updates a member's peer URLs. The Raft configuration does not change. */
 export function applyMemberUpdate(
   { members }: ApplyContext,
   request: MemberUpdate,

@@ -3,20 +3,20 @@ import { nodeError } from '../errors.ts';
 import { currentLease, keyValueOf, versionValue } from '../storage/schema/current.ts';
 import type { ApplyContext } from './context.ts';
 
-/** etcd's order of errors for a put on its own: the lease first. */
+/** For a standalone put, etcd checks the lease before the key. */
 export function applyPut(context: ApplyContext, request: PutRequest): PutResponse {
   requireLease(context, request);
   requirePrevious(context, request);
   return put(context, request);
 }
 
-/** The same for a put inside a transaction, where etcd looks at the key first. */
+/** For a put inside a transaction, etcd checks the key before the lease. */
 export function checkTxnPut(context: ApplyContext, request: PutRequest): void {
   requirePrevious(context, request);
   requireLease(context, request);
 }
 
-/** A put whose checks have passed. */
+/** Executes a put that has passed its checks. */
 export function put({ kv }: ApplyContext, request: PutRequest): PutResponse {
   const { key, ignoreValue, ignoreLease } = request;
   let { value, lease } = request;

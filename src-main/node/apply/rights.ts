@@ -15,8 +15,8 @@ interface Rights extends Pick<ApplyContext, 'access'> {
 }
 
 /**
- * Whether the asker may have this done, by the users and roles of this very moment: no change of them can be overtaken.
- * Throws NodeError. The order of the checks, and so the error, is etcd's (server/etcdserver/apply/auth.go).
+ * Throws NodeError unless the principal may make this request. It runs at apply time, so a request cannot overtake a
+ * change of permissions. The order of the checks, and so the error, matches etcd's (server/etcdserver/apply/auth.go).
  */
 export function checkRights(
   rights: Rights,
@@ -41,7 +41,7 @@ export function checkRights(
       access.requireUser(asker);
       checkLease(rights, asker, request.value.ID);
       break;
-    // Who logs in has no rights yet: the entry itself says whose password was right.
+    // A login needs no permission: the proposer has verified the password.
     case 'login':
       break;
     default:
@@ -68,13 +68,15 @@ function checkDelete(
   if (prevKv) access.requireRead(asker, key, rangeEnd);
 }
 
-/** The end of a lease deletes its keys: who renews it, ends it or hangs a key on it must be allowed to write them all. */
+/** Revoking a lease deletes its keys, so revoking it or attaching a key needs write permission on all of them. */
 function checkLease({ access, leases }: Rights, asker: Asker | undefined, lease: bigint): void {
   if (lease === 0n || access.isRoot(asker)) return;
   for (const key of leases.keys(lease)) access.requireWrite(asker, key, ONE_KEY);
 }
 
-/** Both branches, however deep, whichever is taken: else the outcome of a compare would tell what may not be read. */
+/**
+ * Checks both branches at every depth, whichever is taken. Otherwise the error could reveal the result of a comparison.
+ */
 function checkTxn(
   rights: Rights,
   asker: Asker | undefined,

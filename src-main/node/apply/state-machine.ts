@@ -42,27 +42,26 @@ import { checkRights } from './rights.ts';
 import { readTxn } from './txn.ts';
 import type { ApplyResult, InternalRequestBody, StateMachine } from './types.ts';
 
-/** A state machine whose caller may say which entries belong to one batch. */
+/** A state machine that can apply several entries as one batch. */
 export interface BatchingStateMachine extends StateMachine {
   /**
-   * From here to `endBatch` the applied index is kept in memory, so that a batch of entries costs
-   * one row of meta. The whole batch must be applied in one turn of the event loop, and the store
-   * not be flushed within it.
+   * Keeps the applied index in memory until `endBatch`, so that the batch writes one meta row. The batch must be
+   * applied within one event-loop tick, and the store must not be flushed during it.
    */
   beginBatch(): void;
   endBatch(): void;
-  /** Serializable reads since the start: their clients see what this member has applied. */
+  /** The number of serializable reads since startup. Their clients observe this member's applied state. */
   readonly localReads: number;
 }
 
 export interface StateMachineExtras {
-  /** How work that is done in slices (replay for watchers, counts) gets its turns. */
+  /** Schedules work that runs in slices, such as watch replay and counting. */
   schedule: Schedule;
-  /** For what can begin when a start is through; `schedule` if not set. */
+  /** Schedules work that can wait until startup is complete. Defaults to `schedule`. */
   later?: Schedule;
 }
 
-/** The replicated state in `store`: what is there is continued, an empty store is at revision 1. */
+/** Opens the replicated state in `store`. An empty store starts at revision 1. */
 export function createStateMachine(
   store: StateStore,
   extras: StateMachineExtras,
@@ -155,7 +154,7 @@ class StoredStateMachine implements BatchingStateMachine {
       result = { ok: true, response, revision: this.#kv.head };
     } catch (error) {
       if (!isNodeError(error)) throw error;
-      assert(this.#kv.openChanges === 0, 'a refused request has changed the state');
+      assert(this.#kv.openChanges === 0, 'a rejected request has changed the state');
       result = { ok: false, code: error.code, revision: this.#kv.revision };
     }
     this.#commit();
@@ -194,7 +193,7 @@ class StoredStateMachine implements BatchingStateMachine {
   }
 
   beginBatch(): void {
-    assert(!this.#batching, 'a batch is open already');
+    assert(!this.#batching, 'a batch is already open');
     this.#batching = true;
   }
 
@@ -259,7 +258,7 @@ class StoredStateMachine implements BatchingStateMachine {
   }
 
   compactSlice(maxRows: number): boolean {
-    assert(!this.#batching, 'a slice of compaction is no part of a batch');
+    assert(!this.#batching, 'compaction must not run inside a batch');
     const more = this.#compactor.slice(maxRows);
     this.#store.endBatch();
     return more;
@@ -276,15 +275,15 @@ class StoredStateMachine implements BatchingStateMachine {
 
   #advance(index: number, term: number): void {
     const at = `entry ${index} after ${this.#appliedIndex}`;
-    assert(index > this.#appliedIndex, `${at}: it is applied already`);
+    assert(index > this.#appliedIndex, `${at}: it is already applied`);
     assert(term >= this.#appliedTerm, `${at}: term ${term} after ${this.#appliedTerm}`);
     this.#appliedIndex = index;
     this.#appliedTerm = term;
   }
 
   /**
-   * Ends the request: its revision, if it took one, its row of meta, and only then whoever waits
-   * for it.
+   * Commits the request's revision, if it created one, and the meta row. Listeners and watchers are notified only
+   * afterwards.
    */
   #commit(): void {
     const before = this.#kv.revision;
@@ -328,7 +327,7 @@ function readApplied(store: StateStore): AppliedMeta {
   if (isReadableSchema(version)) return decodeApplied(row);
   throw new CodedError(
     'StateCorrupt',
-    `the state is in format ${version}, this version knows ${SCHEMA_VERSION}`,
+    `the state uses format ${version}, but this version supports format ${SCHEMA_VERSION}`,
     { hint: 'Start the version that wrote it, or remove this member and let it rejoin.' },
   );
 }

@@ -4,15 +4,15 @@ import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KeyRange } from '../mvcc/types.ts';
 
 /**
- * Transactions within transactions; etcd takes 127. The codec of entries gives up on messages a hundred levels deep, and
- * a level here is two of those. A member that cannot read an entry ends, so this must not rise before all can.
+ * The maximum nesting of transactions; etcd allows 127. The entry codec rejects messages nested 100 deep, and each
+ * level here uses two. A member crashes on an entry that it cannot decode, so do not raise this until all members can
+ * decode it.
  */
 export const MAX_TXN_DEPTH = 32;
 
 /**
- * No key may be written twice: what the API checks before it proposes, and apply again. The answer
- * is the same on every member, whatever flags it was started with, so it knows no limit on
- * operations. Throws NodeError.
+ * Throws NodeError if a transaction writes a key twice. It runs before proposing and again at apply time. The result
+ * must be the same on every member, so it ignores flags such as the operation limit.
  */
 export function checkWrites(request: TxnRequest): void {
   collectWrites(request.success);
@@ -26,11 +26,12 @@ interface Writes {
 }
 
 /**
- * A key may be put once on any path, and not be deleted beside it: which came last within one
- * revision would be open. Deletes may overlap. The branches of a nested transaction exclude each
- * other. As in etcd (v3rpc/key.go), a nested put is compared with the deletes of its own level and
- * of transactions before it, not of those behind it: then a key does change twice in one revision,
- * and the state keeps both changes in order. A delete "to the end" is overlooked, as it is there.
+ * A key may be put only once on any path, and not also be deleted, because the order within one revision would be
+ * ambiguous. Deletes may overlap, and the branches of a nested transaction are mutually exclusive.
+ *
+ * Two gaps match etcd (v3rpc/key.go). A nested put is not compared with the deletes of later nested transactions, and
+ * open-ended deletes are ignored. A key can then change twice in one revision, and the state keeps both changes in
+ * order.
  */
 function collectWrites(ops: readonly RequestOp[]): Writes {
   const deletes: KeyRange[] = [];

@@ -17,9 +17,9 @@ import { applyDeleteRange } from './delete-range.ts';
 import { checkTxnPut, put } from './put.ts';
 import { checkWrites } from './txn-check.ts';
 
-const READ_ONLY = 'a transaction that only reads has a write';
+const READ_ONLY = 'a read-only transaction contains a write';
 
-/** Which branch a transaction takes, and those nested in the branch, in order. */
+/** The branch that a transaction takes, including the branches of its nested transactions. */
 interface Plan {
   succeeded: boolean;
   ops: PlannedOp[];
@@ -32,9 +32,9 @@ interface PlannedOp {
 }
 
 /**
- * A transaction takes one main revision, or none if it writes nothing. As in etcd, all compares,
- * nested ones too, look at the state before the first write, and everything that can fail is
- * checked along the chosen path before it: first the puts, then the revisions that are read.
+ * Applies a transaction in one revision, or none if it writes nothing. As in etcd, all comparisons, including nested
+ * ones, see the state before the first write. The chosen path is validated before that write: first the puts, then the
+ * read revisions.
  */
 export function applyTxn(context: ApplyContext, request: TxnRequest): TxnResponse {
   checkWrites(request);
@@ -45,8 +45,8 @@ export function applyTxn(context: ApplyContext, request: TxnRequest): TxnRespons
 }
 
 /**
- * A put that keeps the old value may find its key deleted by an operation before it, where
- * `checkWrites` overlooks the two. etcd's members crash on it; here it is refused.
+ * Also rejects a put that keeps the old value or lease of a key that an earlier open-ended delete removes.
+ * `checkWrites` misses that case, and etcd members crash on it.
  */
 function checkPuts(context: ApplyContext, plan: Plan): void {
   const deleted: KeyRange[] = [];
@@ -63,14 +63,14 @@ function checkPuts(context: ApplyContext, plan: Plan): void {
   });
 }
 
-/** One that only compares and reads, served from the state as it is. Throws NodeError. */
+/** Runs a read-only transaction on the current state. Throws NodeError. */
 export function readTxn(kv: KvState, request: TxnRequest): TxnResponse {
   const plan = planOf(kv, request);
   checkReads(kv, plan);
   return execute(plan, kv, undefined);
 }
 
-/** Whether a put stands anywhere in it: what a state without space refuses. */
+/** Returns true if any branch contains a put, which the NOSPACE alarm blocks. */
 export function hasPut({ success, failure }: TxnRequest): boolean {
   const puts = ({ request }: RequestOp): boolean =>
     request?.$case === 'requestPut' || (request?.$case === 'requestTxn' && hasPut(request.value));
@@ -100,15 +100,15 @@ function checkReads(kv: KvState, plan: Plan): void {
 }
 
 /**
- * etcd refuses a negative revision here as compacted if it is below the compact revision, -1 to
- * begin with, while a range alone takes it for head.
+ * Inside a transaction, etcd rejects a negative revision as compacted if it is below the compact revision (initially
+ * -1). A standalone range treats it as the current revision.
  */
 function checkTxnRead(kv: KvState, { revision }: RangeRequest): void {
   if (revision < 0 && revision < kv.compactRevision) throw nodeError('Compacted');
   checkReadRevision(kv, revision);
 }
 
-/** `writer` is undefined for a transaction that may only read. */
+/** `writer` is undefined for a read-only transaction. */
 function execute(plan: Plan, kv: KvState, writer: ApplyContext | undefined): TxnResponse {
   if (plan.ops.length > 1) kv.operations.txn++;
   const responses = plan.ops.map((planned) => executeOp(planned, kv, writer));

@@ -21,7 +21,7 @@ import type { NodeErrorCode } from '../errors.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
 import type { KvOperations, PairSink, Walked, WatchHub } from '../mvcc/types.ts';
 
-/** The request kinds of an entry, by their oneof case, and what applying each answers (header filled by the API). */
+/** The response of each request kind, by its oneof case. The API fills in the header. */
 export interface ApplyResponses {
   put: PutResponse;
   deleteRange: DeleteRangeResponse;
@@ -55,8 +55,8 @@ export type ApplyResult =
   | { ok: false; code: NodeErrorCode; revision: number };
 
 /**
- * The replicated state of one group: key-value history, leases, alarms, members. `apply` is deterministic and
- * synchronous; everything else only reads. Reopened on the same store it continues where the last flush ended.
+ * The replicated state of one Raft group: key-value history, leases, alarms and members. `apply` is deterministic and
+ * synchronous. When reopened on the same store, it resumes from the last flush.
  */
 export interface StateMachine {
   /** Index and term of the last applied entry, from the meta table. */
@@ -69,20 +69,20 @@ export interface StateMachine {
   readonly compactRevision: number;
   readonly hub: WatchHub;
   readonly operations: Readonly<KvOperations>;
-  /** Keys at head. */
+  /** The number of keys at the current revision. */
   readonly keyCount: number;
   /** Users and roles. */
   readonly users: AccessTable;
-  /** What they may do. */
+  /** Checks the permissions of principals. */
   readonly access: Access;
 
-  /** An entry at or before appliedIndex is an error of the caller. A request with an error still advances appliedIndex. */
+  /** `index` must be greater than appliedIndex. A rejected request still advances appliedIndex. */
   apply(index: number, term: number, request: InternalRequest): ApplyResult;
-  /** Entries that carry no request (a new leader's empty one). */
+  /** Applies an entry without a request, such as a new leader's empty entry. */
   applyEmpty(index: number, term: number): void;
   /**
-   * Why a change of the membership cannot be made; undefined if it can. The answer depends on the
-   * replicated state alone. What was refused is applied by `applyEmpty`.
+   * Returns the error code if a membership change must be rejected. The result depends only on replicated state. Apply
+   * a rejected change with `applyEmpty`.
    */
   checkMembershipChange(
     change: MembershipChange,
@@ -95,21 +95,23 @@ export interface StateMachine {
     member: Member | undefined,
   ): void;
   /**
-   * First start: membership from the bootstrap configuration. `index` and `term` are those of the
-   * entry that it stands for, since no entry carries it; 0 for one that joins and still gets all by
-   * a snapshot.
+   * Sets the initial membership on the first start. No entry carries it, so `index` and `term` are those of the entry
+   * that it stands for. They are 0 for a joining member, which receives its state in a snapshot.
    */
   bootstrap(confState: ConfState, members: Member[], index: number, term: number): void;
 
-  /** A count that would hold up everything else: it is to be asked of the history, in slices. */
+  /** Returns true for a count that would block the event loop, and so must be computed from the history in slices. */
   countsFromHistory(request: RangeRequest): boolean;
   range(request: RangeRequest): RangeResponse;
-  /** The same, key by key; undefined, and nothing is read, for what is no walk over keys at head in their order. */
+  /**
+   * Like `range`, but streams the keys to `sink`. Returns undefined without reading unless the request lists current
+   * keys in key order.
+   */
   walkKeys(request: RangeRequest, sink: PairSink): Walked | undefined;
-  /** A transaction that only reads (compares and ranges), served without an entry. */
+  /** Runs a read-only transaction without a log entry. */
   readOnlyTxn(request: TxnRequest): TxnResponse;
 
-  /** Throws NodeError if the asker may not have this done now. What is applied is checked then. */
+  /** Throws NodeError unless the principal may make this request now. `apply` runs this check itself. */
   checkRights(asker: Asker | undefined, request: InternalRequestBody): void;
 
   leases(): LeaseView[];
@@ -117,17 +119,20 @@ export interface StateMachine {
   leaseKeys(id: bigint): Buffer[];
   alarms(): AlarmMember[];
   members(): Member[];
-  /** Whether that member was removed: its id is never used again. */
+  /** Returns true if the member was removed. Its ID is never reused. */
   isRemoved(memberId: bigint): boolean;
   clusterVersion(): string | undefined;
 
   onLeaseEvents(listener: LeaseEvents): void;
   /** Revision of the newest compaction that is scheduled but not yet finished, or undefined. */
   readonly pendingCompaction: number | undefined;
-  /** One bounded slice of the scheduled compaction; true while there is more to do. The driver calls it between requests. */
+  /**
+   * Runs one bounded slice of the scheduled compaction, and returns true if more remains. The driver calls it between
+   * requests.
+   */
   compactSlice(maxRows: number): boolean;
   /** Resolves once the given revision is compacted physically. */
   compactionFinished(revision: number): Promise<void>;
-  /** After an imported snapshot: reread everything that is cached, and let watchers go on. */
+  /** Reloads all cached state and resumes the watchers, after a snapshot was imported. */
   reload(): void;
 }

@@ -18,16 +18,16 @@ import type { StateStore } from '../storage/types.ts';
 import { KeyRights } from './key-rights.ts';
 import { type LoginListener, ROOT } from './types.ts';
 
-/** As in etcd, users and roles begin at revision 1. */
+/** As in etcd, the auth revision starts at 1. */
 const UNTOUCHED: AccessMeta = { enabled: false, revision: 1 };
 
-/** Users, their roles, and whether anybody has to be one of them. */
+/** The replicated users and roles, and whether authentication is enabled. */
 export class AccessTable {
   readonly #store: StateStore;
   #meta = UNTOUCHED;
   #users = new Map<string, User>();
   #roles = new Map<string, Role>();
-  /** Of users who have asked for something since the last change. */
+  /** A cache of merged permissions by user, cleared on every change. */
   readonly #rights = new Map<string, KeyRights>();
   readonly #listeners: LoginListener[] = [];
   #changes = 0;
@@ -48,7 +48,7 @@ export class AccessTable {
     this.#users = new Map(users.map((user) => [user.name.toString(), user]));
     this.#roles = new Map(roles.map((role) => [role.name.toString(), role]));
     this.#forget();
-    // Where a snapshot took the place of entries, nobody heard who logged out in them.
+    // A snapshot may have replaced entries that invalidated tokens, so all tokens are dropped.
     this.logOut();
   }
 
@@ -60,12 +60,12 @@ export class AccessTable {
     return this.#meta.revision;
   }
 
-  /** Whether there is anything here that must not be overlooked. */
+  /** True if a user or role has ever been created. */
   get isUsed(): boolean {
     return this.#meta !== UNTOUCHED;
   }
 
-  /** Raised by whatever may have taken a right away, on this member and since its start. */
+  /** A local counter that increases whenever a permission may have been revoked. */
   get changes(): number {
     return this.#changes;
   }
@@ -100,7 +100,9 @@ export class AccessTable {
     return rights;
   }
 
-  /** Users and roles stay. As in etcd only switching it off raises the revision. */
+  /**
+   * Enables or disables authentication, keeping users and roles. As in etcd, only disabling increments the revision.
+   */
   switch(enabled: boolean): void {
     this.#save(enabled, enabled ? this.revision : this.revision + 1);
     if (!enabled) this.logOut();
@@ -126,7 +128,7 @@ export class AccessTable {
     this.#store.delete('meta', roleKey(name));
   }
 
-  /** Ends a change of users and roles. */
+  /** Completes a change to users or roles. */
   raiseRevision(): void {
     this.#save(this.enabled, this.revision + 1);
   }

@@ -3,8 +3,8 @@ import { nodeError } from '../errors.ts';
 import type { AccessTable } from './access-table.ts';
 
 /**
- * What an asker may do, with etcd's answers (server/auth/store.go). Each `require…` throws a NodeError
- * unless it may, and passes everything while access control is off.
+ * Checks a principal's permissions, with etcd's errors (server/auth/store.go). Each `require…` method throws a
+ * NodeError if permission is denied, and allows everything while authentication is disabled.
  */
 export class Access {
   readonly #table: AccessTable;
@@ -13,7 +13,7 @@ export class Access {
     this.#table = table;
   }
 
-  /** Anybody who has logged in. */
+  /** Requires any authenticated user. */
   requireUser(asker: Asker | undefined): void {
     if (!this.#isFree(asker) && isNobody(asker)) throw nodeError('UserEmpty');
   }
@@ -45,7 +45,7 @@ export class Access {
   ): void {
     if (this.#isFree(asker)) return;
     if (isNobody(asker)) throw nodeError('UserEmpty');
-    // The right may have been taken away after it was looked at.
+    // The principal was authenticated before the last change, which may have invalidated it.
     if (asker.authRevision < this.#table.revision) throw nodeError('AuthOldRevision');
     if (this.#table.isRoot(asker.user)) return;
     if (!this.#table.rightsOf(asker.user)[wanted].cover(key, rangeEnd)) {
@@ -58,7 +58,7 @@ export class Access {
   }
 }
 
-/** A token without a revision is as good as none. */
+/** A token without an auth revision counts as anonymous. */
 function isNobody(asker: Asker | undefined): asker is undefined {
   return asker === undefined || asker.authRevision === 0;
 }

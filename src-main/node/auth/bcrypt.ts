@@ -7,21 +7,21 @@ import { nodeError } from '../errors.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import type { Passwords } from './types.ts';
 
-/** What bcrypt looks at. Longer passwords are not taken; old versions of etcd did, and cut them. */
+/** bcrypt uses only this many bytes. Longer passwords cannot be set; old etcd versions truncated them. */
 const MAX_PASSWORD_BYTES = 72;
 const SALT_BYTES = 16;
 const ENCODED_HASH = /^\$2[abxy]\$[0-3]\d\$[./A-Za-z0-9]{53}$/;
-/** Logins that may wait; at a tenth of a second each nobody would wait for more. */
+/** The maximum number of queued jobs. At 0.1 s each, no client would wait for a longer queue. */
 const MAX_WAITING = 1_000;
 const KNOWN_MS = 5 * 60_000;
 const MAX_KNOWN = 10_000;
-/** An idle thread takes some megabytes, and is soon made. */
+/** An idle thread exits after this time, because it uses several megabytes and is quick to start. */
 const REST_MS = 10_000;
 const MAX_THREADS = 8;
 
 /**
- * A thread's program, in plain JavaScript, so that it runs alike from the sources and from the compiled file. Node's own
- * pool of threads would do the same work, but the log is written there: each sync would wait behind the logins.
+ * The worker's source, in plain JavaScript so that it runs from both the sources and the bundle. Node's thread pool is
+ * not used, because WAL syncs run there and would queue behind logins.
  */
 const PROGRAM = `
 const { bcrypt, bcryptVerify } = exports;
@@ -36,7 +36,7 @@ require('node:worker_threads').parentPort.on('message', async function ({ passwo
   }
 });`;
 
-/** In the words of etcd's library. */
+/** Returns the error of Go's bcrypt library. */
 function tooLong(): RpcError {
   return new RpcError(RpcStatus.UNKNOWN, 'bcrypt: password length exceeds 72 bytes');
 }
@@ -47,13 +47,13 @@ interface Job {
   reject(error: Error): void;
 }
 
-/** Hashes passwords on threads of their own. */
+/** Hashes and verifies passwords on worker threads. */
 export class Bcrypt implements Passwords {
   readonly #cost: number;
-  /** One processor stays free for all others. */
+  /** Leaves one CPU for other work. */
   readonly #maxThreads = Math.min(MAX_THREADS, Math.max(1, availableParallelism() - 1));
   readonly #waiting: Job[] = [];
-  /** That are being checked, or were found right a short time ago, each with its answer. */
+  /** Checks that are in progress or recently succeeded. */
   readonly #attempts = new Map<string, Promise<boolean>>();
   readonly #attemptKey = randomBytes(32);
   readonly #idle: BcryptThread[] = [];
@@ -71,9 +71,9 @@ export class Bcrypt implements Passwords {
   }
 
   /**
-   * Many clients of a user log in at once when a member has come back: they share one answer. So do those of a user who
-   * does not exist, or the time would tell. A right password is known for a while, since scripts log in for each command;
-   * a new one has a new hash, and is checked.
+   * Identical concurrent logins share one check, because many clients log in together after a member restarts. This
+   * includes unknown users, so that timing does not reveal them. A successful check is cached, because scripts log in
+   * for each command. A changed password has a new hash and so misses the cache.
    */
   matches(user: string, password: string, hash: Buffer | undefined): Promise<boolean> {
     const encoded = hash?.toString('latin1') ?? '';
@@ -98,7 +98,7 @@ export class Bcrypt implements Passwords {
     const cost = String(this.#cost).padStart(2, '0');
     const isRight = await this.#run({
       password: keyOf(Buffer.from(password)),
-      // Where there is nothing to compare with, the same work is done.
+      // Without a hash, a dummy one is checked, so that the timing is the same.
       hash: isHash ? encoded : `$2a$${cost}$${'.'.repeat(53)}`,
     });
     return isHash && isRight === true;
@@ -138,12 +138,12 @@ export class Bcrypt implements Passwords {
   }
 }
 
-/** bcrypt ends a password with a zero byte, and repeats it: an empty one is the same as one zero. */
+/** bcrypt appends a zero byte and repeats the password, so an empty password is equivalent to a single zero byte. */
 function keyOf(password: Buffer): Buffer {
   return password.length === 0 ? Buffer.of(0) : password.subarray(0, MAX_PASSWORD_BYTES);
 }
 
-/** Does one job at a time, and ends when there was none for a while. */
+/** A worker that runs one job at a time, and exits when idle. */
 class BcryptThread {
   readonly #worker: Worker;
   readonly #owner: { free(): void; ended(): void };
@@ -152,7 +152,7 @@ class BcryptThread {
 
   constructor(owner: { free(): void; ended(): void }) {
     this.#owner = owner;
-    // As text: in the packed app a thread may not read the archive.
+    // The library is passed as source text, because a worker cannot read the packaged app's archive.
     const require = createRequire(import.meta.url);
     const library = require.resolve('hash-wasm/dist/bcrypt.umd.min.js');
     const program = `${readFileSync(library, 'utf8')}\n${PROGRAM}`;

@@ -86,7 +86,7 @@ it.each([
   ['jwt,sign-method=ES256,priv-key=ec,pub-key=other.pub', 'is not the public key of'],
   ['jwt,priv-key=ec', 'sign-method must be one of'],
   ['jwt,sign-method=none', 'sign-method must be one of'],
-  ['jwt,sign-method=ES256,sign-method=ES256', 'comes twice'],
+  ['jwt,sign-method=ES256,sign-method=ES256', 'is specified twice'],
   ['jwt,sign-method', 'not of the form'],
   ['jwt,sign-method=ES256,ttl=long', 'duration'],
   ['oauth', 'simple or jwt'],

@@ -9,19 +9,19 @@ import type { SignedTokens } from './types.ts';
 type JwtOptions = Extract<AuthToken, { type: 'jwt' }>;
 
 interface Keys {
-  /** Undefined: this member can only check the tokens of others. */
+  /** Undefined if this member can only verify tokens. */
   sign: KeyObject | Uint8Array | undefined;
   verify: KeyObject | Uint8Array;
 }
 
 /**
- * etcd's tokens of the type jwt: the user, the revision of the users at the login, and the end of the token. Throws
- * ConfigError for keys that cannot be used.
+ * Creates etcd-compatible JWTs, which hold the user, the auth revision at login and the expiry. Throws ConfigError for
+ * unusable keys.
  */
 export async function jwtTokens(options: JwtOptions, clock: Clock): Promise<SignedTokens> {
   const keys = readKeys(options);
   const tokens = await tokensSignedWith(keys, options.signMethod, options.ttlMs, clock);
-  // A key of the wrong kind would else be noticed at the first login.
+  // Signs once now, so that a key of the wrong type fails at startup instead of at the first login.
   if (keys.sign !== undefined) {
     await tokens.sign('', 0).catch((error: unknown) => {
       throw new ConfigError(`--auth-token: ${options.privateKey}: ${errorMessage(error)}`);
@@ -30,7 +30,7 @@ export async function jwtTokens(options: JwtOptions, clock: Clock): Promise<Sign
   return tokens;
 }
 
-/** Tokens that every node knows which has the same secret. */
+/** Creates tokens that every node with the same secret accepts. */
 export function sharedTokens(
   secret: Uint8Array,
   ttlMs: number,
@@ -45,7 +45,7 @@ async function tokensSignedWith(
   ttlMs: number,
   clock: Clock,
 ): Promise<SignedTokens> {
-  // Few nodes sign tokens; the others need not load what does it.
+  // Imported lazily, because few nodes sign tokens.
   const { jwtVerify, SignJWT } = await import('jose');
   const sign = async (username: string, revision: number): Promise<string> => {
     if (keys.sign === undefined) throw verifyOnly();
@@ -101,7 +101,7 @@ function missingKey(option: string): ConfigError {
   return new ConfigError(`--auth-token jwt needs ${option}=FILE`);
 }
 
-/** etcd's message, which has no code there either. */
+/** Returns etcd's error, which has status UNKNOWN there too. */
 function verifyOnly(): RpcError {
   return new RpcError(RpcStatus.UNKNOWN, 'auth: token signing attempted with verify-only key');
 }

@@ -2,15 +2,15 @@ import { compareBytes, successor } from '../../base/bytes.ts';
 import { type Permission, Permission_Type, type Role } from '../../proto/etcd/authpb.ts';
 import { isEmptyRange, isOpenEnd, keyRangeOf } from '../mvcc/key-range.ts';
 
-/** From `start` up to `end`, which is undefined for the end of the key space. */
+/** The key range [start, end). It has no end if `end` is undefined. */
 interface Span {
   start: Uint8Array;
   end: Uint8Array | undefined;
 }
 
-/** The keys that somebody may read, or may write. */
+/** The key ranges that a user may read, or may write. */
 class KeySpans {
-  /** In order, and with a gap between any two. */
+  /** Sorted, and neither overlapping nor adjacent. */
   readonly #spans: readonly Span[];
 
   constructor(spans: Span[]) {
@@ -23,14 +23,14 @@ class KeySpans {
     this.#spans = merged;
   }
 
-  /** A range is covered if every key that may ever be in it is. */
+  /** Returns true if every possible key in the range is covered. */
   cover(key: Uint8Array, rangeEnd: Uint8Array): boolean {
     const { start, end } = spanOf(key, rangeEnd);
     const span = this.#lastFrom(start);
     return span !== undefined && isBefore(start, span.end) && !isBefore(span.end, end);
   }
 
-  /** The last span that starts at the key or before it. */
+  /** Returns the last span that starts at or before the key. */
   #lastFrom(key: Uint8Array): Span | undefined {
     let [from, to] = [0, this.#spans.length];
     while (from < to) {
@@ -42,7 +42,7 @@ class KeySpans {
   }
 }
 
-/** Ends of spans: undefined is behind everything. */
+/** Compares span bounds. Undefined sorts after every key. */
 function isBefore(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   if (a === undefined) return false;
   return b === undefined || compareBytes(a, b) < 0;
@@ -53,7 +53,7 @@ function spanOf(key: Uint8Array, rangeEnd: Uint8Array): Span {
   return { start: key, end: isOpenEnd(rangeEnd) ? undefined : rangeEnd };
 }
 
-/** What the roles of a user allow together. */
+/** The merged permissions of a user's roles. */
 export class KeyRights {
   readonly read: KeySpans;
   readonly write: KeySpans;
@@ -69,7 +69,7 @@ export class KeyRights {
   }
 }
 
-/** Old versions of etcd took empty and reversed ranges, too: they give no right to anything. */
+/** Returns false for an empty or reversed range. Old etcd versions stored these, but they grant nothing. */
 export function isValid({ key, rangeEnd }: Permission): boolean {
   return key.length > 0 && !isEmptyRange(keyRangeOf(key, rangeEnd));
 }

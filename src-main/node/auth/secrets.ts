@@ -8,7 +8,7 @@ import type { Secrets } from './types.ts';
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const TOKEN_LETTERS = 16;
 
-/** What access control needs beside the state, as the flags want it. Throws ConfigError for keys that will not do. */
+/** Creates the password hasher and token issuer that the flags specify. Throws ConfigError for unusable keys. */
 export async function openSecrets(config: NodeConfig, clock: Clock): Promise<Secrets> {
   const { authToken, authTokenTtlMs, bcryptCost } = config;
   return {

@@ -1,39 +1,39 @@
 import type { Asker } from '../../proto/raftdeck/internal.ts';
 
-/** The member itself: it needs no rights. */
+/** The principal of the member's own requests, which bypass permission checks. */
 export const MEMBER: Asker = { user: '', authRevision: 0, isMember: true };
 
 export const ROOT = 'root';
 
-/** Hears of the tokens that users log in with. They are in no state: each member keeps its own list in memory. */
+/** Is notified of logins. Simple tokens are not stored in the state; each member keeps them in memory. */
 export interface LoginListener {
   loggedIn(user: string, token: string): void;
-  /** The user's tokens are no longer good; without a name, nobody's are. */
+  /** Invalidates the user's tokens, or all tokens if no user is given. */
   loggedOut(user?: string): void;
 }
 
-/** What is slow on purpose, and off the node's own thread. */
+/** Password hashing, which is deliberately slow and runs off the main thread. */
 export interface Passwords {
-  /** As bcrypt writes it. Throws RpcError for one that is too long. */
+  /** Returns an encoded bcrypt hash. Throws RpcError if the password is too long. */
   hash(password: string): Promise<Buffer>;
-  /** Takes as long for a user who has no password, or does not exist. */
+  /** Takes equally long if the user has no password or does not exist. */
   matches(user: string, password: string, hash: Buffer | undefined): Promise<boolean>;
 }
 
-/** Tokens that say themselves whose they are. */
+/** Self-contained tokens (JWTs). */
 export interface SignedTokens {
   sign(user: string, authRevision: number): Promise<string>;
-  /** Undefined for what is no such token, and for one that has run out. */
+  /** Returns undefined for an invalid or expired token. */
   verify(token: string): Promise<(Asker & { expiresAtMs: number }) | undefined>;
 }
 
-/** What access control has beside the replicated state. */
+/** The parts of authentication that are not replicated state. */
 export interface Secrets {
   passwords: Passwords;
-  /** Undefined for simple tokens, which every member remembers. */
+  /** Undefined for simple tokens, which every member keeps in memory. */
   signed: SignedTokens | undefined;
-  /** How long a simple token lives without being used. */
+  /** The time after which an unused simple token expires. */
   tokenTtlMs: number;
-  /** Letters that nobody can guess. */
+  /** Returns an unguessable token prefix. */
   randomLetters(): string;
 }

@@ -4,25 +4,20 @@ import { DueHeap, type HeapItem } from './heap.ts';
 import type { LeaseEvents, LeaseView } from './types.ts';
 
 /**
- * How often the remaining time of a long lease is written down, so that a new leader does not start
- * it anew (etcd).
+ * The interval between checkpoints of a long lease's remaining TTL, as in etcd. Without them a new leader would restart
+ * the TTL.
  */
 const CHECKPOINT_INTERVAL_MS = 5 * 60_000;
-/**
- * After this long a lease that was named as expired and still exists is named again (etcd: 3 s).
- */
+/** An expired lease that has not been revoked is reported again after this delay, as in etcd. */
 const EXPIRED_RETRY_MS = 3_000;
 
 /**
- * A checkpoint is rounded up and applied late, so it can be short by more than this only if the
- * lease was renewed since.
+ * A checkpoint is rounded up and applied late, so it falls short by more than this only if the lease has been renewed
+ * since.
  */
 const STALE_CHECKPOINT_MS = 1_000;
 
-/**
- * The smallest TTL in seconds that may be granted: it must outlive one and a half elections (etcd's
- * rule).
- */
+/** Returns the minimum TTL in seconds. As in etcd, a lease must outlive one and a half election timeouts. */
 export function minimumTtlSeconds(electionTimeoutMs: number): number {
   return Math.max(1, Math.ceil((1.5 * electionTimeoutMs) / 1_000));
 }
@@ -31,12 +26,12 @@ class Lease {
   readonly id: bigint;
   /** Seconds. */
   readonly ttl: number;
-  /** Seconds at the last checkpoint that is in the replicated state; 0 if there is none. */
+  /** The remaining seconds in the last replicated checkpoint; 0 if there is none. */
   remainingTtl: number;
-  /** A checkpoint was named that says so, and none has been applied since. */
+  /** True while a checkpoint with a reduced TTL has been proposed but not applied. */
   isCheckpointing = false;
   expiresMs = 0;
-  /** It was reported as expired. Its revocation may be in the log, so it cannot be renewed any more. */
+  /** True once reported as expired. Its revocation may be in the log, so it can no longer be renewed. */
   isEnding = false;
   readonly expiry: Due;
   readonly checkpoint: Due;
@@ -55,8 +50,8 @@ interface Due extends HeapItem {
 }
 
 /**
- * The deadlines of leases, which only the leader has: it proposes to revoke expired leases, and no other member acts on
- * time. They are not replicated. A new leader starts from the granted or last checkpointed TTLs.
+ * Tracks lease deadlines on the leader, which proposes the revocation of expired leases. No other member acts on time.
+ * Deadlines are not replicated: a new leader starts from the granted or last checkpointed TTLs.
  */
 export class LeaseClock implements LeaseEvents {
   readonly #clock: Clock;
@@ -65,24 +60,27 @@ export class LeaseClock implements LeaseEvents {
   #expiries = new DueHeap<Due>();
   #checkpoints = new DueHeap<Due>();
   #leading = false;
-  /** Hears that something may be due sooner than before. */
+  /** Called when the next deadline may have moved earlier. */
   onSooner: () => void = () => {};
-  /** Those who wait for what becomes of an expired lease. */
+  /** Callers that wait for the outcome of an expired lease. */
   readonly #waiting = new Map<bigint, (() => void)[]>();
 
-  /** `minimumTtl` in seconds: a shorter lease is treated as if it had that TTL. */
+  /** `minimumTtl` is in seconds. A shorter TTL is raised to it. */
   constructor(clock: Clock, minimumTtl: number) {
     this.#clock = clock;
     this.#minimumTtl = minimumTtl;
   }
 
-  /** When there is something to revoke or to checkpoint next; infinite if there is nothing. */
+  /** The time of the next expiry or checkpoint; Infinity if there is none. */
   get nextDueMs(): number {
     const [expiry, checkpoint] = [this.#expiries.peek(), this.#checkpoints.peek()];
     return Math.min(expiry?.dueMs ?? Infinity, checkpoint?.dueMs ?? Infinity);
   }
 
-  /** This member leads now: every lease gets its remaining time, and `extendMs` for the time without a leader. */
+  /**
+   * Starts tracking when this member becomes leader. Each lease gets its remaining TTL, plus `extendMs` for the time
+   * without a leader.
+   */
   promote(leases: readonly LeaseView[], extendMs: number): void {
     this.demote();
     this.#leading = true;
@@ -111,8 +109,8 @@ export class LeaseClock implements LeaseEvents {
   }
 
   /**
-   * A checkpoint that gives time back comes from a renewal, perhaps under the previous leader. If it is applied after
-   * this member took over, the lease's time starts now.
+   * A checkpoint that increases the remaining TTL comes from a renewal, possibly under the previous leader. If it is
+   * applied after this member took over, the TTL restarts now.
    */
   checkpointed(view: LeaseView): void {
     const lease = this.#leases.get(view.id);
@@ -133,19 +131,19 @@ export class LeaseClock implements LeaseEvents {
     this.#settle(view.id);
   }
 
-  /** Its time is up, but its revocation is not applied yet. */
+  /** Returns true if the lease has expired but its revocation has not been applied. */
   isExpired(id: bigint): boolean {
     const lease = this.#leases.get(id);
     return lease !== undefined && this.#isOver(lease);
   }
 
-  /** The replicated state says that some of its time is used up, or is about to. */
+  /** Returns true if a checkpoint has reduced the replicated TTL, or is about to. */
   isCheckpointed(id: bigint): boolean {
     const lease = this.#leases.get(id);
     return lease !== undefined && (lease.remainingTtl > 0 || lease.isCheckpointing);
   }
 
-  /** Resolves once the lease is revoked or got its time back after all, or this member leads no more. */
+  /** Resolves once the lease is revoked or extended by a late checkpoint, or this member loses leadership. */
   whenSettled(id: bigint): Promise<void> {
     if (!this.#leases.has(id)) return Promise.resolve();
     return new Promise((resolve) => {
@@ -155,23 +153,19 @@ export class LeaseClock implements LeaseEvents {
     });
   }
 
-  /**
-   * Starts the lease's time anew. Answers the granted TTL in seconds; undefined if it is unknown or
-   * has expired.
-   */
+  /** Restarts a lease's TTL and returns it in seconds. Returns undefined if the lease is unknown or expired. */
   renew(id: bigint): number | undefined {
     const lease = this.#leases.get(id);
     const now = this.#clock.nowMs();
     if (lease === undefined || this.#isOver(lease)) return undefined;
     lease.expiresMs = now + lease.ttl * 1_000;
     this.#schedule(this.#expiries, lease.expiry, lease.expiresMs);
-    // A checkpoint of before the renewal would end it early under the next leader: it is taken back
-    // at once.
+    // An older checkpoint would expire the lease early under the next leader, so it is reset immediately.
     if (lease.remainingTtl > 0) this.#schedule(this.#checkpoints, lease.checkpoint, now);
     return lease.ttl;
   }
 
-  /** Whole seconds left, 0 if it is about to be revoked; undefined if it is unknown. */
+  /** Returns the remaining TTL, rounded down (0 if expired), or undefined for an unknown lease. */
   timeToLive(id: bigint): { ttl: number; grantedTtl: number } | undefined {
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
@@ -179,10 +173,7 @@ export class LeaseClock implements LeaseEvents {
     return { ttl: Math.floor(leftMs / 1_000), grantedTtl: lease.ttl };
   }
 
-  /**
-   * Up to `limit` expired leases, the longest expired first. One that is not revoked soon is named
-   * again.
-   */
+  /** Returns up to `limit` expired leases, oldest first. A lease is returned again if it is not revoked soon. */
   expired(limit: number): bigint[] {
     const now = this.#clock.nowMs();
     const ids: bigint[] = [];
@@ -195,7 +186,7 @@ export class LeaseClock implements LeaseEvents {
     return ids;
   }
 
-  /** Up to `limit` remaining times to be written into the replicated state. */
+  /** Returns up to `limit` checkpoints to propose. */
   checkpointsDue(limit: number): LeaseCheckpoint[] {
     const now = this.#clock.nowMs();
     const due: LeaseCheckpoint[] = [];
@@ -239,24 +230,21 @@ export class LeaseClock implements LeaseEvents {
   }
 }
 
-/** Seconds that the replicated state leaves it. */
+/** Returns the remaining seconds according to the replicated state. */
 function leftAtCheckpoint({ remainingTtl, ttl }: Lease): number {
   return remainingTtl > 0 ? remainingTtl : ttl;
 }
 
-/** Only leases that outlive the interval are worth a checkpoint. */
+/** Only leases that outlive the interval need checkpoints. */
 function isLong(lease: Lease): boolean {
   return lease.ttl * 1_000 > CHECKPOINT_INTERVAL_MS;
 }
 
-/**
- * What the replicated state should say, or undefined if it says so already or the lease is at its
- * end.
- */
+/** Returns the checkpoint to propose, or undefined if the replicated TTL is current or the lease has expired. */
 function checkpointOf(lease: Lease, now: number): LeaseCheckpoint | undefined {
   if (lease.expiresMs <= now) return undefined;
   const left = Math.ceil((lease.expiresMs - now) / 1_000);
-  // As good as new: no checkpoint is the same as a full TTL.
+  // A full TTL is stored as 0, which means no checkpoint.
   const remainingTTL = left >= lease.ttl ? 0 : left;
   return remainingTTL === lease.remainingTtl ? undefined : { ID: lease.id, remainingTTL };
 }

@@ -1,14 +1,11 @@
-/** An item that a heap holds; it belongs to one heap at most. */
+/** An item can be in at most one heap. */
 export interface HeapItem {
   dueMs: number;
-  /** Its place in the heap; -1 while it is in none. The heap's own. */
+  /** The item's position, or -1 if it is not in a heap. Only the heap may change it. */
   heapIndex: number;
 }
 
-/**
- * A binary min-heap by `dueMs` whose items can be moved and removed, so that renewals leave nothing
- * behind.
- */
+/** A binary min-heap by `dueMs`. Items can be moved and removed, so renewals leave no stale entries. */
 export class DueHeap<T extends HeapItem> {
   readonly #items: T[] = [];
 
@@ -20,7 +17,7 @@ export class DueHeap<T extends HeapItem> {
     return this.#items[0];
   }
 
-  /** Puts the item where `dueMs` belongs, whether or not it is in the heap already. */
+  /** Inserts the item, or moves it if it is already in the heap. */
   schedule(item: T, dueMs: number): void {
     item.dueMs = dueMs;
     if (item.heapIndex < 0) {

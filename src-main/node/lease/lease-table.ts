@@ -11,7 +11,7 @@ import type { LeaseView } from './types.ts';
 /** Largest TTL in seconds that can be granted (etcd's MaxLeaseTTL). */
 export const MAX_LEASE_TTL_SECONDS = 9_000_000_000;
 
-/** The replicated leases: which there are and what they were granted. Knows no time. */
+/** The replicated leases and their TTLs. Expiry is tracked by LeaseClock. */
 export class LeaseTable {
   readonly #store: StateStore;
   readonly #leases = new Map<bigint, LeaseView>();
@@ -54,7 +54,7 @@ export class LeaseTable {
     this.#store.delete('leases', idKey(id));
   }
 
-  /** The keys attached to it, in key order. */
+  /** Returns the attached keys in key order. */
   keys(id: bigint): Buffer[] {
     return Array.from(this.#store.keys('leaseKeys', leaseKeyBounds(id)), leaseKeyUserKey);
   }

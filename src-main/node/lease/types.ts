@@ -1,12 +1,12 @@
 export interface LeaseView {
   id: bigint;
-  /** Seconds, as granted. */
+  /** The granted TTL in seconds. */
   ttl: number;
-  /** Seconds left at the last checkpoint; 0 if there was none. */
+  /** The remaining seconds at the last checkpoint; 0 if there was none. */
   remainingTtl: number;
 }
 
-/** What changed for the leader's expiry clock when an entry was applied. */
+/** Notifies the leader's lease clock of applied changes. */
 export interface LeaseEvents {
   granted(lease: LeaseView): void;
   revoked(id: bigint): void;

@@ -3,16 +3,15 @@ import type { MembershipChange, MemberUpdate } from '../../proto/raftdeck/intern
 import { ConfChangeSingle_Type } from '../../proto/raftdeck/raft.ts';
 import type { NodeErrorCode } from '../errors.ts';
 
-/** What the checks look at. */
+/** The state that the checks read. */
 export interface Membership {
   list(): Member[];
   isRemoved(id: bigint): boolean;
 }
 
 /**
- * Why a committed change of the membership is not made; undefined if it is. As in etcd
- * (ValidateConfigurationChange), in its order: the proposer has checked already, but another change
- * may have come before.
+ * Returns the error code if a committed membership change must be rejected, with the checks in the order of etcd's
+ * ValidateConfigurationChange. The proposer has checked it too, but another change may have committed first.
  */
 export function changeRefusal(
   membership: Membership,

@@ -4,16 +4,18 @@ import type { InitialMember } from '../config/values.ts';
 function id64(parts: string[]): bigint {
   const digest = createHash('sha1').update(parts.join('\0')).digest();
   const id = digest.readBigUInt64BE(0);
-  // Zero is "no member" everywhere.
+  // Zero is reserved for "no member".
   return id === 0n ? 1n : id;
 }
 
-/** A member's id: from its peer URLs and the cluster token, so that every member computes the same ones (etcd does alike). */
+/**
+ * Derives a member ID from its peer URLs and the cluster token, as etcd does, so that all members compute the same IDs.
+ */
 export function memberId(peerUrls: string[], token: string): bigint {
   return id64([...peerUrls].sort().concat(token));
 }
 
-/** The cluster's id, from the ids of its first members. */
+/** Derives the cluster ID from the IDs of the initial members. */
 export function clusterId(members: InitialMember[], token: string): bigint {
   const ids = members
     .map((member) => memberId(member.peerUrls, token))

@@ -10,7 +10,7 @@ import type { StateStore } from '../storage/types.ts';
 export class MemberTable {
   readonly #store: StateStore;
   #members = new Map<bigint, Member>();
-  /** Ids are never used again, so those of removed members are kept: as rows without a record. */
+  /** IDs are never reused, so those of removed members are stored as rows with an empty value. */
   #removed = new Set<bigint>();
   #confState: ConfState | undefined;
 
@@ -46,7 +46,7 @@ export class MemberTable {
     return [...this.#members.values()].sort((a, b) => (a.ID < b.ID ? -1 : 1)).map(copy);
   }
 
-  /** Replaces what another first start, cut short, may have left. */
+  /** Sets the initial members, replacing any that an interrupted first start left. */
   bootstrap(confState: ConfState, members: Member[]): void {
     for (const { ID } of this.list()) this.#store.delete('members', idKey(ID));
     this.#members = new Map();
@@ -55,9 +55,8 @@ export class MemberTable {
   }
 
   /**
-   * The configuration decides who is a member and who a learner. `member` is the record of the one
-   * that was added or changed; the name and client URLs that a member has published are kept where
-   * the record has none.
+   * Applies a Raft configuration, which determines the members and learners. `member` is the record of the added or
+   * changed member. Its published name and client URLs are kept if the record has none.
    */
   change(confState: ConfState, member: Member | undefined): void {
     this.#setConfState(confState);
@@ -80,13 +79,13 @@ export class MemberTable {
     }
   }
 
-  /** The name and client URLs that a member publishes. A removed member stays removed. */
+  /** Stores the name and client URLs that a member publishes. Ignored for a removed member. */
   publish({ memberId, name, clientUrls }: PublishMember): void {
     const known = this.#members.get(memberId);
     if (known !== undefined) this.#put({ ...known, name, clientURLs: [...clientUrls] });
   }
 
-  /** The caller has checked that it is a member. */
+  /** The caller has checked that the member exists. */
   update({ memberId, peerUrls }: MemberUpdate): void {
     const known = this.#members.get(memberId);
     if (known !== undefined) this.#put({ ...known, peerURLs: [...peerUrls] });

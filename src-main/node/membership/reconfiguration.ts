@@ -2,29 +2,29 @@ import type { Member } from '../../proto/etcd/rpc.ts';
 import type { NodeErrorCode } from '../errors.ts';
 
 /**
- * So long must a connection have stood to count as healthy: etcd's five seconds, which are five of its election timeouts.
- * Members that are quicker to miss each other are quicker to trust each other.
+ * Returns how long a connection must be up to count as healthy. etcd uses five seconds, which is five of its election
+ * timeouts, so a shorter timeout shortens this in proportion.
  */
 export function healthIntervalMs(electionTimeoutMs: number): number {
   return Math.min(5_000, 5 * electionTimeoutMs);
 }
-/** A learner may vote once it has this part of the leader's log (etcd's readyPercent). */
+/** A learner can be promoted once it has this share of the leader's log (etcd's readyPercent). */
 const READY_SHARE = 0.9;
 
-/** What a member sees of the cluster before it proposes a change. */
+/** A member's view of the cluster before it proposes a change. */
 export interface ReconfigurationView {
   self: bigint;
   members: Member[];
   electionTimeoutMs: number;
-  /** How long the connection to that member has stood, in milliseconds; undefined without one. */
+  /** Returns how long the connection to a member has been up, or undefined if there is none. */
   connectedForMs(id: bigint): number | undefined;
-  /** On the leader: last index of its log, and how far each member's log is known to match it. */
+  /** Set on the leader: its last log index, and each member's match index. */
   progress: { lastIndex: number; match: ReadonlyMap<bigint, number> } | undefined;
 }
 
 type Refusal = NodeErrorCode | undefined;
 
-/** A member that never told its name has never run. */
+/** A member that has not published its name has never started. */
 function isStarted({ name }: Member): boolean {
   return name !== '';
 }
@@ -39,8 +39,8 @@ function isHealthy(view: ReconfigurationView, id: bigint): boolean {
 }
 
 /**
- * Whether adding a member leaves the quorum to those that run (etcd's mayAddMember): a voter that never started counts
- * against the quorum, so a second one is not added before the first has come up.
+ * Checks that the started members still form a quorum after an addition (etcd's mayAddMember). An unstarted voter
+ * counts against the quorum, so a second cannot be added until the first is up.
  */
 export function mayAddVoter(view: ReconfigurationView, isLearner: boolean): Refusal {
   const voters = votersOf(view);
@@ -48,7 +48,7 @@ export function mayAddVoter(view: ReconfigurationView, isLearner: boolean): Refu
   return voters.every(({ ID }) => isHealthy(view, ID)) ? undefined : 'Unhealthy';
 }
 
-/** One started member of two is the way from one to three: it must be able to go on. */
+/** Growing from one member to two is always allowed, because a cluster could not grow otherwise. */
 function readyFor(size: number, voters: readonly Member[]): boolean {
   const started = voters.filter(isStarted).length;
   if (started === 1 && size === 2) return true;
@@ -59,7 +59,10 @@ function quorumOf(size: number): number {
   return Math.floor(size / 2) + 1;
 }
 
-/** Whether a quorum of those that run is left (etcd's mayRemoveMember). A member that is down anyway may go. */
+/**
+ * Checks that the healthy members still form a quorum after a removal (etcd's mayRemoveMember). Removing a member that
+ * is already down skips the health check.
+ */
 export function mayRemove(view: ReconfigurationView, id: bigint): Refusal {
   if (view.members.some(({ ID, isLearner }) => ID === id && isLearner)) return undefined;
   const voters = votersOf(view);
@@ -70,7 +73,7 @@ export function mayRemove(view: ReconfigurationView, id: bigint): Refusal {
   return active - 1 < 1 + Math.floor((voters.length - 1) / 2) ? 'Unhealthy' : undefined;
 }
 
-/** Whether a learner can vote without holding commits up. To ask on the leader alone. */
+/** Checks that a learner can vote without delaying commits. Only the leader can decide this. */
 export function mayPromote(view: ReconfigurationView, id: bigint, strict: boolean): Refusal {
   const { progress, members } = view;
   if (progress === undefined) return 'NotLeader';

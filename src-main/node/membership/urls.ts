@@ -1,9 +1,8 @@
 import { parseUrl } from '../config/values.ts';
 
 /**
- * Peer URLs as a client gave them, sorted and without their trailing slash; undefined if one of
- * them is none: they need a scheme, a host, a port, and no path (etcd's types.NewURLs). Every
- * member reads them with `parseUrl` to reach the one they belong to, so that decides.
+ * Returns the peer URLs sorted and without trailing slashes, or undefined if any is invalid. A URL needs a scheme, host
+ * and port, and no path (etcd's types.NewURLs). It is validated with `parseUrl`, which members also use to connect.
  */
 export function checkPeerUrls(urls: readonly string[]): string[] | undefined {
   if (urls.length === 0) return undefined;

@@ -1,33 +1,33 @@
 import { LatencyHistogram } from './latency-histogram.ts';
 
-/** As the database estimates it. */
+/** The database's size estimates for a table. */
 export interface TableSize {
   name: string;
-  /** With its indexes. */
+  /** Includes the indexes. */
   bytes: number;
-  /** null: it has forgotten. */
+  /** Null if the database has no estimate. */
   rows: number | null;
-  /** Replaced or deleted, and still there until the database vacuums. */
+  /** Updated or deleted rows that have not been vacuumed. */
   deadRows: number;
 }
 
-/** What a node counts of its work with the database that has its keys. */
+/** The commit statistics of a database-backed node. */
 export class DatabaseFigures {
   /** Keys put or deleted, in all commits. */
   changes = 0;
-  /** Commits that had to be done again, since another node was first. */
+  /** Commits that were retried because of a conflict with another node. */
   lostRaces = 0;
-  /** From the first statement until the database has confirmed the commit: 0.5 ms to 8 s. */
+  /** Commit latency, from the first statement to the confirmation: 0.5 ms to 8 s. */
   readonly commits = new LatencyHistogram(0.5, 15);
-  /** The part of it in which others were writing. */
+  /** The part of the commit latency spent waiting for the lock on `head`. */
   readonly turns = new LatencyHistogram(0.5, 15);
 }
 
-/** What /metrics shows of it. */
+/** The database metrics that /metrics exposes. */
 export interface DatabaseMetrics {
   figures: DatabaseFigures;
   isUp: boolean;
-  /** `waiting`: statements for which there is no connection. */
+  /** `waiting` counts the statements that are waiting for a connection. */
   connections: { busy: number; idle: number; waiting: number };
   tables: readonly TableSize[];
   oldestRevision: number;

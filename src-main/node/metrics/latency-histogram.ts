@@ -1,10 +1,10 @@
 const GROWTH = 2;
 
-/** How many times something took how long, in the buckets that Prometheus asks for. */
+/** A latency histogram with exponential buckets, for Prometheus. */
 export class LatencyHistogram {
-  /** Upper bounds in milliseconds, ascending; what took longer is in a bucket of its own. */
+  /** Ascending upper bounds in milliseconds. Larger values go into an overflow bucket. */
   readonly boundsMs: readonly number[];
-  /** One for each bound and one for the rest; none contains those before it. */
+  /** One non-cumulative count per bound, plus the overflow bucket. */
   readonly #counts: Float64Array;
   #sumMs = 0;
   #sumOfSquares = 0;
@@ -12,7 +12,7 @@ export class LatencyHistogram {
   #leastMs = Number.POSITIVE_INFINITY;
   #mostMs = 0;
 
-  /** Each of the `buckets` reaches to twice as much as the one before. */
+  /** Each bucket's bound is twice the previous one. */
   constructor(firstMs: number, buckets: number) {
     this.boundsMs = Array.from({ length: buckets }, (_, i) => firstMs * GROWTH ** i);
     this.#counts = new Float64Array(buckets + 1);
@@ -37,7 +37,7 @@ export class LatencyHistogram {
     if (ms > this.#mostMs) this.#mostMs = ms;
   }
 
-  /** In milliseconds; all zero if there was nothing yet. */
+  /** Returns statistics in milliseconds, all zero if there are no observations. */
   summary() {
     const count = this.#counts.reduce((sum, one) => sum + one, 0);
     const average = count === 0 ? 0 : this.#sumMs / count;
@@ -49,12 +49,12 @@ export class LatencyHistogram {
   }
 }
 
-/** etcd's buckets for whatever waits for the disk: 1 ms to 8 s. */
+/** etcd's buckets for disk latency: 1 ms to 8 s. */
 export function diskHistogram(): LatencyHistogram {
   return new LatencyHistogram(1, 14);
 }
 
-/** etcd's buckets for the way to another member and back: 0.1 ms to 3 s. */
+/** etcd's buckets for peer round trips: 0.1 ms to 3 s. */
 export function networkHistogram(): LatencyHistogram {
   return new LatencyHistogram(0.1, 16);
 }

@@ -5,7 +5,7 @@ const MS_PER_S = 1_000;
 type Labels = Readonly<Record<string, string>>;
 export type Sample = readonly [labels: Labels, value: number];
 
-/** Prometheus' text format, version 0.0.4. Values of labels are not escaped: none of a node needs it. */
+/** Builds Prometheus text format 0.0.4. Label values are not escaped, because none of ours needs it. */
 export class MetricsText {
   #text = '';
 
@@ -18,7 +18,7 @@ export class MetricsText {
     for (const [labels, value] of samples) this.#line(name, labels, value);
   }
 
-  /** In seconds. `histograms` differ in their labels. */
+  /** Adds histograms in seconds, one per set of labels. */
   addTimes(
     name: string,
     help: string,

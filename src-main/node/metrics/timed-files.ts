@@ -1,10 +1,10 @@
 import type { WalFile, WalFiles } from '../wal/files.ts';
 import type { LatencyHistogram } from './latency-histogram.ts';
 
-/** Segments of the log, also those that have no name yet; a node syncs other files, too. */
+/** Matches WAL segments, including temporary ones, and excludes the other files that a node syncs. */
 const SEGMENT = /\.wal(?:\.tmp)?$/;
 
-/** The log's way to the disk, whose syncs are timed. */
+/** Wraps the WAL files to measure their sync latency. */
 export function timedFiles(files: WalFiles, syncs: LatencyHistogram): WalFiles {
   const timed = (file: WalFile): WalFile => ({
     write: (bytes, position) => file.write(bytes, position),

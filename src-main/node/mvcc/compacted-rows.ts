@@ -11,8 +11,8 @@ import type { Pacer } from './pacer.ts';
 import { isNewestAt } from './versions.ts';
 
 /**
- * The rows of `revisions` as they will be once all that is compacted is removed, however far the
- * removal has come: the same on every member. The rule is the compactor's.
+ * Yields the rows of `revisions` that survive the scheduled compaction, by the same rule as Compactor. The result is
+ * the same on every member, regardless of compaction progress.
  */
 export async function* compactedRows(
   view: StateView,

@@ -20,13 +20,10 @@ import {
 import type { Row, StateStore } from '../storage/types.ts';
 import type { KvState } from './kv-state.ts';
 
-/**
- * Bytes of revision rows read in one slice, whatever the row limit: values come along with their
- * rows.
- */
+/** The byte limit of one slice, in addition to the row limit, because rows include their values. */
 const SLICE_BYTES = 4 * 1024 * 1024;
 
-/** Before the first compaction: lower than 0, which etcd lets a client compact to once. */
+/** The state before the first compaction. It is below 0, because etcd lets a client compact to 0 once. */
 const NEVER_COMPACTED: CompactionMeta = {
   scheduled: -1,
   running: 0,
@@ -40,7 +37,7 @@ interface Waiter {
   resolve(): void;
 }
 
-/** Reads below the revision are refused from now on. Throws Compacted or FutureRev, in etcd's order. */
+/** Rejects reads below the revision from now on. Throws Compacted or FutureRev, in etcd's order. */
 export function compactTo(kv: KvState, revision: number): void {
   if (revision <= kv.compactRevision) throw nodeError('Compacted');
   if (revision > kv.revision) throw nodeError('FutureRev');
@@ -48,14 +45,12 @@ export function compactTo(kv: KvState, revision: number): void {
 }
 
 /**
- * Removes history. Scheduling is part of the replicated state and takes effect at once: reads below
- * the revision are refused. The removal follows in slices, at each member's own pace, and is
- * nobody's concern but the disk's.
+ * Deletes compacted history. Scheduling is replicated and takes effect immediately: reads below the revision are
+ * rejected. The rows are deleted later in slices, at each member's own pace, which affects only disk usage.
  *
- * A version goes when a newer one of its key is at or below the revision, and a tombstone goes when
- * it is below it. (One at the very revision stays, as in etcd 3.5.16 and later, for a watch that
- * starts there.) What an earlier compaction left is not looked at again: each row between the two
- * revisions names the version that it replaced.
+ * A version is deleted if its key has a newer version at or below the revision. A tombstone is deleted if it is below
+ * the revision; one exactly at the revision is kept for a watch that starts there, as in etcd 3.5.16 and later. Rows
+ * that survived an earlier compaction need no rescan, because each newer row refers to the version that it replaced.
  */
 export class Compactor {
   readonly #store: StateStore;
@@ -74,7 +69,7 @@ export class Compactor {
     this.#wake();
   }
 
-  /** Reads below it are refused; -1 if nothing was ever compacted. */
+  /** Reads below this revision are rejected. It is -1 before the first compaction. */
   get scheduled(): number {
     return this.#meta.scheduled;
   }
@@ -91,9 +86,9 @@ export class Compactor {
     this.#save();
   }
 
-  /** Looks at up to `maxRows` rows; true while there is more to do. */
+  /** Processes up to `maxRows` rows. Returns true if more remain. */
   slice(maxRows: number): boolean {
-    assert(maxRows > 0, 'a slice of no rows never ends');
+    assert(maxRows > 0, 'a slice must process at least one row');
     const { scheduled, finished, running } = this.#meta;
     if (scheduled <= finished) return false;
     if (running === 0) {
@@ -120,7 +115,7 @@ export class Compactor {
     return new Promise((resolve) => this.#waiters.push({ revision, resolve }));
   }
 
-  /** The next rows, copied out, since what is read cannot be changed at the same time. */
+  /** Collects the next rows first, because the store cannot be modified during a scan. */
   #read(target: number, maxRows: number): { rows: Row[]; end: boolean } {
     const { cursorMain, cursorSub, finished } = this.#meta;
     const bounds =
@@ -143,8 +138,8 @@ export class Compactor {
     if (replaced.main > 0) this.#remove(replaced);
     const at = { main: revisionMain(key), sub: revisionSub(key) };
     if (isDelete(value) && at.main < target) this.#remove(at);
-    // Nobody reads below the revision any more, so nobody starts here. Most have none, but in format
-    // 1 each had.
+    // No read can start at this row any more, so its history entry is obsolete. Most rows have none, but in format 1
+    // all did.
     this.#store.delete('history', historyKey(revisionUserKey(value), at.main, at.sub));
   }
 

@@ -12,14 +12,12 @@ import type { Change, KvState } from './kv-state.ts';
 import { getAt } from './range.ts';
 import type { WatchBatch, WatchEvent } from './types.ts';
 
-/**
- * One change as watchers get it. Built only once somebody wants it, and shared among those who do.
- */
+/** A change as watchers receive it. Its events are built on first use and shared between watchers. */
 export interface WatchedChange {
   readonly key: Buffer;
   readonly isDelete: boolean;
   event(prevKv: boolean): WatchEvent;
-  /** The event by itself, as most are: then all watchers share the batch, too. */
+  /** Returns a batch with only this event. That is the usual case, and lets watchers share the batch too. */
   batch(prevKv: boolean): WatchBatch;
 }
 
@@ -29,7 +27,7 @@ interface LoneEvent extends WatchBatch {
 
 const NOTHING: Buffer = Buffer.alloc(0);
 
-/** As in etcd, the event of a deletion carries the key and its revision, nothing else. */
+/** As in etcd, a delete event carries only the key and its revision. */
 function tombstone(key: Buffer, revision: number): KeyValue {
   return {
     key,
@@ -74,7 +72,7 @@ abstract class LazyChange implements WatchedChange {
   protected abstract previous(): KeyValue | undefined;
 }
 
-/** A change that was applied just now. */
+/** A change that was just applied. */
 export class LiveChange extends LazyChange {
   readonly #kv: KvState;
   readonly #change: Change;
@@ -101,7 +99,7 @@ export class LiveChange extends LazyChange {
   protected previous(): KeyValue | undefined {
     const { key, previous } = this.#change;
     if (previous === undefined) return undefined;
-    // A nested transaction may change a key twice; what counts is the key before the revision.
+    // A nested transaction may change a key twice. The previous value is the one before the revision.
     if (currentMod(previous) === this.revision) return getAt(this.#kv, key, this.revision - 1);
     return keyValueOf(key, this.#kv.versionOf(previous));
   }
@@ -128,8 +126,8 @@ export class StoredChange extends LazyChange {
   }
 
   /**
-   * etcd reads the key at the revision before, which fails if that is compacted. The removal may
-   * not have come that far, or not to every member: the answer must not depend on it.
+   * etcd reads the key at the previous revision, which fails if that is compacted. The row may still exist here, but
+   * the result must not depend on compaction progress.
    */
   protected previous(): KeyValue | undefined {
     const main = previousMain(this.#row);

@@ -6,12 +6,12 @@ import type { Pacer } from './pacer.ts';
 import type { KeyRange } from './types.ts';
 import { searchVersions } from './versions.ts';
 
-/** Values are read along with the changes; past this a count of keys is cheaper. */
+/** Reading changes also reads their values. Beyond this size, counting the keys is cheaper. */
 const COUNT_BYTES_LIMIT = 16 * 1024 * 1024;
 
 /**
- * How many keys of the range existed at `revision`. It looks at every key of the range, so it does
- * so in slices: of a million keys that takes seconds, in which a leader would lose its place.
+ * Counts the keys in a range at `revision`. It scans in slices, because a million keys take seconds, and blocking that
+ * long would cost a leader its leadership.
  */
 export async function countInSlices(
   view: StateView,
@@ -28,9 +28,8 @@ export async function countInSlices(
 }
 
 /**
- * How many keys of the range exist at head beyond those at `revision`: creations less deletions
- * since. undefined if more than `maxRows` changes lie in between, or too many bytes. `revision` is
- * not compacted, so every change after it is still there.
+ * Returns creations minus deletions in a range since `revision`, which must not be compacted. Returns undefined if that
+ * means reading more than `maxRows` changes or too many bytes.
  */
 export function countChange(
   store: StateStore,

@@ -2,12 +2,14 @@ import type { WatchedChange } from './events.ts';
 import type { KeyRange, WatchEvent, Watcher, WatchSink, WatchSpec } from './types.ts';
 
 /**
- * synced: gets what is applied at once. unsynced: waits for its next slice of replay. held: its
- * sink is full. closed: cancelled or told that it was compacted; nothing follows.
+ * - `synced`: receives changes as they are applied.
+ * - `unsynced`: waits for its next replay slice.
+ * - `held`: is paused because its sink is full.
+ * - `closed`: was cancelled or compacted.
  */
 export type WatcherState = 'synced' | 'unsynced' | 'held' | 'closed';
 
-/** What a watcher asks of its hub. */
+/** The hub, as a watcher sees it. */
 export interface WatcherOwner {
   readonly deliveredRevision: number;
   resumed(watcher: HubWatcher): void;
@@ -19,13 +21,13 @@ export class HubWatcher implements Watcher {
   readonly sink: WatchSink;
   state: WatcherState = 'unsynced';
   /**
-   * Everything before it is delivered or of no concern. While synced it only says where a future
-   * start begins.
+   * All earlier revisions have been delivered or had no matching events. For a synced watcher, it matters only if the
+   * watch starts in the future.
    */
   nextRevision: number;
-  /** The slice of replay that it takes part in, by number. */
+  /** The number of the replay slice that this watcher is part of. */
   slice = 0;
-  /** `resume` was called while the sink was still taking a batch. */
+  /** True if `resume` was called during a delivery. */
   resumeAsked = false;
   readonly #owner: WatcherOwner;
   readonly prevKv: boolean;
@@ -55,17 +57,17 @@ export class HubWatcher implements Watcher {
     this.#owner.cancelled(this);
   }
 
-  /** Whether its filters let a change of one of its keys through. */
+  /** Returns true if the change passes the watcher's filters. */
   wants(change: WatchedChange): boolean {
     return !(change.isDelete ? this.#noDelete : this.#noPut);
   }
 
-  /** Notes a change of one of its keys, if it wants it. Answers how many are noted since `take`, or 0. */
+  /** Queues a change that passes the filters. Returns the queue length, or 0 if the change was filtered out. */
   offer(change: WatchedChange): number {
     return this.wants(change) ? this.#pending.push(change) : 0;
   }
 
-  /** The events noted since the last call, in order. */
+  /** Removes and returns the queued events, in order. */
   take(): readonly WatchEvent[] {
     const changes = this.#pending;
     if (changes.length === 0) return [];

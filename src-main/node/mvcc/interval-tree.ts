@@ -1,35 +1,34 @@
 import { compareBytes } from '../../base/bytes.ts';
 import { type Random, seededRandom } from '../../base/prng.ts';
 
-/** [start, end); end undefined is open. */
+/** The range [start, end). It has no end if `end` is undefined. */
 interface Node<T> {
   readonly start: Uint8Array;
   readonly end: Uint8Array | undefined;
   readonly values: Set<T>;
-  /** Heap order: no node's is above its parent's. Random, so the tree is balanced. */
+  /** Never above the parent's priority. Priorities are random, which keeps the tree balanced. */
   readonly priority: number;
   left: Node<T> | undefined;
   right: Node<T> | undefined;
-  /** Largest end in the subtree; undefined if one is open. */
+  /** The largest end in the subtree; undefined if any range is open-ended. */
   maxEnd: Uint8Array | undefined;
 }
 
 /**
- * Which of many ranges hold a key: a treap ordered by (start, end), each node knowing the largest
- * end below it. Equal ranges share a node. A lookup costs the logarithm of the number of distinct
- * ranges for each one that is found.
+ * Finds the ranges that contain a key. It is a treap ordered by (start, end), in which equal ranges share a node. A
+ * lookup costs O(log n) per match.
  */
 export class IntervalTree<T> {
   readonly #random: Random = seededRandom(0x9e37);
   #root: Node<T> | undefined;
   #size = 0;
 
-  /** Distinct ranges. */
+  /** The number of distinct ranges. */
   get size(): number {
     return this.#size;
   }
 
-  /** Levels; some few times the logarithm of the size. */
+  /** The height, which is expected to be O(log n). */
   get height(): number {
     return heightOf(this.#root);
   }
@@ -47,10 +46,7 @@ export class IntervalTree<T> {
     this.#size--;
   }
 
-  /**
-   * Calls `visit` for every value whose range holds the key. The tree must not be changed
-   * meanwhile.
-   */
+  /** Calls `visit` for every value whose range contains the key. `visit` must not modify the tree. */
   at(key: Uint8Array, visit: (value: T) => void): void {
     this.#stab(this.#root, key, visit);
   }
@@ -116,7 +112,7 @@ function compareRange<T>(start: Uint8Array, end: Uint8Array | undefined, node: N
   return compareBytes(start, node.start) || compareEnds(end, node.end);
 }
 
-/** An open end is behind every other. */
+/** An open end sorts after every other end. */
 function compareEnds(a: Uint8Array | undefined, b: Uint8Array | undefined): number {
   if (a === undefined || b === undefined)
     return (a === undefined ? 1 : 0) - (b === undefined ? 1 : 0);
@@ -153,7 +149,7 @@ function rotateLeft<T>(node: Node<T>): Node<T> {
   return top;
 }
 
-/** Every range of `left` is before every one of `right`. */
+/** Every range in `left` must sort before every range in `right`. */
 function merge<T>(left: Node<T> | undefined, right: Node<T> | undefined): Node<T> | undefined {
   if (left === undefined) return right;
   if (right === undefined) return left;

@@ -7,25 +7,24 @@ import type { KeyRange } from './types.ts';
 /** Keys per block when the index is built, and the size at which a block is split. */
 const BLOCK_KEYS = 256;
 const BLOCK_LIMIT = 2 * BLOCK_KEYS;
-/** With fewer keys than this in all, counts walk: it costs some milliseconds at most. */
+/** Below this many keys no index is built, because a scan takes at most a few milliseconds. */
 const INDEX_FROM_KEYS = 10_000;
 /**
- * Keys read per turn of the event loop while the index is built: some tenths of a millisecond. A start and every request
- * take several turns, and wait for a slice in each.
+ * Keys read per event-loop tick while the index is built, which takes well under a millisecond. Startup and requests
+ * span several ticks, and wait for one slice in each.
  */
 const BUILD_KEYS_PER_SLICE = 200;
 
 interface Block {
-  /** Smallest key that belongs here; the first block's is empty. */
+  /** The lower bound of the block; empty for the first block. */
   start: Buffer;
   count: number;
 }
 
 /**
- * Exact counts of keys in a range without walking over all of them: how many keys lie in each block
- * of some hundred neighbours. Lives in memory alone and is built in slices between requests, after
- * a start and when the state has grown large; until it is complete, counts walk. A million keys
- * make some 4,000 blocks.
+ * Counts the keys in a range exactly, without scanning all of them, by keeping a count per block of a few hundred
+ * adjacent keys. The index is in memory only, and is built in slices after startup or once the state is large enough.
+ * Until then, counts scan. A million keys make about 4,000 blocks.
  */
 export class KeyCounts {
   readonly #store: StateStore;
@@ -34,24 +33,24 @@ export class KeyCounts {
   #blocks: Block[] = [];
   #state: 'none' | 'building' | 'ready' = 'none';
   #keyCount = 0;
-  /** While building: keys up to and including this one are in the blocks. */
+  /** While building: the last key that the blocks include. */
   #builtTo: Buffer | undefined;
-  /** A reset makes slices that are still scheduled void. */
+  /** Incremented by `reset`, which invalidates slices that are still scheduled. */
   #generation = 0;
 
-  /** After a `reset` the building begins when `later` says: a start has more urgent things to do. */
+  /** After a `reset`, the build is scheduled through `later`, so that it does not slow down startup. */
   constructor(store: StateStore, schedule: Schedule, later = schedule) {
     this.#store = store;
     this.#schedule = schedule;
     this.#later = later;
   }
 
-  /** Keys at head in all. */
+  /** The total number of current keys. */
   get total(): number {
     return this.#keyCount;
   }
 
-  /** The store was opened or replaced and holds that many keys. */
+  /** Discards the index after the store was opened or replaced. */
   reset(keyCount: number): void {
     this.#generation++;
     this.#blocks = [];
@@ -61,7 +60,7 @@ export class KeyCounts {
     this.#buildIfLarge(this.#later);
   }
 
-  /** A key was put that did not exist. It is in the store already. */
+  /** Records a new key, which must already be in the store. */
   added(key: Buffer): void {
     this.#keyCount++;
     this.#buildIfLarge(this.#schedule);
@@ -76,12 +75,12 @@ export class KeyCounts {
     const block = this.#covered(key);
     if (block === undefined) return;
     block.count--;
-    // The one before takes an empty block's place, so that there are never more blocks than keys.
+    // An empty block is merged into its predecessor, so that there are never more blocks than keys.
     const index = block.count === 0 ? this.#indexOf(key) : 0;
     if (index > 0) this.#blocks.splice(index, 1);
   }
 
-  /** Keys in the range at head. */
+  /** Returns the number of current keys in the range. */
   count(range: KeyRange): number {
     if (isEmptyRange(range)) return 0;
     if (isWholeSpace(range)) return this.#keyCount;
@@ -107,7 +106,7 @@ export class KeyCounts {
     return count;
   }
 
-  /** The block that counts the key; undefined if it is not built yet. */
+  /** Returns the key's block, or undefined if that part of the index is not built yet. */
   #covered(key: Buffer): Block | undefined {
     if (this.#state === 'none') return undefined;
     if (this.#state === 'building') {
@@ -116,7 +115,7 @@ export class KeyCounts {
     return this.#blocks[this.#indexOf(key)];
   }
 
-  /** The last block that starts at or before the key. */
+  /** Returns the index of the last block that starts at or before the key. */
   #indexOf(key: Uint8Array): number {
     let low = 0;
     let high = this.#blocks.length - 1;
@@ -161,7 +160,7 @@ export class KeyCounts {
     }
   }
 
-  /** True while there is more to do. */
+  /** Returns true if more keys remain. */
   #buildSlice(generation: number): boolean {
     if (generation !== this.#generation) return false;
     const bounds = this.#builtTo === undefined ? {} : { gt: this.#builtTo };

@@ -1,16 +1,15 @@
 import type { VersionNumbers } from '../storage/schema/current.ts';
 
-/** Keys whose numbers are remembered; about 200 bytes each. */
+/** The maximum number of cached keys, at about 200 bytes each. */
 export const MAX_HEADS = 64 * 1024;
-/** Longer keys are looked up each time: their names would take more memory than they save. */
+/** Longer keys are not cached, because they would use too much memory. */
 const MAX_KEY_BYTES = 256;
 
 /**
- * Remembers the revision numbers of recently written keys, so that a put need not look up the row that it replaces.
- * Whoever changes a key must report it here.
+ * Caches the revision numbers of recently written keys, so that a put need not read the row that it replaces. Every
+ * change to a key must be reported here.
  *
- * There are two generations: keys go into the young one. When that is full it becomes the old one, which is dropped the
- * next time. A key that is written again moves to the young one.
+ * Keys are written to the young generation. When it is full, it replaces the old generation, which is dropped.
  */
 export class KeyHeads {
   readonly #limit: number;
@@ -25,7 +24,7 @@ export class KeyHeads {
     return this.#young.size + this.#old.size;
   }
 
-  /** Undefined if nothing is remembered: the key may exist all the same. */
+  /** Returns undefined on a cache miss. The key may still exist. */
   get(name: string | undefined): VersionNumbers | undefined {
     if (name === undefined) return undefined;
     return this.#young.get(name) ?? this.#old.get(name);
@@ -54,8 +53,8 @@ export class KeyHeads {
   }
 }
 
-/** The map key; undefined if the name is too long. */
+/** Returns the cache key, or undefined if the key is too long. */
 export function headName(key: Buffer): string | undefined {
-  // Each byte is one character: different keys have different names.
+  // latin1 maps each byte to one character, so distinct keys stay distinct.
   return key.length <= MAX_KEY_BYTES ? key.toString('latin1') : undefined;
 }

@@ -16,44 +16,44 @@ import type { Schedule } from './schedule.ts';
 import type { KvOperations } from './types.ts';
 import { newestVersion } from './versions.ts';
 
-/** One change of a key within the transaction at hand, for the watch hub. */
+/** One key change in the open transaction, for the watch hub. */
 export interface Change {
   key: Buffer;
-  /** The version that a put made; undefined for a delete. */
+  /** The version that a put created; undefined for a delete. */
   version: Buffer | undefined;
-  /** The key's row in `current` before; undefined if the key was created. */
+  /** The key's previous row in `current`; undefined if the key was created. */
   previous: Buffer | undefined;
 }
 
 export type Counts = Pick<KeyCounts, 'total' | 'reset' | 'added' | 'removed' | 'count'>;
 
-/** For keys that are kept elsewhere, and of which the store has those that matter now. */
+/** The hooks for keys that are stored in a database, of which the store holds only a loaded subset. */
 export interface Elsewhere {
   counts: Counts;
-  /** Several states may be counted together. */
+  /** Counters that several states may share. */
   operations: KvOperations;
-  /** The keys as they were at a committed revision, as if nothing had come after it. */
+  /** Returns the state as of a committed revision. */
   past(revision: number): KvState;
 }
 
 /**
- * The keys at head and the writing of new revisions. Between two commits all changes belong to one
- * main revision, the next one, and are visible to reads as its sub-revisions.
+ * Reads the current keys and writes new revisions. All changes between two commits are sub-revisions of the next main
+ * revision, and are immediately visible to reads.
  */
 export class KvState {
   readonly store: StateStore;
   readonly counts: Counts;
   readonly past: Elsewhere['past'] | undefined;
-  /** Last committed main revision. Never goes back, not even by a compaction. */
+  /** The last committed main revision. It never decreases. */
   revision = 1;
-  /** Reads below it are refused; -1 if nothing was ever compacted, as in etcd. */
+  /** Reads below this revision are rejected. As in etcd, it is -1 before the first compaction. */
   compactRevision = -1;
-  /** Changes are kept for the watch hub only while somebody listens. */
+  /** Changes are recorded for the watch hub only while it has synced watchers. */
   recordChanges = false;
   readonly operations: KvOperations;
   readonly #heads = new KeyHeads();
   #changes: Change[] = [];
-  /** Changes in the open transaction: the next sub-revision. */
+  /** The number of changes in the open transaction, which is also the next sub-revision. */
   #sub = 0;
 
   constructor(store: StateStore, schedule: Schedule, later = schedule, elsewhere?: Elsewhere) {
@@ -63,7 +63,7 @@ export class KvState {
     this.operations = elsewhere?.operations ?? { put: 0, delete: 0, range: 0, txn: 0 };
   }
 
-  /** What a read sees: the open transaction's revision from its first change on. */
+  /** The revision that reads see. It includes the open transaction once that has a change. */
   get head(): number {
     return this.#sub > 0 ? this.revision + 1 : this.revision;
   }
@@ -81,12 +81,12 @@ export class KvState {
     return this.store.get('current', key);
   }
 
-  /** The newest version of the key whose row in `current` this is, value and all. */
+  /** Returns the full version, including the value, for a row of `current`. */
   versionOf(row: Buffer): Buffer {
     return newestVersion(this.store, row);
   }
 
-  /** Answers the row of `current` that was replaced, if it is wanted. */
+  /** Writes a key. Returns the replaced row of `current` if `wantsPrevious` is set. */
   put(key: Buffer, value: Uint8Array, lease: bigint, wantsPrevious = false): Buffer | undefined {
     const { store } = this;
     const name = headName(key);
@@ -100,7 +100,7 @@ export class KvState {
     const main = this.revision + 1;
     const sub = this.#sub++;
     const isNew = head === undefined;
-    // Changed in place: it is remembered, and a new object for each put would be copied by the collector.
+    // The cached object is updated in place, because the garbage collector would have to copy a new one for each put.
     const numbers = head ?? { createRevision: main, modRevision: 0, sub: 0, version: 0, lease: 0n };
     const replaced = { main: numbers.modRevision, sub: numbers.sub, lease: numbers.lease };
     numbers.modRevision = main;
@@ -136,7 +136,7 @@ export class KvState {
     if (this.recordChanges) this.#changes.push({ key, version: undefined, previous });
   }
 
-  /** Ends the transaction. One that changed nothing takes no revision. */
+  /** Ends the transaction. It creates a revision only if something changed. */
   commit(): Change[] {
     if (this.#sub > 0) this.revision++;
     this.#sub = 0;
@@ -145,7 +145,7 @@ export class KvState {
     return changes;
   }
 
-  /** After an import: what was read from meta. */
+  /** Sets the state that was read from meta, after opening the store or importing a snapshot. */
   reset(revision: number, compactRevision: number, keyCount: number): void {
     assert(this.#sub === 0, 'a transaction is open');
     this.revision = revision;

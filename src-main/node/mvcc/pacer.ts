@@ -1,13 +1,13 @@
 import type { Schedule } from './schedule.ts';
 
 /**
- * What is read between two turns of the event loop: about a millisecond of work. A put takes several
- * turns and waits for a slice in each.
+ * The limits per event-loop tick: about a millisecond of work. A put spans several ticks, and waits for one slice in
+ * each.
  */
 const SLICE_ROWS = 100;
 const SLICE_BYTES = 256 * 1024;
 
-/** Cuts a long read into slices, with requests served in between. */
+/** Splits a long read into slices, so that requests are served in between. */
 export class Pacer {
   readonly #schedule: Schedule;
   readonly #signal: AbortSignal | undefined;
@@ -19,14 +19,14 @@ export class Pacer {
     this.#signal = signal;
   }
 
-  /** True if the slice is used up: the caller then waits for `turn`. */
+  /** Counts a row. Returns true if the slice is used up, and the caller must then await `nextSlice`. */
   spend(bytes: number): boolean {
     this.#rows++;
     this.#bytes += bytes;
     return this.#rows >= SLICE_ROWS || this.#bytes >= SLICE_BYTES;
   }
 
-  /** Throws the signal's reason if nobody waits for the result any more. */
+  /** Yields to the event loop. Throws the signal's reason if the read was aborted. */
   async turn(): Promise<void> {
     this.#rows = 0;
     this.#bytes = 0;

@@ -21,10 +21,12 @@ import type { KvState } from './kv-state.ts';
 import type { KeyRange, PairSink, Walked } from './types.ts';
 import { loadVersion, newestKeyValue, peekNewestEvent, versionAt, versionsAt } from './versions.ts';
 
-/** Up to this many changes since an old revision are always read, to derive its count from the present one. */
+/**
+ * The count at a past revision is always derived from the current count if at most this many changes lie in between.
+ */
 const CHEAP_CHANGES = 1_000;
 
-/** What a scan has to find. `limit` is in keys that pass the filter; Infinity for all. */
+/** The parameters of a scan. `limit` counts keys that pass the filter, and may be Infinity. */
 interface Scan {
   range: KeyRange;
   limit: number;
@@ -35,20 +37,19 @@ interface Scan {
 
 interface Scanned {
   kvs: KeyValue[];
-  /** Keys in the range, whether they passed or not. */
+  /** All keys in the range, including filtered ones. */
   count: number;
 }
 
-/** Whether a revision may be read now. Throws FutureRev or Compacted, in etcd's order. */
+/** Throws FutureRev or Compacted, in etcd's order, unless the revision can be read. */
 export function checkReadRevision(kv: KvState, revision: number): void {
   if (revision > kv.head) throw nodeError('FutureRev');
   if (revision > 0 && revision < kv.compactRevision) throw nodeError('Compacted');
 }
 
 /**
- * etcd's Range, to the detail (server/etcdserver/apply.go): count is of all keys in the range
- * whatever limit and filters say; a sort by anything but the key with no order given sorts only the
- * first `limit` keys, ascending.
+ * Implements etcd's Range, including its quirks (server/etcdserver/apply.go). The count ignores limit and filters. A
+ * sort by anything but the key, without a sort order, sorts only the first `limit` keys, ascending.
  */
 export function rangeKeys(kv: KvState, request: RangeRequest): RangeResponse {
   checkReadRevision(kv, request.revision);
@@ -67,7 +68,7 @@ export function rangeKeys(kv: KvState, request: RangeRequest): RangeResponse {
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
   const { kvs, count } = scan(kv, revision, {
     range,
-    // One more than asked for says whether there are more.
+    // One extra key shows whether there are more.
     limit: sortsAll ? Number.POSITIVE_INFINITY : limit + 1,
     reverse: byKey && request.sortOrder === Order.DESCEND,
     // A sort by value needs the values.
@@ -84,8 +85,8 @@ export function rangeKeys(kv: KvState, request: RangeRequest): RangeResponse {
 const NO_VALUE: Buffer = Buffer.alloc(0);
 
 /**
- * As `rangeKeys`, but the keys go to `sink`. Undefined, with nothing read, unless the request walks over present keys
- * in their order.
+ * Like `rangeKeys`, but streams the keys to `sink`. Returns undefined without reading unless the request lists current
+ * keys in key order.
  */
 export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Walked | undefined {
   const range = keyRangeOf(request.key, request.rangeEnd);
@@ -105,7 +106,7 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
   const count = walkHead(kv, rows, wanted, (key, row) => {
     if (++found > limit) return;
     if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
-    // Format 1 had the value here, too.
+    // Format 1 also stored the value in this row.
     else if (row.length > CURRENT_BYTES) sink.add(key, row, row, CURRENT_BYTES);
     else {
       const event = peekNewestEvent(kv.store, row);
@@ -127,7 +128,7 @@ function filterOf(request: RangeRequest): Scan['accepts'] {
     (minCreateRevision === 0 || createRevision >= minCreateRevision);
 }
 
-/** Keys with equal values stay in key order, which etcd leaves open. */
+/** Ties stay in key order. etcd leaves their order unspecified. */
 function sortBy(kvs: KeyValue[], { sortTarget, sortOrder }: RangeRequest): void {
   const sign = sortOrder === Order.DESCEND ? -1 : 1;
   const compare = comparison(sortTarget);
@@ -161,7 +162,7 @@ function scanOne(kv: KvState, revision: number, { range, keysOnly, accepts }: Sc
   return { kvs: accepts === undefined || accepts(found) ? [found] : [], count: 1 };
 }
 
-/** One key as it was at a revision that is neither compacted nor in the future. */
+/** Returns a key at a revision, which must be neither compacted nor in the future. */
 export function getAt(
   kv: KvState,
   key: Buffer,
@@ -190,7 +191,7 @@ function scanHead(kv: KvState, wanted: Scan): Scanned {
   return { kvs, count };
 }
 
-/** Hands on the keys that pass the filter; answers how many are in the range. */
+/** Passes the keys that match the filter to `take`. Returns the number of keys in the range. */
 function walkHead(
   kv: KvState,
   rows: Iterable<Row>,
@@ -220,8 +221,7 @@ function scanHistory(kv: KvState, revision: number, wanted: Scan): Scanned {
       : derivedCount(kv, range, revision);
   const stopEarly = count !== undefined;
   const versions = versionsAt(kv.store, range, revision);
-  // A generator holds the store's cursor, and values are read meanwhile, which is allowed; writes
-  // are not.
+  // The generator holds a cursor on the store. Reads are allowed meanwhile, but writes are not.
   const kvs: KeyValue[] = [];
   let seen = 0;
   const ordered = wanted.reverse ? [...versions].reverse() : versions;
@@ -236,7 +236,7 @@ function scanHistory(kv: KvState, revision: number, wanted: Scan): Scanned {
   return { kvs, count };
 }
 
-/** Keys of the range that exist at a revision that is neither compacted nor in the future. */
+/** Counts the keys in a range at a revision, which must be neither compacted nor in the future. */
 export function countAt(kv: KvState, range: KeyRange, revision: number): number {
   if (isEmptyRange(range)) return 0;
   if (isSingleKey(range)) {
@@ -250,7 +250,7 @@ export function countAt(kv: KvState, range: KeyRange, revision: number): number 
   return count;
 }
 
-/** Whether this count needs the history: at an old revision with too many changes since. Throws Compacted. */
+/** Returns true for a count at a past revision with too many later changes to derive it. Throws Compacted. */
 export function countsFromHistory(kv: KvState, request: RangeRequest): boolean {
   const { revision, countOnly } = request;
   if (!countOnly || revision <= 0 || revision >= kv.head) return false;
@@ -260,7 +260,9 @@ export function countsFromHistory(kv: KvState, request: RangeRequest): boolean {
   return countChange(kv.store, range, revision, CHEAP_CHANGES) === undefined;
 }
 
-/** Derives the count from the present one and the changes since; undefined if reading the keys is cheaper. */
+/**
+ * Derives a past count from the current one and the changes since. Returns undefined if scanning the keys is cheaper.
+ */
 function derivedCount(kv: KvState, range: KeyRange, revision: number): number | undefined {
   const atHead = kv.counts.count(range);
   const limit = Math.max(CHEAP_CHANGES, atHead);

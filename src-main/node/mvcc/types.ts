@@ -1,6 +1,9 @@
 import type { Event } from '../../proto/etcd/kv.ts';
 
-/** How many there were since the start, also within transactions. Those of one operation count as that alone. */
+/**
+ * Operation counts since startup, including those inside transactions. A transaction with one operation counts only as
+ * that operation.
+ */
 export interface KvOperations {
   put: number;
   delete: number;
@@ -8,14 +11,17 @@ export interface KvOperations {
   txn: number;
 }
 
-/** [key, end): end undefined is the one key, an end of one zero byte is "to the end of the key space" (etcd's rule). */
+/**
+ * The range [key, end). As in etcd, an undefined end selects one key, and an end of one zero byte selects all keys from
+ * `key` on.
+ */
 export interface KeyRange {
   key: Uint8Array;
   end: Uint8Array | undefined;
 }
 
 export interface WatchSpec extends KeyRange {
-  /** 0: from the next revision. In the past: replayed from disk. In the future: waits. */
+  /** 0 starts at the next revision. A past revision is replayed from disk, and a future one is awaited. */
   startRevision: number;
   noPut: boolean;
   noDelete: boolean;
@@ -24,29 +30,32 @@ export interface WatchSpec extends KeyRange {
 
 /** One event, shared by all watchers of its key. */
 export interface WatchEvent extends Event {
-  /** Its encoded bytes, once somebody has made them. The event must not change after that. */
+  /** The cached encoding. The event must not change once this is set. */
   encoded?: Buffer;
 }
 
-/** All events of one or more whole revisions, in revision order. revision is that of the last event. */
+/** All events of one or more complete revisions, in order. `revision` is that of the last event. */
 export interface WatchBatch {
   revision: number;
   events: readonly WatchEvent[];
 }
 
-/** Where a watcher's events go. Called in revision order, never re-entered. */
+/** Receives a watcher's events, in revision order. It is never re-entered. */
 export interface WatchSink {
-  /** False: it took the batch but has no room for more. The hub then holds this watcher back (from disk, no memory) until `resume`. */
+  /**
+   * Accepts a batch, and returns false if the sink is now full. The hub then pauses the watcher until `resume`, and
+   * replays from disk instead of buffering.
+   */
   deliver(batch: WatchBatch): boolean;
-  /** The next revision this watcher needs is compacted: it is cancelled, nothing follows. */
+  /** Called if the watcher's next revision is compacted. The watcher is then closed. */
   compacted(compactRevision: number): void;
 }
 
 export interface Watcher {
-  /** The sink has room again. */
+  /** Signals that the sink can accept events again. */
   resume(): void;
   cancel(): void;
-  /** Everything up to this revision has been delivered or did not concern this watcher. For progress notifications. */
+  /** All matching events up to this revision have been delivered. Used for progress notifications. */
   readonly progressRevision: number;
 }
 
@@ -57,18 +66,18 @@ export interface WatchHub {
 
 export type { Event };
 
-/** Receives keys one by one as they are found. To make an object for each would cost more than to find it. */
+/** Receives keys as they are read, because creating an object per key would cost more than the read. */
 export interface PairSink {
   /**
-   * `row` is the key's in `current`. The value is what `holder` has from `valueAt` on; it is good during the call, and
-   * used as StateStore.peek says.
+   * `row` is the key's row in `current`. The value is `holder` from `valueAt` on, and is valid only during the call;
+   * see StateStore.peek.
    */
   add(key: Buffer, row: Buffer, holder: Buffer, valueAt: number): void;
 }
 
-/** What a walk over a range returns beside the keys. */
+/** The result of a range walk, apart from the keys. */
 export interface Walked {
   more: boolean;
-  /** Keys in the range, whatever limit and filters say. */
+  /** All keys in the range, ignoring limit and filters. */
   count: number;
 }

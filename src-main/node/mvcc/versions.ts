@@ -32,25 +32,25 @@ import { isEmptyRange, isOpenEnd, userKeyBounds } from './key-range.ts';
 import type { KeyRange } from './types.ts';
 
 /*
- * How old versions are found. Each version names the one that it replaced. So the version at a revision is found by
- * walking back from a newer one: from the key's row in `current`, or from the first signpost in `history` after that
- * revision. All rows on the way are newer than the revision, so they are not compacted.
+ * Finds past versions. Each version refers to the one that it replaced, so the version at a revision is found by
+ * walking back from a newer one: the key's row in `current`, or its first signpost (index entry in `history`) after
+ * that revision. All rows on the path are newer than the revision, so none is compacted.
  */
 
 type Reader = Pick<StateView, 'get' | 'range'>;
 
-/** Signposts of one key that are walked over before it is cheaper to seek what comes next. */
+/** After this many signposts of one key, seeking is cheaper than scanning. */
 const WALK_LIMIT = 16;
-/** Versions that are walked back from the newest one before signposts are searched. */
+/** The number of versions to walk back from the newest before searching the signposts. */
 const MAX_STEPS_BACK = 3;
 const MAX_SUB = 0xffff_ffff;
 
-/** A version of a key, and where it is. */
+/** A key and the revision of one of its versions. */
 export interface VersionPointer extends Revision {
   key: Buffer;
 }
 
-/** The newest version of one key at `revision`; undefined if it did not exist then. */
+/** Returns a key's version at `revision`, or undefined if the key did not exist then. */
 export function versionAt(
   store: Reader,
   key: Buffer,
@@ -58,7 +58,7 @@ export function versionAt(
 ): VersionPointer | undefined {
   const row = store.get('current', key);
   let at = row && pointerOf(key, row);
-  // A key that was created later may have existed before, but no link leads there from this version.
+  // A key that was created later may also have existed earlier, but this version does not link back to that.
   if (row !== undefined && currentCreate(row) <= revision) {
     for (let step = 0; step < MAX_STEPS_BACK && at !== undefined; step++) {
       if (at.main <= revision) return at;
@@ -72,7 +72,7 @@ export function versionAt(
   return walkBack(store, at, revision);
 }
 
-/** Whether this version of the key is, or was, the newest one at `revision`. */
+/** Returns true if this version was the key's current one at `revision`. */
 export function isNewestAt(
   store: Reader,
   { key, main, sub }: VersionPointer,
@@ -82,13 +82,13 @@ export function isNewestAt(
   return newest?.main === main && newest.sub === sub;
 }
 
-/** The version whose row in `current` this is. */
+/** Returns the full version for a row of `current`. */
 export function newestVersion(store: Reader, row: Buffer): Buffer {
-  // Format 1 had the value here, too.
+  // Format 1 also stored the value in this row.
   return row.length > CURRENT_BYTES ? row : versionOf(newestEvent(store, row));
 }
 
-/** The key with its value, by its row in `current`: what every key of a range goes through. */
+/** Builds the KeyValue for a row of `current`. This runs for every key of a range. */
 export function newestKeyValue(store: Reader, key: Buffer, row: Buffer): KeyValue {
   if (row.length > CURRENT_BYTES) return keyValueOf(key, row);
   const found = keyNumbersOf(key, row);
@@ -96,7 +96,7 @@ export function newestKeyValue(store: Reader, key: Buffer, row: Buffer): KeyValu
   return found;
 }
 
-/** The row of `revisions` that has the value, not copied: see StateStore.peek. */
+/** Returns the row of `revisions` that holds the value, without copying; see StateStore.peek. */
 export function peekNewestEvent(store: Pick<StateStore, 'peek'>, row: Buffer): Buffer {
   copyRevisionKey(row, place);
   const event = store.peek('revisions', place);
@@ -104,7 +104,7 @@ export function peekNewestEvent(store: Pick<StateStore, 'peek'>, row: Buffer): B
   return event;
 }
 
-/** For a single look-up: the store does not cache it. */
+/** A scratch key for lookups, which the store does not retain. */
 const place = revisionKey(0, 0);
 
 function newestEvent(store: Reader, row: Buffer): Buffer {
@@ -114,14 +114,14 @@ function newestEvent(store: Reader, row: Buffer): Buffer {
   return event;
 }
 
-/** Throws if it is compacted. */
+/** Throws if the version is compacted. */
 export function loadVersion(store: Reader, { key, main, sub }: VersionPointer): KeyValue {
   const event = store.get('revisions', revisionKey(main, sub));
   assert(event !== undefined, 'a version that is not compacted is missing');
   return keyValueOf(key, versionOf(event));
 }
 
-/** Keys of the range that existed at `revision`, in key order. */
+/** Yields the versions of the keys that existed at `revision`, in key order. */
 export function* versionsAt(
   store: Reader,
   range: KeyRange,
@@ -131,7 +131,8 @@ export function* versionsAt(
 }
 
 /**
- * The same, with undefined for each row that was looked at in vain. A caller that works in slices must count those too.
+ * Like `versionsAt`, but also yields undefined for each row without a match, so that a sliced caller can count that
+ * work.
  */
 export function* searchVersions(
   store: Reader,
@@ -164,7 +165,7 @@ function pointerOf(key: Buffer, row: Buffer): VersionPointer {
   return { key, main: currentMod(row), sub: currentSub(row) };
 }
 
-/** The version that this one replaced. */
+/** Returns the version that this one replaced. */
 function before(store: Reader, { key, main, sub }: VersionPointer): VersionPointer | undefined {
   const event = store.get('revisions', revisionKey(main, sub));
   assert(event !== undefined, 'a change that is not compacted is missing');
@@ -182,7 +183,7 @@ function walkBack(
   return at;
 }
 
-/** Bounds in `history` of one key's signposts behind the revision. */
+/** Returns the bounds in `history` of a key's signposts after the revision. */
 function signpostsAfter(key: Uint8Array, revision: number): RangeBounds {
   return {
     gt: historyKey(key, revision, MAX_SUB),
@@ -197,8 +198,8 @@ function historyBounds({ key, end }: KeyRange): RangeBounds {
 }
 
 /**
- * For each key of the range its first signpost behind the revision, in key order; undefined for
- * every other row that was looked at. A key with many of them costs a walk over a few and a seek.
+ * Yields each key's first signpost after the revision, in key order, and undefined for every other row read. A key with
+ * many signposts costs a short scan and one seek.
  */
 function* firstSignposts(
   store: Reader,
@@ -239,7 +240,7 @@ function* firstSignposts(
   }
 }
 
-/** The next version that was found; yields undefined for each row in vain. */
+/** Returns the next signpost, and yields undefined for each skipped row. */
 function* nextOf(
   signposts: Generator<VersionPointer | undefined>,
 ): Generator<undefined, VersionPointer | undefined> {

@@ -7,23 +7,23 @@ import { isStoreClosed, type Schedule } from './schedule.ts';
 import type { WatchBatch, Watcher, WatchHub, WatchSink, WatchSpec } from './types.ts';
 import { WatcherIndex } from './watcher-index.ts';
 
-/** What one slice of replay reads at most before it ends with the revision at hand. */
+/** The limits of one replay slice. A slice always finishes its current revision. */
 const REPLAY_ROWS_PER_SLICE = 1_000;
 const REPLAY_BYTES_PER_SLICE = 1024 * 1024;
-/** Watchers that share one slice (etcd: 512). */
+/** The maximum number of watchers that share a slice, as in etcd. */
 const REPLAY_WATCHERS_PER_SLICE = 512;
 
 /**
- * Delivers changes to watchers. Synced watchers get them when they are applied. Watchers that start in the past, or
- * whose sink was full, read them from disk in bounded slices between requests. The first one in the queue decides where
- * a slice starts; others that need the same revisions share it, and all of them go to the end of the queue. So a
- * watcher that is far behind neither slows the others down nor uses memory.
+ * Delivers changes to watchers. Synced watchers receive them as they are applied. Watchers that start in the past, or
+ * whose sink was full, replay them from disk in bounded slices between requests. A slice starts at the revision of the
+ * first watcher in the queue; others that need those revisions share it, and all then move to the back. A watcher that
+ * is far behind therefore neither slows down the others nor uses memory.
  */
 export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   readonly #kv: KvState;
   readonly #schedule: Schedule;
   readonly #synced = new Set<HubWatcher>();
-  /** In the order of their turns. */
+  /** The replay queue, in round-robin order. */
   readonly #unsynced = new Set<HubWatcher>();
   readonly #held = new Set<HubWatcher>();
   readonly #syncedIndex = new WatcherIndex<HubWatcher>();
@@ -43,12 +43,12 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     return this.#synced.size + this.#unsynced.size + this.#held.size;
   }
 
-  /** Whether anybody waits for changes as they are applied. */
+  /** True if any watcher receives changes as they are applied. */
   get hasSynced(): boolean {
     return this.#synced.size > 0;
   }
 
-  /** Every synced watcher has what it wants up to here. */
+  /** Every synced watcher has received its events up to this revision. */
   get deliveredRevision(): number {
     return this.#delivered;
   }
@@ -61,7 +61,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     return watcher;
   }
 
-  /** The changes of one revision that was just committed. */
+  /** Delivers the changes of a revision that was just committed. */
   publish(revision: number, changes: readonly Change[]): void {
     const [only] = changes;
     if (changes.length === 1 && only !== undefined) this.#publishOne(revision, only);
@@ -77,7 +77,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
       if (watcher.nextRevision <= revision && watcher.wants(live)) touched.push(watcher);
     });
     for (const watcher of touched) {
-      // An earlier sink may have cancelled it.
+      // An earlier sink may have cancelled this watcher.
       if (watcher.state !== 'synced') continue;
       watcher.nextRevision = revision + 1;
       this.#deliver(watcher, live.batch(watcher.prevKv));
@@ -102,7 +102,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   }
 
   /**
-   * After an import the revision has jumped: watchers get what they missed from disk, or are told that it is compacted.
+   * Handles the revision jump of an imported snapshot. Watchers replay what they missed, or are cancelled as compacted.
    */
   reload(): void {
     for (const watcher of [...this.#synced]) {
@@ -121,7 +121,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     this.#move(watcher, 'closed');
   }
 
-  /** One slice of replay; true while there is more to do. */
+  /** Replays one slice. Returns true if more remains. */
   step(): boolean {
     assert(!this.#stepping, 'a sink must not step the hub');
     this.#stepping = true;
@@ -134,7 +134,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     return this.#unsynced.size > 0;
   }
 
-  /** The first one that needs replay. Those before it are caught up, or compacted. */
+  /** Returns the first watcher that needs replay, after removing those that are caught up or compacted. */
   #nextInTurn(): HubWatcher | undefined {
     for (const watcher of this.#unsynced) {
       const { compactRevision, revision } = this.#kv;
@@ -152,8 +152,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     const { upTo, lastEvents } = this.#read(from);
     for (const watcher of sharing) {
       const events = watcher.take();
-      // A sink may have cancelled another watcher; one that starts behind the slice waits for its
-      // turn.
+      // A sink may have cancelled another watcher. A watcher that starts after this slice keeps its place in the queue.
       if (watcher.state !== 'unsynced' || watcher.nextRevision > upTo) continue;
       watcher.nextRevision = upTo + 1;
       this.#unsynced.delete(watcher);
@@ -164,7 +163,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     }
   }
 
-  /** Those that can share a slice from that revision on, in the order of their turns. */
+  /** Selects the watchers that can share a slice from this revision on, in queue order. */
   #startSlice(from: number): HubWatcher[] {
     this.#slice++;
     const sharing: HubWatcher[] = [];
@@ -177,10 +176,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     return sharing;
   }
 
-  /**
-   * Offers whole revisions to the watchers of the slice, and notes for each the revision of its
-   * last event.
-   */
+  /** Offers complete revisions to the watchers of the slice, and records the revision of each watcher's last event. */
   #read(from: number): { upTo: number; lastEvents: Map<HubWatcher, number> } {
     const { store, replayableTo } = this.#kv;
     const lastEvents = new Map<HubWatcher, number>();
@@ -206,7 +202,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   #deliver(watcher: HubWatcher, batch: WatchBatch): void {
     watcher.resumeAsked = false;
     const hasRoom = watcher.sink.deliver(batch);
-    // The sink may have cancelled it.
+    // The sink may have cancelled the watcher.
     if (hasRoom || watcher.state === 'closed') return;
     this.#move(watcher, watcher.resumeAsked ? 'unsynced' : 'held');
   }

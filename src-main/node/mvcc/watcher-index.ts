@@ -2,7 +2,7 @@ import { IntervalTree } from './interval-tree.ts';
 import { isEmptyRange, isOpenEnd } from './key-range.ts';
 import type { KeyRange } from './types.ts';
 
-/** Finds the watchers of a key: one hash look-up for single keys, an interval tree for ranges. */
+/** Finds the watchers of a key, using a hash map for single keys and an interval tree for ranges. */
 export class WatcherIndex<T extends { readonly range: KeyRange }> {
   /** By the key's bytes as latin1. */
   readonly #keys = new Map<string, Set<T>>();
@@ -26,7 +26,7 @@ export class WatcherIndex<T extends { readonly range: KeyRange }> {
     }
   }
 
-  /** The watcher is in the index. */
+  /** The watcher must be in the index. */
   delete(watcher: T): void {
     this.#size--;
     const { key, end } = watcher.range;
@@ -40,7 +40,7 @@ export class WatcherIndex<T extends { readonly range: KeyRange }> {
     }
   }
 
-  /** The index must not be changed meanwhile. */
+  /** `visit` must not modify the index. */
   at(key: Uint8Array, visit: (watcher: T) => void): void {
     if (this.#keys.size > 0) {
       const same = this.#keys.get(latin1(key));

@@ -14,11 +14,11 @@ import type { StateStore } from '../../storage/types.ts';
 import { type BatchingStateMachine, createStateMachine } from '../state-machine.ts';
 import type { ApplyResponses, ApplyResult, InternalRequestBody, RequestKind } from '../types.ts';
 
-/** Keys and values as one character per byte. */
+/** Converts text to a key or value, one byte per character. */
 export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 export const text = (buffer: Uint8Array): string => Buffer.from(buffer).toString('latin1');
 
-/** What a test gives of a message: byte fields as text, the rest as it is. */
+/** A partial message whose byte fields are given as text. */
 type Loose<T> = { [K in keyof T]?: T[K] extends Buffer ? string : T[K] };
 
 function strict<T extends object>(loose: T): object {
@@ -51,7 +51,7 @@ export const txnOp = (loose: Partial<TxnRequest>): RequestOp => ({
   request: { $case: 'requestTxn', value: txnRequest(loose) },
 });
 
-/** Runs scheduled work when the test says so. */
+/** A schedule whose tasks run only when the test triggers them. */
 export class ManualSchedule {
   #tasks: (() => void)[] = [];
 
@@ -63,18 +63,18 @@ export class ManualSchedule {
     return this.#tasks.length === 0;
   }
 
-  /** One round: tasks that these schedule wait for the next. */
+  /** Runs one round. Tasks scheduled during it wait for the next. */
   turn(): void {
     for (const task of this.#tasks.splice(0)) task();
   }
 
   drain(limit = 100_000): void {
     for (let i = 0; i < limit && !this.idle; i++) this.turn();
-    if (!this.idle) throw new Error('the scheduled work does not come to an end');
+    if (!this.idle) throw new Error('the scheduled work does not finish');
   }
 }
 
-/** A state machine with counted entries, as a test drives it. */
+/** A state machine for tests, which numbers the entries itself. */
 export class Machine {
   readonly state: BatchingStateMachine;
   readonly tasks = new ManualSchedule();
@@ -93,7 +93,7 @@ export class Machine {
     return this.state.apply(this.state.appliedIndex + 1, 1, { id: 0n, request, asker });
   }
 
-  /** Applies what must succeed. */
+  /** Applies a request that must succeed. */
   do<K extends RequestKind>(
     $case: K,
     value: Extract<InternalRequestBody, { $case: K }>['value'],
@@ -103,7 +103,7 @@ export class Machine {
     return { ...(result.response as ApplyResponses[K]), revision: result.revision };
   }
 
-  /** Applies what must be refused; answers why. */
+  /** Applies a request that must be rejected, and returns the error code. */
   refused<K extends RequestKind>(
     $case: K,
     value: Extract<InternalRequestBody, { $case: K }>['value'],
@@ -141,7 +141,7 @@ export class Machine {
     return this.state.range(rangeRequest({ key, rangeEnd, ...more }));
   }
 
-  /** "key=value" of what is there, in the order of the answer. */
+  /** Returns the matching keys as "key=value", in response order. */
   read(key: string, rangeEnd = '', more: Loose<RangeRequest> = {}): string[] {
     const { kvs } = this.range(key, rangeEnd, more);
     return kvs.map((kv) => `${text(kv.key)}=${text(kv.value)}`);
@@ -149,7 +149,7 @@ export class Machine {
 
   compactAll(maxRows = 1_000): void {
     while (this.state.compactSlice(maxRows)) {
-      // One slice after the other.
+      // Repeat until the compaction is finished.
     }
   }
 }

@@ -13,13 +13,11 @@ interface Tables {
   rows: Map<TableName, Row[]>;
 }
 
-/**
- * A StateStore of sorted arrays, which also proves that nobody writes while a range is being read.
- */
+/** A StateStore of sorted arrays. It also asserts that nothing is written during a scan. */
 export class MemoryStore implements StateStore {
   readonly #tables: Tables;
   #readers = 0;
-  /** What size() answers. */
+  /** The size that `size()` reports. */
   fileBytes = 0;
   batches = 0;
 
@@ -27,7 +25,7 @@ export class MemoryStore implements StateStore {
     this.#tables = tables;
   }
 
-  /** Another store on the same rows, as after a restart. */
+  /** Returns another store on the same rows, as after a restart. */
   reopened(): MemoryStore {
     return new MemoryStore(this.#tables);
   }
@@ -77,7 +75,7 @@ export class MemoryStore implements StateStore {
     }
   }
 
-  /** Each row is lost when the next is asked for: so nobody can rely on it. */
+  /** Overwrites each row when the next is requested, which exposes callers that keep one. */
   *lend(table: TableName, bounds: RangeBounds): Iterable<Row> {
     for (const row of this.range(table, bounds)) {
       const lent = { key: Buffer.from(row.key), value: Buffer.from(row.value) };
@@ -139,7 +137,7 @@ export class MemoryStore implements StateStore {
   }
 }
 
-/** First position whose key is not below `key`. */
+/** Returns the first position whose key is not below `key`. */
 function lowerBound(rows: readonly Row[], key: Uint8Array): number {
   let low = 0;
   let high = rows.length;

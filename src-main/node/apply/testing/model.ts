@@ -25,7 +25,7 @@ export interface ModelEvent {
   key: string;
   /** undefined for a deletion. */
   kv: ModelKv | undefined;
-  /** The key before the revision. */
+  /** The key's state before this revision. */
   previous: ModelKv | undefined;
 }
 
@@ -40,10 +40,10 @@ export function plain(kv: KeyValue): ModelKv {
   };
 }
 
-/** Byte order of keys that hold one character per byte. */
+/** Compares latin1 keys in byte order. */
 const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** etcd's state, written as plainly as can be: every revision's whole key space is kept. */
+/** A naive reference model of etcd's state, which keeps the entire key space of every revision. */
 export class Model {
   revision = 1;
   compactRevision = 0;
@@ -87,7 +87,7 @@ export class Model {
     return gone;
   }
 
-  /** Ends a request: its changes, if any, are one revision. */
+  /** Finishes a request. Its changes, if any, become one revision. */
   commit(): void {
     if (this.#working === undefined) return;
     this.states.push(this.#working);
@@ -101,7 +101,7 @@ export class Model {
     this.leases.delete(lease);
   }
 
-  /** Which operations run, in order, nested ones in their place. */
+  /** Returns the operations that run, in order, with nested transactions flattened. */
   chosen(request: TxnRequest): RequestOp[] {
     const holds = request.compare.every((compare) => this.#holds(compare));
     return (holds ? request.success : request.failure).flatMap((op) =>
@@ -109,7 +109,7 @@ export class Model {
     );
   }
 
-  /** etcd's Range as it is written there: fetch, filter, sort, cut. */
+  /** Follows etcd's Range literally: fetch, filter, sort, truncate. */
   range(request: RangeRequest): { kvs: ModelKv[]; count: number; more: boolean } {
     const revision = Math.max(request.revision, 0);
     const state = revision === 0 ? this.current : (this.states[revision] as Map<string, ModelKv>);

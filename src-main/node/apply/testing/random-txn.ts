@@ -15,7 +15,7 @@ export function pick<T>(random: Random, items: readonly T[]): T {
   return items[random.below(items.length)] as T;
 }
 
-/** With each key at most once, so that no branch writes one twice. */
+/** Generates a transaction that uses each key at most once, so that no branch writes a key twice. */
 export function randomTxn(
   random: Random,
   keys: readonly string[],
@@ -56,7 +56,7 @@ export function randomTxn(
   });
 }
 
-/** Does to the model what the transaction did, and compares what each operation answered. */
+/** Applies the transaction to the model, and checks each operation's response against it. */
 export function checkTxn(
   model: Model,
   request: TxnRequest,

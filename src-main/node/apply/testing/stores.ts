@@ -5,17 +5,15 @@ import { LmdbStateStore } from '../../storage/lmdb-store.ts';
 import type { StateStore } from '../../storage/types.ts';
 import { MemoryStore } from './memory-store.ts';
 
-/** A place for a state that a test can open again. */
+/** A store location that a test can reopen. */
 export interface StoreHome {
   open(): Promise<StateStore>;
-  /** Closes what is open and opens it again. */
+  /** Closes the store and opens it again. */
   reopen(): Promise<StateStore>;
   dispose(): Promise<void>;
 }
 
-/**
- * The same specs run on both: the arrays are the plain truth, LMDB with its overlay is what ships.
- */
+/** The same tests run on both stores: the arrays are the reference, and LMDB with its overlay is the real one. */
 export const STORE_KINDS: readonly { name: string; home(): Promise<StoreHome> }[] = [
   { name: 'memory', home: async () => memoryHome() },
   { name: 'LMDB', home: lmdbHome },
@@ -35,7 +33,7 @@ function memoryHome(): StoreHome {
 
 async function lmdbHome(): Promise<StoreHome> {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-state-'));
-  // Flushes that come soon show what differs between overlay and file.
+  // Frequent flushes expose differences between the overlay and the file.
   const options = { flushRows: 16, flushDelayMs: 1 };
   let store: LmdbStateStore | undefined;
   const reopen = async (): Promise<StateStore> => {

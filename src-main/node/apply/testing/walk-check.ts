@@ -6,10 +6,10 @@ import type { StateMachine } from '../types.ts';
 
 const HEADER = { clusterId: 7n, memberId: 2n ** 63n, revision: 300, raftTerm: 2 };
 
-/** Compares what a walk writes with the answer that `range` gives and the generated codec encodes. */
+/** Checks that `walkKeys` encodes the same bytes as `range` followed by the generated codec. */
 export class WalkCheck {
   readonly #writer = new RangeWriter(new HeaderWriter());
-  /** Requests that were walks. */
+  /** The number of requests that `walkKeys` served. */
   walks = 0;
 
   compare(state: StateMachine, request: RangeRequest, answer: RangeResponse): void {

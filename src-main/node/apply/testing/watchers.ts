@@ -10,16 +10,16 @@ export interface SeenEvent {
   key: string;
   kv: ReturnType<typeof plain> | undefined;
   previous: ReturnType<typeof plain> | undefined;
-  /** What was compacted when the event came. */
+  /** The compact revision at the time of delivery. */
   compactRevision: number;
 }
 
-/** A sink that notes what it gets, and checks what holds for every sink. */
+/** A sink that records its events and checks the invariants of delivery. */
 export class RecordingSink implements WatchSink {
   readonly events: SeenEvent[] = [];
   readonly batches: WatchBatch[] = [];
   compactedAt: number | undefined;
-  /** Batches that it still takes before it says that it is full. */
+  /** The number of batches that the sink accepts before it reports being full. */
   room = Number.POSITIVE_INFINITY;
   onDeliver: (batch: WatchBatch) => void = () => {};
   readonly #state: Pick<StateMachine, 'compactRevision'>;
@@ -63,7 +63,7 @@ export class RecordingSink implements WatchSink {
     this.#full = false;
   }
 
-  /** "3 put a=1" and "4 del a", with " <- 0" for a previous value. */
+  /** The events as "3 put a=1" or "4 del a", followed by " <- 0" if there is a previous value. */
   get shown(): string[] {
     return this.events.map(({ revision, key, kv, previous }) => {
       const what = kv === undefined ? `del ${key}` : `put ${key}=${kv.value}`;

@@ -128,7 +128,7 @@ test('a slow disk delays what is written, and a broken one ends the member', inF
   await cluster.at(leader).client.put('k', 'without it');
   const { code, stderr } = await cluster.at(broken).process.exit;
   expect(code).toBe(1);
-  expect(stderr).toMatch(/EIO: i\/o error, fdatasync \(on purpose\)/);
+  expect(stderr).toMatch(/EIO: i\/o error, fdatasync \(injected fault\)/);
   cluster.at(broken).run();
   await until('it is back', async () => {
     const there = cluster.at(broken).client.get('k', true);

@@ -1,4 +1,4 @@
-/* Rows of etcd's key bucket: a revision and what it did to one key. README.md has the layout. */
+/* Encodes the rows of etcd's key bucket, each a revision and one key's change. README.md has the layout. */
 import {
   currentCreate,
   currentLease,
@@ -19,7 +19,7 @@ import type { BoltRow } from './writer.ts';
 
 const SEPARATOR = 0x5f;
 const TOMBSTONE = 0x74;
-/** Without the mark of a tombstone. */
+/** The size of a revision key without the tombstone mark. */
 export const ETCD_REVISION_BYTES: number = 2 * U64_BYTES + 1;
 
 /** Tags of mvccpb.KeyValue's fields: number and wire type. */
@@ -41,8 +41,8 @@ export function etcdRevision(main: number, sub: number, isTombstone = false): Bu
 }
 
 /**
- * A row of our `revisions` as etcd stores it, byte for byte. Every row of a snapshot and of a sum
- * goes through here: the general encoder of messages costs four times as much.
+ * Converts a row of `revisions` to exactly the bytes that etcd stores. Every row of a snapshot or hash passes through
+ * here, and the generated encoder is four times slower.
  */
 export function etcdKeyRow({ key, value }: Row): BoltRow {
   const isTombstone = isDelete(value);
@@ -59,7 +59,7 @@ function encodeTombstone(row: Buffer): Buffer {
   return bytes;
 }
 
-/** mvccpb.KeyValue: fields in order, those of no value left out. */
+/** Encodes an mvccpb.KeyValue with its fields in order, omitting empty ones. */
 function encodePut(row: Buffer): Buffer {
   const key = revisionUserKey(row);
   const own = versionOf(row);
@@ -67,7 +67,7 @@ function encodePut(row: Buffer): Buffer {
   const modRevision = currentMod(own);
   const version = currentVersion(own);
   const value = versionValue(own);
-  // etcd's numbers are signed of 64 bits, which a varint takes as unsigned.
+  // A varint encodes a signed 64-bit integer as unsigned.
   const lease = BigInt.asUintN(64, currentLease(own));
   const bytes = Buffer.allocUnsafe(
     fieldBytes(key.length) +
@@ -115,7 +115,7 @@ function writeBigVarint(target: Buffer, number: bigint, at: number): number {
   return end;
 }
 
-/** No version has a zero in any of these numbers. */
+/** Always writes the field, because revisions and versions are never zero. */
 function writeNumber(target: Buffer, tag: number, number: number, at: number): number {
   target[at] = tag;
   return writeVarint(target, number, at + 1);

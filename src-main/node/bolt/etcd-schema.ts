@@ -1,4 +1,4 @@
-/* Our state as etcd's buckets. README.md in this folder names them. */
+/* Presents the state as etcd's buckets, which README.md lists. */
 import { compareBytes, idToHex } from '../../base/bytes.ts';
 import { AlarmMember, type Member } from '../../proto/etcd/rpc.ts';
 import { compactedRows } from '../mvcc/compacted-rows.ts';
@@ -23,7 +23,7 @@ import type { RangeBounds, StateView } from '../storage/types.ts';
 import { etcdKeyRow, etcdRevision } from './etcd-rows.ts';
 import type { BoltBucket, BoltRow } from './writer.ts';
 
-/** The row that says how far the log is applied. It differs between members of equal state. */
+/** The row with the applied index. It can differ between members whose state is equal. */
 export const CONSISTENT_INDEX = 'consistent_index';
 export const META_BUCKET = 'meta';
 export const AUTH_BUCKET = 'auth';
@@ -34,7 +34,7 @@ export const AUTH_REVISION = 'authRevision';
 
 const NOTHING: Buffer = Buffer.alloc(0);
 
-/** All buckets of etcd 3.4, in order. Each is read once, while the view is held. */
+/** Returns all buckets of etcd 3.4, in order. Each can be read once, while the view is open. */
 export function etcdBuckets(
   view: StateView,
   schedule: Schedule,
@@ -62,14 +62,14 @@ async function* keyRows(view: StateView, pacer: Pacer): AsyncGenerator<BoltRow, 
 
 async function* leaseRows(view: StateView, pacer: Pacer): AsyncGenerator<BoltRow, undefined> {
   for (const { key, value } of view.range('leases', {})) {
-    // Our record has the fields of etcd's leasepb.Lease under the same numbers.
+    // Our record uses the same field numbers as etcd's leasepb.Lease.
     yield { key, value: encodeLease(decodeLease(value)) };
     if (pacer.spend(value.length)) await pacer.turn();
   }
   return undefined;
 }
 
-/** An alarm is its own key. */
+/** An alarm is stored as the key of its row. */
 function alarmRows(view: StateView): BoltRow[] {
   const alarms = Array.from(view.range('alarms', {}), ({ key }) => decodeAlarmKey(key));
   return sorted(
@@ -80,7 +80,7 @@ function alarmRows(view: StateView): BoltRow[] {
   );
 }
 
-/** None if there never was a user: etcd makes what it misses. */
+/** Returns no rows if authentication was never set up; etcd creates missing ones. */
 function accessRows(view: StateView): BoltRow[] {
   const row = view.get('meta', META_ACCESS);
   if (row === undefined) return [];
@@ -90,7 +90,7 @@ function accessRows(view: StateView): BoltRow[] {
   return [textRow(AUTH_ENABLED, Buffer.of(enabled ? 1 : 0)), textRow(AUTH_REVISION, number)];
 }
 
-/** Users and roles are stored as in etcd, behind a prefix. */
+/** Users and roles are stored in etcd's encoding, under a key prefix. */
 function rowsBehind(view: StateView, bounds: RangeBounds & { gte: Uint8Array }): BoltRow[] {
   return Array.from(view.range('meta', bounds), ({ key, value }) => ({
     key: key.subarray(bounds.gte.length),
@@ -117,7 +117,7 @@ function removedRows(view: StateView): BoltRow[] {
   return sorted(removed.map((id) => textRow(idToHex(id), 'removed')));
 }
 
-/** etcd's own JSON. An id does not fit a number of JavaScript, so it is put in as text. */
+/** Encodes a member as etcd's JSON. The ID is spliced in as text, because it does not fit a JavaScript number. */
 function memberJson({ ID, name, peerURLs, clientURLs, isLearner }: Member): string {
   const rest = JSON.stringify({
     peerURLs,
@@ -139,7 +139,7 @@ function metaRows(view: StateView): BoltRow[] {
   const compaction = view.get('meta', META_COMPACTION);
   const scheduled = compaction === undefined ? 0 : decodeCompaction(compaction).scheduled;
   if (scheduled > 0) {
-    // The removal is done in what we write, whatever is left of it here.
+    // The output omits compacted rows, so its compaction is finished even if the local one is not.
     rows.push(textRow('finishedCompactRev', etcdRevision(scheduled, 0)));
     rows.push(textRow('scheduledCompactRev', etcdRevision(scheduled, 0)));
   }

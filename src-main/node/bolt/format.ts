@@ -2,7 +2,7 @@
 
 export const PAGE_BYTES = 4096;
 export const PAGE_HEADER_BYTES = 16;
-/** Of a row in a leaf, and of a child in a branch. */
+/** The size of a leaf or branch element. */
 export const ELEMENT_BYTES = 16;
 export const META_BYTES = 64;
 export const BUCKET_BYTES = 16;
@@ -13,29 +13,29 @@ export const LEAF_PAGE = 0x02;
 export const META_PAGE = 0x04;
 export const FREELIST_PAGE = 0x10;
 
-/** Flag of a leaf's element whose value is a bucket. */
+/** Marks a leaf element whose value is a bucket. */
 export const BUCKET_FLAG = 0x01;
 
 const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const CHECKSUM_AT = META_BYTES - 8;
-/** Where the freelist's page should be if the freelist is not kept. */
+/** The freelist page number in a file that stores no freelist. */
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
 
 export interface PageHeader {
   id: number;
   flags: number;
   count: number;
-  /** Pages behind the first one. */
+  /** The number of additional pages that follow the first. */
   overflow: number;
 }
 
 export interface Meta {
   pageBytes: number;
   rootPage: number;
-  /** 0 if the file keeps none. */
+  /** 0 if the file has no freelist. */
   freelistPage: number;
-  /** Pages of the file. */
+  /** The number of pages in the file. */
   pages: number;
   transaction: number;
 }
@@ -56,13 +56,13 @@ export function readPageHeader(page: Buffer): PageHeader {
   };
 }
 
-/** A number that a file of any real size has; NaN for one beyond 2^53, which is above every limit. */
+/** Reads a page number. Returns NaN beyond 2^53, which fails every range check. */
 export function readPageNumber(bytes: Buffer, at: number): number {
   const number = bytes.readBigUInt64LE(at);
   return number <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(number) : Number.NaN;
 }
 
-/** A whole meta page. */
+/** Encodes a complete meta page. */
 export function encodeMetaPage(page: number, meta: Meta): Buffer {
   const bytes = Buffer.alloc(meta.pageBytes);
   writePageHeader(bytes, { id: page, flags: META_PAGE, count: 0, overflow: 0 });
@@ -78,7 +78,7 @@ export function encodeMetaPage(page: number, meta: Meta): Buffer {
   return bytes;
 }
 
-/** The meta that a page holds; undefined if it holds none, one of another version or a torn one. */
+/** Returns undefined if the page is not a meta page, has another version, or fails its checksum. */
 export function decodeMetaPage(page: Buffer): Meta | undefined {
   if (page.length < PAGE_HEADER_BYTES + META_BYTES) return undefined;
   const body = page.subarray(PAGE_HEADER_BYTES, PAGE_HEADER_BYTES + META_BYTES);
@@ -102,7 +102,7 @@ export function encodeBucket(rootPage: number): Buffer {
   return value;
 }
 
-/** FNV-1a of 64 bits. Only metas are hashed by it: 56 bytes each. */
+/** 64-bit FNV-1a. Speed does not matter, because only 56 bytes per meta page are hashed. */
 export function fnv1a64(bytes: Uint8Array): bigint {
   let hash = 0xcbf29ce484222325n;
   for (const byte of bytes) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);

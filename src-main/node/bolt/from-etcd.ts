@@ -1,4 +1,4 @@
-/* The way back: a database of etcd's as rows of our state. README.md of this folder has its buckets. */
+/* Restores the state from an etcd database. README.md lists its buckets. */
 import { CodedError } from '../../base/errors.ts';
 import { KeyValue } from '../../proto/etcd/kv.ts';
 import {
@@ -42,7 +42,7 @@ import {
 } from './etcd-schema.ts';
 import { BoltFile } from './reader.ts';
 
-/** Rows that are handed to the store before it may write them out. */
+/** The number of rows after which the store may flush. */
 const ROWS_PER_BATCH = 2_000;
 
 export interface Restored {
@@ -51,15 +51,14 @@ export interface Restored {
   leases: number;
 }
 
-/** The newest version of a key that was met, by the key as Latin-1. */
+/** The newest version read so far, by key as latin1. */
 type Newest = Map<string, Revision & { lease: bigint }>;
 
 /**
- * Fills an empty state from a snapshot of etcd's or of ours, or from a database that was copied out
- * of a data folder. As with `etcdctl snapshot restore`, keys with their history and leases come
- * back, revisions go on where they were, and the members, alarms and the log do not come along.
- * Nor is access control left behind: what was kept from somebody stays so. Throws BoltInvalid, BoltNoBucket, and RestoreCutShort where an
- * earlier attempt was ended in the middle.
+ * Fills an empty state from a snapshot (etcd's or ours), or from a database file copied from a data directory. As with
+ * `etcdctl snapshot restore`, this restores keys, history, revisions and leases, but not members, alarms or the log.
+ * Users and roles are restored too, so protected keys stay protected. Throws BoltInvalid, BoltNoBucket, or
+ * RestoreCutShort if an earlier attempt was interrupted.
  */
 export async function restoreState(store: StateStore, path: string): Promise<Restored> {
   for (const _ of store.keys('revisions', {})) throw cutShort();
@@ -85,7 +84,7 @@ export async function restoreState(store: StateStore, path: string): Promise<Res
       store.put('meta', META_COMPACTION, encodeCompaction(row));
     }
     const hasUsers = await restoreAccess(store, file);
-    // Last, as what says that all is there.
+    // Written last, because this row marks the restore as complete.
     const applied = { index: 0, term: 0, revision, keyCount: newest.size };
     store.put('meta', META_APPLIED, encodeApplied(applied, hasUsers));
     store.endBatch();
@@ -97,12 +96,12 @@ export async function restoreState(store: StateStore, path: string): Promise<Res
 }
 
 function cutShort(): CodedError {
-  return new CodedError('RestoreCutShort', 'an earlier restore into this folder was cut short', {
+  return new CodedError('RestoreCutShort', 'an earlier restore into this folder was interrupted', {
     hint: 'Remove the data folder and start again.',
   });
 }
 
-/** In the order of revisions, so that each version knows the one that it replaced. */
+/** Restores in revision order, so that each version can refer to the one that it replaced. */
 async function restoreKeys(store: StateStore, file: BoltFile, newest: Newest): Promise<number> {
   let last = 0;
   let rows = 0;
@@ -141,7 +140,7 @@ async function restoreKeys(store: StateStore, file: BoltFile, newest: Newest): P
   return last;
 }
 
-/** Whether there are or were any users. */
+/** Restores users and roles. Returns true if authentication was ever set up. */
 async function restoreAccess(store: StateStore, file: BoltFile): Promise<boolean> {
   let access: AccessMeta | undefined;
   for await (const { key, value } of file.rows(AUTH_BUCKET)) {
@@ -155,13 +154,13 @@ async function restoreAccess(store: StateStore, file: BoltFile): Promise<boolean
   for await (const { key, value } of file.rows(ROLES_BUCKET)) {
     store.put('meta', roleKey(key), encodeRole(decodeRole(value)));
   }
-  // etcd has these rows from its first start on.
+  // etcd writes these rows at its first start, even without users.
   if (access === undefined || (!access.enabled && access.revision <= 1)) return false;
   store.put('meta', META_ACCESS, encodeAccess(access));
   return true;
 }
 
-/** Revisions whose removal was asked for, and is done; 0 for never. */
+/** Returns the scheduled and finished compact revisions, which are 0 if there was no compaction. */
 async function readCompaction(file: BoltFile): Promise<{ scheduled: number; finished: number }> {
   const found = new Map<string, number>();
   for await (const { key, value } of file.rows(META_BUCKET)) {

@@ -22,27 +22,26 @@ import { etcdKeyRow } from './etcd-rows.ts';
 import { CONSISTENT_INDEX, etcdBuckets, META_BUCKET } from './etcd-schema.ts';
 
 const EVERYTHING = { key: Buffer.alloc(0), end: Buffer.of(0) };
-/** What etcd starts the sum with. */
+/** etcd seeds the hash with the bucket name. */
 const KEY_BUCKET = Buffer.from('key');
 
 export interface KvHash {
   hash: number;
-  /** Up to which the sum goes. */
+  /** The last revision that the hash covers. */
   hashRevision: number;
-  /** 0 if nothing was ever compacted. */
+  /** 0 if nothing has been compacted. */
   compactRevision: number;
   /** Current revision of the view. */
   revision: number;
 }
 
 /**
- * The sum over the history at `revision`, 0 for the current one, as etcd forms it (HashByRev): equal
- * on all members whose history is equal, in which compaction was asked for at the same revision.
- * Neither how far its removal has come nor what the file looks like matters.
+ * Hashes the history up to `revision` (0 for the current one), as etcd's HashByRev does. The hash is equal on all
+ * members with the same history and compact revision, regardless of compaction progress or file layout.
  *
- * Of what is not compacted every change counts. Of what is at or below the compact revision those
- * versions count that are still the newest at `revision`; if there is no key at all at `revision`,
- * those that compaction leaves. Throws FutureRev, and Compacted below the compact revision.
+ * It covers every change after the compact revision, and the earlier versions that are still current at `revision`. If
+ * no key exists at `revision`, it covers the versions that survive compaction instead. Throws FutureRev, or Compacted
+ * below the compact revision.
  */
 export async function hashKv(
   view: StateView,
@@ -54,7 +53,7 @@ export async function hashKv(
   return hasher.run();
 }
 
-/** The sum over the whole logical state (etcd's Hash), in which only the log's position is left out. */
+/** Hashes the entire logical state except the applied index (etcd's Hash). */
 export async function hashState(
   view: StateView,
   schedule: Schedule,
@@ -83,7 +82,7 @@ class HistoryHasher {
   readonly #compactRevision: number;
   readonly #revision: number;
   #hash = crc32c(KEY_BUCKET);
-  /** Whether there is no key at all at the revision; looked up when it first matters. */
+  /** True if no key exists at the revision. Computed on first use. */
   #isEmpty: boolean | undefined;
 
   constructor(view: StateView, revision: number, pacer: Pacer) {
@@ -99,7 +98,7 @@ class HistoryHasher {
   }
 
   async run(): Promise<KvHash> {
-    // etcd takes a negative revision for one before all others.
+    // etcd treats a negative revision as earlier than all others.
     const end = Math.max(this.#revision, 0) + 1;
     for (const row of this.#view.range('revisions', { lt: revisionKey(end, 0) })) {
       if (revisionMain(row.key) > this.#compactRevision || (await this.#counts(row))) {
@@ -116,7 +115,7 @@ class HistoryHasher {
     };
   }
 
-  /** For a row at or below the compact revision. */
+  /** Returns true if a row at or below the compact revision belongs in the hash. */
   async #counts({ key, value }: Row): Promise<boolean> {
     if (isDelete(value)) return false;
     const version = {

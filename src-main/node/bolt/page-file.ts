@@ -1,17 +1,17 @@
 import type { FileHandle } from 'node:fs/promises';
 import { PAGE_BYTES } from './format.ts';
 
-/** What is gathered before it is written. A page that is larger has a buffer of its own. */
+/** The size of the write buffer. A larger page gets its own buffer. */
 const BUFFER_BYTES = 1024 * 1024;
 
-/** Where the pages of a new file are appended, through a bounded buffer. */
+/** Appends pages to a new file through a bounded buffer. */
 export class PageFile {
   readonly #file: FileHandle;
   readonly #full: Buffer[] = [];
   #open: Buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   #used = 0;
   #nextPage: number;
-  /** Byte of the file where the next write goes. */
+  /** The file offset of the next write. */
   #position: number;
 
   constructor(file: FileHandle, firstPage: number) {
@@ -20,17 +20,17 @@ export class PageFile {
     this.#position = firstPage * PAGE_BYTES;
   }
 
-  /** How many pages the file has so far. */
+  /** The number of pages allocated so far. */
   get pages(): number {
     return this.#nextPage;
   }
 
-  /** Set once a buffer is full: the caller then waits for `drain` before it goes on. */
+  /** True once a buffer is full. The caller must then await `drain`. */
   get needsDrain(): boolean {
     return this.#full.length > 0;
   }
 
-  /** Room for a page of at least `bytes`, of which the caller writes every one up to `bytes`. */
+  /** Allocates a page of at least `bytes`. The caller must write all of the first `bytes` bytes. */
   append(bytes: number): { id: number; page: Buffer } {
     const pages = Math.ceil(bytes / PAGE_BYTES);
     const length = pages * PAGE_BYTES;
@@ -45,7 +45,7 @@ export class PageFile {
       page = this.#open.subarray(this.#used, this.#used + length);
       this.#used += length;
     }
-    // What the buffer held before must not get into the file.
+    // Zeroes the padding, so that uninitialised memory does not leak into the file.
     page.fill(0, bytes);
     return { id, page };
   }
@@ -70,7 +70,7 @@ export class PageFile {
   }
 }
 
-/** A write may take less than it is given. */
+/** Writes all bytes, continuing after short writes. */
 export async function writeAll(file: FileHandle, bytes: Buffer, position: number): Promise<void> {
   for (let at = 0; at < bytes.length; ) {
     const { bytesWritten } = await file.write(bytes, at, bytes.length - at, position + at);

@@ -71,7 +71,7 @@ describe('reading a bbolt file', () => {
     const pages = bytes.length / PAGE_BYTES;
     const meta = { pageBytes: PAGE_BYTES, rootPage: 2, freelistPage: 2, pages, transaction: 7 };
     encodeMetaPage(1, meta).copy(newer, PAGE_BYTES);
-    await expect(readAll(newer)).rejects.toThrow('page 2 is not what it should be');
+    await expect(readAll(newer)).rejects.toThrow('page 2 has an invalid header');
   });
 
   it('finds damage to the head of any page, and never reads beyond one', async () => {
@@ -107,7 +107,7 @@ describe('reading a bbolt file', () => {
     const tree = Number(bytes.readBigUInt64LE(value));
     // The first child of the bucket's root is the root itself.
     bytes.writeBigUInt64LE(BigInt(tree), tree * PAGE_BYTES + 16 + 8);
-    await expect(readAll(bytes)).rejects.toThrow('a tree without end');
+    await expect(readAll(bytes)).rejects.toThrow('the tree is too deep');
   });
 
   it('names a bucket that is missing', async () => {
@@ -180,6 +180,6 @@ describe('the digest behind a snapshot', () => {
     }
     const leaf = { id: root + levels, flags: LEAF_PAGE, count: 0, overflow: 0 };
     writePageHeader(bytes.subarray(leaf.id * PAGE_BYTES), leaf);
-    await expect(readAll(bytes)).rejects.toThrow(/a page that comes twice/);
+    await expect(readAll(bytes)).rejects.toThrow(/a page is referenced twice/);
   });
 });

@@ -18,19 +18,19 @@ import {
 } from './format.ts';
 import type { BoltRow } from './tree-writer.ts';
 
-/** Sizes of pages that a file may have: that of the memory pages of whoever wrote it. */
+/** The accepted page sizes. bbolt uses the memory page size of the machine that created the file. */
 const MIN_PAGE_BYTES = 512;
 const MAX_PAGE_BYTES = 65_536;
-/** A page with its overflow above this is taken for a corrupt one before memory is spent on it. */
+/** A page whose overflow makes it larger than this is rejected as corrupt before memory is allocated. */
 const MAX_NODE_BYTES = 256 * 1024 * 1024;
-/** No tree of any real size comes near it. */
+/** Far deeper than any real tree. */
 const MAX_DEPTH = 32;
-/** Rows handed out before the event loop gets its turn. */
+/** The number of rows between yields to the event loop. */
 const ROWS_PER_TURN = 1_000;
 const DIGEST_BYTES = 32;
 const READ_BYTES = 256 * 1024;
 
-/** A page, or what stands for one in the value of a small bucket. */
+/** A page, or the inline page in the value of a small bucket. */
 interface Node {
   bytes: Buffer;
   isLeaf: boolean;
@@ -40,15 +40,15 @@ interface Node {
 interface Element {
   flags: number;
   key: Buffer;
-  /** Of a leaf. */
+  /** Set for a leaf element. */
   value: Buffer;
-  /** Of a branch. */
+  /** Set for a branch element. */
   child: number;
 }
 
 /**
- * A bbolt database opened for reading, from etcd or from us, with or without a digest behind it. It
- * is read page by page, and each page is checked before anything of it is handed out.
+ * Reads a bbolt database, with or without a trailing snapshot digest. It reads page by page, and validates each page
+ * before returning any of its data.
  */
 export class BoltFile {
   readonly path: string;
@@ -63,13 +63,13 @@ export class BoltFile {
     this.#meta = meta;
   }
 
-  /** Throws BoltInvalid for what is no bbolt database or is shorter than it says. */
+  /** Throws BoltInvalid if the file is truncated or is not a bbolt database. */
   static async open(path: string): Promise<BoltFile> {
     const file = await open(path, 'r');
     try {
       const { size } = await file.stat();
       const meta = await readMeta(file, path);
-      if (!(meta.pages * meta.pageBytes <= size)) throw boltInvalid(path, 'it is cut short');
+      if (!(meta.pages * meta.pageBytes <= size)) throw boltInvalid(path, 'it is truncated');
       return new BoltFile(path, file, size, meta);
     } catch (error) {
       await file.close();
@@ -81,14 +81,14 @@ export class BoltFile {
     return this.#file.close();
   }
 
-  /** Whether a snapshot's digest stands behind the database. A file copied from a data folder has none. */
+  /** True if a snapshot digest follows the database. A file copied from a data directory has none. */
   get hasDigest(): boolean {
     return this.#fileBytes % MIN_PAGE_BYTES === DIGEST_BYTES;
   }
 
-  /** Reads the whole file and throws BoltInvalid unless the digest behind it is that of the file. */
+  /** Reads the entire file, and throws BoltInvalid unless it matches the trailing digest. */
   async checkDigest(): Promise<void> {
-    if (!this.hasDigest) throw boltInvalid(this.path, 'no digest stands behind it');
+    if (!this.hasDigest) throw boltInvalid(this.path, 'it has no digest');
     const hash = createHash('sha256');
     const end = this.#fileBytes - DIGEST_BYTES;
     for (let at = 0; at < end; at += READ_BYTES) {
@@ -98,7 +98,7 @@ export class BoltFile {
     if (!hash.digest().equals(digest)) throw boltInvalid(this.path, 'its digest does not match');
   }
 
-  /** Names of the buckets, in order. */
+  /** Returns the bucket names in order. */
   async buckets(): Promise<string[]> {
     const names: string[] = [];
     for await (const { flags, key } of this.#walk(await this.#page(this.#meta.rootPage))) {
@@ -107,7 +107,7 @@ export class BoltFile {
     return names;
   }
 
-  /** The bucket's rows, in order. Throws BoltNoBucket, and BoltInvalid wherever it meets damage. */
+  /** Yields a bucket's rows in order. Throws BoltNoBucket, or BoltInvalid on corruption. */
   async *rows(bucket: string): AsyncGenerator<BoltRow, undefined> {
     let rows = 0;
     for await (const { flags, key, value } of this.#walk(await this.#root(bucket))) {
@@ -122,7 +122,8 @@ export class BoltFile {
     const name = Buffer.from(bucket);
     for await (const { flags, key, value } of this.#walk(await this.#page(this.#meta.rootPage))) {
       if ((flags & BUCKET_FLAG) === 0 || !key.equals(name)) continue;
-      if (value.length < BUCKET_BYTES) throw boltInvalid(this.path, `bucket "${bucket}" is torn`);
+      if (value.length < BUCKET_BYTES)
+        throw boltInvalid(this.path, `bucket "${bucket}" is truncated`);
       const page = readPageNumber(value, 0);
       return page === 0 ? this.#inline(value.subarray(BUCKET_BYTES)) : this.#page(page);
     }
@@ -130,8 +131,8 @@ export class BoltFile {
   }
 
   /**
-   * All rows of a tree, depth first. That keys ascend shows that no page with rows is met twice; of
-   * those without, a few could stand for more than anybody could walk, so all are counted.
+   * Yields all rows of a tree, depth first. Ascending keys prove that no page with rows is visited twice. A few shared
+   * pages without rows could still make the walk exponential, so visited pages are also counted.
    */
   async *#walk(root: Node): AsyncGenerator<Element, undefined> {
     const path: { node: Node; next: number }[] = [{ node: root, next: 0 }];
@@ -151,10 +152,10 @@ export class BoltFile {
         yield element;
         continue;
       }
-      if (path.length >= MAX_DEPTH) throw boltInvalid(this.path, 'a tree without end');
+      if (path.length >= MAX_DEPTH) throw boltInvalid(this.path, 'the tree is too deep');
       const node = await this.#page(element.child);
       pages += Math.ceil(node.bytes.length / this.#meta.pageBytes);
-      if (pages > this.#meta.pages) throw boltInvalid(this.path, 'a page that comes twice');
+      if (pages > this.#meta.pages) throw boltInvalid(this.path, 'a page is referenced twice');
       path.push({ node, next: 0 });
     }
     return undefined;
@@ -162,13 +163,13 @@ export class BoltFile {
 
   async #page(id: number): Promise<Node> {
     const { pageBytes, pages } = this.#meta;
-    // Written so that a number that cannot be one is refused, too.
+    // The negated form also rejects NaN.
     if (!(id >= 2 && id < pages)) throw boltInvalid(this.path, `page ${id} of ${pages}`);
     const first = await this.#read(id * pageBytes, pageBytes);
     const header = readPageHeader(first);
     const { flags, overflow } = header;
     if (header.id !== id || (flags !== LEAF_PAGE && flags !== BRANCH_PAGE)) {
-      throw boltInvalid(this.path, `page ${id} is not what it should be`);
+      throw boltInvalid(this.path, `page ${id} has an invalid header`);
     }
     const length = (overflow + 1) * pageBytes;
     if (id + overflow >= pages || length > MAX_NODE_BYTES) {
@@ -179,10 +180,11 @@ export class BoltFile {
   }
 
   #inline(bytes: Buffer): Node {
-    if (bytes.length < PAGE_HEADER_BYTES) throw boltInvalid(this.path, 'a small bucket is torn');
+    if (bytes.length < PAGE_HEADER_BYTES)
+      throw boltInvalid(this.path, 'an inline bucket is truncated');
     const { flags, count } = readPageHeader(bytes);
-    if (flags !== LEAF_PAGE) throw boltInvalid(this.path, 'a small bucket is not a leaf');
-    return this.#node(bytes, flags, count, 'a small bucket');
+    if (flags !== LEAF_PAGE) throw boltInvalid(this.path, 'an inline bucket is not a leaf');
+    return this.#node(bytes, flags, count, 'an inline bucket');
   }
 
   #node(bytes: Buffer, flags: number, count: number, what: string): Node {
@@ -200,7 +202,7 @@ export class BoltFile {
     const middle = start + bytes.readUInt32LE(isLeaf ? at + 8 : at + 4);
     const end = isLeaf ? middle + bytes.readUInt32LE(at + 12) : middle;
     if (end > bytes.length || start === middle) {
-      throw boltInvalid(this.path, 'a row reaches beyond its page');
+      throw boltInvalid(this.path, 'a row extends beyond its page');
     }
     return {
       flags,
@@ -213,12 +215,15 @@ export class BoltFile {
   async #read(position: number, length: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafeSlow(length);
     const got = await readFull(this.#file, bytes, position);
-    if (got < length) throw boltInvalid(this.path, 'it is cut short');
+    if (got < length) throw boltInvalid(this.path, 'it is truncated');
     return bytes;
   }
 }
 
-/** The newer of the two metas. If the first one is torn, nobody says where the second one is. */
+/**
+ * Returns the newer valid meta page. Every page size is tried, because the first meta page, which gives the size, may
+ * be corrupt.
+ */
 async function readMeta(file: FileHandle, path: string): Promise<Meta> {
   let best: Meta | undefined;
   const candidates = [0];
@@ -228,7 +233,7 @@ async function readMeta(file: FileHandle, path: string): Promise<Meta> {
     await readFull(file, bytes, position);
     const meta = decodeMetaPage(bytes);
     if (meta === undefined || !isPageSize(meta.pageBytes)) continue;
-    // What looks like a meta anywhere else is a row's value.
+    // At any other offset, an apparent meta page is part of a row's value.
     if (position !== 0 && position !== meta.pageBytes) continue;
     if (best === undefined || meta.transaction > best.transaction) best = meta;
   }

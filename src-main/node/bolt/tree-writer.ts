@@ -11,7 +11,7 @@ import {
 } from './format.ts';
 import type { PageFile } from './page-file.ts';
 
-/** bbolt panics over a branch with fewer when a child of it shrinks. */
+/** bbolt panics if it rebalances a child of a branch with fewer children. */
 const MIN_CHILDREN = 2;
 
 export interface BoltRow {
@@ -25,8 +25,8 @@ interface Child {
 }
 
 /**
- * Writes one bucket's tree bottom-up from rows in key order. Holds one leaf's rows, and one page of
- * children for each level above.
+ * Writes one bucket's tree bottom-up from rows in key order. It buffers only one leaf, and one page of children per
+ * branch level.
  */
 export class TreeWriter {
   readonly #file: PageFile;
@@ -55,13 +55,13 @@ export class TreeWriter {
     this.#bytes += bytes;
   }
 
-  /** Writes what is left; answers the root page. */
+  /** Writes the remaining pages and returns the root page. */
   finish(): number {
     const bottom = this.#levels[0];
     if (this.#rows.length > 0 || bottom === undefined) this.#writeLeaf();
     for (let i = 0; ; i++) {
       const level = this.#levels[i] as BranchLevel;
-      // A level with one child in all is not needed: the child is the root.
+      // A level with a single child is not needed: that child is the root.
       if (level.onlyChild !== undefined) return level.onlyChild;
       level.finish();
     }
@@ -84,7 +84,7 @@ export class TreeWriter {
       data += key.length + value.length;
       element += ELEMENT_BYTES;
     }
-    // A copy: the key may be a view of a large row.
+    // Copied, because the key may be a view of a large row.
     this.#level(0).add({ key: Buffer.from(rows[0]?.key ?? []), page: id });
     this.#rows = [];
     this.#bytes = PAGE_HEADER_BYTES;
@@ -100,12 +100,12 @@ export class TreeWriter {
   }
 }
 
-/** The branch pages of one level. Holds back as many children as make sure that no page has one. */
+/** Writes the branch pages of one level. It holds back enough children that no page ends up with only one. */
 class BranchLevel {
   readonly #file: PageFile;
   readonly #toParent: (child: Child) => void;
   #children: Child[] = [];
-  /** How many of the children go into the next page, and its size. */
+  /** The number of children that fit in the next page, and that page's size. */
   #fitting = 0;
   #bytes = PAGE_HEADER_BYTES;
   #total = 0;
@@ -115,7 +115,7 @@ class BranchLevel {
     this.#toParent = toParent;
   }
 
-  /** The page of the level's one child; undefined if it has more. */
+  /** The page of this level's only child; undefined if it has several. */
   get onlyChild(): number | undefined {
     return this.#total === 1 ? this.#children[0]?.page : undefined;
   }
@@ -143,7 +143,7 @@ class BranchLevel {
     this.#bytes += bytes;
   }
 
-  /** Writes a page of the first `count` children and measures the others anew. */
+  /** Writes the first `count` children as a page, and recomputes how many of the rest fit. */
   #write(count: number): void {
     const children = this.#children.slice(0, count);
     const rest = this.#children.slice(count);

@@ -16,16 +16,15 @@ export type { BoltRow } from './tree-writer.ts';
 /** A bucket to be written. */
 export interface BoltBucket {
   name: string;
-  /** In ascending order of the keys. */
+  /** In ascending key order. */
   rows: AsyncIterable<BoltRow> | Iterable<BoltRow>;
 }
 
 const META_PAGES = 2;
 
 /**
- * Writes a bbolt database into an empty file, in one pass: each page once, the meta pages last. What
- * it holds in memory does not grow with the number of rows. Buckets come in ascending order of their
- * names. Answers the size of the file in bytes; it is not synced.
+ * Writes a bbolt database to an empty file in one pass, with the meta pages last. Memory use does not grow with the
+ * number of rows. Buckets must be sorted by name. Returns the file size in bytes, and does not sync the file.
  */
 export async function writeBoltFile(
   file: FileHandle,

@@ -3,7 +3,7 @@ import { DiskError } from '../../proto/raftdeck/inspect.ts';
 import type { WalFile, WalFiles } from '../wal/files.ts';
 import type { Faults } from './faults.ts';
 
-/** The log's files, with the faults of the disk: slow to sync, full, or broken. */
+/** Wraps the WAL files with the injected disk faults: slow sync, disk full or I/O error. */
 export function faultyFiles(files: WalFiles, faults: Faults, clock: Clock): WalFiles {
   const wrap = (file: WalFile): WalFile => ({
     write: async (bytes, position) => {
@@ -16,7 +16,7 @@ export function faultyFiles(files: WalFiles, faults: Faults, clock: Clock): WalF
         await new Promise<void>((resolve) => clock.setTimer(syncDelayMs, resolve));
       }
       if (faults.disk.error === DiskError.BROKEN) {
-        throw diskError('EIO', 'i/o error, fdatasync (on purpose)');
+        throw diskError('EIO', 'i/o error, fdatasync (injected fault)');
       }
       await file.datasync();
     },
@@ -35,7 +35,7 @@ export function faultyFiles(files: WalFiles, faults: Faults, clock: Clock): WalF
 
 function assertRoom(faults: Faults): void {
   if (faults.disk.error === DiskError.FULL) {
-    throw diskError('ENOSPC', 'no space left on device, write (on purpose)');
+    throw diskError('ENOSPC', 'no space left on device, write (injected fault)');
   }
 }
 

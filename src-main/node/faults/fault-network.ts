@@ -8,7 +8,7 @@ import type { Faults } from './faults.ts';
 
 const PER_MILLE = 1_000;
 
-/** The connections to other members, with the faults of each link. */
+/** Wraps the peer connections with the injected link faults. */
 export function faultyNetwork(
   network: NodeNetwork,
   faults: Faults,
@@ -26,7 +26,7 @@ export function faultyNetwork(
 
 type Way = 'out' | 'in';
 
-/** Things that a delayed link holds up, each way; what comes beyond is lost. */
+/** The maximum number of deliveries that a delayed link queues per direction. Further ones are dropped. */
 export const MAX_HELD = 10_000;
 
 interface Held {
@@ -34,12 +34,12 @@ interface Held {
   deliver(): void;
 }
 
-/** What happens to a message between this member and another one. */
+/** Applies the link faults to messages between this member and its peers. */
 class Link {
   readonly #faults: Faults;
   readonly #clock: Clock;
   readonly #random: Random;
-  /** In order, by way and member: nothing overtakes what was held up before it. */
+  /** A FIFO queue per direction and peer, so that delayed messages are never reordered. */
   readonly #held = new Map<string, Held[]>();
 
   constructor(faults: Faults, clock: Clock, random: Random) {
@@ -53,13 +53,13 @@ class Link {
     return fault !== undefined && (way === 'out' ? fault.cutOutgoing : fault.cutIncoming);
   }
 
-  /** One message alone may be lost. */
+  /** Decides at random whether to drop one message. */
   loses(peer: bigint): boolean {
     const { lossPerMille = 0 } = this.#faults.link(peer) ?? {};
     return lossPerMille > 0 && this.#random.below(PER_MILLE) < lossPerMille;
   }
 
-  /** Delivers it now, later in order, or never. The delay of a link is split between its two directions. */
+  /** Delivers a message now, later or never. A link's delay is split between its two directions. */
   pass(peer: bigint, way: Way, deliver: () => void): void {
     if (this.isCut(peer, way)) return;
     const delayMs = (this.#faults.link(peer)?.delayMs ?? 0) / 2;
@@ -85,7 +85,7 @@ class Link {
       const until = this.#clock.nowMs();
       while (held[0] !== undefined && held[0].atMs <= until) {
         const { deliver } = held.shift() as Held;
-        // Messages that are under way when a link is cut are lost.
+        // Messages in flight are lost when the link is cut.
         if (!this.isCut(peer, way)) deliver();
       }
       if (held.length === 0) this.#held.delete(key);
@@ -93,7 +93,7 @@ class Link {
     });
   }
 
-  /** A stream of any length. Rejects as soon as the link is cut. */
+  /** Passes a stream through, and rejects as soon as the link is cut. */
   async *stream<T>(peer: bigint, way: Way, items: AsyncIterable<T>): AsyncIterable<T> {
     for await (const item of items) {
       this.assertUncut(peer, way);
@@ -102,7 +102,8 @@ class Link {
   }
 
   assertUncut(peer: bigint, way: Way): void {
-    if (this.isCut(peer, way)) throw new CodedError('PeerUnknown', 'the link is cut on purpose');
+    if (this.isCut(peer, way))
+      throw new CodedError('PeerUnknown', 'the link is cut (injected fault)');
   }
 }
 

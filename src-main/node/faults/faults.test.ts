@@ -114,11 +114,13 @@ describe('links', () => {
       yield Buffer.from('b');
     }
     await expect(opened.sendSnapshot(PEER, {} as never, chunks())).rejects.toThrow(
-      /cut on purpose/,
+      /cut \(injected fault\)/,
     );
     expect(asked).toEqual(['a']);
     faults.set(set(link({ cutIncoming: true })));
-    await expect(inner().snapshot(PEER, {} as never, chunks())).rejects.toThrow(/cut on purpose/);
+    await expect(inner().snapshot(PEER, {} as never, chunks())).rejects.toThrow(
+      /cut \(injected fault\)/,
+    );
   });
 
   test('a delayed link keeps the order, also when the delay is taken away', () => {
@@ -234,7 +236,7 @@ describe('a set of faults', () => {
     expect(refusalOfFaults(set({ links: [{ peer: 1n }, { peer: 1n }] }))).toMatch(/twice/);
     expect(refusalOfFaults(set(link({ lossPerMille: 1_001 })))).toMatch(/thousand/);
     expect(refusalOfFaults(set({ durationMs: MAX_DURATION_MS + 1 }))).toMatch(/at most/);
-    expect(refusalOfFaults(set({ disk: { error: 7 as DiskError } }))).toMatch(/no such error/);
+    expect(refusalOfFaults(set({ disk: { error: 7 as DiskError } }))).toMatch(/unknown disk error/);
     const many = Array.from({ length: 65 }, (_, i) => ({ peer: BigInt(i + 1) }));
     expect(refusalOfFaults(set({ links: many }))).toMatch(/at most 64 links/);
   });

@@ -6,7 +6,7 @@ import {
   type LinkFault,
 } from '../../proto/raftdeck/inspect.ts';
 
-/** Larger values are refused as mistakes: nobody could reach the member any more. */
+/** Larger values are rejected as mistakes, because they would make the member unreachable. */
 export const MAX_DELAY_MS = 60_000;
 export const MAX_DURATION_MS = 3_600_000;
 export const MAX_LINKS = 64;
@@ -14,8 +14,8 @@ export const MAX_LINKS = 64;
 const NO_DISK_FAULT: DiskFault = { syncDelayMs: 0, error: DiskError.NONE };
 
 /**
- * The faults that are in force on one member's links and disk. They work through io.ts, so the rest of the node knows
- * nothing of them.
+ * The active faults on one member's links and disk. They are injected through io.ts, so the rest of the node is unaware
+ * of them.
  */
 export class Faults {
   readonly #clock: Clock;
@@ -29,7 +29,7 @@ export class Faults {
     this.#clock = clock;
   }
 
-  /** Undefined if the disk has no fault. */
+  /** Returns undefined if the link to this peer has no fault. */
   link(peer: bigint): LinkFault | undefined {
     return this.#links.get(peer);
   }
@@ -38,18 +38,18 @@ export class Faults {
     return this.#disk;
   }
 
-  /** What is in force, with the time that is left of it. */
+  /** Returns the active faults and their remaining duration. */
   get(): FaultSet {
     const left = this.#endsAtMs === undefined ? 0 : this.#endsAtMs - this.#clock.nowMs();
     return {
       links: [...this.#links.values()],
       disk: this.#disk,
-      // 0 would mean for ever.
+      // At least 1, because 0 means no time limit.
       durationMs: this.#endsAtMs === undefined ? 0 : Math.max(1, Math.round(left)),
     };
   }
 
-  /** Replaces all of it. */
+  /** Replaces all active faults. */
   set({ links, disk, durationMs }: FaultSet): void {
     this.#cancelEnd();
     this.#cancelEnd = () => {};
@@ -67,24 +67,24 @@ export class Faults {
     this.set(FaultSet.fromPartial({}));
   }
 
-  /** Called whenever other faults, or none, are in force. */
+  /** Registers a listener for changes to the active faults. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 }
 
-/** Why these faults are refused, as text for the user; undefined if they are valid. */
+/** Returns an error message if the faults are invalid. */
 export function refusalOfFaults({ links, disk, durationMs }: FaultSet): string | undefined {
   if (links.length > MAX_LINKS) return `at most ${MAX_LINKS} links`;
-  if (new Set(links.map(({ peer }) => peer)).size < links.length) return 'a link is named twice';
+  if (new Set(links.map(({ peer }) => peer)).size < links.length) return 'a link is listed twice';
   if (links.some(({ peer }) => peer === 0n)) return 'a link must name the member at its other end';
   const delays = [...links.map(({ delayMs }) => delayMs), disk?.syncDelayMs ?? 0];
   if (delays.some((ms) => ms > MAX_DELAY_MS)) return `at most ${MAX_DELAY_MS} ms of delay`;
   if (links.some(({ lossPerMille }) => lossPerMille > 1_000)) {
-    return 'of a thousand messages at most a thousand are lost';
+    return 'the loss must be at most 1000 per mille';
   }
   if (durationMs > MAX_DURATION_MS) return `at most ${MAX_DURATION_MS} ms`;
   const errors: (number | undefined)[] = [DiskError.NONE, DiskError.FULL, DiskError.BROKEN];
-  if (!errors.includes(disk?.error ?? DiskError.NONE)) return 'no such error of a disk';
+  if (!errors.includes(disk?.error ?? DiskError.NONE)) return 'unknown disk error';
   return undefined;
 }

@@ -3,7 +3,9 @@ import { faultyFiles } from './fault-files.ts';
 import { faultyNetwork } from './fault-network.ts';
 import type { Faults } from './faults.ts';
 
-/** `io` with the faults in force. The state in LMDB has none: what it loses is still in the log. */
+/**
+ * Wraps `io` with the injected faults. LMDB is not affected, because any state that it loses is replayed from the WAL.
+ */
 export function faultyIo(io: NodeIo, faults: Faults): NodeIo {
   const { clock, random, disk, network } = io;
   return {

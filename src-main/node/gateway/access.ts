@@ -4,19 +4,19 @@ import type { WebAccess } from '../config/web-access.ts';
 
 const ANY = '*';
 
-/** Programs may call under any name, pages of other sites may not. */
+/** The default policy: any host name is accepted, and cross-origin browser requests are rejected. */
 export const FOR_PROGRAMS: WebAccess = { origins: new Set(), hosts: new Set([ANY]) };
 
-/** Why a request is refused, and with which status. */
+/** The HTTP status and message for a rejected request. */
 export interface Refusal {
   readonly status: number;
   readonly text: string;
 }
 
 /**
- * Keeps pages of other sites away from the member, which a browser on this machine can reach. A page needs no leave to
- * send a simple POST, only to read the answer, so the request itself is refused. And a page whose name was made to lead
- * here (DNS rebinding) counts as one of this member: its origin has a name then, where ours has an address.
+ * Protects the member from web pages of other origins. A page can send a simple POST without CORS permission, so the
+ * request itself must be rejected. Against DNS rebinding, a same-origin page must also use TLS, an IP address,
+ * localhost or a whitelisted name.
  */
 export function refusalOf(request: IncomingMessage, access: WebAccess): Refusal | undefined {
   const { host = '', origin } = request.headers;
@@ -24,16 +24,16 @@ export function refusalOf(request: IncomingMessage, access: WebAccess): Refusal 
   const name = nameOf(host);
   const isNamed = access.hosts.has(name);
   if (!isSecure && !isNamed && !access.hosts.has(ANY)) {
-    const text = `This member does not answer to "${name}". Add it to --host-whitelist, or use TLS.\n`;
+    const text = `The host name "${name}" is not allowed. Add it to --host-whitelist, or use TLS.\n`;
     return { status: 421, text };
   }
   if (origin === undefined || allowedOrigin(origin, access) !== undefined) return undefined;
   const isOwn = origin === `${isSecure ? 'https' : 'http'}://${host}`;
   if (isOwn && (isSecure || isNamed || name === 'localhost' || isIP(name) !== 0)) return undefined;
-  return { status: 403, text: `Pages of ${origin} may not call this member. Add it to --cors.\n` };
+  return { status: 403, text: `The origin ${origin} is not allowed. Add it to --cors.\n` };
 }
 
-/** As etcd, which tells browsers so with every answer. */
+/** Sets the CORS headers, which etcd sends with every response. */
 export function allowOrigin(
   response: ServerResponse,
   origin: string | undefined,
@@ -51,7 +51,7 @@ function allowedOrigin(origin: string | undefined, { origins }: WebAccess): stri
   return origin !== undefined && origins.has(origin) ? origin : undefined;
 }
 
-/** Without the port, and an IPv6 address without its brackets. */
+/** Strips the port, and the brackets of an IPv6 address. */
 function nameOf(host: string): string {
   return host.replace(/:\d*$/, '').replace(/^\[|\]$/g, '');
 }

@@ -3,8 +3,8 @@ import type { HalfRequests } from '../rpc/h2/half-requests.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
 /**
- * Answers the whole body. Rejects with RpcError for one that is too large, or if it was this client's turn to give way
- * to others. Never settles if the client leaves.
+ * Reads the complete body. Rejects with RpcError if it is too large, or is evicted because incomplete requests use too
+ * much memory. Never settles if the client disconnects.
  */
 export function readBody(
   request: IncomingMessage,

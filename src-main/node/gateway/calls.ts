@@ -11,9 +11,9 @@ import { type Message, messageOf } from './json/schema.ts';
 import { jsonToProto } from './json/to-proto.ts';
 import { answerError, JsonCall, type JsonCallDeps, type JsonMethod } from './json-call.ts';
 
-/** Of bodies that have begun and not ended, all together. */
+/** The memory limit for all incomplete request bodies together. */
 const MAX_HALF_BODY_BYTES = 64 * 1024 * 1024;
-/** Base64 takes a third more, and JSON needs names and quotes. */
+/** Base64 adds a third, and JSON adds names and quotes. */
 const BODY_FACTOR = 1.5;
 const EMPTY = '{}';
 
@@ -21,13 +21,13 @@ export interface JsonCallsOptions {
   readonly logger: Logger;
   readonly services: readonly ServiceImplementation[];
   readonly counts: CallCounts;
-  /** Of an encoded request, as for gRPC. */
+  /** The size limit of an encoded request, as for gRPC. */
   readonly maxReceiveBytes: number;
-  /** Aborted when the server begins to stop. */
+  /** Aborted when the server starts to stop. */
   readonly stopping: AbortSignal;
 }
 
-/** gRPC's methods over HTTP, under the paths that etcd's protos give them. */
+/** Serves the gRPC methods as JSON over HTTP, at the paths defined in etcd's proto files. */
 export class JsonCalls {
   readonly #maxReceiveBytes: number;
   readonly #deps: JsonCallDeps;
@@ -55,7 +55,7 @@ export class JsonCalls {
         throw new RpcError(RpcStatus.UNIMPLEMENTED, 'Method Not Allowed');
       }
       const body = await readBody(request, BODY_FACTOR * this.#maxReceiveBytes, this.#half);
-      // A lock may be waited for, and a watch may have nothing to tell, for as long as it takes.
+      // Disables the idle timeout, because a lock or a watch can be silent indefinitely.
       request.socket.setTimeout(0);
       const messages = this.#messages(method.input, body);
       const call = new JsonCall(this.#deps, method, request, response);
@@ -64,7 +64,7 @@ export class JsonCalls {
       else call.stream(called, called.kind === 'bidi' ? messages : messages.slice(0, 1), response);
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
-      // What is left of the body must be read, or it would block the connection.
+      // Drains the rest of the body, which would otherwise block the connection.
       request.resume();
       answerError(response, error);
     }

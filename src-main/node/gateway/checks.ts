@@ -4,10 +4,10 @@ import type { Backend } from '../api/backend.ts';
 import { apiError } from '../api/errors.ts';
 import { MEMBER } from '../auth/types.ts';
 
-/** Rejects with the reason if it fails. */
+/** A health check, which rejects with the reason for a failure. */
 type Check = (backend: Backend) => Promise<void>;
 
-/** A linearizable read that takes longer counts as failed. etcd: 5 s and two election time-outs. */
+/** The timeout of the linearizable read. etcd's default is 5 s plus two election timeouts. */
 const READ_TIMEOUT_MS = 7_000;
 const FIRST_KEY = RangeRequest.fromPartial({
   key: Buffer.from([0]),
@@ -20,12 +20,12 @@ async function readHere({ reads }: Backend): Promise<void> {
   await reads.keys(FIRST_KEY, () => MEMBER);
 }
 
-/** Where the state is elsewhere, a restart helps nobody who cannot reach it. */
+/** Always passes for a database-backed node, because restarting it cannot fix an unreachable database. */
 async function readOwn(backend: Backend): Promise<void> {
   if (backend.keepsNothing !== true) await readHere(backend);
 }
 
-/** An aborted read need not settle, so the answer does not depend on it. */
+/** Runs a linearizable read with its own timeout, because an aborted read may never settle. */
 export async function readWithQuorum(backend: Backend): Promise<void> {
   if (backend.status().leader === 0n) throw apiError('NoLeader');
   let timer: NodeJS.Timeout | undefined;
@@ -46,7 +46,7 @@ async function isNoLearner({ isLearner }: Backend): Promise<void> {
   if (isLearner) throw new Error('not supported for learner');
 }
 
-/** Under etcd's names. /livez tells a supervisor to restart the process, /readyz a load balancer to send requests. */
+/** The checks by etcd's names. A supervisor restarts the process if /livez fails; a load balancer routes by /readyz. */
 export const CHECKS: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
   '/livez': { serializable_read: readOwn },
   '/readyz': {
@@ -59,7 +59,7 @@ export const CHECKS: Readonly<Record<string, Readonly<Record<string, Check>>>> =
 
 export interface CheckResult {
   ok: boolean;
-  /** A line for each check. */
+  /** One line per check. */
   details: string;
 }
 

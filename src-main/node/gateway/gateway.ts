@@ -20,9 +20,9 @@ export interface GatewayDeps {
   access?: WebAccess;
   /** Undefined with --enable-grpc-gateway=false. */
   calls?: JsonCalls | undefined;
-  /** With --enable-v2. */
+  /** Set with --enable-v2. */
   v2?: V2Api | undefined;
-  /** What /metrics shows beyond the Backend; asked at each scrape. */
+  /** Returns the metrics that Backend does not provide. Called on each scrape. */
   metrics?: () => NodeMetrics;
 }
 
@@ -30,7 +30,7 @@ const pack = promisify<string, Buffer>(gzip);
 
 type Handler = (url: URL, response: ServerResponse) => void | Promise<void>;
 
-/** What the client port answers over HTTP/1.1, as etcd does: its state, and gRPC's methods as JSON. */
+/** Serves HTTP/1.1 on the client port, as etcd does: health, version, metrics and the JSON API. */
 export function createGateway(backend: Backend, deps: GatewayDeps): RequestListener {
   const gateway = new Gateway(backend, deps);
   return (request, response) => {
@@ -67,14 +67,14 @@ class Gateway {
     const { access = FOR_PROGRAMS, calls, v2 } = this.#deps;
     const refusal = refusalOf(request, access);
     if (refusal !== undefined) {
-      this.#deps.logger.warn('an HTTP request was refused', { reason: refusal.text.trim() });
+      this.#deps.logger.warn('rejected an HTTP request', { reason: refusal.text.trim() });
       request.resume();
       return answer(response, refusal.status, refusal.text);
     }
     allowOrigin(response, request.headers.origin, access);
     const path = pathOf(request);
     request.url = path;
-    // As Go's server does for whoever was given an address with a slash at its end.
+    // Redirects repeated slashes, as Go's server does. They occur when an endpoint is configured with a trailing slash.
     if (/^[^?]*\/\//.test(path)) {
       request.resume();
       response.setHeader(
@@ -90,7 +90,7 @@ class Gateway {
       return v2.handle(request, response);
     }
     const url = urlOf(request);
-    // The body is ignored, but must be read, or it would block the connection.
+    // Drains the unused body, which would otherwise block the connection.
     request.resume();
     if (request.method === 'OPTIONS') return answer(response, 200, '');
     if (url === undefined) return answer(response, 400, 'Bad Request\n');
@@ -114,7 +114,7 @@ class Gateway {
     answerJson(response, healthy ? 200 : 503, { health: String(healthy), reason });
   }
 
-  /** All checks of a probe, and each one under its own path. */
+  /** Returns a route for each probe, and one for each of its checks. */
   #checkRoutes(): [string, Handler][] {
     return Object.entries(CHECKS).flatMap(([probe, checks]) => {
       const all = Object.entries(checks);
@@ -137,7 +137,7 @@ class Gateway {
     answerJson(response, 200, { etcdserver: ETCD_RELEASE, etcdcluster: cluster });
   }
 
-  /** Packed for whoever asks for that, as Prometheus does: the same few words come again and again. */
+  /** Uses gzip if the client accepts it, as Prometheus does, because the text is very repetitive. */
   async #metrics(response: ServerResponse): Promise<void> {
     const node = this.#deps.metrics?.();
     const text = renderMetrics(this.#backend, this.#counters, node, this.#startTimeMs);
@@ -148,7 +148,7 @@ class Gateway {
   }
 }
 
-/** Some clients name the server in the request line, too. */
+/** Returns the path. Some clients send an absolute URL in the request line. */
 function pathOf({ url = '/' }: IncomingMessage): string {
   return url.replace(/^https?:\/\/[^/?]*/i, '') || '/';
 }

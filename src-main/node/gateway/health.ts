@@ -4,9 +4,9 @@ import type { Backend } from '../api/backend.ts';
 import { readWithQuorum } from './checks.ts';
 
 export interface HealthQuery {
-  /** Names of alarms that do not count. */
+  /** The names of alarms to ignore. */
   excludedAlarms: ReadonlySet<string>;
-  /** Only this member: no leader and no quorum are asked for. */
+  /** Checks only this member, without requiring a leader or a quorum. */
   serializable: boolean;
 }
 
@@ -15,8 +15,8 @@ const ALARM_NAMES = new Map<number, string>(
 );
 
 /**
- * What is wrong, as etcd's /health words it; empty if nothing is. No alarm, a leader, and a read that a quorum confirms
- * are asked for.
+ * Returns why the member is unhealthy, in the wording of etcd's /health, or an empty string. A healthy member has no
+ * alarm, has a leader, and can complete a linearizable read.
  */
 export async function illness(backend: Backend, query: HealthQuery): Promise<string> {
   for (const { alarm } of backend.state.alarms()) {

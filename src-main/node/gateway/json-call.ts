@@ -11,11 +11,11 @@ import { answer } from './answer.ts';
 import { protoToJson } from './json/from-proto.ts';
 import type { Message } from './json/schema.ts';
 
-/** As grpc-gateway has it: the HTTP status of each code, by its number. */
+/** The HTTP status for each gRPC status code, as in grpc-gateway. */
 const HTTP_STATUS = [
   ...[200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401],
 ];
-/** What a client wants a handler to see, as in `Grpc-Metadata-hasleader: true`. */
+/** The prefix of headers that become gRPC metadata, as in `Grpc-Metadata-hasleader: true`. */
 const METADATA_PREFIX = 'grpc-metadata-';
 
 export interface JsonMethod {
@@ -26,17 +26,17 @@ export interface JsonMethod {
 
 export interface JsonCallDeps {
   readonly logger: Logger;
-  /** Streams that are open, so that a stopping server can end them. */
+  /** The open streams, which the server closes when it stops. */
   readonly streams: Set<JsonCall>;
 }
 
-/** `error` is what etcd up to 3.5 calls the message, and some clients read no other. */
+/** Repeats the message as `error`, which is its name up to etcd 3.5 and the only one that some clients read. */
 export function answerError(response: ServerResponse, { status, message }: RpcError): void {
   const body = JSON.stringify({ code: status, message, error: message });
   answer(response, HTTP_STATUS[status] ?? 500, body, 'application/json');
 }
 
-/** The last line of a stream, in the words of today's etcd and of those up to 3.5. */
+/** Returns the final line of a failed stream, with the fields of both current etcd and etcd 3.5. */
 function errorLine({ status, message }: RpcError): string {
   const error = { code: status, message, grpc_code: status, http_code: HTTP_STATUS[status] };
   return `${JSON.stringify({ error })}\n`;
@@ -45,15 +45,15 @@ function errorLine({ status, message }: RpcError): string {
 export type UnaryMethod = Extract<MethodImplementation, { kind: 'unary' }>;
 type StreamMethod = Exclude<MethodImplementation, UnaryMethod>;
 
-/** One call of a gRPC method over HTTP/1.1. Its requests are whole and encoded when it begins. */
+/** One gRPC call over HTTP/1.1. All its requests are received and encoded before it starts. */
 export class JsonCall implements CallContext {
   readonly #deps: JsonCallDeps;
   readonly #method: JsonMethod;
-  /** Not the request itself: its connection may already have the next one while a handler still ends. */
+  /** Kept instead of the request, because the connection may receive the next request before the handler finishes. */
   readonly #headers: IncomingHttpHeaders;
   readonly #socket: Socket;
   readonly #response: ServerResponse;
-  /** The same, if the answer is a stream. */
+  /** The response, if it is streamed. */
   #stream: ServerResponse | undefined;
   #abort: AbortController | undefined;
   #aborted = false;
@@ -100,7 +100,7 @@ export class JsonCall implements CallContext {
     return this.#abort.signal;
   }
 
-  /** Of a method with one answer. Throws RpcError for a deadline that cannot be read. */
+  /** Runs a unary method. Throws RpcError for a malformed deadline. */
   run(method: UnaryMethod, request: Buffer): void {
     this.#begin([request]);
     method.invoke(request, this).then(
@@ -109,7 +109,7 @@ export class JsonCall implements CallContext {
     );
   }
 
-  /** The same for any number of answers. */
+  /** Runs a streaming method. Throws RpcError for a malformed deadline. */
   stream(method: StreamMethod, requests: readonly Buffer[], response: ServerResponse): void {
     this.#begin(requests);
     this.#stream = response;
@@ -135,7 +135,7 @@ export class JsonCall implements CallContext {
     this.#response.once('close', () => this.#end(RpcStatus.CANCELLED));
   }
 
-  /** Ends the call from outside; its handler sees the signal. */
+  /** Ends the call with an error and aborts the handler's signal. */
   end(error: RpcError): void {
     if (!this.#end(error.status)) return;
     const stream = this.#stream;
@@ -200,7 +200,7 @@ export class JsonCall implements CallContext {
     this.#method.count.sentBytes += length;
   }
 
-  /** False: it had ended before. */
+  /** Marks the call as ended. Returns false if it already was. */
   #end(status: RpcStatus): boolean {
     if (!this.#open) return false;
     this.#open = false;

@@ -9,27 +9,27 @@ import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 import { addProcessMetrics } from './process-metrics.ts';
 
-/** What the gateway counts itself. */
+/** The results of /health requests. */
 export interface HealthCounters {
   success: number;
   failures: number;
 }
 
 export interface NodeMetrics {
-  /** Changes of leader that this node has seen since it started. */
+  /** Leader changes since this node started. */
   leaderChanges: number;
-  /** Bytes; what --quota-backend-bytes amounts to. */
+  /** The effective value of --quota-backend-bytes. */
   quotaBytes: number;
-  /** Requests that wait for their entry, and those that were given up since the start. */
+  /** Requests waiting for their entry to be applied, and requests that have failed since startup. */
   proposals: { pending: number; failed: number };
-  /** By member. */
+  /** Keyed by member ID. */
   roundTrips: ReadonlyMap<bigint, LatencyHistogram>;
-  /** Absent where the node keeps its keys itself. */
+  /** Set only for a database-backed node. */
   database?: DatabaseMetrics;
   counters: NodeCounters;
 }
 
-/** As grpc-go writes them, by their number. */
+/** grpc-go's names of the status codes, in numeric order. */
 const CODES = [
   ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound'],
   ...['AlreadyExists', 'PermissionDenied', 'ResourceExhausted', 'FailedPrecondition', 'Aborted'],
@@ -37,7 +37,7 @@ const CODES = [
 ];
 const TYPES = { unary: 'unary', serverStream: 'server_stream', bidi: 'bidi_stream' } as const;
 
-/** Prometheus text format 0.0.4, under etcd's names so that its dashboards and alerts fit. */
+/** Renders Prometheus text format 0.0.4. It uses etcd's metric names, so that etcd dashboards and alerts work. */
 export function renderMetrics(
   backend: Backend,
   health: HealthCounters,
@@ -64,7 +64,7 @@ function addServerMetrics(text: MetricsText, backend: Backend): void {
   const gauge = (name: string, help: string, value: number) =>
     text.add(`etcd_server_${name}`, 'gauge', help, value);
   gauge('has_leader', 'Whether a leader exists.', Number(leader !== 0n));
-  gauge('is_leader', 'Whether this member leads.', Number(leader === backend.memberId));
+  gauge('is_leader', 'Whether this member is the leader.', Number(leader === backend.memberId));
   gauge('is_learner', 'Whether this member is a learner.', Number(isLearner));
   gauge('proposals_committed_total', 'Index of the last committed entry.', commitIndex);
   gauge('proposals_applied_total', 'Index of the last applied entry.', appliedIndex);
@@ -74,10 +74,10 @@ function addServerMetrics(text: MetricsText, backend: Backend): void {
   one('etcd_server_version', 'Version of the API that is served.', {
     server_version: ETCD_RELEASE,
   });
-  // As in etcd only once the members have agreed on one.
+  // As in etcd, this appears only after the members have agreed on a version.
   const cluster = backend.state.clusterVersion();
   if (cluster === undefined) return;
-  one('etcd_cluster_version', 'Version that all members speak.', {
+  one('etcd_cluster_version', 'Version that all members support.', {
     cluster_version: cluster.split('.').slice(0, 2).join('.'),
   });
 }
@@ -105,10 +105,10 @@ function addNodeMetrics(text: MetricsText, node: NodeMetrics): void {
   const counter = (name: string, help: string, value: number) =>
     text.add(`etcd_server_${name}`, 'counter', help, value);
   counter('leader_changes_seen_total', 'Leader changes seen.', leaderChanges);
-  counter('proposals_failed_total', 'Proposals that were given up.', proposals.failed);
+  counter('proposals_failed_total', 'Failed proposals.', proposals.failed);
   const gauge = (name: string, help: string, value: number) =>
     text.add(`etcd_server_${name}`, 'gauge', help, value);
-  gauge('proposals_pending', 'Proposals that wait to be committed.', proposals.pending);
+  gauge('proposals_pending', 'Proposals waiting to be committed.', proposals.pending);
   gauge('quota_backend_bytes', 'Backend quota.', quotaBytes);
   const disk = (name: string, help: string, times: LatencyHistogram) =>
     text.addTimes(`etcd_disk_${name}_duration_seconds`, help, [[{}, times]]);
@@ -128,10 +128,10 @@ function addPeerMetrics(
     text.addAll(`etcd_network_peer_${name}`, 'counter', help, samples);
   counter('sent_bytes_total', 'Bytes sent to members.', each('To', 'sentBytes'));
   counter('received_bytes_total', 'Bytes received from members.', each('From', 'receivedBytes'));
-  counter('sent_failures_total', 'Messages to members lost.', each('To', 'lostFrames'));
+  counter('sent_failures_total', 'Failed sends to members.', each('To', 'lostFrames'));
   text.addTimes(
     'etcd_network_peer_round_trip_time_seconds',
-    'From a heartbeat to its answer.',
+    'Heartbeat round-trip time.',
     [...roundTrips].map(([id, times]) => [{ To: hex(id) }, times] as const),
   );
 }
@@ -162,13 +162,13 @@ function addCallMetrics(text: MetricsText, { methods }: CallCounts): void {
       help,
       labelled.map(({ count, labels }): Sample => [labels, of(count)]),
     );
-  counter('started', 'Calls that were begun.', ({ started }) => started);
+  counter('started', 'Calls started.', ({ started }) => started);
   counter('msg_received', 'Messages from clients.', ({ received }) => received);
   counter('msg_sent', 'Messages to clients.', ({ sent }) => sent);
   text.addAll(
     'grpc_server_handled_total',
     'counter',
-    'Calls that have ended, by their status.',
+    'Calls completed, by status code.',
     labelled.flatMap(({ count, labels }) =>
       CODES.map((code, i): Sample => [{ grpc_code: code, ...labels }, count.ended[i] ?? 0]),
     ),

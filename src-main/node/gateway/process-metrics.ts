@@ -13,13 +13,13 @@ export function addProcessMetrics(text: MetricsText, startTimeMs: number): void 
   };
   gauge('resident_memory_bytes', 'Resident memory.', process.memoryUsage.rss());
   gauge('start_time_seconds', 'Start time since the epoch.', startTimeMs / 1e3);
-  // Only Linux tells the rest cheaply.
+  // The remaining metrics are cheap to read only on Linux.
   const virtualKib = numberIn('/proc/self/status', /^VmSize:\s+(\d+)/m);
   gauge('virtual_memory_bytes', 'Address space.', virtualKib && virtualKib * KIB);
   gauge('open_fds', 'Open file descriptors.', countOpenFds());
   gauge(
     'max_fds',
-    'File descriptors that may be open.',
+    'Maximum number of open file descriptors.',
     numberIn('/proc/self/limits', /^Max open files\s+(\d+)/m),
   );
 }

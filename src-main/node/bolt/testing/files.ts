@@ -13,13 +13,13 @@ export async function writeFileOf(path: string, buckets: Iterable<BoltBucket>): 
   }
 }
 
-/** One line for a row: enough to compare, cheaper than comparing large buffers. */
+/** Summarises a row as one line, which is cheaper to compare than large buffers. */
 export function lineOf({ key, value }: BoltRow): string {
   const shortKey = key.length > 40 ? `${key.length}:${crc32(key)}` : key.toString('latin1');
   return `${shortKey} ${value.length}:${crc32(value)}`;
 }
 
-/** Everything that a file holds, by bucket, as lines. */
+/** Returns the rows of every bucket as lines. */
 export async function contentsOf(path: string): Promise<[bucket: string, lines: string[]][]> {
   const file = await BoltFile.open(path);
   try {

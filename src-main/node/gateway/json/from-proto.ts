@@ -1,10 +1,10 @@
 import type { Field, Message } from './schema.ts';
 
 const WIRE_BYTES = 2;
-/** So many groups of seven bits fit a number exactly. */
+/** This many seven-bit varint groups fit in a number without loss. */
 const EXACT_GROUPS = 7;
 
-/** The JSON of an encoded message, as etcd's gateway writes it: what is zero or empty is left out. */
+/** Converts an encoded message to JSON. Like etcd's gateway, it omits zero and empty fields. */
 export function protoToJson(message: Message, bytes: Buffer): string {
   return new JsonWriter(bytes).message(message, bytes.length);
 }
@@ -27,7 +27,7 @@ class JsonWriter {
         this.#skip(tag & 7);
         continue;
       }
-      // Our encoders write the elements of a list one after the other.
+      // Our encoders write the elements of a repeated field consecutively.
       if (field !== last) {
         if (last !== undefined) text += last.repeated ? '],' : ',';
         text += field.repeated ? `"${field.name}":[` : `"${field.name}":`;
@@ -70,7 +70,7 @@ class JsonWriter {
     }
   }
 
-  /** Where the content ends whose length comes next. */
+  /** Reads a length prefix and returns the end offset of its content. */
   #end(): number {
     const length = this.#number();
     return this.#at + length;

@@ -1,15 +1,15 @@
 import { errorMessage } from '../../../base/errors.ts';
 import { RpcError, RpcStatus } from '../../rpc/status.ts';
 
-/** Digits that a number may not hold exactly. */
+/** Matches integers that may lose precision as a JavaScript number. */
 const LONG_NUMBER = /[:[,\s]-?\d{16}/;
-/** Strings are matched only to be passed over. */
+/** Strings are matched only to skip them. */
 const STRING_OR_LONG = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\b\d{16,}(?![\d.eE])/gs;
 const STRING_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/gs;
 
 /**
- * The objects that stand in the text one after the other, as etcd's gateway reads them. What follows the last one is
- * passed over. Long integers come as strings, with all their digits. Throws RpcError for what is no JSON.
+ * Parses consecutive JSON objects and ignores trailing text, as etcd's gateway does. Long integers are returned as
+ * strings to keep their precision. Throws RpcError for invalid JSON.
  */
 export function parseObjects(text: string): unknown[] {
   const exact = LONG_NUMBER.test(text)
@@ -19,7 +19,7 @@ export function parseObjects(text: string): unknown[] {
     return [JSON.parse(exact)];
   } catch (error) {
     const parts = objectsIn(exact);
-    // One alone is what has just failed.
+    // A single object that spans the entire text has already failed to parse.
     if (parts.length === 0 || parts[0]?.length === exact.length) throw noJson(error);
     return parts.map(parseObject);
   }
@@ -36,7 +36,7 @@ function parseObject(text: string): unknown {
 function noJson(error: unknown): RpcError {
   return new RpcError(
     RpcStatus.INVALID_ARGUMENT,
-    `the request is no whole JSON: ${errorMessage(error)}`,
+    `the request is not valid JSON: ${errorMessage(error)}`,
   );
 }
 

@@ -5,10 +5,10 @@ type Scalar = (typeof SCALARS)[number];
 
 interface FieldBase {
   readonly number: number;
-  /** As in the proto file; it needs no escapes in JSON. */
+  /** The name in the proto file, which never needs JSON escaping. */
   readonly name: string;
   readonly repeated: boolean;
-  /** Only one of its fields can be set. */
+  /** The name of the oneof that the field belongs to. */
   readonly oneof: string | undefined;
 }
 export type Field = FieldBase &
@@ -25,20 +25,20 @@ interface EnumValues {
 
 export interface Message {
   readonly byNumber: readonly (Field | undefined)[];
-  /** By the name in the proto file and by that in lower camel case. */
+  /** Keyed by both the proto name and its lowerCamelCase form. */
   readonly byName: ReadonlyMap<string, Field>;
 }
 
 const known = new Map<string, Message>();
 
-/** Made from the generated table when it is first asked for. */
+/** Returns a message's schema, which is built from the generated table on first use. */
 export function messageOf(name: string): Message {
   const found = known.get(name);
   if (found !== undefined) return found;
   const byNumber: (Field | undefined)[] = [];
   const byName = new Map<string, Field>();
   const message = { byNumber, byName };
-  // First, since a message may contain its own kind.
+  // Cached before its fields are resolved, because messages can be recursive.
   known.set(name, message);
   for (const row of HTTP_MESSAGES[name] ?? []) {
     const field = fieldOf(row);
@@ -59,7 +59,7 @@ function fieldOf([number, name, type, repeated, oneof]: HttpField): Field {
   return { ...base, type: 'enum', values: { byName, byNumber } };
 }
 
-/** As protobuf does it. */
+/** Follows protobuf's JSON name mapping. */
 function camelCase(name: string): string {
   return name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -4,7 +4,7 @@ import type { Field, Message } from './schema.ts';
 
 const WIRE_VARINT = 0;
 const WIRE_BYTES = 2;
-/** A message may hold its own kind, as transactions do. etcd's decoder stops at 10,000. */
+/** Limits recursive messages such as transactions. etcd's decoder allows 10,000 levels. */
 const MAX_DEPTH = 100;
 
 const BASE64 = /^[\w+/-]*={0,2}$/;
@@ -12,12 +12,12 @@ const BASE64 = /^[\w+/-]*={0,2}$/;
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /**
- * Encodes what `parseJson` gave for a text of so many bytes. As etcd's gateway it passes over unknown fields and null.
- * Throws RpcError for a value that its field can't have.
+ * Encodes a value that `parseObjects` read from `textBytes` of JSON. Like etcd's gateway, it ignores unknown fields and
+ * null. Throws RpcError for an invalid field value.
  */
 export function jsonToProto(message: Message, value: unknown, textBytes: number): Buffer {
   if (!isObject(value)) throw invalid('a request must be a JSON object');
-  // No field is twice as long as its text.
+  // An encoded field is always less than twice the size of its JSON.
   const writer = new ProtoWriter(Buffer.allocUnsafe(2 * textBytes + 1));
   writer.message(message, value, 0);
   return writer.written;
@@ -43,7 +43,7 @@ class ProtoWriter {
       const field = byName.get(name);
       if (field === undefined || value === null) continue;
       if (field.oneof !== undefined) {
-        // A decoder would take the last one, and leave out the others without a word.
+        // A protobuf decoder would silently keep only the last one.
         if (chosen === field.oneof) throw invalid(`${name}: the oneof ${chosen} is already set`);
         chosen = field.oneof;
       }
@@ -80,11 +80,11 @@ class ProtoWriter {
     this.#at = writeVarint64(this.#bytes, high, Number(BigInt.asUintN(32, value)), this.#at);
   }
 
-  /** The standard alphabet or that for URLs, with padding or without. */
+  /** Accepts the standard and URL-safe alphabets, with or without padding. */
   #base64(field: Field, value: unknown): void {
     if (typeof value !== 'string') throw wrongValue(field, value);
     const bytes = Buffer.from(value, 'base64');
-    // Node passes over what is no base64, and then there are fewer bytes than it expected; and over half a byte at the end.
+    // Node skips invalid characters, which shows as a shorter result, and ignores a trailing partial byte.
     const isPlain = value.length % 4 === 0 && bytes.length === Buffer.byteLength(value, 'base64');
     if (!isPlain && !isBase64(value)) throw wrongValue(field, value);
     this.#tag(field, WIRE_BYTES);
@@ -93,7 +93,7 @@ class ProtoWriter {
     this.#at += bytes.length;
   }
 
-  /** An unknown name is passed over, as an unknown field is. */
+  /** An unknown enum name is ignored, like an unknown field. */
   #enum(field: Field & { type: 'enum' }, value: unknown): void {
     const number = typeof value === 'string' ? field.values.byName.get(value) : value;
     if (number === undefined) return;
@@ -119,7 +119,7 @@ class ProtoWriter {
   }
 }
 
-/** Lines may be broken. With padding it comes in groups of four, and no group has one character alone. */
+/** Allows line breaks. Padded input must come in groups of four, and no group may be a single character. */
 function isBase64(text: string): boolean {
   const whole = text.replace(/[\r\n]+/g, '');
   const rest = whole.length % 4;
@@ -132,7 +132,7 @@ const LIMITS = {
   uint32: [0n, 2n ** 32n - 1n],
 } as const;
 
-/** A number, or a string that has one: JSON's numbers lose digits in many languages. */
+/** Accepts a number or a numeric string, because JSON numbers lose precision in many languages. */
 function integerOf(field: Field & { type: keyof typeof LIMITS }, value: unknown): bigint {
   const isText = typeof value === 'string' && value.length <= 30;
   if (!isText && typeof value !== 'number') throw wrongValue(field, value);
@@ -144,9 +144,9 @@ function integerOf(field: Field & { type: keyof typeof LIMITS }, value: unknown)
 
 const JSON_NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/i;
 
-/** `1e3` and `5.0` are whole numbers, too. */
+/** Accepts integers in forms such as `1e3` and `5.0`. */
 function fromNumber(value: unknown): bigint | undefined {
-  // JavaScript takes more for a number, such as 0x10 and nothing at all.
+  // Number() would also accept strings such as "0x10" and "".
   if (typeof value === 'string' && !JSON_NUMBER.test(value)) return undefined;
   const number = Number(value);
   return Number.isInteger(number) ? BigInt(number) : undefined;

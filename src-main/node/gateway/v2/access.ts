@@ -6,21 +6,24 @@ import { isNodeError } from '../../errors.ts';
 import { V2Error } from './errors.ts';
 import { ALL } from './layout.ts';
 
-/** Whether a request reads v2 keys, writes them, or does what root alone may do. */
+/** The permission that a v2 request needs. */
 export type Wish = 'read' | 'write' | 'root';
 
-/** Who asks, and may have it; asked anew while an answer lasts. Throws V2Error. */
+/**
+ * Returns the authorised principal. Call it again during a long response, because permissions can change. Throws
+ * V2Error.
+ */
 export type AskerNow = () => Asker | undefined;
 
-/** A login holds only while its user has the password hash that it was checked against. */
+/** A login is valid only while the user still has the password hash that it was checked against. */
 interface Login {
   user: string;
   hash: Buffer | undefined;
 }
 
 /**
- * While access control is on, a v2 request comes with the name and the password of a user of v3. It concerns all v2
- * keys: each change writes beside its own key, so a right to some of them is none.
+ * Authenticates v2 requests with a v3 user's name and password. The user needs permission on all v2 keys, because each
+ * change also writes bookkeeping keys.
  */
 export class V2Access {
   readonly #state: Pick<StateMachine, 'users' | 'access'>;
@@ -66,7 +69,7 @@ export class V2Access {
   }
 }
 
-/** etcd's answer to whoever may not have it, known or not. */
+/** Returns etcd's error, which is the same for unknown and unauthorised users. */
 function refusal(): V2Error {
   return new V2Error('Unauthorized', 'Insufficient credentials');
 }

@@ -24,11 +24,11 @@ export interface V2Deps {
   readonly traffic: PeerTraffic;
   readonly passwords: Passwords;
   readonly logger: Logger;
-  /** Aborted when the server begins to stop. */
+  /** Aborted when the server starts to stop. */
   readonly stopping: AbortSignal;
 }
 
-/** etcd's API of before v3, for --enable-v2. */
+/** etcd's v2 API, served with --enable-v2. */
 export class V2Api {
   readonly #backend: V2Backend;
   readonly #access: V2Access;
@@ -56,12 +56,12 @@ export class V2Api {
       response.setHeader('x-etcd-index', index);
       answer(response, status, body, 'application/json');
     }
-    // What is left of the body must be read, or it would block the connection.
+    // Drains the rest of the body, which would otherwise block the connection.
     request.resume();
   }
 
   async #route(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    // A URL object would read some characters of a key as others.
+    // URL is not used, because it would normalise some characters of a key.
     const [path = '', query = ''] = request.url?.split(/\?(.*)/s) ?? [];
     if (BAD_ESCAPE.test(path)) return answer(response, 400, '400 Bad Request');
     const [, , area, name = ''] = path.split('/');
@@ -88,7 +88,7 @@ export class V2Api {
   }
 }
 
-/** What is none of ours has no number of its own in etcd, either. */
+/** Maps other errors to generic v2 codes, because etcd has no specific codes for them either. */
 function v2ErrorOf(error: unknown): V2Error {
   if (error instanceof V2Error) return error;
   if (error instanceof RpcError) return new V2Error('InvalidForm', error.message);

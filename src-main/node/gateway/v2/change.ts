@@ -30,26 +30,26 @@ import {
 import type { Created, Removed, V2Change, Wanted, Written } from './request.ts';
 import { absence, type KeyReader, parentOf, readDir, readKey } from './tree.ts';
 
-/** Digits of the names that a POST gives. */
+/** The number of digits in the in-order names that a POST creates. */
 const NAME_DIGITS = 20;
-/** As the end of a range. */
+/** An empty range end, which selects a single key. */
 const ONE_KEY: Buffer = Buffer.alloc(0);
 
-/** What this member has given names by, also in changes that are under way. */
+/** The highest in-order name that this member has used, including changes in flight. */
 export interface NamesGiven {
   last: number;
 }
 
-/** A change as a transaction of v3, and what it answers once that has succeeded. */
+/** A v2 change as a v3 transaction, with the event to return if it succeeds. */
 export interface Plan {
   txn: TxnRequest;
-  /** Without the index of this change, which is known afterwards. */
+  /** Lacks the change's own index, which is known only after the commit. */
   event: V2Event;
 }
 
 /**
- * Plans a change by what this member sees. What it looks at becomes a compare of the transaction, which does nothing if
- * somebody was faster. Throws V2Error; from old state it may be the wrong one.
+ * Plans a change from this member's state. Every key that it reads becomes a comparison, so the transaction does
+ * nothing after a concurrent change. Throws V2Error, which may be wrong if the state is stale.
  */
 export function planChange(
   state: KeyReader,
@@ -60,7 +60,7 @@ export function planChange(
   return new Planner(state, nowMs, names).plan(change);
 }
 
-/** etcd's rules (server/etcdserver/api/v2store/store.go). */
+/** Implements etcd's rules (server/etcdserver/api/v2store/store.go). */
 class Planner {
   readonly #state: KeyReader;
   readonly #nowMs: number;
@@ -77,7 +77,7 @@ class Planner {
 
   plan(change: V2Change): Plan {
     const event = this.#event(change);
-    // The values are in the same revision, under their own keys.
+    // Values are omitted, because the same revision stores them under their own keys.
     const record = JSON.stringify(event, (name, value) => (name === 'value' ? undefined : value));
     this.#put(LAST_CHANGE, record);
     const txn = TxnRequest.fromPartial({ compare: this.#compare, success: this.#ops });
@@ -111,7 +111,8 @@ class Planner {
 
   #set(change: Created): V2Event {
     const { path, dir, refresh } = change;
-    // Nothing depends on the old file, so many may replace it at once; the answer tells what it was.
+    // The plan does not depend on the old file, so concurrent sets do not conflict. The transaction returns the old
+    // value.
     if (!dir && !refresh) {
       if (this.#isDir(path)) throw this.#error('NotAFile', path);
       return this.#create('set', change);
@@ -127,7 +128,7 @@ class Planner {
     return (this.#look(dirKey(path)) ?? readDir(this.#state, path)) !== undefined;
   }
 
-  /** Whatever was there is gone by then. */
+  /** Any previous node at this path has been removed or is overwritten. */
   #create(action: string, { path, dir, value, expiresAtMs }: Created): V2Event {
     if (action === 'create' && this.#find(path) !== undefined) throw this.#error('KeyExists', path);
     this.#makeParents(path);
@@ -139,7 +140,7 @@ class Planner {
     return { action, node };
   }
 
-  /** A new value, a new end, or both, for what is there. Only `set` makes it another one. */
+  /** Changes the value or TTL of an existing node. Only `set` resets its createdIndex. */
   #write(action: string, { path, value, expiresAtMs, refresh }: Written, old: V2Node): V2Event {
     if (old.dir && (action === 'set' || value !== '')) throw this.#error('NotAFile', path);
     const createdIndex = action === 'set' ? undefined : old.createdIndex;
@@ -208,7 +209,10 @@ class Planner {
     throw this.#error('KeyNotFound', path);
   }
 
-  /** Behind all names that were given in the directory: whoever comes too late with one begins again. */
+  /**
+   * Creates a name that sorts after all earlier ones in the directory. The transaction fails and is retried if a later
+   * name commits first.
+   */
   #createNext(change: Created): V2Event {
     const { path } = change;
     const key = lastNameKey(path);
@@ -241,7 +245,7 @@ class Planner {
     return nodeOf(path, dir, own, aboutOf(about), this.#nowMs);
   }
 
-  /** The transaction fails if this key has changed meanwhile. */
+  /** Reads a key, and makes the transaction fail if the key changes before the commit. */
   #look(key: string): KeyValue | undefined {
     if (this.#seen.has(key)) return this.#seen.get(key);
     const kv = readKey(this.#state, key);
@@ -279,13 +283,13 @@ class Planner {
 const timeOf = (ms: number | undefined): string | undefined =>
   ms === undefined ? undefined : new Date(ms).toISOString();
 
-/** 0: there is no such key. */
+/** A modRevision of 0 requires that the key does not exist. */
 function unchanged(key: Buffer, modRevision: number, rangeEnd: Buffer = ONE_KEY): Compare {
   const targetUnion = { $case: 'modRevision', value: BigInt(modRevision) } as const;
   return { key, rangeEnd, target: Target.MOD, result: Result.EQUAL, targetUnion };
 }
 
-/** For a key that is there. */
+/** The key must exist, or the comparison fails. */
 function lessThan(key: Buffer, value: Buffer): Compare {
   const targetUnion = { $case: 'value', value } as const;
   return { key, rangeEnd: ONE_KEY, target: Target.VALUE, result: Result.LESS, targetUnion };

@@ -1,4 +1,4 @@
-/** etcd's numbers of what a v2 request can fail with, each with its words and its HTTP status. */
+/** etcd's v2 errors: code, message and HTTP status. */
 const ERRORS = {
   KeyNotFound: [100, 'Key not found', 404],
   CompareFailed: [101, 'Compare failed', 412],
@@ -19,7 +19,7 @@ const ERRORS = {
   HistoryCleared: [401, 'The event in requested index is outdated and cleared', 400],
 } as const satisfies Record<string, readonly [code: number, message: string, status: number]>;
 
-/** What a request is refused with. The index is that of the store, or 0 if the store was not asked. */
+/** A v2 error. `index` is the store's index, or 0 if the request never reached the store. */
 export class V2Error extends Error {
   readonly errorCode: number;
   readonly status: number;

@@ -7,11 +7,11 @@ import { V2Error } from './errors.ts';
 import { ALL_ABOUT, aboutOf, keyOfAbout, pathOf } from './layout.ts';
 import type { V2Backend, V2Store } from './store.ts';
 
-/** The leader removes what has expired; the others wait this long, in case that it does not serve v2. */
+/** The leader removes expired keys. Other members do so after this delay, in case the leader does not serve v2. */
 const OTHERS_WAIT_MS = 2_000;
-/** After a removal that failed, say without a leader. */
+/** The delay after a failed removal, for example while there is no leader. */
 const RETRY_MS = 1_000;
-/** Node's timers reach no further than 24 days. */
+/** Caps the delay, because Node's timers overflow after 24 days. */
 const MAX_TIMER_MS = 3_600_000;
 
 export interface ExpiryDeps {
@@ -21,10 +21,10 @@ export interface ExpiryDeps {
   stopping: AbortSignal;
 }
 
-/** Removes files and directories whose time to live is over. */
+/** Removes files and directories whose TTL has expired. */
 export class V2Expiry {
   readonly #deps: ExpiryDeps;
-  /** By the keys in v3 that say so; in milliseconds since the epoch. */
+  /** Expiry times in Unix milliseconds, by the v3 key that stores them. */
   readonly #times = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
@@ -50,7 +50,7 @@ export class V2Expiry {
     });
   }
 
-  /** Also a deletion, whose key has no value. */
+  /** Also handles a deletion, whose event has no value. */
   #note(kv: KeyValue): void {
     const key = kv.key.toString();
     const { expiration } = aboutOf(kv);
@@ -89,11 +89,11 @@ export class V2Expiry {
       }
     } catch (error) {
       if (error instanceof V2Error) {
-        // Somebody was faster, or has renewed it.
+        // The key was already removed or refreshed.
         if (this.#times.get(key) === atMs) this.#times.delete(key);
         return;
       }
-      this.#deps.logger.warn('v2 keys whose time is over are still there', {
+      this.#deps.logger.warn('failed to remove an expired v2 key', {
         error: errorMessage(error),
       });
       this.#wakeAt(Date.now() + RETRY_MS);

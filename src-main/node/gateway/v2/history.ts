@@ -20,38 +20,38 @@ import { atIndex } from './store.ts';
 
 /** As in etcd. */
 const MAX_EVENTS = 1000;
-/** What they may weigh together, where values are large. */
+/** Limits the total size of the history when values are large. */
 const MAX_CHARACTERS = 32 * 1024 * 1024;
 
 interface Happened {
   index: number;
-  /** Of what it happened to. */
+  /** The path of the affected node. */
   key: string;
-  /** As it is sent to all who wait for it. */
+  /** The JSON line that is sent to waiters. */
   line: string;
-  /** Everything that went with a directory, by path. */
+  /** The paths of all nodes that the change removed. */
   removed: ReadonlySet<string | undefined>;
-  /** The directory itself. */
+  /** The path of the removed directory, if any. */
   removedDir: string | undefined;
 }
 
 export interface Waiter {
   readonly path: string;
   readonly recursive: boolean;
-  /** Takes an event as JSON. False: this was all that it waited for. */
+  /** Receives an event as JSON. Returns false if the waiter wants no more. */
   take(line: string): boolean;
-  /** It has had enough, or events may have been missed. */
+  /** Called when the waiter is finished, or may have missed events. */
   end(): void;
 }
 
-/** The last changes, and who waits for the next one. */
+/** The recent v2 events, and the clients that wait for new ones. */
 export class V2History {
   readonly #state: StateMachine;
   readonly #logger: Logger;
   readonly #waiters = new Map<Waiter, number>();
   #events: Happened[] = [];
   #characters = 0;
-  /** From here on nothing is missing. */
+  /** The history is complete from this index on. */
   #firstIndex = 0;
 
   constructor(state: StateMachine, logger: Logger) {
@@ -64,7 +64,7 @@ export class V2History {
     return this.#waiters.size;
   }
 
-  /** The index from which on to listen; 0 stands for the next one. Throws V2Error if something may be missing. */
+  /** Returns the index to watch from; 0 selects the next one. Throws V2Error if that history has been cleared. */
   since(waitIndex: number): number {
     const { revision } = this.#state;
     const since = waitIndex || revision + 1;
@@ -73,7 +73,7 @@ export class V2History {
     throw new V2Error('HistoryCleared', reason, revision);
   }
 
-  /** Tells what has happened since that index, and what will, until the waiter has enough or leaves. */
+  /** Delivers past and future events from that index on, until the waiter is finished or leaves. */
   wait(waiter: Waiter, since: number): void {
     for (const happened of this.#events) {
       if (happened.index < since || !concerned(happened, waiter)) continue;
@@ -88,7 +88,7 @@ export class V2History {
     this.#waiters.delete(waiter);
   }
 
-  /** Ends all waiting. */
+  /** Ends all waiters. */
   end(): void {
     const waiters = [...this.#waiters.keys()];
     this.#waiters.clear();
@@ -102,14 +102,14 @@ export class V2History {
         try {
           for (const happened of happenings(events)) this.#add(happened);
         } catch (error) {
-          // Any client may write here. What is thrown while an entry is applied would end all members.
-          this.#logger.error('a change of v2 keys could not be told', {
+          // Any client can write invalid data to these keys, and an exception during apply would crash every member.
+          this.#logger.error('failed to deliver a v2 event', {
             error: errorMessage(error),
           });
         }
         return true;
       },
-      // This member was so far behind that it got the state without its history.
+      // This member fell so far behind that it received a snapshot without the history.
       compacted: () => {
         this.#events = [];
         this.#characters = 0;
@@ -136,7 +136,7 @@ export class V2History {
     }
   }
 
-  /** Where to begin: with the oldest change that is to be kept, or the oldest one that v3 has not compacted. */
+  /** Returns the revision of the oldest change that fits in the history and is not compacted. */
   #start(): number {
     const { revision, compactRevision } = this.#state;
     const key = Buffer.from(LAST_CHANGE);
@@ -156,7 +156,10 @@ export class V2History {
   }
 }
 
-/** The same for what is past (event_history.go): what was hidden is told, and whoever waits in a directory that went. */
+/**
+ * Like `concerns`, for past events (event_history.go). It also matches hidden nodes, and waiters inside a removed
+ * directory.
+ */
 function concerned(happened: Happened, waiter: Waiter): boolean {
   const { key, removedDir } = happened;
   const { path, recursive } = waiter;
@@ -166,15 +169,15 @@ function concerned(happened: Happened, waiter: Waiter): boolean {
   );
 }
 
-/** etcd's rules (server/etcdserver/api/v2store/watcher_hub.go). */
+/** Returns true if a live event matches a waiter, by etcd's rules (server/etcdserver/api/v2store/watcher_hub.go). */
 function concerns({ key, removed }: Happened, { path, recursive }: Waiter): boolean {
   if (key === path || removed.has(path)) return true;
   const top = path === '/' ? '' : path;
-  // What is hidden is seen by those alone who name it.
+  // A hidden node is visible only to waiters that name it.
   return recursive && key.startsWith(`${top}/`) && !key.includes('/_', top.length);
 }
 
-/** The changes of one or more revisions in the words of v2. */
+/** Converts the v3 events of one or more revisions to v2 events. */
 function happenings(events: readonly WatchEvent[]): Happened[] {
   const revisions = new Map<number, WatchEvent[]>();
   for (const event of events) {
@@ -217,7 +220,7 @@ function happened(index: number, event: V2Event, removed: Happened['removed']): 
 
 const valueIn = (kv: KeyValue | undefined) => kv && { value: kv.value.toString() };
 
-/** A client of v3 has changed a v2 key, say the app. */
+/** Converts a change that a v3 client, such as the app, made directly to a v2 key. */
 function byOthers(index: number, key: string, { type, kv, prevKv }: WatchEvent): Happened[] {
   const path = pathOf(key);
   if (path === undefined || path === ROOT_DIR) return [];

@@ -10,11 +10,11 @@ import type { V2Store } from './store.ts';
 
 const METHODS = ['HEAD', 'GET', 'PUT', 'POST', 'DELETE'];
 const FORM = /^application\/x-www-form-urlencoded\b/i;
-/** As Go, which etcd leaves it to. */
+/** The limit of Go's form parser, which etcd uses. */
 const MAX_FORM_BYTES = 10 * 1024 * 1024;
-/** Of forms that have begun and not ended, all together. */
+/** The memory limit for all incomplete forms together. */
 const MAX_HALF_FORM_BYTES = 64 * 1024 * 1024;
-/** What may be on its way to a client that follows changes and does not read them. */
+/** A streaming watch is closed when its client has this much unread data. */
 const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 
 export interface V2KeysDeps {
@@ -24,7 +24,7 @@ export interface V2KeysDeps {
   readonly history: V2History;
 }
 
-/** `/v2/keys` over HTTP. */
+/** Serves `/v2/keys`. */
 export class V2Keys {
   readonly #deps: V2KeysDeps;
   readonly #half = new HalfRequests(MAX_HALF_FORM_BYTES);
@@ -48,7 +48,7 @@ export class V2Keys {
     const isPlainRead = change === undefined && !read.wait;
     if (!isPlainRead && backend.catchUp?.isDone === false) await backend.linearizableRead();
     const asker = await access.admit(request, change === undefined ? 'read' : 'write');
-    // As in etcd, whoever asks for a quorum does not wait for a change.
+    // As in etcd, `quorum` overrides `wait`.
     if (read.wait && !read.quorum) return this.#wait(read, asker, request, response);
     const answer = change === undefined ? store.read(read) : store.change(change, asker());
     // A quorum read, and an error that quotes a key, can come from a newer state than the one that admitted the caller.
@@ -67,7 +67,7 @@ export class V2Keys {
     reply(response, isNew ? 201 : 200, body);
   }
 
-  /** Only a form counts, and only where etcd reads one. */
+  /** Reads the body only if it is a form in a PUT or POST, as etcd does. */
   async #form(request: IncomingMessage): Promise<string> {
     const { method, headers } = request;
     if (method !== 'PUT' && method !== 'POST') return '';
@@ -75,7 +75,7 @@ export class V2Keys {
     return (await readBody(request, MAX_FORM_BYTES, this.#half)).toString();
   }
 
-  /** The headers leave at once, and each change when it happens. */
+  /** Sends the headers immediately, and each event as it occurs. */
   #wait(
     { path, recursive, waitIndex, stream }: V2Read,
     asker: AskerNow,
@@ -106,7 +106,7 @@ export class V2Keys {
   }
 }
 
-/** The right may have been taken away meanwhile. */
+/** Rechecks the permission, which may have been revoked. */
 function isAllowed(asker: AskerNow): boolean {
   try {
     asker();

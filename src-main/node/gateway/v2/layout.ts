@@ -1,11 +1,11 @@
 /**
- * The v2 keys are ordinary keys of v3, so they are in every snapshot, and every v3 client sees them:
+ * v2 data is stored in ordinary v3 keys, so snapshots include it and v3 clients can see it:
  *
  *     /v2/keys/a/b      the file /a/b with its value
  *     /v2/keys/a/       the directory /a
- *     /v2/about/a/b     what a key of v3 has no room for; missing where there is nothing to say
- *     /v2/about/a//     the last name that was given in order in the directory /a
- *     /v2/last          the last change; its past values are the history that clients wait on
+ *     /v2/about/a/b     metadata that a v3 key cannot hold; absent if there is none
+ *     /v2/about/a//     the last in-order name created in the directory /a
+ *     /v2/last          the last change; its past versions are the history for waiters
  */
 import { prefixEnd } from '../../../base/bytes.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
@@ -13,7 +13,7 @@ import type { KeyValue } from '../../../proto/etcd/kv.ts';
 const KEYS = '/v2/keys';
 const ABOUT = '/v2/about';
 
-/** Keys from the first one to before the end; an empty end is for the first one alone. */
+/** The key range [key, end). An empty end selects a single key. */
 export interface Span {
   key: Buffer;
   end: Buffer;
@@ -31,9 +31,9 @@ export interface V2Node {
   key?: string | undefined;
   value?: string | undefined;
   dir?: boolean | undefined;
-  /** As in JSON, in UTC. */
+  /** An ISO 8601 time in UTC. */
   expiration?: string | undefined;
-  /** Seconds left. */
+  /** The remaining seconds. */
   ttl?: number | undefined;
   nodes?: V2Node[] | undefined;
   modifiedIndex?: number | undefined;
@@ -44,12 +44,12 @@ export interface V2Event {
   action: string;
   node: V2Node;
   prevNode?: V2Node | undefined;
-  /** Only the time to live was changed: nobody is told. */
+  /** Set if only the TTL changed. Waiters are not notified. */
   refresh?: true | undefined;
 }
 
 export interface About {
-  /** If it is not the revision of the last change. */
+  /** Set only if it differs from the revision of the last change. */
   createdIndex?: number | undefined;
   expiration?: string | undefined;
 }
@@ -61,23 +61,23 @@ export function rangeUnder(prefix: string): Span {
 
 export const fileKey = (path: string): string => KEYS + path;
 export const dirKey = (path: string): string => `${KEYS}${path === ROOT_DIR ? '' : path}/`;
-/** For the key of a file or a directory. */
+/** Returns the metadata key for the key of a file or directory. */
 export const aboutKey = (key: string): string => ABOUT + key.slice(KEYS.length);
 
-/** No path has an empty part, so this is about no node, and goes with its directory. */
+/** Paths have no empty segments, so this key cannot clash with a node's metadata. It is deleted with its directory. */
 export const lastNameKey = (path: string): string => `${aboutKey(dirKey(path))}/`;
 
-/** The path of a file or directory by its key in v3; undefined for other keys. */
+/** Returns the v2 path of a v3 key, or undefined if the key is not a file or directory. */
 export function pathOf(key: string): string | undefined {
   if (!key.startsWith(`${KEYS}/`)) return undefined;
   const path = key.slice(KEYS.length);
   return path.endsWith('/') ? path.slice(0, -1) || ROOT_DIR : path;
 }
 
-/** The same for a key under /v2/about/: which one is it about? */
+/** The inverse of `aboutKey`. */
 export const keyOfAbout = (key: string): string => KEYS + key.slice(ABOUT.length);
 
-/** Somebody else may have written there: what can't be read counts as nothing. */
+/** Parses metadata. Invalid content, which any v3 client could write, is ignored. */
 export function aboutOf(kv: KeyValue | undefined): About {
   const { createdIndex, expiration } = readJson(kv);
   return {
@@ -93,7 +93,7 @@ export function eventOf(kv: KeyValue | undefined): V2Event | undefined {
 }
 
 function readJson(kv: KeyValue | undefined): Record<string, unknown> {
-  // Each name in order comes here, too, and an exception takes longer than all the rest of a change.
+  // In-order names are parsed here too, and an exception would cost more than the rest of the change.
   if (kv?.value[0] !== BRACE) return {};
   try {
     return Object(JSON.parse(kv.value.toString()));
@@ -102,7 +102,7 @@ function readJson(kv: KeyValue | undefined): Record<string, unknown> {
   }
 }
 
-/** A file or directory as etcd shows it. `kv` stands for it, and is missing for the root alone. */
+/** Builds a file or directory node in etcd's format. `kv` is undefined only for the root. */
 export function nodeOf(
   path: string,
   dir: boolean,
@@ -122,7 +122,7 @@ export function nodeOf(
   };
 }
 
-/** The file that a change has replaced, by what its keys were before; undefined if there was none. */
+/** Returns the file that a change replaced, from the previous values of its keys, or undefined if there was none. */
 export function replacedFile(
   path: string,
   before: (key: string) => KeyValue | undefined,

@@ -14,7 +14,7 @@ import type { V2Backend } from './store.ts';
 const METHODS = ['GET', 'POST', 'DELETE', 'PUT'];
 const MAX_BODY_BYTES = 64 * 1024;
 
-/** A refusal without a number: etcd numbers those of keys alone. */
+/** An error without a v2 code, because etcd has codes only for key errors. */
 class Refusal extends Error {
   readonly status: number;
 
@@ -24,7 +24,7 @@ class Refusal extends Error {
   }
 }
 
-/** `/v2/members` and `/v2/machines`: who belongs to the cluster. */
+/** Serves `/v2/members` and `/v2/machines`. */
 export class V2Members {
   readonly #backend: V2Backend;
   readonly #access: V2Access;

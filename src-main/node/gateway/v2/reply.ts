@@ -1,12 +1,12 @@
 import type { ServerResponse } from 'node:http';
 import { answer } from '../answer.ts';
 
-/** Answers JSON as etcd does. */
+/** Sends JSON with a trailing newline, as etcd does. */
 export function reply(response: ServerResponse, status: number, body: unknown): void {
   answer(response, status, `${JSON.stringify(body)}\n`, 'application/json');
 }
 
-/** False, and the request is answered, if its method is none of these. */
+/** Responds with 405 and returns false if the method is not allowed. */
 export function allows(
   method: string | undefined,
   methods: readonly string[],

@@ -10,9 +10,9 @@ const FALSE = /^(?:0|f|F|FALSE|false|False)$/;
 export interface Written {
   path: string;
   value: string;
-  /** Milliseconds since the epoch; undefined for ever. */
+  /** Unix milliseconds; undefined if the node never expires. */
   expiresAtMs: number | undefined;
-  /** Keep the value, and tell nobody. */
+  /** Keeps the value and does not notify waiters. */
   refresh: boolean;
 }
 
@@ -20,7 +20,7 @@ export interface Created extends Written {
   dir: boolean;
 }
 
-/** 0 and '' compare nothing. */
+/** The conditions of a compare operation. 0 and '' mean no condition. */
 export interface Wanted {
   path: string;
   prevIndex: number;
@@ -33,15 +33,15 @@ export interface Removed {
   recursive: boolean;
 }
 
-/** What is to be written, by etcd's names for it. */
+/** A write, with etcd's action names. */
 export type V2Change =
-  /** `createInOrder`: in that directory, under a name that is greater than those before it. */
+  /** `createInOrder` creates a node in the directory, with a name that sorts after all earlier ones. */
   | ({ action: 'set' | 'create' | 'createInOrder' } & Created)
   | ({ action: 'update' } & Written)
   | ({ action: 'compareAndSwap' } & Written & Wanted)
   | ({ action: 'delete' } & Removed)
   | ({ action: 'compareAndDelete' } & Wanted)
-  /** What has outlived its time. */
+  /** Removes a node whose TTL has expired. */
   | { action: 'expire'; path: string };
 
 export interface V2Read {
@@ -52,27 +52,27 @@ export interface V2Read {
   quorum: boolean;
   wait: boolean;
   stream: boolean;
-  /** 0: from now on. */
+  /** 0 waits for the next change. */
   waitIndex: number;
 }
 
-/** The end of the year 9999: etcd can write no later one. */
+/** The end of the year 9999, the latest time that etcd can encode. */
 const LAST_TIME_MS = Date.UTC(10_000, 0) - 1;
 
-/** What Go refuses, and Node takes as it is. */
+/** Matches an invalid percent escape, which Go rejects and Node accepts. */
 export const BAD_ESCAPE = /%(?![\da-f]{2})[^&]{0,2}/i;
 
-/** The path of a node by that of its URL. What is no UTF-8 becomes U+FFFD, as in etcd's answers and snapshots. */
+/** Converts a URL path to a node path. Invalid UTF-8 becomes U+FFFD, as in etcd's responses and snapshots. */
 export function nodePath(pathname: string): string {
   const path = posix.normalize(`/${querystring.unescape(pathname.slice(KEYS_ROUTE.length))}`);
   return path === ROOT_DIR ? path : path.replace(/\/$/, '');
 }
 
-/** The fields of a request, from its form and its URL. What is read throws V2Error, in etcd's words. */
+/** The form and query fields of a request. An invalid value throws V2Error with etcd's message. */
 export class Fields {
   readonly #form: URLSearchParams;
 
-  /** Of two fields with the same name the first one counts. Throws V2Error for what Go's parser refuses. */
+  /** The first of two fields with the same name wins. Throws V2Error for input that Go's parser rejects. */
   constructor(...sources: string[]) {
     for (const source of sources) {
       if (source.includes(';')) throw invalidForm('invalid semicolon separator in query');
@@ -102,7 +102,7 @@ export class Fields {
     return this.#number(name, 'IndexIsNoNumber') ?? 0;
   }
 
-  /** Undefined for none, and for an empty one. */
+  /** Returns undefined if the TTL is absent or empty. */
   ttl(): number | undefined {
     return this.text('ttl') === '' ? undefined : this.#number('ttl', 'TtlIsNoNumber');
   }
@@ -123,11 +123,11 @@ export interface V2Request {
   read: V2Read;
   /** Undefined for GET and HEAD. */
   change: V2Change | undefined;
-  /** Answer a write without its nodes. */
+  /** Omits the nodes from the response to a write. */
   isBrief: boolean;
 }
 
-/** Checks all fields, in etcd's order, whatever the method needs of them. Throws V2Error. */
+/** Validates all fields in etcd's order, including those that the method does not use. Throws V2Error. */
 export function parseRequest(
   method: string,
   path: string,

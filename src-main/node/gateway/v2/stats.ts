@@ -8,12 +8,12 @@ import type { V2History } from './history.ts';
 import { allows, reply } from './reply.ts';
 import type { V2Backend, V2Store } from './store.ts';
 
-/** What a member knows of its own Raft. */
+/** A member's Raft statistics. */
 export interface RaftFigures {
   inspectRaft(afterEvent: number): RaftResponse;
-  /** From heartbeats to their answers, since the start. */
+  /** Heartbeat round-trip times since startup. */
   readonly roundTrips: ReadonlyMap<bigint, LatencyHistogram>;
-  /** Messages with entries, or that ask for the place to begin at. */
+  /** The number of append messages, including probes. */
   readonly appends: { readonly sent: number; readonly received: number };
 }
 
@@ -25,7 +25,7 @@ export interface V2StatsDeps {
   readonly history: V2History;
 }
 
-/** `/v2/stats/self`, `/v2/stats/leader` and `/v2/stats/store`. */
+/** Serves `/v2/stats/self`, `/v2/stats/leader` and `/v2/stats/store`. */
 export class V2Stats {
   readonly #deps: V2StatsDeps;
 
@@ -70,7 +70,7 @@ export class V2Stats {
     };
   }
 
-  /** Undefined unless this member leads. */
+  /** Returns undefined unless this member is the leader. */
   #leader(): unknown {
     const { backend, figures, traffic } = this.#deps;
     const { leader, peers } = figures.inspectRaft(0);

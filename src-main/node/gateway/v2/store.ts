@@ -9,18 +9,18 @@ import { replacedFile, type V2Event } from './layout.ts';
 import type { V2Change, V2Read } from './request.ts';
 import { readNode } from './tree.ts';
 
-/** A node that has the keys itself: a change looks at several of them in one moment. */
+/** A node with local state, which is needed because planning a change reads several keys synchronously. */
 export interface V2Backend extends Backend {
   readonly state: StateMachine;
 }
 
-/** An answer, and the index that the store had then. */
+/** An event and the store's index at that time. */
 export interface V2Answer {
   event: V2Event;
   index: number;
 }
 
-/** Room for the largest form and its keys. `--max-request-bytes` is for v3 alone, as in etcd. */
+/** Fits the largest form and its keys. As in etcd, `--max-request-bytes` applies only to v3. */
 const MAX_CHANGE_BYTES = 10.5 * 1024 * 1024;
 
 const COUNTED = {
@@ -37,7 +37,7 @@ type Counted = (typeof COUNTED)[keyof typeof COUNTED] | 'gets';
 /** The v2 keys of a cluster. Both methods throw V2Error and NodeError. */
 export class V2Store {
   readonly #backend: V2Backend;
-  /** What this member was asked for, by etcd's names. */
+  /** This member's request counters, by etcd's names. */
   readonly counts: Record<`${Counted}${'Success' | 'Fail'}`, number> & { expireCount: number } = {
     ...{ getsSuccess: 0, getsFail: 0, setsSuccess: 0, setsFail: 0 },
     ...{ deleteSuccess: 0, deleteFail: 0, createSuccess: 0, createFail: 0 },
@@ -45,7 +45,7 @@ export class V2Store {
     ...{ compareAndDeleteSuccess: 0, compareAndDeleteFail: 0, expireCount: 0 },
   };
   readonly #names = { last: 0 };
-  /** The last change of each path that is being changed here. */
+  /** The last queued change of each path, which acts as a mutex. */
   readonly #busy = new Map<string, Promise<unknown>>();
 
   constructor(backend: V2Backend) {
@@ -81,7 +81,7 @@ export class V2Store {
     }
   }
 
-  /** Other changes of one path wait for each other: at once, all but one would have to begin again. */
+  /** Serialises the changes of one path. If they ran concurrently, all but one would have to retry. */
   async #inTurn(change: V2Change, asker?: Asker): Promise<V2Answer> {
     const { path } = change;
     const before = this.#busy.get(path);
@@ -116,7 +116,7 @@ export class V2Store {
     }
   }
 
-  /** Undefined for a refusal that may come from state that is too old. */
+  /** Returns undefined if planning fails on state that may be stale. */
   #plan(change: V2Change, isFresh: boolean): Plan | undefined {
     try {
       return planChange(this.#backend.state, change, Date.now(), this.#names);
@@ -127,13 +127,15 @@ export class V2Store {
   }
 }
 
-/** It does not depend on what is at its path, so that it need not wait for others who change that. */
+/**
+ * Returns true if the change does not depend on the existing node, and so need not wait for other changes of its path.
+ */
 function isFree(change: V2Change): boolean {
   if (change.action === 'set') return !change.dir && !change.refresh;
   return change.action === 'createInOrder';
 }
 
-/** Many may replace a file at once. What each of them has replaced, its transaction answers. */
+/** Fills in prevNode from the transaction's response, because concurrent sets cannot know it in advance. */
 function withOld(event: V2Event, { responses }: TxnResponse): V2Event {
   if (event.prevNode !== undefined) return event;
   const before = responses.flatMap(({ response }) => {
@@ -144,7 +146,7 @@ function withOld(event: V2Event, { responses }: TxnResponse): V2Event {
   return { ...event, prevNode: replacedFile(event.node.key ?? '', find, Date.now()) };
 }
 
-/** The event of a change that has got its index. */
+/** Fills in the index of a committed change. */
 export function atIndex({ node, ...event }: V2Event, index: number): V2Event {
   const createdIndex = node.createdIndex ?? index;
   return { ...event, node: { ...node, modifiedIndex: index, createdIndex } };

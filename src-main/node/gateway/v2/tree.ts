@@ -15,7 +15,9 @@ import {
   type V2Node,
 } from './layout.ts';
 
-/** Files that are read at once in a directory; of one in it a single key is enough, and others like it may follow. */
+/**
+ * The page size for listing files. After a subdirectory only one key is read, because another subdirectory may follow.
+ */
 const PAGE = 64;
 
 export type KeyReader = Pick<StateMachine, 'range' | 'revision'>;
@@ -24,7 +26,10 @@ export function readKey(state: KeyReader, key: string): KeyValue | undefined {
   return state.range(RangeRequest.fromPartial({ key: Buffer.from(key) })).kvs[0];
 }
 
-/** What stands for a directory: its own key or, if a v3 client has only put keys into it, the first of those. */
+/**
+ * Returns the key that represents a directory: its own key or, if a v3 client created only its children, the first of
+ * those.
+ */
 export function readDir(state: KeyReader, path: string): KeyValue | undefined {
   const { key, end } = rangeUnder(dirKey(path));
   return state.range(RangeRequest.fromPartial({ key, rangeEnd: end, limit: 1 })).kvs[0];
@@ -32,7 +37,7 @@ export function readDir(state: KeyReader, path: string): KeyValue | undefined {
 
 export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || ROOT_DIR;
 
-/** Why there is nothing at the path: etcd names the first part of it that is missing, or is a file. */
+/** Returns the error for a missing path. Like etcd, it names the first segment that is missing or is a file. */
 export function absence(state: KeyReader, path: string): V2Error {
   const parts = path.split('/').slice(1);
   for (let length = 1; length <= parts.length; length++) {
@@ -51,7 +56,7 @@ export interface Listing {
   nowMs: number;
 }
 
-/** The answer to a GET. Throws V2Error. */
+/** Returns the node for a GET. Throws V2Error. */
 export function readNode(state: KeyReader, path: string, listing: Listing): V2Node {
   const file = path === ROOT_DIR ? undefined : readKey(state, fileKey(path));
   if (file !== undefined) return new Lister(state, listing).node(path, file, false);
@@ -60,7 +65,7 @@ export function readNode(state: KeyReader, path: string, listing: Listing): V2No
   return new Lister(state, listing).directory(path, dir);
 }
 
-/** Builds the tree below a directory from its keys, which come in byte order. */
+/** Builds the tree below a directory from its keys, which arrive in byte order. */
 class Lister {
   readonly #state: KeyReader;
   readonly #listing: Listing;
@@ -97,7 +102,7 @@ class Lister {
     else this.#listIn(this.#dir(parentOf(child), kv), this.node(child, kv, false));
   }
 
-  /** The directory's node, with those above it if no key has named them yet. */
+  /** Returns a directory's node, creating it and its ancestors if needed. */
   #dir(path: string, kv: KeyValue): V2Node {
     const known = this.#dirs.get(path);
     if (known !== undefined) return known;
@@ -112,7 +117,7 @@ class Lister {
     parent.nodes.push(node);
   }
 
-  /** All keys in the directory or, without `recursive`, a few of each directory in it. */
+  /** Yields all keys in a directory. Without `recursive`, it skips most keys of each subdirectory. */
   *#keys(path: string): Generator<KeyValue> {
     const { recursive } = this.#listing;
     const { key, end } = rangeUnder(dirKey(path));

@@ -4,11 +4,11 @@ import { allows, reply } from './reply.ts';
 
 const ROOT = { role: 'root', permissions: { kv: { read: ['/*'], write: ['/*'] } } };
 const REFUSAL =
-  'users and roles are those of v3 here: see and change them with ETCDCTL_API=3 etcdctl, or in the app';
+  'only v3 users and roles are supported: manage them with ETCDCTL_API=3 etcdctl, or in the app';
 
 /**
- * `/v2/auth`, where `path` is what follows it. While access control is off, reads are answered as by an etcd without v2
- * users, which is what clients look for.
+ * Serves `/v2/auth`; `path` is the rest of the URL. While authentication is disabled, reads get the responses of an
+ * etcd without v2 users, which clients probe for.
  */
 export function answerUsers(
   path: string,

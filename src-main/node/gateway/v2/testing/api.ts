@@ -6,7 +6,7 @@ import { PeerTraffic } from '../../../peer/traffic.ts';
 import { V2Api } from '../api.ts';
 import type { RaftFigures } from '../stats.ts';
 
-/** The v2 API over a state machine that is alone, with these figures or none. */
+/** Creates the v2 API over a standalone state machine, with optional Raft statistics. */
 export function testApi(
   backend: LiveBackend,
   logger: Logger,

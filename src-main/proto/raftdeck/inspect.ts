@@ -13,7 +13,7 @@ export const protobufPackage = "raftdeck.inspect";
 
 export const protobufFileName = "raftdeck/inspect.proto";
 
-/** What etcd's Status does not tell, and the switches of a node that may be disturbed on purpose. Only our nodes serve it. */
+/** Raft inspection and fault injection. Only Raftdeck nodes serve these. */
 
 export const Role = { FOLLOWER: 0, PRE_CANDIDATE: 1, CANDIDATE: 2, LEADER: 3 } as const;
 
@@ -45,7 +45,7 @@ export const EventKind = {
   SNAPSHOT_SENT: 5,
   SNAPSHOT_FAILED: 6,
   SNAPSHOT_INSTALLED: 7,
-  /** FAULTS - The fault lab: what is wrong on purpose changed. */
+  /** FAULTS - The injected faults changed. */
   FAULTS: 8,
 } as const;
 
@@ -65,9 +65,9 @@ export namespace EventKind {
 
 export const DiskError = {
   NONE: 0,
-  /** FULL - Nothing can be written: ENOSPC. */
+  /** FULL - Writes fail with ENOSPC. */
   FULL: 1,
-  /** BROKEN - What is written cannot be made durable: EIO. */
+  /** BROKEN - Syncs fail with EIO. */
   BROKEN: 2,
 } as const;
 
@@ -80,7 +80,7 @@ export namespace DiskError {
 }
 
 export interface RaftRequest {
-  /** The last event that the caller has; 0: none. */
+  /** The number of the caller's last event; 0 for none. */
   afterEvent: number;
 }
 
@@ -90,9 +90,9 @@ export interface RaftResponse {
   role: Role;
   isLearner: boolean;
   term: number;
-  /** 0: for nobody in this term. */
+  /** 0 if this member has not voted in this term. */
   vote: bigint;
-  /** 0: nobody known. */
+  /** 0 if no leader is known. */
   leader: bigint;
   commit: number;
   applied: number;
@@ -102,21 +102,21 @@ export interface RaftResponse {
   confState:
     | ConfState
     | undefined;
-  /** Of a leader: one for each other member. */
+  /** Set on the leader, with one entry per other member. */
   progress: Progress[];
   peers: Peer[];
   timing: Timing | undefined;
   log:
     | Log
     | undefined;
-  /** Index of the last snapshot that replaced the state since the start; 0: none. */
+  /** The index of the last snapshot installed since startup; 0 for none. */
   snapshotInstalled: number;
   /** A snapshot is replacing the state. */
   installing: boolean;
   events: Event[];
-  /** There were events after the one that the caller knows which are gone. */
+  /** True if some events after the requested one have been discarded. */
   eventsLost: boolean;
-  /** When this process began, Unix milliseconds: another value means other numbers of events. */
+  /** The process start time in Unix milliseconds. Event numbers restart when it changes. */
   startMs: number;
   /** The member's own clock, Unix milliseconds. */
   nowMs: number;
@@ -129,9 +129,9 @@ export interface Progress {
   match: number;
   next: number;
   state: ProgressState;
-  /** Appends that are under way. */
+  /** The number of appends in flight. */
   inflight: number;
-  /** It answered within the last election timeout. */
+  /** True if the follower responded within the last election timeout. */
   recentActive: boolean;
   learner: boolean;
 }
@@ -140,27 +140,27 @@ export interface Peer {
   id: bigint;
   connected: boolean;
   connectedForMs: number;
-  /** From a leader's heartbeat to its answer, the newest, in microseconds; 0: none measured. */
+  /** The latest heartbeat round-trip time in microseconds; 0 if none was measured. */
   roundTripUs: number;
 }
 
 export interface Timing {
   heartbeatIntervalMs: number;
-  /** The least; every member draws its own anew above it for each term. */
+  /** The minimum. Each member picks a random timeout above it for each term. */
   electionTimeoutMs: number;
-  /** Drawn for this term. */
+  /** The randomised timeout of this term. */
   electionDeadlineMs: number;
-  /** Since the leader was last heard, or an election began. Not of a leader. */
+  /** The time since the last contact with the leader or the start of an election. Not set on the leader. */
   electionElapsedMs: number;
 }
 
 export interface Log {
-  /** Of the write-ahead log's segments on disk. */
+  /** The size of the WAL segments on disk. */
   walBytes: number;
   walSegments: number;
-  /** Of the entries that are kept in memory for the others. */
+  /** The size of the entries kept in memory for replication. */
   entryBytes: number;
-  /** Newest entry that a log compaction has removed: what is older comes by snapshot. */
+  /** The newest entry removed by log compaction. A follower that is further behind needs a snapshot. */
   compactedIndex: number;
 }
 
@@ -171,10 +171,10 @@ export interface Event {
   kind: EventKind;
   term: number;
   role: Role;
-  /** The leader, the peer, or the member that a change is about; 0: nobody. */
+  /** The leader, peer or member that the event concerns; 0 for none. */
   member: bigint;
   index: number;
-  /** Of a lost leader: when this member last heard it, Unix milliseconds; 0: it was that leader itself. */
+  /** For LEADER_LOST, the last contact with the leader in Unix milliseconds; 0 if this member was the leader. */
   heardMs: number;
 }
 
@@ -186,24 +186,24 @@ export interface FaultSet {
   disk:
     | DiskFault
     | undefined;
-  /** All of it ends by itself after so long; 0: when it is replaced, or the process ends. */
+  /** The faults are cleared after this time. With 0, they last until they are replaced or the process exits. */
   durationMs: number;
 }
 
-/** What happens to whatever goes between this member and another one. */
+/** The faults on the link between this member and a peer. */
 export interface LinkFault {
   peer: bigint;
-  /** Nothing goes out, nothing comes in. */
+  /** These drop all outgoing or all incoming messages. */
   cutOutgoing: boolean;
   cutIncoming: boolean;
-  /** Both ways, in order. */
+  /** The round-trip delay, split between both directions. Message order is preserved. */
   delayMs: number;
-  /** Of a thousand messages so many are lost. */
+  /** The number of messages dropped per thousand. */
   lossPerMille: number;
 }
 
 export interface DiskFault {
-  /** Each sync of the log takes so much longer. */
+  /** The delay added to each WAL sync. */
   syncDelayMs: number;
   error: DiskError;
 }
@@ -1545,7 +1545,7 @@ export const DiskFault: MessageFns<DiskFault> = {
 
 export type InspectService = typeof InspectService;
 export const InspectService = {
-  /** This member's Raft as it is now, and what happened to it since an event that the caller knows. */
+  /** Returns this member's Raft state and the events after a given one. */
   raft: {
     path: "/raftdeck.inspect.Inspect/Raft" as const,
     requestStream: false as const,
@@ -1558,14 +1558,14 @@ export const InspectService = {
 } as const;
 
 export interface InspectServer extends UntypedServiceImplementation {
-  /** This member's Raft as it is now, and what happened to it since an event that the caller knows. */
+  /** Returns this member's Raft state and the events after a given one. */
   raft: handleUnaryCall<RaftRequest, RaftResponse>;
 }
 
-/** Served with --experimental-fault-lab alone. */
+/** Served only with --experimental-fault-lab. */
 export type FaultLabService = typeof FaultLabService;
 export const FaultLabService = {
-  /** Replaces the faults that are in force; an empty set heals everything. Answers what is in force then. */
+  /** Replaces the active faults and returns them. An empty set clears all faults. */
   set: {
     path: "/raftdeck.inspect.FaultLab/Set" as const,
     requestStream: false as const,
@@ -1587,7 +1587,7 @@ export const FaultLabService = {
 } as const;
 
 export interface FaultLabServer extends UntypedServiceImplementation {
-  /** Replaces the faults that are in force; an empty set heals everything. Answers what is in force then. */
+  /** Replaces the active faults and returns them. An empty set clears all faults. */
   set: handleUnaryCall<FaultSet, FaultSet>;
   get: handleUnaryCall<FaultGetRequest, FaultSet>;
 }

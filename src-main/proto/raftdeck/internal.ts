@@ -35,13 +35,10 @@ export const protobufPackage = "raftdeck.internal";
 
 export const protobufFileName = "raftdeck/internal.proto";
 
-/**
- * What a NORMAL Raft entry carries: one request, as the leader or a follower proposed it.
- * Nothing here depends on a clock: what does was decided by the proposer.
- */
+/** The payloads of Raft entries. Applying them never reads a clock: the proposer decides anything that depends on time. */
 
 export interface InternalRequest {
-  /** Proposer's id in the high bits and a counter in the low ones: pairs an applied entry with the call that waits for it. */
+  /** The proposer's ID in the high bits and a counter in the low bits. It matches an applied entry to its waiting call. */
   id: bigint;
   request:
     | { $case: "put"; value: PutRequest }
@@ -68,25 +65,25 @@ export interface InternalRequest {
     | { $case: "roleGrantPermission"; value: AuthRoleGrantPermissionRequest }
     | { $case: "roleRevokePermission"; value: AuthRoleRevokePermissionRequest }
     | undefined;
-  /** Missing for a client that has not said who it is. */
+  /** Unset for an anonymous client. */
   asker: Asker | undefined;
 }
 
-/** Whose rights count when the request is applied. */
+/** The identity whose permissions are checked when the request is applied. */
 export interface Asker {
   user: string;
-  /** Of the users and roles when it asked: what was changed since then may have taken a right away. */
+  /** The auth revision at the time of the request. A later change may have revoked a permission. */
   authRevision: number;
-  /** The member itself, which may do everything: it ends leases, raises alarms and compacts. */
+  /** True for the member's own requests (lease expiry, alarms, compaction), which bypass permission checks. */
   isMember: boolean;
 }
 
-/** A user's password was right: every member takes the new token from now on. */
+/** A successful login. Every member accepts the new token once it has applied this entry. */
 export interface Login {
   user: string;
-  /** Of the users when the password was checked. If it has changed since then, so may the password have. */
+  /** The auth revision when the password was verified. If it has changed since, the password may have changed too. */
   authRevision: number;
-  /** The entry's index follows it: so a member knows whether it must have heard of the token. */
+  /** The token is this prefix plus the entry's index, so a member can see whether it has applied the login yet. */
   tokenPrefix: string;
 }
 
@@ -96,24 +93,24 @@ export interface MemberUpdate {
   peerUrls: string[];
 }
 
-/** What a CONF_CHANGE entry carries for the membership: Raft itself does not look into it. */
+/** The membership payload of a CONF_CHANGE entry, which is opaque to Raft. */
 export interface MembershipChange {
-  /** Pairs the applied entry with the call that waits for it, as in InternalRequest. */
+  /** Matches the applied entry to its waiting call, as in InternalRequest. */
   id: bigint;
-  /** The one that is added, promoted or, by its id alone, removed. */
+  /** The member to add, promote or remove. A removal needs only the ID. */
   member: Member | undefined;
   promote: boolean;
-  /** The proposer's limit. Part of the entry, so that every member decides alike. */
+  /** The proposer's limit. It is part of the entry, so that all members reach the same decision. */
   maxLearners: number;
 }
 
-/** Who is in the cluster, told to one that wants to join. */
+/** The member list that is sent to a joining member. */
 export interface PeerMembers {
   clusterId: bigint;
   members: Member[];
 }
 
-/** A member tells the cluster its name and client URLs once it runs. */
+/** Publishes a member's name and client URLs once it has started. */
 export interface PublishMember {
   memberId: bigint;
   name: string;
@@ -124,7 +121,7 @@ export interface ClusterVersion {
   version: string;
 }
 
-/** How a lease is stored: remaining_ttl is the last checkpoint, 0 if none. */
+/** A stored lease. remaining_ttl is the last checkpoint, or 0 if there is none. */
 export interface LeaseRecord {
   id: bigint;
   ttl: number;

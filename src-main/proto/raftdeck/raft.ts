@@ -11,7 +11,7 @@ export const protobufPackage = "raftdeck.raft";
 
 export const protobufFileName = "raftdeck/raft.proto";
 
-/** What travels between nodes and into the write-ahead log: Raft's own messages. */
+/** The Raft messages that are sent between nodes and stored in the write-ahead log. */
 
 export const EntryType = { NORMAL: 0, CONF_CHANGE: 1 } as const;
 
@@ -35,7 +35,7 @@ export const MessageType = {
   TIMEOUT_NOW: 9,
   READ_INDEX: 10,
   READ_INDEX_RESPONSE: 11,
-  /** SNAPSHOT_STATUS - Local to one node: the driver steps them, they never travel. */
+  /** SNAPSHOT_STATUS - Local messages, which the driver steps and never sends. */
   SNAPSHOT_STATUS: 12,
   UNREACHABLE: 13,
   /** PROPOSE - A follower forwards proposals to its leader: entries without term and index. */
@@ -104,23 +104,26 @@ export interface Message {
   index: number;
   logTerm: number;
   entries: Entry[];
-  /** Votes and their answers carry it too, its term in reject_hint: a voter that missed a commit learns of it. */
+  /** Vote requests and responses carry it too, with its term in reject_hint, so that a voter learns of a missed commit. */
   commit: number;
   reject: boolean;
-  /** With reject: the follower's hint where the logs may agree (thesis 5.3), its term in log_term. */
+  /** Set with reject: the follower's guess at where the logs match (thesis 5.3). Its term is in log_term. */
   rejectHint: number;
   snapshot:
     | SnapshotMeta
     | undefined;
-  /** READ_INDEX and heartbeats: which batch of reads this confirms. Zero is none. */
+  /** READ_INDEX and heartbeats: the batch of reads that this confirms; 0 for none. */
   readContext: number;
-  /** VOTE and PRE_VOTE: the leader itself asked for this election, so leases do not hold it back. */
+  /** VOTE and PRE_VOTE: the leader requested this election, so it overrides the leader lease. */
   forced: boolean;
-  /** HEARTBEAT: nobody waits for the answer. Members that do not know this field answer all the same. */
+  /** HEARTBEAT: no response is needed. Older members that do not know this field respond anyway. */
   silent: boolean;
-  /** HEARTBEAT: the next one comes only after most of an election timeout. HEARTBEAT_RESPONSE: its sender bears that. */
+  /**
+   * HEARTBEAT: the next heartbeat follows only after most of an election timeout. HEARTBEAT_RESPONSE: the sender
+   * supports that.
+   */
   calm: boolean;
-  /** APPEND_RESPONSE: somebody there looks at the state, and wants to see at once what is committed. */
+  /** APPEND_RESPONSE: clients are observing the follower's state, so it wants commit updates immediately. */
   watched: boolean;
 }
 
@@ -139,18 +142,18 @@ export namespace ConfChangeSingle_Type {
   export type ADD_LEARNER = typeof ConfChangeSingle_Type.ADD_LEARNER;
 }
 
-/** What a CONF_CHANGE entry carries. context is the membership record, opaque to Raft. */
+/** The payload of a CONF_CHANGE entry. context is the membership record, which is opaque to Raft. */
 export interface ConfChange {
   changes: ConfChangeSingle[];
   explicitJoint: boolean;
   context: Buffer;
 }
 
-/** One frame between two nodes. group names the Raft group: many may share a node. */
+/** One frame between two nodes. group identifies the Raft group, because a node may host several. */
 export interface PeerFrame {
   group: number;
   messages: Message[];
-  /** Questions that only the leader can answer, and their answers. Lost ones time out at the caller. */
+  /** Calls between members, mostly to the leader, and their replies. A lost call times out at the caller. */
   calls: PeerCall[];
   replies: PeerReply[];
 }
@@ -166,9 +169,9 @@ export interface PeerCall {
 export const PeerCall_Kind = {
   LEASE_RENEW: 0,
   LEASE_TIME_TO_LIVE: 1,
-  /** MEMBER_PROMOTE - Asks the leader to make a learner a voter. */
+  /** MEMBER_PROMOTE - Requests the promotion of a learner from the leader. */
   MEMBER_PROMOTE: 2,
-  /** HASH_KV - Asks any member for the hash of its key space at a revision. */
+  /** HASH_KV - Requests any member's key-value hash at a revision. */
   HASH_KV: 3,
 } as const;
 
@@ -183,22 +186,22 @@ export namespace PeerCall_Kind {
 
 export interface PeerReply {
   id: number;
-  /** The callee is not the leader (any more): ask again. */
+  /** The callee is not the leader, so the caller must retry. */
   notLeader: boolean;
   found: boolean;
   ttl: number;
   grantedTtl: number;
-  /** Code of the error that the call ended with; empty if it succeeded. */
+  /** The error code; empty on success. */
   error: string;
   hash: number;
   compactRevision: number;
-  /** The answering member's current revision. */
+  /** The responding member's current revision. */
   revision: number;
 }
 
 /**
- * First frame of a connection, both ways. kind is "raft", "snapshot" or "members". The last is asked by one that wants to
- * join and knows neither the cluster's id nor its own: those two are zero then, and PeerMembers is the answer.
+ * The first frame in each direction. kind is "raft", "snapshot" or "members". A joining member uses "members" with zero
+ * IDs, because it knows neither the cluster's ID nor its own, and receives PeerMembers.
  */
 export interface PeerHello {
   protocol: number;
@@ -207,21 +210,24 @@ export interface PeerHello {
   to: bigint;
   kind: string;
   version: string;
-  /** Set by the side that refuses: why. */
+  /** The reason, if the sender rejects the connection. */
   refuse: string;
-  /** With refuse: the sender has been removed from the cluster for good. */
+  /** Set with refuse: the rejected member has been permanently removed from the cluster. */
   removed: boolean;
-  /** The etcd release whose API the sender speaks: the cluster's version is the lowest of all. */
+  /** The sender's etcd API version. The cluster version is the lowest among the members. */
   apiVersion: string;
   /**
-   * Where the sender listens for peers: the receiver may have to answer before it has applied that the sender is a member.
-   * Empty and zero for one that only asks who is there.
+   * The sender's peer address, because the receiver may need to respond before it has applied the sender's membership.
+   * Unset for a "members" request.
    */
   host: string;
   port: number;
-  /** Unix milliseconds when the sender's process began: another value is another process, and the one before is gone. */
+  /**
+   * The start time of the sender's process in Unix milliseconds. A new value means that the previous process has
+   * exited.
+   */
   startMs: number;
-  /** Of host and port: with TLS. */
+  /** True if host and port use TLS. */
   secure: boolean;
 }
 
@@ -237,7 +243,7 @@ export interface SnapshotChunk {
   crc: number;
 }
 
-/** What the receiver answers once it has the whole snapshot. */
+/** The receiver's response to a complete snapshot. */
 export interface SnapshotReceipt {
   ok: boolean;
   error: string;

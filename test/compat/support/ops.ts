@@ -1,3 +1,4 @@
+import type { TestOptions } from 'vitest';
 import {
   type Compare,
   Compare_CompareTarget as Of,
@@ -6,7 +7,7 @@ import {
   Compare_CompareResult as Result,
   type TxnRequest,
 } from '../../../src-main/proto/etcd/rpc.ts';
-import type { CompatCase } from './compat.ts';
+import type { Compat } from './compat.ts';
 import { type GrpcClients, withClients } from './grpc.ts';
 import { mask } from './mask.ts';
 
@@ -14,16 +15,19 @@ import { mask } from './mask.ts';
 export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 export type GrpcCase = (clients: GrpcClients, base: number) => Promise<unknown>;
-export type DefineCase = (name: string, run: GrpcCase) => void;
+export type DefineCase = (name: string, run: GrpcCase, options?: TestOptions) => void;
 
 /** Cases whose answers are masked relative to the revision that they began with. */
-export function grpcCases(compat: (name: string, run: CompatCase) => void): DefineCase {
-  return (name, run) =>
-    compat(name, (target) =>
-      withClients(target, async (clients) => {
-        const base = await clients.revision();
-        return mask(await run(clients, base), base);
-      }),
+export function grpcCases(compat: Compat): DefineCase {
+  return (name, run, options) =>
+    compat(
+      name,
+      (target) =>
+        withClients(target, async (clients) => {
+          const base = await clients.revision();
+          return mask(await run(clients, base), base);
+        }),
+      options,
     );
 }
 

@@ -142,7 +142,7 @@ const zh: Translation<typeof en> = {
   statusSummary: '{leases}，共绑定{keys}。',
   leaseCount: '{n} 个租约',
   keyCount: ' {n} 个键',
-  keyNone: '没有键',
+  keyNone: ' 0 个键',
   statusExpiring: '{n} 个将在 5 秒内到期。',
   statusExpiringOf: '最近读取的 {read} 个中，{count} 个将在 5 秒内到期。',
   statusNone: '没有租约',

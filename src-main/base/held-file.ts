@@ -6,7 +6,7 @@ const GIVE_UP_MS = 5_000;
 const GIVE_UP_SYNC_MS = 100;
 
 /** Retries a file operation while another process has the file open. */
-export async function onceFree<T>(
+export async function retryWhileHeld<T>(
   act: () => Promise<T>,
   platform: NodeJS.Platform = process.platform,
 ): Promise<T> {
@@ -21,7 +21,10 @@ export async function onceFree<T>(
   }
 }
 
-export function onceFreeSync<T>(act: () => T, platform: NodeJS.Platform = process.platform): T {
+export function retryWhileHeldSync<T>(
+  act: () => T,
+  platform: NodeJS.Platform = process.platform,
+): T {
   const deadlineMs = performance.now() + GIVE_UP_SYNC_MS;
   for (;;) {
     try {

@@ -5,16 +5,16 @@ import type { ClusterIdentity } from './cluster-identity.ts';
 import { type Endpoint, isLoopback } from './endpoint.ts';
 import { PortForwarder } from './port-forwarder.ts';
 import { environmentProxy } from './proxy-env.ts';
-import { ProxyWay } from './proxy-way.ts';
+import { ProxyTunnel } from './proxy-tunnel.ts';
 import { loadTls, type TlsMaterial, type TlsSettings, tlsStamp } from './tls-material.ts';
-import type { Way } from './way.ts';
+import type { Tunnel } from './tunnel.ts';
 
 /** The route, TLS settings and credentials for one cluster. */
 export interface AccessSettings {
   tls?: TlsSettings | undefined;
   user?: { name: string; password: string | (() => string) } | undefined;
   /** Absent if the members are directly reachable. */
-  way?: Way | undefined;
+  tunnel?: Tunnel | undefined;
   keepAliveMs?: number | undefined;
   /** The default timeout of a call. */
   timeoutMs?: number | undefined;
@@ -48,14 +48,14 @@ export class Access implements Disposable {
   }
 
   /** Returns the forwarder for an endpoint, or null if the endpoint is dialled directly. */
-  gateTo(endpoint: Endpoint): PortForwarder | null {
+  forwarderTo(endpoint: Endpoint): PortForwarder | null {
     // A proxy from the environment cannot reach this machine's loopback interface.
     if (this.#forwarder !== null || isLoopback(endpoint)) return this.#forwarder;
     const proxy = environmentProxy(endpoint.address);
     if (proxy === null) return null;
     const known = this.#proxies.get(proxy.url);
     if (known !== undefined) return known;
-    const forwarder = new PortForwarder(new ProxyWay(proxy.url, proxy.variable));
+    const forwarder = new PortForwarder(new ProxyTunnel(proxy.url, proxy.variable));
     this.#proxies.set(proxy.url, forwarder);
     return forwarder;
   }
@@ -73,16 +73,16 @@ export class Access implements Disposable {
   replace(settings: AccessSettings): void {
     this.dispose();
     this.#settings = settings;
-    const { user, way } = settings;
+    const { user, tunnel } = settings;
     this.#tokens =
       user === undefined ? null : new TokenKeeper(user.name, user.password, this.clock);
-    this.#forwarder = way === undefined ? null : new PortForwarder(way);
+    this.#forwarder = tunnel === undefined ? null : new PortForwarder(tunnel);
     this.#tls = null;
   }
 
   /** Lets the tunnel fetch what a connection needs. Returns undefined if there is nothing to wait for. */
   prepare(wasUnusable = false): Promise<void> | undefined {
-    return this.#settings.way?.prepare?.(wasUnusable);
+    return this.#settings.tunnel?.prepare?.(wasUnusable);
   }
 
   /** Changes when the certificates are renewed. */

@@ -7,7 +7,7 @@ import { type Duplex, pipeline } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
 import { hostAndPort } from './endpoint.ts';
-import type { Way } from './way.ts';
+import type { Tunnel } from './tunnel.ts';
 
 interface Listener {
   server: Server;
@@ -23,12 +23,12 @@ interface Listener {
  * socket.
  */
 export class PortForwarder implements Disposable {
-  readonly #tunnel: Way;
+  readonly #tunnel: Tunnel;
   readonly #listeners = new Map<string, Listener>();
   readonly #sockets = new Set<Socket>();
   #dir: string | null = null;
 
-  constructor(tunnel: Way) {
+  constructor(tunnel: Tunnel) {
     this.#tunnel = tunnel;
   }
 

@@ -41,7 +41,7 @@ export const RANGE: Method<RangeRequest, RangeResponse> = {
  * Returns the buffer that these keys were decoded from, so that all of them can be searched in one pass. Returns
  * undefined unless `kvs` is the list of a response.
  */
-export function answerOf(kvs: readonly KeyValue[]): Buffer | undefined {
+export function responseBytesOf(kvs: readonly KeyValue[]): Buffer | undefined {
   return buffers.get(kvs);
 }
 

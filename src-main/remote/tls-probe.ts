@@ -19,7 +19,7 @@ const SETTINGS_FRAME = 4;
 
 export interface TlsProbe {
   /** Whether the handshake completed. */
-  spoken: boolean;
+  isTls: boolean;
   /** Node's or OpenSSL's code for a certificate error, or null if the certificate is valid. */
   verifyError: string | null;
   /** The error that closed the connection before the server sent any data, or null if data arrived. */
@@ -39,7 +39,7 @@ export function probeTls(
   clock: Clock = systemClock,
 ): Promise<TlsProbe> {
   const result: TlsProbe = {
-    ...{ spoken: false, verifyError: null, broken: null },
+    ...{ isTls: false, verifyError: null, broken: null },
     ...{ names: '', validTo: '', issuer: '' },
   };
   const serverName = material?.serverName ?? (isIP(host) === 0 ? host : null);
@@ -68,7 +68,7 @@ export function probeTls(
       return;
     }
     open.once('secureConnect', () => {
-      result.spoken = true;
+      result.isTls = true;
       // The declared type is Error, but the value is a code.
       const { authorizationError } = open;
       if (!open.authorized) result.verifyError = String(authorizationError ?? 'unauthorized');
@@ -85,7 +85,7 @@ export function probeTls(
 }
 
 /** Returns whether the server speaks HTTP/2 without TLS. It sends no request and no credentials. */
-export function speaksPlainly(
+export function speaksPlaintext(
   socket: Duplex,
   timeoutMs: number,
   clock: Clock = systemClock,

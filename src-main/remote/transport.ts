@@ -46,7 +46,7 @@ export class Transport {
         this.tlsError = error;
       }
     }
-    const forwarder = access.gateTo(endpoint);
+    const forwarder = access.forwarderTo(endpoint);
     this.client = new Client(
       forwarder === null ? endpoint.address : `unix:${forwarder.path(endpoint.address)}`,
       new GuardedCredentials(inner, () => this.clusterId === undefined),

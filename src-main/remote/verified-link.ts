@@ -266,7 +266,7 @@ export class VerifiedLink implements Disposable {
     const error = toRemoteError(thrown, context);
     if (error.code !== 'Unavailable') return error;
     this.#isSuspect = true;
-    const cause = this.#access.gateTo(this.#endpoint)?.failure(this.#endpoint.address) ?? null;
+    const cause = this.#access.forwarderTo(this.#endpoint)?.failure(this.#endpoint.address) ?? null;
     return cause === null ? error : tunnelFailed(error, cause);
   }
 

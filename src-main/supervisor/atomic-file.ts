@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { syncFolder } from '../base/fs/sync-folder.ts';
-import { onceFree } from '../base/held-file.ts';
+import { retryWhileHeld } from '../base/held-file.ts';
 
 /**
  * Replaces `file` atomically, so that a crash leaves either the old or the new content. The file and its folder are
@@ -12,7 +12,7 @@ export async function writeFileAtomic(file: string, data: string): Promise<void>
   const temporary = temporaryName(file);
   try {
     await writeSynced(temporary, data);
-    await onceFree(() => rename(temporary, file));
+    await retryWhileHeld(() => rename(temporary, file));
   } catch (error) {
     await rm(temporary, { force: true });
     throw error;

@@ -2,7 +2,7 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findEtcd, lookAtEtcd } from './etcd-binary.ts';
+import { findEtcd, inspectEtcd } from './etcd-binary.ts';
 
 let dir = '';
 beforeEach(async () => {
@@ -31,7 +31,7 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
 
   it('says its version', async () => {
     const path = await script('a', 'echo "etcd Version: 3.6.1\nGit SHA: abc"');
-    expect(await lookAtEtcd(path)).toEqual({ path, version: '3.6.1' });
+    expect(await inspectEtcd(path)).toEqual({ path, version: '3.6.1' });
   });
 
   it.each([
@@ -40,7 +40,7 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
     ['one that does not know the question', 'exit 3', 'is not etcd'],
   ])('is not %s', async (_, says, message) => {
     const path = await script('a', says);
-    await expect(lookAtEtcd(path)).rejects.toMatchObject({
+    await expect(inspectEtcd(path)).rejects.toMatchObject({
       code: 'EngineUnusable',
       message: expect.stringContaining(message),
     });
@@ -48,7 +48,7 @@ describe.skipIf(process.platform === 'win32')('an etcd of this machine', () => {
 
   it('is not a path that leads nowhere, or that depends on the folder', async () => {
     const code = 'EngineUnusable';
-    await expect(lookAtEtcd(join(dir, 'none'))).rejects.toMatchObject({ code });
-    await expect(lookAtEtcd('etcd')).rejects.toMatchObject({ code });
+    await expect(inspectEtcd(join(dir, 'none'))).rejects.toMatchObject({ code });
+    await expect(inspectEtcd('etcd')).rejects.toMatchObject({ code });
   });
 });

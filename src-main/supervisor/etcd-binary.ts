@@ -28,7 +28,7 @@ export async function findEtcd(env: NodeJS.ProcessEnv = process.env): Promise<st
 }
 
 /** Runs a binary to read its version. Throws EngineUnusable. */
-export async function lookAtEtcd(path: string): Promise<EtcdBinary> {
+export async function inspectEtcd(path: string): Promise<EtcdBinary> {
   if (!isAbsolute(path)) throw unusable(supervisorMessage('notAbsolute', { path }));
   const output = await run(path);
   const version = /^etcd Version: (\d+)\.(\d+)\.(\S+)/m.exec(output);

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { sizeOf } from '../base/fs/log-rotation.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
-import { onceFree } from '../base/held-file.ts';
+import { retryWhileHeld } from '../base/held-file.ts';
 import type { Text } from '../base/message.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
@@ -52,7 +52,7 @@ export async function restoreWithEtcd(
     const from = join(staged, node.name);
     if (!existsSync(from)) continue;
     await mkdir(dirname(dataDir), { recursive: true, mode: 0o700 });
-    await onceFree(() => rename(from, dataDir));
+    await retryWhileHeld(() => rename(from, dataDir));
   }
   await rm(staged, { recursive: true });
 }
@@ -83,7 +83,7 @@ async function stageData(
     await runFirst(programs, [...args, ...more], signal);
   }
   await syncFolder(part);
-  await onceFree(() => rename(part, staged));
+  await retryWhileHeld(() => rename(part, staged));
   await syncFolder(clusterDir);
 }
 

@@ -19,7 +19,7 @@ import {
   removeLock,
 } from '../base/fs/file-lock.ts';
 import { isAlive } from '../base/fs/process-stat.ts';
-import { onceFree } from '../base/held-file.ts';
+import { retryWhileHeld } from '../base/held-file.ts';
 import { temporaryName, writeSynced } from './atomic-file.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import { processInfo } from './process-info.ts';
@@ -74,7 +74,7 @@ export class InstanceLock {
   async release(): Promise<void> {
     const temporary = temporaryName(this.#file);
     await writeSynced(temporary, JSON.stringify({ ...this.#holder, released: true }));
-    await onceFree(() => rename(temporary, this.#file));
+    await retryWhileHeld(() => rename(temporary, this.#file));
     this.#candidate.close();
   }
 }

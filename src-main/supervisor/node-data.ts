@@ -1,7 +1,7 @@
 import { access, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { systemErrorCode } from '../base/errors.ts';
-import { onceFree } from '../base/held-file.ts';
+import { retryWhileHeld } from '../base/held-file.ts';
 import { isSecure } from './certificates.ts';
 import { type ClusterDefinition, type NodeDefinition, readDefinition } from './definition.ts';
 import { nodePaths } from './layout.ts';
@@ -25,7 +25,7 @@ export async function discardNode(
   }
   try {
     const aside = `${nodeDir}.removed-${Date.now()}`;
-    await onceFree(() => rename(nodeDir, aside));
+    await retryWhileHeld(() => rename(nodeDir, aside));
   } catch (error) {
     if (systemErrorCode(error) !== 'ENOENT') throw error;
   }

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
-import { onceFree } from '../base/held-file.ts';
+import { retryWhileHeld } from '../base/held-file.ts';
 import { Sequencer } from '../base/sequencer.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { prepareDataDir } from './data-dir.ts';
@@ -158,7 +158,7 @@ export class ClusterRegistry {
     }
     // The rename comes first, so that an interrupted deletion leaves no partial cluster in the list.
     const name = options.deleteData ? DELETED_FILE : REMOVED_FILE;
-    await onceFree(() => rename(join(dir, DEFINITION_FILE), join(dir, name)));
+    await retryWhileHeld(() => rename(join(dir, DEFINITION_FILE), join(dir, name)));
     if (options.deleteData) await deleteFolder(dir);
   }
 

@@ -6,7 +6,7 @@ import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts
 import { type ContractClient, errorText, isPortTaken } from '../api/client.ts';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { type Shell, shellOf } from '../lib/code/command.ts';
-import type { AppContext, FirstSteps, Kept, PaletteAction } from '../lib/context.ts';
+import type { AppContext, FirstSteps, PaletteAction, RetainedState } from '../lib/context.ts';
 import { I18n, resolveLanguage } from '../lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '../lib/keyboard.ts';
 import { Toasts } from '../lib/toasts.svelte.ts';
@@ -87,9 +87,9 @@ export class AppState implements AppContext {
   /** The local time, updated once a second. */
   clockMs = $state(Date.now());
   /** View state that outlives its view, by view and cluster. */
-  #kept = $state.raw<ReadonlyMap<string, { clusterId: string; kept: Kept; end: () => void }>>(
-    new Map(),
-  );
+  #kept = $state.raw<
+    ReadonlyMap<string, { clusterId: string; kept: RetainedState; end: () => void }>
+  >(new Map());
   #offers = $state.raw<readonly (() => readonly PaletteAction[])[]>([]);
 
   readonly language = $derived.by(() =>
@@ -228,7 +228,7 @@ export class AppState implements AppContext {
     if (isViewName(view)) this.router.toView(clusterId, view, params);
   }
 
-  keep<T extends Kept>(clusterId: string, view: string, make: () => T): T {
+  keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {
     const key = `${view} ${clusterId}`;
     const there = untrack(() => this.#kept.get(key));
     // Each view uses its own key, so the cast is safe.
@@ -250,7 +250,7 @@ export class AppState implements AppContext {
   }
 
   /** Returns a view's retained state, or undefined if the view has not been opened. */
-  keptOf(clusterId: string, view: string): Kept | undefined {
+  keptOf(clusterId: string, view: string): RetainedState | undefined {
     return this.#kept.get(`${view} ${clusterId}`)?.kept;
   }
 

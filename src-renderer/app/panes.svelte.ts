@@ -1,6 +1,6 @@
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import type { ContractClient } from '../api/client.ts';
-import type { AppContext, Kept } from '../lib/context.ts';
+import type { AppContext, RetainedState } from '../lib/context.ts';
 import { Shortcuts } from '../lib/keyboard.ts';
 import type { ViewParams } from '../lib/view.ts';
 import type { ClustersStore } from '../stores/clusters.svelte.ts';
@@ -104,7 +104,7 @@ export class Pane implements AppContext {
   }
 
   /** Keeps the state separate from that of the same view and cluster in other panes. */
-  keep<T extends Kept>(clusterId: string, view: string, make: () => T): T {
+  keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T {
     return this.#app.keep(clusterId, `${view}@${this.id}`, make);
   }
 

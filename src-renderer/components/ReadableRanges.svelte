@@ -3,7 +3,7 @@ import { onMount } from 'svelte';
 import type { UserTable } from '../../src-main/contract/users/users.ts';
 import { displayBytes } from '../lib/bytes.ts';
 import { useT } from '../lib/context.ts';
-import { readableBy } from '../lib/rights.ts';
+import { readableBy } from '../lib/permissions.ts';
 import Button from './Button.svelte';
 
 interface Props {

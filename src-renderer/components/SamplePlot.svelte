@@ -2,13 +2,13 @@
 import { useT } from '../lib/context.ts';
 import { formatClock } from '../lib/format.ts';
 import Plot from './Plot.svelte';
-import { type Figure, points } from './samples.ts';
+import { type Metric, points } from './samples.ts';
 
 interface Props {
   /** The text alternative: one sentence with the subject and the latest values. */
   label: string;
   samples: readonly S[];
-  series: readonly { name: string; figure: Figure<S> }[];
+  series: readonly { name: string; figure: Metric<S> }[];
   limit?: { value: number; label: string } | null | undefined;
   formatY: (value: number) => string;
   base?: 1000 | 1024 | undefined;

@@ -7,7 +7,7 @@ import type { PlotPoint } from './plot.ts';
 const GAP_FACTOR = 4;
 
 /** Extracts the value to plot from a sample. `before` is the previous sample, or undefined after a gap. */
-export type Figure<S = ClusterSample> = (sample: S, before: S | undefined) => number | null;
+export type Metric<S = ClusterSample> = (sample: S, before: S | undefined) => number | null;
 
 interface Sample {
   atMs: number;
@@ -22,7 +22,7 @@ function gapMs(samples: readonly Sample[]): number {
 }
 
 /** Returns one metric of the samples as a line, with gaps where samples are missing. */
-export function points<S extends Sample>(samples: readonly S[], figure: Figure<S>): PlotPoint[] {
+export function points<S extends Sample>(samples: readonly S[], figure: Metric<S>): PlotPoint[] {
   const gap = gapMs(samples);
   const list: PlotPoint[] = [];
   samples.forEach((sample, i) => {

@@ -24,7 +24,7 @@ export interface PaletteAction {
 }
 
 /** State that outlives its view, such as the streams of a watch. */
-export interface Kept {
+export interface RetainedState {
   /** Shown next to the view's name in the navigation, unless it is ''. */
   readonly navCount?: string;
   dispose(): void;
@@ -62,7 +62,7 @@ export interface AppContext {
    * Returns a view's retained state for a cluster, and creates it on first use. It is disposed when the cluster is
    * removed or the window closes.
    */
-  keep<T extends Kept>(clusterId: string, view: string, make: () => T): T;
+  keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
   /** Opens the dialog that saves diagnostics. */
   showDiagnostics(): void;
   /** The suggestions for a new user. Null once they are dismissed or the user has more clusters. */

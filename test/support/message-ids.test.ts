@@ -11,9 +11,9 @@ const NOT_SHOWN =
 const THROWN =
   /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError|WrongClusterError)$/;
 const NAMED = /^(hint|message|why|reason)$/;
-/** Errors that only a developer can cause. */
+/** Schema errors that only a hand-edited cluster definition can cause. */
 const INTERNAL =
-  /^(expectModRevision is|nobody plays|must lie inside|electionMs must|a commit that|no \w+ of this kind|x; the write x|x is in usex|x etcdctl get|a key is expected here|the x cannot be readx)/;
+  /^(must be inside the cluster folder|x x is used twice)/;
 
 function sentencesOf(file: string): string[] {
   const found: string[] = [];

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { NamedFile, PeerTlsOptions, TlsOptions } from '../tls/options.ts';
-import { wantsCertificates } from '../tls/options.ts';
+import { requiresCertificates } from '../tls/options.ts';
 import { ConfigError } from './errors.ts';
 import type { FlagName, Settings } from './flags.ts';
 import { isSecure, parseUrl } from './values.ts';
@@ -20,7 +20,7 @@ export function clientTls(settings: Settings, dataDir: string): TlsOptions {
   checkServed('listen-client-urls', urls, selfSigned || own.cert !== undefined, 'auto-tls');
   return {
     ...common(settings),
-    ...(selfSigned ? made(join(dataDir, 'fixtures', 'client'), urls, settings) : own),
+    ...(selfSigned ? selfSignedFiles(join(dataDir, 'fixtures', 'client'), urls, settings) : own),
     trustedCa: fileOf(settings, 'trusted-ca-file'),
     revoked: fileOf(settings, 'client-crl-file'),
     clientCertAuth: settings['client-cert-auth'],
@@ -37,7 +37,7 @@ export function peerTls(settings: Settings, dataDir: string): PeerTlsOptions {
   checkServed('listen-peer-urls', urls, selfSigned || own.cert !== undefined, 'peer-auto-tls');
   const options: PeerTlsOptions = {
     ...common(settings),
-    ...(selfSigned ? made(join(dataDir, 'fixtures', 'peer'), urls, settings) : own),
+    ...(selfSigned ? selfSignedFiles(join(dataDir, 'fixtures', 'peer'), urls, settings) : own),
     ownCert: client.cert,
     ownKey: client.key,
     trustedCa: fileOf(settings, 'peer-trusted-ca-file'),
@@ -47,7 +47,7 @@ export function peerTls(settings: Settings, dataDir: string): PeerTlsOptions {
     allowedHostnames: settings['peer-cert-allowed-hostname'] ?? [],
     checksAddresses: !settings['experimental-peer-skip-client-san-verification'],
   };
-  if (selfSigned && (wantsCertificates(options) || isPicky(options))) {
+  if (selfSigned && (requiresCertificates(options) || restrictsNames(options))) {
     throw new ConfigError(
       '--peer-auto-tls generates self-signed certificates, which peers cannot verify',
       'Set --peer-cert-file and --peer-key-file, or remove the flags that verify peer certificates.',
@@ -61,7 +61,7 @@ export function peerTls(settings: Settings, dataDir: string): PeerTlsOptions {
   return options;
 }
 
-function isPicky({ allowedCommonNames, allowedHostnames }: TlsOptions): boolean {
+function restrictsNames({ allowedCommonNames, allowedHostnames }: TlsOptions): boolean {
   return allowedCommonNames.length > 0 || allowedHostnames.length > 0;
 }
 
@@ -93,7 +93,7 @@ function pair(settings: Settings, certFlag: FileFlag, keyFlag: FileFlag) {
   return { cert, key };
 }
 
-function made(folder: string, urls: readonly string[], settings: Settings) {
+function selfSignedFiles(folder: string, urls: readonly string[], settings: Settings) {
   const file = (name: string): NamedFile => ({ flag: '--data-dir', path: join(folder, name) });
   return {
     cert: file('cert.pem'),

@@ -1,7 +1,7 @@
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
-import { onceFree } from '../../base/held-file.ts';
+import { retryWhileHeld } from '../../base/held-file.ts';
 import { storageError } from './errors.ts';
 
 /*
@@ -46,7 +46,7 @@ export async function writeGeneration(dir: string, generation: number): Promise<
   } finally {
     await file.close();
   }
-  await onceFree(() => rename(temporary, join(dir, POINTER)));
+  await retryWhileHeld(() => rename(temporary, join(dir, POINTER)));
   await syncFolder(dir);
 }
 

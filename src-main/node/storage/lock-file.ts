@@ -11,7 +11,7 @@ import {
   removeLock,
 } from '../../base/fs/file-lock.ts';
 import { isAlive, processStat } from '../../base/fs/process-stat.ts';
-import { onceFreeSync } from '../../base/held-file.ts';
+import { retryWhileHeldSync } from '../../base/held-file.ts';
 import { storageError } from './errors.ts';
 
 export const LOCK_FILE = 'LOCK';
@@ -85,7 +85,7 @@ function isRunning(holder: LockHolder): boolean {
 function removeStale(path: string, staleContent: string): void {
   const aside = `${path}.${randomUUID()}`;
   try {
-    onceFreeSync(() => renameSync(path, aside));
+    retryWhileHeldSync(() => renameSync(path, aside));
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT') return;
     throw error;

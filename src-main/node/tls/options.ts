@@ -32,7 +32,7 @@ export interface SelfSigned {
 }
 
 /** Returns whether client certificates are required. As in etcd, setting a trusted CA implies that. */
-export function wantsCertificates(options: TlsOptions): boolean {
+export function requiresCertificates(options: TlsOptions): boolean {
   return options.clientCertAuth || options.trustedCa !== undefined;
 }
 

@@ -5,7 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { addressRefusal, commonNameOf, refusalOf } from './admission.ts';
 import type { CredentialFiles } from './credentials.ts';
-import { wantsCertificates } from './options.ts';
+import { requiresCertificates } from './options.ts';
 
 /** A connection is closed if its handshake takes longer. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -29,7 +29,7 @@ export function createSecureServer(
   serve: (socket: TLSSocket, commonName: string | undefined) => void,
 ): Server {
   const { options } = files;
-  const requestCert = wantsCertificates(options);
+  const requestCert = requiresCertificates(options);
   let credentials = files.current();
   const contextOf = () => ({
     ...credentials.context,

@@ -1,7 +1,7 @@
 import { fdatasync, fdatasyncSync, writeSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
-import { onceFree } from '../../base/held-file.ts';
+import { retryWhileHeld } from '../../base/held-file.ts';
 import { SyncPolicy } from './sync-policy.ts';
 
 /** A segment that is open for writing. */
@@ -67,7 +67,7 @@ export const systemFiles: WalFiles = {
   read: (path) => readFile(path),
   create: (path) => openFile(path, 'w'),
   open: (path) => openFile(path, 'r+'),
-  rename: (from, to) => onceFree(() => rename(from, to)),
+  rename: (from, to) => retryWhileHeld(() => rename(from, to)),
   remove: (path) => rm(path, { force: true }),
   syncFolder,
 };

@@ -5,8 +5,8 @@ import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { isLoopback } from '../endpoint.ts';
 import { environmentProxy } from '../proxy-env.ts';
-import { ProxyWay } from '../proxy-way.ts';
-import type { Way } from '../way.ts';
+import { ProxyTunnel } from '../proxy-tunnel.ts';
+import type { Tunnel } from '../tunnel.ts';
 import { type Credentials, material } from './credentials.ts';
 import type { KubeCluster } from './kubeconfig.ts';
 
@@ -52,10 +52,10 @@ async function ready<T extends Duplex>(socket: T, event: string): Promise<T> {
 }
 
 /** The proxy in the kubeconfig takes precedence over a proxy in the environment. */
-function proxyTo(server: URL, port: number, given: string | null | undefined): Way | null {
-  if (given) return new ProxyWay(given, 'kubeconfig proxy-url');
+function proxyTo(server: URL, port: number, given: string | null | undefined): Tunnel | null {
+  if (given) return new ProxyTunnel(given, 'kubeconfig proxy-url');
   const address = `${server.hostname}:${port}`;
   if (isLoopback({ url: server.href, address, secure: true })) return null;
   const found = environmentProxy(address);
-  return found === null ? null : new ProxyWay(found.url, found.variable);
+  return found === null ? null : new ProxyTunnel(found.url, found.variable);
 }

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Clock, systemClock } from '../../base/clock.ts';
 import type { KubeCredentials, ViaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
-import type { Way } from '../way.ts';
+import type { Tunnel } from '../tunnel.ts';
 import { ApiServer } from './api-server.ts';
 import { KubeForbidden, KubeMissing, kubeError } from './errors.ts';
 import {
@@ -21,7 +21,7 @@ const FRESH_MS = 1_000;
 const secretSchema = z.object({ data: z.record(z.string(), z.string()).default({}) });
 
 /** The pods of one cluster. Each connection results up its pod again, so that a replaced pod is found. */
-export class MemberPods implements Way {
+export class MemberPods implements Tunnel {
   readonly #via: Omit<ViaKubernetes, 'kind'>;
   readonly #api: ApiServer;
   readonly #clock: Clock;

@@ -57,7 +57,7 @@ it.skipIf(!hasEtcd)('new connections are no change of the leader', async () => {
   try {
     const before = await led();
     cluster.replaceCredentials({});
-    await cluster.monitor.look();
+    await cluster.monitor.freshOverview();
     const { leader, leaderSinceMs, events } = await led();
     expect({ leader, leaderSinceMs, events }).toEqual({
       leader: etcd.name,

@@ -10,7 +10,7 @@ import { remoteMessage } from '../../messages/remote.ts';
 import type { Access } from '../../remote/access.ts';
 import { type Endpoint, hostAndPort } from '../../remote/endpoint.ts';
 import type { TlsMaterial } from '../../remote/tls-material.ts';
-import { probeTls, speaksPlainly, type TlsProbe } from '../../remote/tls-probe.ts';
+import { probeTls, speaksPlaintext, type TlsProbe } from '../../remote/tls-probe.ts';
 
 const TIMEOUT_MS = 3_000;
 /** OpenSSL's codes for a certificate that does not chain to a trusted CA. */
@@ -41,7 +41,7 @@ export async function checkPath(endpoint: Endpoint, access: Access): Promise<voi
   }
   const { host } = hostAndPort(endpoint.address);
   const probe = await probeTls(socket, host, material, TIMEOUT_MS);
-  if (!probe.spoken && socket.errored instanceof CodedError) throw tunnelFailure(socket.errored);
+  if (!probe.isTls && socket.errored instanceof CodedError) throw tunnelFailure(socket.errored);
   const result = await diagnoseTls(endpoint, probe, material, access);
   if (result !== null) throw result;
 }
@@ -56,7 +56,7 @@ function ownMaterial(access: Access): TlsMaterial {
 }
 
 async function dial(endpoint: Endpoint, access: Access): Promise<Duplex> {
-  const forwarder = access.gateTo(endpoint);
+  const forwarder = access.forwarderTo(endpoint);
   if (forwarder === null) return dialDirectly(endpoint);
   try {
     return await forwarder.open(endpoint.address);
@@ -124,11 +124,11 @@ async function diagnoseTls(
   access: Access,
 ): Promise<EndpointFailure | null> {
   const { verifyError, broken } = probe;
-  if (!probe.spoken) {
+  if (!probe.isTls) {
     const reason = broken?.message ?? String(clustersMessage('testNoTls'));
     const isPlain =
       /wrong version number|packet length too long/i.test(reason) ||
-      (await speaksPlainly(await dial(endpoint, access), TIMEOUT_MS));
+      (await speaksPlaintext(await dial(endpoint, access), TIMEOUT_MS));
     if (isPlain) return new EndpointFailure('plainExpected', reason);
     if (/alert/i.test(reason))
       return new EndpointFailure(certificateProblem(reason, material), reason);
@@ -172,5 +172,5 @@ function certificateProblem(reason: string, material: TlsMaterial): EndpointProb
 /** Returns whether the endpoint uses TLS. Call it after a plain-text request has failed. */
 export async function usesTls(endpoint: Endpoint, access: Access): Promise<boolean> {
   const { host } = hostAndPort(endpoint.address);
-  return (await probeTls(await dial(endpoint, access), host, null, TIMEOUT_MS)).spoken;
+  return (await probeTls(await dial(endpoint, access), host, null, TIMEOUT_MS)).isTls;
 }

@@ -1,7 +1,7 @@
 import type { CallParsed } from '../../contract/calls.ts';
 import type { EtcdBinary } from '../../contract/clusters/local.ts';
 import { databaseOf, type Engine, TIMINGS } from '../../supervisor/definition.ts';
-import { findEtcd, lookAtEtcd } from '../../supervisor/etcd-binary.ts';
+import { findEtcd, inspectEtcd } from '../../supervisor/etcd-binary.ts';
 import type { CreateCluster } from '../../supervisor/registry.ts';
 import { checkSnapshotFile } from './snapshot-file.ts';
 
@@ -23,7 +23,7 @@ export async function newCluster(
   const { engine, databasePassword } = splitPassword(
     input.engine ?? defaultEngine ?? { kind: 'bundled' },
   );
-  if (engine.kind === 'binary') await lookAtEtcd(engine.path);
+  if (engine.kind === 'binary') await inspectEtcd(engine.path);
   if (restoreFrom !== undefined) await checkSnapshotFile(restoreFrom, input.checkedOnly);
   return {
     ...{ name, nodes, engine, databasePassword, strictCapability, v2Api, throwAway, secure },
@@ -44,5 +44,5 @@ function splitPassword(engine: Engine): { engine: Engine; databasePassword?: str
 /** Inspects the etcd binary at the path, or else the one on PATH; null if there is none. Throws InvalidArgument. */
 export async function inspectEngine(path: string | undefined): Promise<EtcdBinary | null> {
   const found = path ?? (await findEtcd());
-  return found === null ? null : lookAtEtcd(found);
+  return found === null ? null : inspectEtcd(found);
 }

@@ -2,12 +2,12 @@ import type { AccessInput, PemInput, Via } from '../../contract/clusters/profile
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import type { AccessSettings } from '../../remote/access.ts';
-import { KubernetesWay } from '../../remote/kubernetes/kubernetes-way.ts';
-import { ProxyWay } from '../../remote/proxy-way.ts';
+import { KubernetesTunnel } from '../../remote/kubernetes/kubernetes-tunnel.ts';
+import { ProxyTunnel } from '../../remote/proxy-tunnel.ts';
 import type { Ssh } from '../../remote/ssh/ssh.ts';
-import { SshWay } from '../../remote/ssh/ssh-way.ts';
+import { SshTunnel } from '../../remote/ssh/ssh-tunnel.ts';
 import { type PemSource, readSource, type TlsSettings } from '../../remote/tls-material.ts';
-import type { Way } from '../../remote/way.ts';
+import type { Tunnel } from '../../remote/tunnel.ts';
 import { failure } from '../shared/errors.ts';
 import type { Secrets } from './secrets/secrets-files.ts';
 
@@ -24,18 +24,18 @@ export function accessSettings(
   const settings: AccessSettings = {};
   if (keepAliveSeconds !== undefined) settings.keepAliveMs = 1_000 * keepAliveSeconds;
   if (timeoutSeconds !== undefined) settings.timeoutMs = 1_000 * timeoutSeconds;
-  const way = via === undefined ? undefined : tunnelOf(via, kept, ssh);
-  if (way !== undefined) settings.way = way;
+  const tunnel = via === undefined ? undefined : tunnelOf(via, kept, ssh);
+  if (tunnel !== undefined) settings.tunnel = tunnel;
   if (tls !== undefined) {
     const { serverName, skipVerify, passphrase = kept.passphrase } = tls;
     const found: TlsSettings = { skipVerify, serverName, passphrase };
-    for (const part of PEM_PARTS) found[part] = asSource(tls[part], kept[part], way, onMissing);
+    for (const part of PEM_PARTS) found[part] = asSource(tls[part], kept[part], tunnel, onMissing);
     settings.tls = found;
   }
   if (user !== undefined) {
     const password = user.password ?? kept.password ?? '';
-    const file = way instanceof KubernetesWay ? readSecretFile(password) : null;
-    const source = file && (way as KubernetesWay).secret(file);
+    const file = tunnel instanceof KubernetesTunnel ? readSecretFile(password) : null;
+    const source = file && (tunnel as KubernetesTunnel).secret(file);
     settings.user = {
       name: user.name,
       password: source === null ? password : () => readSource(source, 'password').toString(),
@@ -44,13 +44,13 @@ export function accessSettings(
   return settings;
 }
 
-function tunnelOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Way {
-  if (via.kind === 'ssh') return new SshWay(via.host, ssh);
-  if (via.kind === 'kubernetes') return new KubernetesWay(via);
+function tunnelOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Tunnel {
+  if (via.kind === 'ssh') return new SshTunnel(via.host, ssh);
+  if (via.kind === 'kubernetes') return new KubernetesTunnel(via);
   const url = URL.canParse(via.url) ? new URL(via.url) : null;
   const isKept = url !== null && url.username !== '' && url.password === '';
   if (isKept && proxyPassword !== undefined) url.password = proxyPassword;
-  return new ProxyWay(url?.href ?? via.url, 'set for this connection');
+  return new ProxyTunnel(url?.href ?? via.url, 'set for this connection');
 }
 
 /** Separates the proxy password from the part that may be displayed. */
@@ -73,11 +73,11 @@ function rejectMissing(): never {
 function asSource(
   input: PemInput | undefined,
   kept: string | undefined,
-  way: Way | undefined,
+  tunnel: Tunnel | undefined,
   onMissing: () => PemSource,
 ): PemSource | undefined {
   if (input?.kind === 'secret') {
-    if (way instanceof KubernetesWay) return way.secret(input);
+    if (tunnel instanceof KubernetesTunnel) return tunnel.secret(input);
     throw failure('InvalidArgument', clustersMessage('secretNeedsKubernetes'));
   }
   if (input?.kind !== 'kept') return input;

@@ -58,7 +58,7 @@ export class DatabaseInspector implements Disposable {
     return {
       dispose: () => {
         subscription.dispose();
-        if (!this.#poller.isWanted) this.#loseInterest();
+        if (!this.#poller.hasListeners) this.#loseInterest();
       },
     };
   }

@@ -8,7 +8,7 @@ import {
 } from '../../contract/keys/search.ts';
 import type { StreamParsed } from '../../contract/streams.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
-import { answerOf } from '../../remote/range-response.ts';
+import { responseBytesOf } from '../../remote/range-response.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 import { readAhead } from '../shared/read-ahead.ts';
@@ -38,7 +38,7 @@ export async function* searchKeys(
   let found = 0;
   try {
     for await (const page of readAhead(pagesOf(etcd, search, signal))) {
-      const encoded = answerOf(page.rows);
+      const encoded = responseBytesOf(page.rows);
       const isNone = mayBeIn !== null && encoded !== undefined && !mayBeIn(encoded);
       const matches = isNone ? [] : await matchRows(matcher, page.rows, inValues);
       const total = looked + page.remaining;

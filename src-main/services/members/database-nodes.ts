@@ -41,7 +41,7 @@ export async function addDatabaseNode(
 /** Throws NotFound, or FailedPrecondition for the last node. */
 export async function removeDatabaseNode(cluster: DatabaseNodes, id: string): Promise<void> {
   const { monitor, supervisor } = cluster;
-  const { nodes } = await monitor.look();
+  const { nodes } = await monitor.freshOverview();
   const node = nodes.find(({ memberId, process }) => memberId === id && process !== null);
   if (node === undefined) throw failure('NotFound', featuresMessage('noLocalNode', { id }));
   if (supervisor.definition.nodes.length === 1) {

@@ -67,7 +67,7 @@ export class MemberAdmin implements Disposable {
   async list(): Promise<MemberTable> {
     const { etcd, supervisor, monitor } = this.#options;
     const { members } = await etcd.memberList({ timeoutMs: LIST_TIMEOUT_MS });
-    await monitor.look();
+    await monitor.freshOverview();
     if (!isMemberList(members)) return this.#respondingMembers();
     // Another client may have promoted a learner.
     if (supervisor !== null) this.#useVoterEndpoints(supervisor, members);
@@ -207,7 +207,7 @@ export class MemberAdmin implements Disposable {
   }
 
   async moveLeader(input: CallParsed<'members.moveLeader'>): Promise<Record<string, never>> {
-    const { nodes } = await this.#options.monitor.look();
+    const { nodes } = await this.#options.monitor.freshOverview();
     const leader = nodes.find((node) => node.role === 'leader');
     if (leader === undefined) throw failure('NoLeader', featuresMessage('noLeader'));
     // Only the leader can transfer the leadership.
@@ -318,7 +318,7 @@ export class MemberAdmin implements Disposable {
       const rows = this.#table(found).members;
       return { rows, effect: quorumEffect(rows, action, id) };
     };
-    await this.#options.monitor.look();
+    await this.#options.monitor.freshOverview();
     let seen = assess();
     const row = seen.rows.find((member) => member.id === id) ?? null;
     if (id !== null && row === null)
@@ -333,7 +333,7 @@ export class MemberAdmin implements Disposable {
       seen.rows.some((member) => !member.isUp && member.error !== null);
     while (needsRecheck() && clock.nowMs() < deadlineMs) {
       await new Promise<void>((resolve) => clock.setTimer(RECHECK_EVERY_MS, resolve));
-      await this.#options.monitor.look();
+      await this.#options.monitor.freshOverview();
       seen = assess();
     }
     const { after, risk } = seen.effect;

@@ -80,7 +80,7 @@ export class ClusterMonitor implements Disposable {
   }
 
   /** Returns an overview in which every member has been polled, even if the cluster had no followers. */
-  look(): Promise<ClusterOverview> {
+  freshOverview(): Promise<ClusterOverview> {
     return this.until(() => this.#state.isComplete, FRESH_TIMEOUT_MS);
   }
 

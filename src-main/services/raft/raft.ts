@@ -101,7 +101,7 @@ export class RaftInspector implements Disposable {
     return {
       dispose: () => {
         subscription.dispose();
-        if (this.#poller.isWanted) return;
+        if (this.#poller.hasListeners) return;
         // A member keeps only its latest events, so a fault change may be missed while nothing polls.
         for (const report of this.#reports.values()) report.faults = null;
         this.#monitorInterest?.dispose();

@@ -1,7 +1,7 @@
 import { readFile, rename } from 'node:fs/promises';
 import type { z } from 'zod';
 import { errorMessage, systemErrorCode } from '../../base/errors.ts';
-import { onceFree } from '../../base/held-file.ts';
+import { retryWhileHeld } from '../../base/held-file.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
@@ -43,7 +43,7 @@ export class JsonFile<T> {
       const aside = `${this.path}.broken`;
       const fields = { file: this.path, aside, error: errorMessage(error) };
       this.#logger.warn('renamed an invalid file', fields);
-      await onceFree(() => rename(this.path, aside));
+      await retryWhileHeld(() => rename(this.path, aside));
       return null;
     }
   }

@@ -25,7 +25,7 @@ export class Poller implements Disposable {
     this.#clock = options.clock;
   }
 
-  get isWanted(): boolean {
+  get hasListeners(): boolean {
     return this.#rounds.hasListeners;
   }
 
@@ -42,14 +42,14 @@ export class Poller implements Disposable {
     return {
       dispose: () => {
         subscription.dispose();
-        if (!this.isWanted) this.#stop();
+        if (!this.hasListeners) this.#stop();
       },
     };
   }
 
   /** Starts a round now, or as soon as the current one finishes. */
   runSoon(): void {
-    if (!this.isWanted || this.#disposed) return;
+    if (!this.hasListeners || this.#disposed) return;
     if (this.#running) this.#again = true;
     else void this.#round();
   }
@@ -71,7 +71,7 @@ export class Poller implements Disposable {
     this.#running = false;
     if (this.#disposed) return;
     this.#rounds.emit(failed);
-    if (!this.isWanted) return;
+    if (!this.hasListeners) return;
     if (this.#again) {
       this.#again = false;
       void this.#round();

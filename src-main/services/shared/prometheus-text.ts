@@ -82,7 +82,7 @@ function open(
   onResponse: (response: IncomingMessage) => void,
 ): ClientRequest {
   const endpoint = parseEndpoint(url);
-  const gate = access.gateTo(endpoint);
+  const gate = access.forwarderTo(endpoint);
   const options = {
     signal: AbortSignal.timeout(TIMEOUT_MS),
     // Compression shrinks about 100 kB to 5 kB.

@@ -145,7 +145,7 @@ export class StorageInspector implements Disposable {
       dispose: () => {
         subscription.dispose();
         restarts?.dispose();
-        if (this.#poller.isWanted) return;
+        if (this.#poller.hasListeners) return;
         this.#monitorInterest?.dispose();
         this.#monitorInterest = null;
       },

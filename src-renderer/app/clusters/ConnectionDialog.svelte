@@ -17,7 +17,7 @@ import {
   connectionText,
 } from '../../lib/connection-code.ts';
 import { useMessages, useT } from '../../lib/context.ts';
-import { ROOT } from '../../lib/rights.ts';
+import { ROOT } from '../../lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterLookMessages } from './look-messages.ts';
 

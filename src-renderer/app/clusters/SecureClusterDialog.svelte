@@ -2,7 +2,7 @@
 import type { ConnectedProgram } from '../../../src-main/contract/clusters/local.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { useMessages } from '../../lib/context.ts';
-import { mayChange, ROOT } from '../../lib/rights.ts';
+import { canWrite, ROOT } from '../../lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { securityMessages } from './security-messages.ts';
@@ -41,7 +41,7 @@ function onopen(): void {
       if (!isCurrent()) return;
       writers = table.users
         .map(({ name }) => name)
-        .filter((name) => name !== ROOT && mayChange(name, table));
+        .filter((name) => name !== ROOT && canWrite(name, table));
     },
     // Users cannot be listed without a leader.
     () => {},

@@ -1,7 +1,7 @@
 <script lang="ts">
 import type { DatabaseSample } from '../../../src-main/contract/database/database.ts';
 import SamplePlot from '../../components/SamplePlot.svelte';
-import { type Figure, formatRate } from '../../components/samples.ts';
+import { formatRate, type Metric } from '../../components/samples.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatLatency } from '../../lib/format.ts';
 import { databaseMessages } from './messages.ts';
@@ -20,7 +20,7 @@ interface Row {
   id: string;
   title: string;
   note: string;
-  series: { name: string; figure: Figure<DatabaseSample> }[];
+  series: { name: string; figure: Metric<DatabaseSample> }[];
   formatY: (value: number) => string;
 }
 

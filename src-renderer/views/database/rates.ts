@@ -1,6 +1,6 @@
 /** Computes commit rates and latencies from database samples, for one node or for all nodes. */
 import type { DatabaseSample, DatabaseWork } from '../../../src-main/contract/database/database.ts';
-import type { Figure } from '../../components/samples.ts';
+import type { Metric } from '../../components/samples.ts';
 
 /** The window for current rates. A shorter window makes the numbers jump. */
 const RECENT_MS = 10_000;
@@ -47,7 +47,7 @@ function ratesOf(work: DatabaseWork, forMs: number): Rates {
 }
 
 /** Returns a plot accessor for one rate. */
-export function rate(of: keyof Rates, node: string | null): Figure<DatabaseSample> {
+export function rate(of: keyof Rates, node: string | null): Metric<DatabaseSample> {
   return (sample) => {
     const work = workOf(sample, node);
     return work && ratesOf(work, sample.forMs)[of];

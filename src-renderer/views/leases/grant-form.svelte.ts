@@ -1,4 +1,4 @@
-import { parseWhole } from '../../lib/whole-number.ts';
+import { parseInteger } from '../../lib/whole-number.ts';
 
 /** The largest TTL that the contract accepts. */
 export const MAX_TTL_SECONDS = 9_000_000_000;
@@ -30,7 +30,7 @@ export class GrantForm {
   readonly isValid = $derived(this.ttlProblem === null && this.idProblem === null);
 
   get ttlSeconds(): number {
-    return parseWhole(this.ttl);
+    return parseInteger(this.ttl);
   }
 
   /** The ID in lower case without 0x. If it is empty, the cluster chooses one. */

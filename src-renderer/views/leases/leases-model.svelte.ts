@@ -1,7 +1,7 @@
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { follow } from '../../api/follow.ts';
 import { MAX_LOOKED_AT } from '../../lib/limits.ts';
-import { whenSeen } from '../../lib/seen.ts';
+import { whenVisible } from '../../lib/visibility.ts';
 import { KeyLookup } from './key-lookup.svelte.ts';
 import { LeaseTable } from './lease-table.svelte.ts';
 import { OrphanSearch } from './orphan-search.svelte.ts';
@@ -167,7 +167,7 @@ export class LeasesModel {
     } catch {
       // The stream reports cluster errors, and the countdown continues without new readings.
     }
-    await whenSeen();
+    await whenVisible();
     if (this.#disposed) return;
     clearTimeout(this.#pollTimer);
     this.#pollTimer = setTimeout(() => void this.#poll(), POLL_INTERVAL_MS);

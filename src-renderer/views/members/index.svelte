@@ -10,7 +10,7 @@ import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { joinSentences } from '../../lib/format.ts';
-import { useRootRights } from '../../lib/root-rights.svelte.ts';
+import { useRootPermissions } from '../../lib/root-permissions.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import ChangeDialog from './ChangeDialog.svelte';
 import MembersTable from './MembersTable.svelte';
@@ -23,7 +23,7 @@ const t = useT();
 const w = useMessages(membersMessages);
 const model = untrack(() => new MembersModel(client, cluster.id));
 
-const rootRights = useRootRights(() => ({ client, cluster }));
+const rootRights = useRootPermissions(() => ({ client, cluster }));
 const refusal = $derived.by(() => {
   // Only root may change the membership.
   if (rootRights.areMissing) return t('common.rootOnly', { user: cluster.user ?? '' });

@@ -1,6 +1,6 @@
 import type { MemberRow, MemberTable } from '../../../src-main/contract/members/members.ts';
 import type { ContractClient } from '../../api/client.ts';
-import { whenSeen } from '../../lib/seen.ts';
+import { whenVisible } from '../../lib/visibility.ts';
 
 /** The polling interval of the member list. */
 export const READ_EVERY_MS = 1_000;
@@ -31,7 +31,7 @@ export class MembersModel {
 
   /** Polls until `dispose` is called. */
   async follow(): Promise<void> {
-    await whenSeen();
+    await whenVisible();
     if (this.#disposed) return;
     await this.read();
     if (!this.#disposed) this.#timer = setTimeout(() => void this.follow(), READ_EVERY_MS);

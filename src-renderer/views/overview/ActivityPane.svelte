@@ -1,7 +1,7 @@
 <script lang="ts">
 import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
 import SamplePlot from '../../components/SamplePlot.svelte';
-import { type Figure, formatRate, rateNow, revisionsPerSecond } from '../../components/samples.ts';
+import { formatRate, type Metric, rateNow, revisionsPerSecond } from '../../components/samples.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatLatency } from '../../lib/format.ts';
 import { overviewMessages } from './messages.ts';
@@ -21,7 +21,7 @@ interface Row {
   id: string;
   title: string;
   note: string;
-  figure: Figure;
+  figure: Metric;
   formatY: (value: number) => string;
   base: 1000 | 1024;
 }

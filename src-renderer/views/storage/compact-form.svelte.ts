@@ -1,5 +1,5 @@
 import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
-import { parseWhole } from '../../lib/whole-number.ts';
+import { parseInteger } from '../../lib/whole-number.ts';
 import { type CompactChoice, type CompactPlan, planCompaction } from './compact-plan.ts';
 import { parseTime } from './compact-time.ts';
 
@@ -75,7 +75,7 @@ export class CompactForm {
       return { by: 'time', atMs, timeline: this.#timeline() };
     }
     return this.by === 'revision'
-      ? { by: 'revision', revision: parseWhole(this.revisionText) }
-      : { by: 'keep', count: parseWhole(this.keepText) };
+      ? { by: 'revision', revision: parseInteger(this.revisionText) }
+      : { by: 'keep', count: parseInteger(this.keepText) };
   }
 }

@@ -11,7 +11,7 @@ import { clusterLabel } from '../../lib/cluster-label.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatClock, formatPercent } from '../../lib/format.ts';
-import { useRootRights } from '../../lib/root-rights.svelte.ts';
+import { useRootPermissions } from '../../lib/root-permissions.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import AutoCompactionDialog from './AutoCompactionDialog.svelte';
 import CompactDialog from './CompactDialog.svelte';
@@ -46,7 +46,7 @@ const space = untrack(() => new SpaceModel(client, cluster.id));
 const snapshot = untrack(() => new SnapshotRun(client, cluster.id));
 const hashes = untrack(() => new HashCheck(client, cluster.id));
 
-const rootRights = useRootRights(() => ({ client, cluster }));
+const rootRights = useRootPermissions(() => ({ client, cluster }));
 
 let dialog = $state<'compact' | 'defragment' | 'restore' | 'auto' | null>(null);
 

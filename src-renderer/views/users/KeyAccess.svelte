@@ -4,13 +4,13 @@ import ExactText from '../../components/ExactText.svelte';
 import TextField from '../../components/TextField.svelte';
 import { displayBytes, typedBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
-import { reachOf, whoMay } from '../../lib/rights.ts';
+import { rangeKindOf, usersWithAccess } from '../../lib/permissions.ts';
 import { usersMessages } from './messages.ts';
 
 const { table }: { table: UserTable } = $props();
 const w = useMessages(usersMessages);
 let typed = $state('');
-const matches = $derived(typed === '' ? [] : whoMay(typedBytes(typed), table));
+const matches = $derived(typed === '' ? [] : usersWithAccess(typedBytes(typed), table));
 const others = $derived(table.users.length - matches.length);
 </script>
 
@@ -34,7 +34,7 @@ const others = $derived(table.users.length - matches.length);
           <span>{w(`may_${right}`)}</span>
           <span class="faint">
             {#if by !== null}
-              {@const reach = reachOf(by.permission)}
+              {@const reach = rangeKindOf(by.permission)}
               {w('ofRole', { name: by.role })}: {w(`reach_${reach}`)}
               {#if reach !== 'all'}
                 <span class="mono"><ExactText shown={displayBytes(by.permission.key)} /></span>

@@ -2,7 +2,7 @@
 import ExactText from '../../components/ExactText.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
-import { type Granted, reachOf } from '../../lib/rights.ts';
+import { type Granted, rangeKindOf } from '../../lib/permissions.ts';
 import { usersMessages } from './messages.ts';
 
 interface Props {
@@ -18,7 +18,7 @@ const w = useMessages(usersMessages);
 <ul data-testid="permissions">
   {#each granted as { permission, role }, index (index)}
     <!-- etcd lists the root role as an open-ended range that starts at the empty key. -->
-    {@const reach = permission.key.length === 0 && reachOf(permission) === 'from' ? 'all' : reachOf(permission)}
+    {@const reach = permission.key.length === 0 && rangeKindOf(permission) === 'from' ? 'all' : rangeKindOf(permission)}
     <li>
       <span class={['mark', permission.right]} aria-hidden="true"></span>
       <span class="nowrap">{w(`right_${permission.right}`)}</span>

@@ -4,7 +4,7 @@ import Button from '../../components/Button.svelte';
 import IconButton from '../../components/IconButton.svelte';
 import Menu, { type MenuItem } from '../../components/Menu.svelte';
 import { useMessages } from '../../lib/context.ts';
-import { grantedTo, isRoot, ROOT } from '../../lib/rights.ts';
+import { grantedTo, isRoot, ROOT } from '../../lib/permissions.ts';
 import KeySpace from './KeySpace.svelte';
 import type { KeyMap } from './key-map.svelte.ts';
 import { usersMessages } from './messages.ts';

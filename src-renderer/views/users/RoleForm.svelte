@@ -8,7 +8,13 @@ import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
 import { compareBytes, displayBytes, typedBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
-import { allow, permissionFor, REACHES, type Reach, reachOf } from '../../lib/rights.ts';
+import {
+  allow,
+  permissionFor,
+  RANGE_KINDS,
+  type RangeKind,
+  rangeKindOf,
+} from '../../lib/permissions.ts';
 import ChangeForm from './ChangeForm.svelte';
 import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
@@ -33,7 +39,7 @@ const before = untrack(() => roles.find(({ name }) => name === role)?.permission
 interface Row {
   id: number;
   right: Right;
-  reach: Reach;
+  reach: RangeKind;
   key: string;
   end: string;
 }
@@ -47,7 +53,7 @@ let rows = $state<Row[]>(
     : before.map((permission) => {
         const { right, key, rangeEnd } = permission;
         const [from, end] = [displayBytes(key), displayBytes(rangeEnd)];
-        return { id: nextId++, right, reach: reachOf(permission), key: from, end };
+        return { id: nextId++, right, reach: rangeKindOf(permission), key: from, end };
       }),
 );
 const written = () => JSON.stringify(rows.map(({ id: _, ...row }) => row));
@@ -120,7 +126,7 @@ async function run(): Promise<void> {
           bind:value={row.reach}
           label={w('reach')}
           hideLabel
-          options={REACHES.map((value) => ({ value, label: w(`reach_${value}`) }))}
+          options={RANGE_KINDS.map((value) => ({ value, label: w(`reach_${value}`) }))}
           testid="role-reach"
         />
         <TextField

@@ -4,7 +4,7 @@ import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import Checkbox from '../../components/Checkbox.svelte';
 import TextField from '../../components/TextField.svelte';
 import { useMessages } from '../../lib/context.ts';
-import { allow, grantedTo, ROOT } from '../../lib/rights.ts';
+import { allow, grantedTo, ROOT } from '../../lib/permissions.ts';
 import ChangeForm from './ChangeForm.svelte';
 import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';

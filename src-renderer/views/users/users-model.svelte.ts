@@ -2,7 +2,7 @@ import type { CallInput } from '../../../src-main/contract/calls.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import { asCallError, type ContractClient } from '../../api/client.ts';
-import { whenSeen } from '../../lib/seen.ts';
+import { whenVisible } from '../../lib/visibility.ts';
 
 /** etcd has no watch for users and roles, so the table is polled. */
 export const POLL_MS = 5_000;
@@ -95,7 +95,7 @@ export class UsersModel {
     this.table = table;
     this.problem = problem;
     const rows = table === null ? 0 : table.users.length + table.roles.length;
-    const poll = () => whenSeen().then(() => reading === this.#newest && this.refresh());
+    const poll = () => whenVisible().then(() => reading === this.#newest && this.refresh());
     clearTimeout(this.#timer);
     this.#timer = setTimeout(poll, Math.max(POLL_MS, rows * POLL_MS_PER_ROW));
   }

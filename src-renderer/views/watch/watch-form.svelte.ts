@@ -1,5 +1,5 @@
 import { compareBytes, displayBytes, typedBytes } from '../../lib/bytes.ts';
-import { parseWhole } from '../../lib/whole-number.ts';
+import { parseInteger } from '../../lib/whole-number.ts';
 import type { Scope, WatchTarget } from './watch-target.ts';
 
 export type From = 'now' | 'revision';
@@ -30,7 +30,7 @@ export class WatchForm {
 
   /** NaN for invalid input. */
   get startRevision(): number {
-    const revision = parseWhole(this.revision);
+    const revision = parseInteger(this.revision);
     return Number.isSafeInteger(revision) ? revision : Number.NaN;
   }
 

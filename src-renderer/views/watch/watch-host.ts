@@ -1,5 +1,5 @@
 import type { ContractClient } from '../../api/client.ts';
-import type { AppContext, Kept } from '../../lib/context.ts';
+import type { AppContext, RetainedState } from '../../lib/context.ts';
 import { formatInteger } from '../../lib/format.ts';
 import { DesktopNotifier } from './desktop-notifier.ts';
 import { frameSchedule } from './frame-schedule.ts';
@@ -12,7 +12,7 @@ import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
 const TICK_MS = 1_000;
 
 /** Owns a cluster's watch board outside the view, so that watches and rules keep running in other views. */
-export interface WatchHost extends Kept {
+export interface WatchHost extends RetainedState {
   readonly board: WatchBoard;
   saveRules(): void;
 }

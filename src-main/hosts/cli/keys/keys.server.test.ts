@@ -262,7 +262,7 @@ describe.runIf(hasEtcd && hasOpenssl)('an address with TLS', () => {
     expect((await list(url, '--cacert', client.cert)).stderr).toContain('--cacert FILE');
     expect((await list(`http://${address}`)).stderr).toContain('hint: use an https://');
     expect((await list(url, '--cacert', client.key)).stderr).toContain(
-      'hint: Give the certificate',
+      'hint: Provide the certificate',
     );
     await secure.restart({ demandsCertificate: true });
     expect((await list(url, ...trusted)).stderr).toContain(

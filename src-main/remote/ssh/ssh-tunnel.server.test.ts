@@ -8,7 +8,7 @@ import { EtcdConnection } from '../connection.ts';
 import { hasEtcd } from '../testing/etcd.ts';
 import { hasSshd, startSshd, type TestSshd } from '../testing/sshd.ts';
 import { Ssh } from './ssh.ts';
-import { SshWay } from './ssh-way.ts';
+import { SshTunnel } from './ssh-tunnel.ts';
 
 describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => {
   let etcd: TestMember;
@@ -24,7 +24,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
   });
 
   async function read(host: string, ssh: Ssh, endpoint = etcd.clientUrl) {
-    const access = new Access({ way: new SshWay(host, ssh) });
+    const access = new Access({ tunnel: new SshTunnel(host, ssh) });
     const connection = new EtcdConnection([endpoint], { access });
     try {
       const { header } = await connection.range({ key: Buffer.from('a') }, { timeoutMs: 10_000 });
@@ -71,7 +71,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
       ssh.questions.answer(question.id, question.isSecret ? 'word' : 'yes');
     });
     const port = Number(new URL(etcd.clientUrl).port);
-    (await new SshWay('slow', ssh).open('127.0.0.1', port)).destroy();
+    (await new SshTunnel('slow', ssh).open('127.0.0.1', port)).destroy();
     expect(await read('slow', ssh)).toBeGreaterThan(0);
     expect([...asked].filter(({ isSecret }) => isSecret)).toHaveLength(1);
     ssh.dispose();
@@ -100,7 +100,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
 
   it('logs in once for all connections', async () => {
     const ssh = new Ssh();
-    const way = new SshWay('bastion', ssh);
+    const way = new SshTunnel('bastion', ssh);
     const port = Number(new URL(etcd.clientUrl).port);
     const streams = await Promise.all([1, 2, 3].map(() => way.open('127.0.0.1', port)));
     for (const stream of streams) {

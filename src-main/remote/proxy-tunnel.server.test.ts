@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
-import { ProxyWay } from './proxy-way.ts';
+import { ProxyTunnel } from './proxy-tunnel.ts';
 import { hasOpenssl } from './testing/certificates.ts';
 import { hasEtcd } from './testing/etcd.ts';
 import { httpProxy, socksProxy, type TestProxy } from './testing/proxies.ts';
@@ -26,7 +26,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () 
   /** The revision that is read through it. */
   async function readThrough(url: string, member = INSIDE): Promise<number | undefined> {
     const tls = { ca: { kind: 'file', path: etcd.authority.ca } as const, skipVerify: false };
-    const access = new Access({ tls, way: new ProxyWay(url, 'a test') });
+    const access = new Access({ tls, tunnel: new ProxyTunnel(url, 'a test') });
     const connection = new EtcdConnection([`https://${member}`], { access });
     try {
       const { header } = await connection.range({ key: Buffer.from('a') }, { timeoutMs: 5_000 });

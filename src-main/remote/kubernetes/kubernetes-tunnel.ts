@@ -3,7 +3,7 @@ import { type Clock, systemClock } from '../../base/clock.ts';
 import type { ViaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import type { SecretFile } from '../../contract/clusters/secret-file.ts';
 import type { PemSource } from '../tls-material.ts';
-import type { Way } from '../way.ts';
+import type { Tunnel } from '../tunnel.ts';
 import type { Secrets } from './etcd-credentials.ts';
 import type { MemberPods } from './member-pods.ts';
 
@@ -11,7 +11,7 @@ import type { MemberPods } from './member-pods.ts';
 const REREAD_MS = 2_000;
 
 /** A tunnel that uses Kubernetes port forwarding. The Kubernetes client is loaded on the first connection. */
-export class KubernetesWay implements Way {
+export class KubernetesTunnel implements Tunnel {
   readonly #via: ViaKubernetes;
   readonly #clock: Clock;
   #pods: Promise<MemberPods> | null = null;

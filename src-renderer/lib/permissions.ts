@@ -5,13 +5,13 @@ import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
 
 export { ROOT };
 
-export const REACHES = ['one', 'prefix', 'from', 'range', 'all'] as const;
-export type Reach = (typeof REACHES)[number];
+export const RANGE_KINDS = ['one', 'prefix', 'from', 'range', 'all'] as const;
+export type RangeKind = (typeof RANGE_KINDS)[number];
 
 const isOpenEnd = (end: Uint8Array) => end.length === 1 && end[0] === 0;
 
 /** Classifies the key range of a permission. */
-export function reachOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): Reach {
+export function rangeKindOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): RangeKind {
   if (rangeEnd.length === 0) return 'one';
   if (isOpenEnd(rangeEnd)) return isOpenEnd(key) ? 'all' : 'from';
   return equalBytes(rangeEnd, prefixRangeEnd(key)) ? 'prefix' : 'range';
@@ -19,7 +19,7 @@ export function reachOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>)
 
 /** Builds a permission from the form's values. This is the inverse of `reachOf`. */
 export function permissionFor(
-  reach: Reach,
+  reach: RangeKind,
   key: Uint8Array,
   end: Uint8Array,
   right: Right,
@@ -55,8 +55,8 @@ export function readableBy(
   const granted = grantedTo(name, table).flatMap(({ permission }) =>
     permission.right === 'write' ? [] : [permission],
   );
-  if (isRoot(name, table) || granted.some((one) => reachOf(one) === 'all')) return [];
-  const ranges = granted.map((one) => ({ key: one.key, isPrefix: reachOf(one) !== 'one' }));
+  if (isRoot(name, table) || granted.some((one) => rangeKindOf(one) === 'all')) return [];
+  const ranges = granted.map((one) => ({ key: one.key, isPrefix: rangeKindOf(one) !== 'one' }));
   return ranges.filter(
     ({ key, isPrefix }, i) =>
       ranges.findIndex((one) => equalBytes(one.key, key) && one.isPrefix === isPrefix) === i,
@@ -69,7 +69,7 @@ export function isRoot(name: string, { users }: UserTable): boolean {
 }
 
 /** Returns whether a user can write at least one key. */
-export function mayChange(name: string, table: UserTable): boolean {
+export function canWrite(name: string, table: UserTable): boolean {
   return (
     isRoot(name, table) ||
     grantedTo(name, table).some(({ permission }) => permission.right !== 'read')
@@ -85,7 +85,7 @@ export function covers({ key, rangeEnd }: Permission, start: Uint8Array, end: Ui
   return !isOpenEnd(end) && compareBytes(end, rangeEnd) <= 0;
 }
 
-export interface Answer {
+export interface UserAccess {
   user: string;
   right: Right | 'all';
   /** The first permission that grants the access, or null for root. */
@@ -93,8 +93,8 @@ export interface Answer {
 }
 
 /** Returns the users who can read or write a key, those with the most access first. */
-export function whoMay(key: Uint8Array, table: UserTable): Answer[] {
-  const answers = table.users.flatMap(({ name }): Answer[] => {
+export function usersWithAccess(key: Uint8Array, table: UserTable): UserAccess[] {
+  const answers = table.users.flatMap(({ name }): UserAccess[] => {
     if (isRoot(name, table)) return [{ user: name, right: 'all', by: null }];
     const granted = grantedTo(name, table).filter(({ permission }) =>
       covers(permission, key, new Uint8Array()),

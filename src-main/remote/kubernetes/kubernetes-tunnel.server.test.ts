@@ -14,7 +14,7 @@ import { kubeadmEtcd, NODE_ADDRESS, vclusterEtcd } from '../testing/kubernetes-p
 import { SecureEtcd } from '../testing/secure-etcd.ts';
 import type { TlsSettings } from '../tls-material.ts';
 import { findCredentials, findEtcd } from './find.ts';
-import { KubernetesWay } from './kubernetes-way.ts';
+import { KubernetesTunnel } from './kubernetes-tunnel.ts';
 
 const TEAM = '/api/v1/namespaces/team';
 
@@ -66,10 +66,10 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
   /** Calls until the end of the test. */
   function connect(
     { namespace, labels, endpoints }: KubeEtcd,
-    tls: (way: KubernetesWay) => Omit<TlsSettings, 'skipVerify'>,
+    tls: (way: KubernetesTunnel) => Omit<TlsSettings, 'skipVerify'>,
   ) {
-    const way = new KubernetesWay({ kind: 'kubernetes', ...place(), namespace, labels });
-    const access = new Access({ tls: { ...tls(way), skipVerify: false }, way });
+    const way = new KubernetesTunnel({ kind: 'kubernetes', ...place(), namespace, labels });
+    const access = new Access({ tls: { ...tls(way), skipVerify: false }, tunnel: way });
     const connection = new EtcdConnection(endpoints, { access });
     return {
       revision: async () => {

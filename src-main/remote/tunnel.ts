@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
 
 /** Reaches members that are not routable from this machine, through SSH, a proxy or Kubernetes. */
-export interface Way extends Disposable {
+export interface Tunnel extends Disposable {
   /** Connects to a host and port of the cluster's network. Throws an error with a hint. */
   open(host: string, port: number): Promise<Duplex>;
   /**

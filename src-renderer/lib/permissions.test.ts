@@ -4,18 +4,18 @@ import type { Permission, UserTable } from '../../src-main/contract/users/users.
 import { utf8Decode, utf8Encode } from './bytes.ts';
 import {
   allow,
+  canWrite,
   coverOf,
   grantedTo,
-  mayChange,
   permissionFor,
-  type Reach,
-  reachOf,
+  type RangeKind,
+  rangeKindOf,
   readableBy,
-  whoMay,
-} from './rights.ts';
+  usersWithAccess,
+} from './permissions.ts';
 
 const none = new Uint8Array();
-const one = (right: Right, reach: Reach, key = '', end = ''): Permission =>
+const one = (right: Right, reach: RangeKind, key = '', end = ''): Permission =>
   permissionFor(reach, utf8Encode(key), utf8Encode(end), right);
 
 const table: UserTable = {
@@ -44,13 +44,13 @@ describe('permissions', () => {
   it.each(['one', 'prefix', 'from', 'range', 'all'] as const)(
     'of the kind "%s" are known again',
     (reach) => {
-      expect(reachOf(one('read', reach, '/a', '/k'))).toBe(reach);
+      expect(rangeKindOf(one('read', reach, '/a', '/k'))).toBe(reach);
     },
   );
 
   it('say who may do what with a key, and by which role', () => {
     const may = (key: string) =>
-      whoMay(utf8Encode(key), table).map(({ user, right, by }) => [user, right, by?.role]);
+      usersWithAccess(utf8Encode(key), table).map(({ user, right, by }) => [user, right, by?.role]);
     expect(may('/config/limits')).toEqual([
       ['root', 'all', undefined],
       ['ops', 'both', 'operator'],
@@ -64,7 +64,7 @@ describe('permissions', () => {
   });
 
   it('say who may change anything', () => {
-    const writers = table.users.filter(({ name }) => mayChange(name, table));
+    const writers = table.users.filter(({ name }) => canWrite(name, table));
     expect(writers.map(({ name }) => name)).toEqual(['billing', 'ops', 'root']);
   });
 

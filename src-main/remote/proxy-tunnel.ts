@@ -9,14 +9,14 @@ import type { Text } from '../base/message.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
 import { remoteMessage } from '../messages/remote.ts';
 import { tunnelMessage } from '../messages/tunnels.ts';
-import type { Way } from './way.ts';
+import type { Tunnel } from './tunnel.ts';
 
 const TIMEOUT_MS = 10_000;
 const SOCKS_PORT = 1080;
 const OK = 200;
 const AUTHENTICATION_REQUIRED = 407;
 
-export class ProxyWay implements Way {
+export class ProxyTunnel implements Tunnel {
   readonly #url: URL;
   /** Identifies the proxy in messages: its address and where it was configured. */
   readonly #name: string;

@@ -1,11 +1,11 @@
-import { isRoot } from './rights.ts';
+import { isRoot } from './permissions.ts';
 import type { ViewProps } from './view.ts';
 
 /**
  * Tracks whether the logged-in user lacks the root role, and updates after another login. Must be called during
  * component initialisation.
  */
-export function useRootRights(view: () => Pick<ViewProps, 'client' | 'cluster'>): {
+export function useRootPermissions(view: () => Pick<ViewProps, 'client' | 'cluster'>): {
   readonly areMissing: boolean;
 } {
   let areMissing = $state(false);

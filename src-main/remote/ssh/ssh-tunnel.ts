@@ -12,7 +12,7 @@ import type { Text } from '../../base/message.ts';
 import type { ContractErrorCode } from '../../contract/errors.ts';
 import { remoteMessage } from '../../messages/remote.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
-import type { Way } from '../way.ts';
+import type { Tunnel } from '../tunnel.ts';
 import { ProcessStream } from './process-stream.ts';
 import { controlSession, type Ssh, type SshLogin } from './ssh.ts';
 import type { SshQuestions } from './ssh-questions.ts';
@@ -29,7 +29,7 @@ const OPTIONS = [
   'ConnectTimeout=15',
 ];
 
-export class SshWay implements Way {
+export class SshTunnel implements Tunnel {
   /** An alias from ~/.ssh/config, user@host or ssh://user@host:port. */
   readonly #host: string;
   readonly #login: SshLogin;

@@ -4,8 +4,8 @@ import { sharedTokens } from './auth/jwt.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ListenerDeps, listenForClients } from './client-listener.ts';
 import type { Handover } from './database/admission.ts';
+import type { OnReset, ResetCause } from './database/head-tracker.ts';
 import { DatabaseNode } from './database/node.ts';
-import type { OnReset, ResetCause } from './database/seen.ts';
 import { NodeCounters } from './metrics/node-counters.ts';
 import { stopSignal } from './stop-signal.ts';
 

@@ -26,7 +26,7 @@ import {
   type UnaryDescriptor,
   unary,
 } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { apiError } from './errors.ts';
 import type { Guard } from './guard.ts';
@@ -45,10 +45,10 @@ const EVERYTHING: Permission = {
 export function authService(
   backend: Backend,
   guard: Guard,
-  askers: Askers,
+  authenticator: Authenticator,
   passwords: Passwords,
 ): ServiceImplementation {
-  const auth = new AuthApi(backend, askers, passwords);
+  const auth = new AuthApi(backend, authenticator, passwords);
   const read = <Request, Response>(
     descriptor: UnaryDescriptor<Request, Response>,
     answer: (request: Request, context: CallContext) => Response,
@@ -115,12 +115,12 @@ type ChangeOf<K extends ChangeKind> = Extract<InternalRequestBody, { $case: K }>
 
 class AuthApi {
   readonly #backend: Backend;
-  readonly #askers: Askers;
+  readonly #authenticator: Authenticator;
   readonly #passwords: Passwords;
 
-  constructor(backend: Backend, askers: Askers, passwords: Passwords) {
+  constructor(backend: Backend, authenticator: Authenticator, passwords: Passwords) {
     this.#backend = backend;
-    this.#askers = askers;
+    this.#authenticator = authenticator;
     this.#passwords = passwords;
   }
 
@@ -130,7 +130,7 @@ class AuthApi {
     context: CallContext,
   ): Promise<{ header: ResponseHeader }> {
     const request = { $case, value } as Extract<InternalRequestBody, { $case: K }>;
-    await this.#backend.propose(request, context, this.#askers.of(context));
+    await this.#backend.propose(request, context, this.#authenticator.of(context));
     return { header: this.#backend.header() };
   }
 
@@ -153,7 +153,7 @@ class AuthApi {
       const hash = user?.options?.noPassword === true ? undefined : user?.password;
       if (!(await this.#passwords.matches(name, password, hash))) throw apiError('AuthFailed');
       try {
-        const token = await this.#askers.logIn(name, revision);
+        const token = await this.#authenticator.logIn(name, revision);
         return { header: this.#backend.header(), token };
       } catch (error) {
         const isStale = isNodeError(error) && error.code === 'AuthOldRevision';
@@ -180,8 +180,8 @@ class AuthApi {
 
   userGet({ name }: AuthUserGetRequest, context: CallContext): AuthUserGetResponse {
     const { users, access } = this.#backend.state;
-    const asker = this.#askers.of(context);
-    if (asker?.user !== name) access.requireRoot(asker);
+    const principal = this.#authenticator.of(context);
+    if (principal?.user !== name) access.requireRoot(principal);
     const user = users.user(name);
     if (user === undefined) throw apiError('UserNotFound');
     return { header: this.#backend.header(), roles: user.roles };
@@ -194,9 +194,10 @@ class AuthApi {
 
   roleGet({ role: name }: AuthRoleGetRequest, context: CallContext): AuthRoleGetResponse {
     const { users, access } = this.#backend.state;
-    const asker = this.#askers.of(context);
-    const isOwn = asker !== undefined && users.user(asker.user)?.roles.includes(name) === true;
-    if (!isOwn) access.requireRoot(asker);
+    const principal = this.#authenticator.of(context);
+    const isOwn =
+      principal !== undefined && users.user(principal.user)?.roles.includes(name) === true;
+    if (!isOwn) access.requireRoot(principal);
     const role = users.role(name);
     if (role === undefined) throw apiError('RoleNotFound');
     const perm = name === ROOT ? [EVERYTHING] : role.keyPermission;

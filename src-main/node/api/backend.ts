@@ -8,7 +8,7 @@ import type {
   TxnResponse,
 } from '../../proto/etcd/rpc.ts';
 import type { RaftResponse } from '../../proto/raftdeck/inspect.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type {
   ApplyResponses,
   InternalRequestBody,
@@ -69,7 +69,7 @@ export type KnownState = Pick<
 >;
 
 /** Returns a call's current principal. Call it for each operation, because a call can outlive its token. Throws InvalidAuthToken. */
-export type AskerNow = () => Asker | undefined;
+export type CurrentPrincipal = () => Principal | undefined;
 
 export interface FoundKeys {
   kvs: KeyValue[];
@@ -85,12 +85,16 @@ export interface StateReads {
   range(
     request: RangeRequest,
     caller: CallContext,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
   ): Promise<RangeResponse | EncodedRange>;
   /** Runs a read-only transaction. */
-  txn(request: TxnRequest, caller: CallContext, asker: AskerNow): Promise<TxnResponse>;
+  txn(request: TxnRequest, caller: CallContext, principal: CurrentPrincipal): Promise<TxnResponse>;
   /** Reads decoded keys for the node's own use. */
-  keys(request: RangeRequest, asker: AskerNow, signal?: AbortSignal): Promise<FoundKeys>;
+  keys(
+    request: RangeRequest,
+    principal: CurrentPrincipal,
+    signal?: AbortSignal,
+  ): Promise<FoundKeys>;
   /** Lists the leases, without a read barrier. */
   leases(): Promise<LeaseView[]>;
   /** Lists a lease's keys in order, without a read barrier. */
@@ -118,7 +122,7 @@ export interface Backend {
    * True if the state is in a database that other nodes also write to. A watch must then read the current revision
    * first.
    */
-  readonly keepsNothing?: boolean;
+  readonly isStateless?: boolean;
   /** Undefined for a node that reads the current state before it listens for clients. */
   readonly catchUp?: CatchUpState;
   readonly reads: StateReads;
@@ -135,7 +139,7 @@ export interface Backend {
   propose<K extends RequestKind>(
     request: Extract<InternalRequestBody, { $case: K }>,
     caller?: Caller,
-    asker?: Asker,
+    principal?: Principal,
   ): Promise<{ response: ApplyResponses[K]; revision: number }>;
   /** Resolves once the local state includes every write acknowledged before the call (ReadIndex, thesis 6.4). Throws NodeError. */
   linearizableRead(caller?: Caller): Promise<void>;

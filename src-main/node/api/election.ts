@@ -18,8 +18,8 @@ import {
   serverStream,
   unary,
 } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
-import type { AskerNow, Backend } from './backend.ts';
+import type { Authenticator } from './authenticator.ts';
+import type { Backend, CurrentPrincipal } from './backend.ts';
 import { callEnded, concurrencyError, withoutStatus } from './concurrency/errors.ts';
 import { Observer } from './concurrency/observer.ts';
 import {
@@ -37,11 +37,11 @@ import type { Guard } from './guard.ts';
 export function electionService(
   backend: Backend,
   guard: Guard,
-  askers: Askers,
+  authenticator: Authenticator,
   deps: ApiDeps,
   waiting: WaitingCalls,
 ): ServiceImplementation {
-  const election = new ElectionApi(backend, askers, deps, waiting);
+  const election = new ElectionApi(backend, authenticator, deps, waiting);
   return {
     name: 'v3electionpb.Election',
     methods: [
@@ -73,13 +73,18 @@ export function electionService(
 
 class ElectionApi {
   readonly #backend: Backend;
-  readonly #askers: Askers;
+  readonly #authenticator: Authenticator;
   readonly #deps: ApiDeps;
   readonly #waiting: WaitingCalls;
 
-  constructor(backend: Backend, askers: Askers, deps: ApiDeps, waiting: WaitingCalls) {
+  constructor(
+    backend: Backend,
+    authenticator: Authenticator,
+    deps: ApiDeps,
+    waiting: WaitingCalls,
+  ) {
     this.#backend = backend;
-    this.#askers = askers;
+    this.#authenticator = authenticator;
     this.#deps = deps;
     this.#waiting = waiting;
   }
@@ -89,12 +94,13 @@ class ElectionApi {
     context: CallContext,
   ): Promise<CampaignResponse> {
     const { signal } = context;
-    const asker = () => this.#askers.of(context);
-    const lease = await sessionLease(this.#backend, wanted, asker);
+    const principal = () => this.#authenticator.of(context);
+    const lease = await sessionLease(this.#backend, wanted, principal);
     if (signal.aborted) throw callEnded();
-    const queue = new Queue(this.#backend, name, asker);
+    const queue = new Queue(this.#backend, name, principal);
     const place = await queue.take(lease, value);
-    if (!place.isNew && !place.value.equals(value)) await this.#revalue(place, value, lease, asker);
+    if (!place.isNew && !place.value.equals(value))
+      await this.#revalue(place, value, lease, principal);
     await this.#win(queue, place, signal);
     const leader: LeaderKey = { name, key: place.key, rev: place.createRevision, lease };
     return { header: this.#backend.header(place.revision), leader };
@@ -104,15 +110,15 @@ class ElectionApi {
     { leader, value }: ProclaimRequest,
     context: CallContext,
   ): Promise<ProclaimResponse> {
-    const asker = () => this.#askers.of(context);
-    const { place, lease } = await this.#resume(leader, asker);
-    const { done, revision } = await updatePlace(this.#backend, place, value, lease, asker);
+    const principal = () => this.#authenticator.of(context);
+    const { place, lease } = await this.#resume(leader, principal);
+    const { done, revision } = await updatePlace(this.#backend, place, value, lease, principal);
     if (!done) throw concurrencyError('NotElected');
     return { header: this.#backend.header(revision) };
   }
 
   async leader({ name }: LeaderRequest, context: CallContext): Promise<LeaderResponse> {
-    const queue = new Queue(this.#backend, name, () => this.#askers.of(context));
+    const queue = new Queue(this.#backend, name, () => this.#authenticator.of(context));
     const { kv, revision } = await queue.holder(context.signal);
     if (kv === undefined) throw concurrencyError('NothingElected');
     return { header: this.#backend.header(revision), kv };
@@ -124,23 +130,28 @@ class ElectionApi {
     context: CallContext,
   ): Promise<void> {
     const { signal } = context;
-    const queue = new Queue(this.#backend, name, () => this.#askers.of(context));
+    const queue = new Queue(this.#backend, name, () => this.#authenticator.of(context));
     const observer = new Observer(this.#backend, queue, responses, signal);
     await this.#waiting.hold(signal, () => observer.run());
   }
 
   /** Resigning after leadership was lost is not an error. */
   async resign({ leader }: ResignRequest, context: CallContext): Promise<ResignResponse> {
-    const asker = () => this.#askers.of(context);
-    const { place } = await this.#resume(leader, asker);
-    const { revision } = await leavePlace(this.#backend, place, asker);
+    const principal = () => this.#authenticator.of(context);
+    const { place } = await this.#resume(leader, principal);
+    const { revision } = await leavePlace(this.#backend, place, principal);
     return { header: this.#backend.header(revision) };
   }
 
   /** Updates the value of a candidate that campaigns again. */
-  async #revalue(place: Place, value: Buffer, lease: bigint, asker: AskerNow): Promise<void> {
+  async #revalue(
+    place: Place,
+    value: Buffer,
+    lease: bigint,
+    principal: CurrentPrincipal,
+  ): Promise<void> {
     try {
-      const { done } = await updatePlace(this.#backend, place, value, lease, asker);
+      const { done } = await updatePlace(this.#backend, place, value, lease, principal);
       if (!done) throw concurrencyError('NotElected');
     } catch (error) {
       await this.#leave(place);
@@ -154,9 +165,10 @@ class ElectionApi {
    */
   async #win(queue: Queue, place: TakenPlace, signal: AbortSignal): Promise<void> {
     try {
-      if (!place.hasTurn) await this.#waiting.hold(signal, (either) => queue.turnOf(place, either));
+      if (!place.isOwner)
+        await this.#waiting.hold(signal, (either) => queue.waitUntilOwner(place, either));
     } finally {
-      const abandoned = signal.aborted && (place.isNew || !place.hasTurn);
+      const abandoned = signal.aborted && (place.isNew || !place.isOwner);
       if (abandoned) await this.#leave(place);
     }
   }
@@ -164,11 +176,11 @@ class ElectionApi {
   /** Converts a client's LeaderKey back to its key and lease. */
   async #resume(
     leader: LeaderKey | undefined,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
   ): Promise<{ place: Place; lease: bigint }> {
     if (leader === undefined) throw concurrencyError('LeaderKeyMissing');
     const { key, rev } = leader;
-    const lease = await sessionLease(this.#backend, leader.lease, asker);
+    const lease = await sessionLease(this.#backend, leader.lease, principal);
     return { place: { key, createRevision: rev }, lease };
   }
 

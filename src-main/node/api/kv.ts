@@ -20,7 +20,7 @@ import {
   serverStream,
   unary,
 } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import {
   checkDeleteRange,
@@ -38,8 +38,12 @@ import { checkRangeStream, streamRange } from './range-stream.ts';
 import type { EncodedRange } from './range-writer.ts';
 import { withOpHeaders } from './txn-headers.ts';
 
-export function kvService(backend: Backend, guard: Guard, askers: Askers): ServiceImplementation {
-  const kv = new KvApi(backend, askers);
+export function kvService(
+  backend: Backend,
+  guard: Guard,
+  authenticator: Authenticator,
+): ServiceImplementation {
+  const kv = new KvApi(backend, authenticator);
   const { put, range } = kvDescriptors(new HeaderWriter());
   return {
     name: 'etcdserverpb.KV',
@@ -79,17 +83,17 @@ export function kvService(backend: Backend, guard: Guard, askers: Askers): Servi
 
 class KvApi {
   readonly #backend: Backend;
-  readonly #askers: Askers;
+  readonly #authenticator: Authenticator;
 
-  constructor(backend: Backend, askers: Askers) {
+  constructor(backend: Backend, authenticator: Authenticator) {
     this.#backend = backend;
-    this.#askers = askers;
+    this.#authenticator = authenticator;
   }
 
   /** Not async, because this is the hottest method and each extra promise has a cost. */
   range(request: RangeRequest, caller: CallContext): Promise<RangeResponse | EncodedRange> {
     checkRange(request);
-    return this.#backend.reads.range(request, caller, () => this.#askers.of(caller));
+    return this.#backend.reads.range(request, caller, () => this.#authenticator.of(caller));
   }
 
   rangeStream(
@@ -111,7 +115,7 @@ class KvApi {
     const { response, revision } = await this.#backend.propose<'put'>(
       { $case: 'put', value: request },
       caller,
-      this.#askers.of(caller),
+      this.#authenticator.of(caller),
     );
     return { ...response, header: this.#backend.header(revision) };
   }
@@ -125,7 +129,7 @@ class KvApi {
     const { response, revision } = await this.#backend.propose<'deleteRange'>(
       { $case: 'deleteRange', value: request },
       caller,
-      this.#askers.of(caller),
+      this.#authenticator.of(caller),
     );
     return { ...response, header: this.#backend.header(revision) };
   }
@@ -134,13 +138,13 @@ class KvApi {
     const { maxTxnOps, maxRequestBytes } = this.#backend.limits;
     checkTxn(request, maxTxnOps);
     if (isReadOnly(request)) {
-      return this.#backend.reads.txn(request, caller, () => this.#askers.of(caller));
+      return this.#backend.reads.txn(request, caller, () => this.#authenticator.of(caller));
     }
     checkTxnSize(request, maxRequestBytes);
     const { response, revision } = await this.#backend.propose<'txn'>(
       { $case: 'txn', value: request },
       caller,
-      this.#askers.of(caller),
+      this.#authenticator.of(caller),
     );
     return { ...withOpHeaders(response, revision), header: this.#backend.header(revision) };
   }
@@ -149,7 +153,7 @@ class KvApi {
     await this.#backend.propose<'compaction'>(
       { $case: 'compaction', value: request },
       caller,
-      this.#askers.of(caller),
+      this.#authenticator.of(caller),
     );
     if (request.physical) await this.#backend.reads.compacted(request.revision);
     return { header: this.#backend.header() };

@@ -10,7 +10,7 @@ import {
   type LeaseTimeToLiveRequest,
   type LeaseTimeToLiveResponse,
 } from '../../proto/etcd/rpc.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import {
   bidi,
   type CallContext,
@@ -19,16 +19,16 @@ import {
   type ServiceImplementation,
   unary,
 } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend, Caller } from './backend.ts';
 import type { Guard } from './guard.ts';
 
 export function leaseService(
   backend: Backend,
   guard: Guard,
-  askers: Askers,
+  authenticator: Authenticator,
 ): ServiceImplementation {
-  const lease = new LeaseApi(backend, askers);
+  const lease = new LeaseApi(backend, authenticator);
   return {
     name: 'etcdserverpb.Lease',
     methods: [
@@ -62,7 +62,7 @@ const ONE_KEY: Buffer = Buffer.alloc(0);
 export async function grantLease(
   backend: Backend,
   request: LeaseGrantRequest,
-  asker: Asker | undefined,
+  principal: Principal | undefined,
   caller?: Caller,
 ): Promise<LeaseGrantResponse> {
   const ID = request.ID === 0n ? backend.nextLeaseId() : request.ID;
@@ -71,23 +71,23 @@ export async function grantLease(
   const { response } = await backend.propose<'leaseGrant'>(
     { $case: 'leaseGrant', value },
     caller,
-    asker,
+    principal,
   );
   return response;
 }
 
 class LeaseApi {
   readonly #backend: Backend;
-  readonly #askers: Askers;
+  readonly #authenticator: Authenticator;
 
-  constructor(backend: Backend, askers: Askers) {
+  constructor(backend: Backend, authenticator: Authenticator) {
     this.#backend = backend;
-    this.#askers = askers;
+    this.#authenticator = authenticator;
   }
 
   async grant(request: LeaseGrantRequest, context: CallContext): Promise<LeaseGrantResponse> {
-    const asker = this.#askers.of(context);
-    const response = await grantLease(this.#backend, request, asker, context.signal);
+    const principal = this.#authenticator.of(context);
+    const response = await grantLease(this.#backend, request, principal, context.signal);
     return { ...response, header: this.#backend.header() };
   }
 
@@ -95,7 +95,7 @@ class LeaseApi {
     const { revision } = await this.#backend.propose<'leaseRevoke'>(
       { $case: 'leaseRevoke', value: request },
       context.signal,
-      this.#askers.of(context),
+      this.#authenticator.of(context),
     );
     return { header: this.#backend.header(revision) };
   }
@@ -131,7 +131,7 @@ class LeaseApi {
     context: CallContext,
   ): Promise<LeaseTimeToLiveResponse> {
     const { signal } = context;
-    this.#backend.state.access.requireUser(this.#askers.of(context));
+    this.#backend.state.access.requireUser(this.#authenticator.of(context));
     const found = await this.#backend.leaseTimeToLive(ID, signal);
     if (found === undefined) {
       return { header: this.#backend.header(), ID, TTL: -1, grantedTTL: 0, keys: [] };
@@ -150,10 +150,10 @@ class LeaseApi {
 
   async leases(context: CallContext): Promise<LeaseLeasesResponse> {
     const { state, reads } = this.#backend;
-    const asker = this.#askers.of(context);
-    state.access.requireUser(asker);
+    const principal = this.#authenticator.of(context);
+    state.access.requireUser(principal);
     const leases = await reads.leases();
-    if (!state.access.isRoot(asker)) {
+    if (!state.access.isRoot(principal)) {
       for (const { id } of leases) await this.#readableKeys(id, context);
     }
     return { header: this.#backend.header(), leases: leases.map(({ id }) => ({ ID: id })) };
@@ -161,15 +161,15 @@ class LeaseApi {
 
   /** Renewing a lease keeps its keys alive, so it needs write permission on them, as revoking does. */
   async #checkRenewal(id: bigint, context: CallContext): Promise<void> {
-    if (!this.#askers.isOn) return;
+    if (!this.#authenticator.isEnabled) return;
     // Authentication may have been enabled after the stream was opened.
-    await this.#askers.meet(context);
-    const asker = this.#askers.of(context);
+    await this.#authenticator.resolveToken(context);
+    const principal = this.#authenticator.of(context);
     const { access } = this.#backend.state;
-    access.requireUser(asker);
-    if (access.isRoot(asker)) return;
+    access.requireUser(principal);
+    if (access.isRoot(principal)) return;
     for (const key of await this.#backend.reads.leaseKeys(id)) {
-      access.requireWrite(asker, key, ONE_KEY);
+      access.requireWrite(principal, key, ONE_KEY);
     }
   }
 
@@ -179,9 +179,9 @@ class LeaseApi {
   async #readableKeys(id: bigint, context: CallContext): Promise<Buffer[]> {
     const { state, reads } = this.#backend;
     const keys = await reads.leaseKeys(id);
-    if (!this.#askers.isOn) return keys;
-    const asker = this.#askers.of(context);
-    for (const key of keys) state.access.requireRead(asker, key, ONE_KEY);
+    if (!this.#authenticator.isEnabled) return keys;
+    const principal = this.#authenticator.of(context);
+    for (const key of keys) state.access.requireRead(principal, key, ONE_KEY);
     return keys;
   }
 }

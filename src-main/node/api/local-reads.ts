@@ -9,10 +9,10 @@ import type {
 import type { StateMachine } from '../apply/types.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { CallContext } from '../rpc/service.ts';
-import type { AskerNow, Backend, FoundKeys, StateReads } from './backend.ts';
+import type { Backend, CurrentPrincipal, FoundKeys, StateReads } from './backend.ts';
 import { HeaderWriter } from './header-writer.ts';
 import { EncodedRange, RangeWriter } from './range-writer.ts';
-import { costOf, costOfBytes, ReadTurns } from './read-turns.ts';
+import { costOf, costOfBytes, ReadScheduler } from './read-scheduler.ts';
 import { withOpHeaders } from './txn-headers.ts';
 
 /** The parts of a node that LocalReads needs. */
@@ -26,48 +26,56 @@ export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
 /** Reads from this member's own state, after a read barrier unless the request is serializable. */
 export class LocalReads implements StateReads {
   readonly #node: LocalNode;
-  readonly #turns: ReadTurns;
+  readonly #scheduler: ReadScheduler;
   readonly #writer = new RangeWriter(new HeaderWriter());
 
   constructor(node: LocalNode, clock: Clock) {
     this.#node = node;
-    this.#turns = new ReadTurns(clock);
+    this.#scheduler = new ReadScheduler(clock);
   }
 
   async range(
     request: RangeRequest,
     caller: CallContext,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
   ): Promise<RangeResponse | EncodedRange> {
     const node = this.#node;
     if (!request.serializable) await node.linearizableRead();
     else if (request.revision > node.state.revision) await this.#catchUp();
     if (node.state.countsFromHistory(request)) {
-      this.#checkRange(request, asker);
+      this.#checkRange(request, principal);
       const count = await node.countPast(request, caller.signal);
       // Permissions may have changed during the count.
-      this.#checkRange(request, asker);
+      this.#checkRange(request, principal);
       return { header: node.header(), kvs: [], more: false, count };
     }
-    return this.#turns.take(caller, () => this.#read(request, asker), costOfRange);
+    return this.#scheduler.take(caller, () => this.#read(request, principal), costOfRange);
   }
 
-  async txn(request: TxnRequest, caller: CallContext, asker: AskerNow): Promise<TxnResponse> {
+  async txn(
+    request: TxnRequest,
+    caller: CallContext,
+    principal: CurrentPrincipal,
+  ): Promise<TxnResponse> {
     const node = this.#node;
     if (!isSerializable(request)) await node.linearizableRead();
     const read = () => {
       const { state } = node;
-      state.checkRights(asker(), { $case: 'txn', value: request });
+      state.checkPermissions(principal(), { $case: 'txn', value: request });
       const response = state.readOnlyTxn(request);
       const header = node.header();
       return { ...withOpHeaders(response, header.revision), header };
     };
-    return this.#turns.take(caller, read, costOfTxn);
+    return this.#scheduler.take(caller, read, costOfTxn);
   }
 
-  async keys(request: RangeRequest, asker: AskerNow, signal?: AbortSignal): Promise<FoundKeys> {
+  async keys(
+    request: RangeRequest,
+    principal: CurrentPrincipal,
+    signal?: AbortSignal,
+  ): Promise<FoundKeys> {
     if (!request.serializable) await this.#node.linearizableRead(signal);
-    this.#checkRange(request, asker);
+    this.#checkRange(request, principal);
     const { state } = this.#node;
     return { kvs: state.range(request).kvs, revision: state.revision };
   }
@@ -92,14 +100,14 @@ export class LocalReads implements StateReads {
     return this.#node.linearizableRead().catch(() => {});
   }
 
-  #checkRange({ key, rangeEnd }: RangeRequest, asker: AskerNow): void {
+  #checkRange({ key, rangeEnd }: RangeRequest, principal: CurrentPrincipal): void {
     const { users, access } = this.#node.state;
-    if (users.enabled) access.requireRead(asker(), key, rangeEnd);
+    if (users.enabled) access.requireRead(principal(), key, rangeEnd);
   }
 
-  #read(request: RangeRequest, asker: AskerNow): RangeResponse | EncodedRange {
+  #read(request: RangeRequest, principal: CurrentPrincipal): RangeResponse | EncodedRange {
     const { state } = this.#node;
-    this.#checkRange(request, asker);
+    this.#checkRange(request, principal);
     if (request.rangeEnd.length > 0) {
       this.#writer.begin(this.#node.header());
       const walked = state.walkKeys(request, this.#writer);

@@ -8,7 +8,7 @@ import {
 } from '../../proto/etcd/v3lock.ts';
 import { MEMBER } from '../auth/types.ts';
 import { type CallContext, type ServiceImplementation, unary } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { checkDeleteRange, checkDeleteRangeSize } from './checks.ts';
 import { callEnded, concurrencyError, withoutStatus } from './concurrency/errors.ts';
@@ -21,11 +21,11 @@ import type { Guard } from './guard.ts';
 export function lockService(
   backend: Backend,
   guard: Guard,
-  askers: Askers,
+  authenticator: Authenticator,
   deps: ApiDeps,
   waiting: WaitingCalls,
 ): ServiceImplementation {
-  const lock = new LockApi(backend, askers, deps, waiting);
+  const lock = new LockApi(backend, authenticator, deps, waiting);
   return {
     name: 'v3lockpb.Lock',
     methods: [
@@ -45,25 +45,30 @@ const NO_VALUE = Buffer.alloc(0);
 
 class LockApi {
   readonly #backend: Backend;
-  readonly #askers: Askers;
+  readonly #authenticator: Authenticator;
   readonly #deps: ApiDeps;
   readonly #waiting: WaitingCalls;
 
-  constructor(backend: Backend, askers: Askers, deps: ApiDeps, waiting: WaitingCalls) {
+  constructor(
+    backend: Backend,
+    authenticator: Authenticator,
+    deps: ApiDeps,
+    waiting: WaitingCalls,
+  ) {
     this.#backend = backend;
-    this.#askers = askers;
+    this.#authenticator = authenticator;
     this.#deps = deps;
     this.#waiting = waiting;
   }
 
   async lock({ name, lease: wanted }: LockRequest, context: CallContext): Promise<LockResponse> {
     const { signal } = context;
-    const asker = () => this.#askers.of(context);
-    const lease = await sessionLease(this.#backend, wanted, asker);
+    const principal = () => this.#authenticator.of(context);
+    const lease = await sessionLease(this.#backend, wanted, principal);
     if (signal.aborted) throw callEnded();
-    const queue = new Queue(this.#backend, name, asker);
+    const queue = new Queue(this.#backend, name, principal);
     const place = await queue.take(lease, NO_VALUE);
-    if (!place.hasTurn) return this.#wait(queue, place, signal);
+    if (!place.isOwner) return this.#wait(queue, place, signal);
     // A client that held the lock before this call keeps it.
     if (signal.aborted && place.isNew) {
       await this.#leave(place);
@@ -79,7 +84,7 @@ class LockApi {
     const { revision } = await this.#backend.propose<'deleteRange'>(
       { $case: 'deleteRange', value },
       context.signal,
-      this.#askers.of(context),
+      this.#authenticator.of(context),
     );
     return { header: this.#backend.header(revision) };
   }
@@ -87,7 +92,7 @@ class LockApi {
   /** Waits for the lock. As in etcd 3.5, an expired key is detected only when it would have become the owner. */
   async #wait(queue: Queue, place: Place, signal: AbortSignal): Promise<LockResponse> {
     try {
-      await this.#waiting.hold(signal, (either) => queue.turnOf(place, either));
+      await this.#waiting.hold(signal, (either) => queue.waitUntilOwner(place, either));
     } catch (error) {
       await this.#leave(place);
       throw error;

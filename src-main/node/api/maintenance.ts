@@ -20,7 +20,7 @@ import {
   unary,
 } from '../rpc/service.ts';
 import { ETCD_API_VERSION } from '../version.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { apiError } from './errors.ts';
 import type { Guard } from './guard.ts';
@@ -30,9 +30,9 @@ import { streamSnapshot } from './snapshot.ts';
 export function maintenanceService(
   backend: Backend,
   guard: Guard,
-  askers: Askers,
+  authenticator: Authenticator,
 ): ServiceImplementation {
-  const maintenance = new MaintenanceApi(backend, askers);
+  const maintenance = new MaintenanceApi(backend, authenticator);
   return {
     name: 'etcdserverpb.Maintenance',
     methods: [
@@ -71,7 +71,7 @@ export function maintenanceService(
         MaintenanceService.snapshot,
         guard.serverStream(
           (_, responses, context) =>
-            streamSnapshot(backend, askers.of(context), responses, context),
+            streamSnapshot(backend, authenticator.of(context), responses, context),
           true,
         ),
       ),
@@ -81,11 +81,11 @@ export function maintenanceService(
 
 class MaintenanceApi {
   readonly #backend: Backend;
-  readonly #askers: Askers;
+  readonly #authenticator: Authenticator;
 
-  constructor(backend: Backend, askers: Askers) {
+  constructor(backend: Backend, authenticator: Authenticator) {
     this.#backend = backend;
-    this.#askers = askers;
+    this.#authenticator = authenticator;
   }
 
   status(): StatusResponse {
@@ -120,7 +120,7 @@ class MaintenanceApi {
     const { response } = await this.#backend.propose<'alarm'>(
       { $case: 'alarm', value: request },
       signal,
-      this.#askers.of(context),
+      this.#authenticator.of(context),
     );
     return { ...response, header: this.#backend.header() };
   }

@@ -8,7 +8,7 @@ import {
 import type { ResponseSink } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { EncodedRange } from './range-writer.ts';
-import { Room } from './room.ts';
+import { StreamWriter } from './stream-writer.ts';
 
 const FIRST_KEYS = 10;
 
@@ -35,7 +35,7 @@ export async function streamRange(
   responses: ResponseSink<RangeStreamResponse>,
   { signal, partBytes }: { signal: AbortSignal; partBytes: number },
 ): Promise<void> {
-  const room = new Room(responses, signal);
+  const writer = new StreamWriter(responses, signal);
   const wanted = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
   let next = {
     ...request,
@@ -50,10 +50,10 @@ export async function streamRange(
     sent += part.kvs.length;
     const last = part.kvs.at(-1);
     if (!part.more || last === undefined || sent >= wanted) {
-      await room.write({ rangeResponse: { header, kvs: part.kvs, more: part.more, count } });
+      await writer.write({ rangeResponse: { header, kvs: part.kvs, more: part.more, count } });
       return;
     }
-    await room.write({
+    await writer.write({
       rangeResponse: { header: undefined, kvs: part.kvs, more: false, count: 0 },
     });
     const bytes = part.kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);

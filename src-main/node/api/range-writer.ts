@@ -82,7 +82,7 @@ export class RangeWriter implements PairSink {
       contentBytes(valueBytes) +
       ((high | low) === 0 ? 0 : 1 + varint64Bytes(high, low));
     this.#pairs++;
-    const bytes = this.#room(NUMBER_FIELD_BYTES + size);
+    const bytes = this.#reserve(NUMBER_FIELD_BYTES + size);
     let at = this.#at;
     bytes[at] = TAG_KVS;
     at = writeVarint(bytes, size, at + 1);
@@ -99,7 +99,7 @@ export class RangeWriter implements PairSink {
   }
 
   finish({ more, count }: Walked): EncodedRange {
-    const bytes = this.#room(TAIL_BYTES);
+    const bytes = this.#reserve(TAIL_BYTES);
     let at = writeNumber(bytes, TAG_MORE, more ? 1 : 0, this.#at);
     at = writeNumber(bytes, TAG_COUNT, count, at);
     this.#bytes = NOTHING;
@@ -107,7 +107,7 @@ export class RangeWriter implements PairSink {
     return new EncodedRange(bytes.subarray(0, at), this.#pairs);
   }
 
-  #room(more: number): Buffer {
+  #reserve(more: number): Buffer {
     const needed = this.#at + more;
     const { length } = this.#bytes;
     if (needed <= length) return this.#bytes;

@@ -1,5 +1,5 @@
 import type { CallContext, MethodImplementation, ServiceImplementation } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { toRpcError } from './errors.ts';
 import { checkLeader } from './guard.ts';
@@ -8,33 +8,33 @@ import { type Callers, type Freshness, type MethodRule, ruleOf } from './method-
 /** Wraps the services so that each call first waits for recent enough state, and then has its caller checked. */
 export function secured(
   services: readonly ServiceImplementation[],
-  askers: Askers,
+  authenticator: Authenticator,
   backend: Backend,
 ): ServiceImplementation[] {
-  const gate = new Gate(askers, backend);
+  const check = new AuthCheck(authenticator, backend);
   return services.map(({ name, methods }) => ({
     name,
-    methods: methods.map((method) => gate.before(method)),
+    methods: methods.map((method) => check.wrap(method)),
   }));
 }
 
-class Gate {
-  readonly #askers: Askers;
+class AuthCheck {
+  readonly #authenticator: Authenticator;
   readonly #backend: Backend;
 
-  constructor(askers: Askers, backend: Backend) {
-    this.#askers = askers;
+  constructor(authenticator: Authenticator, backend: Backend) {
+    this.#authenticator = authenticator;
     this.#backend = backend;
   }
 
-  before(method: MethodImplementation): MethodImplementation {
+  wrap(method: MethodImplementation): MethodImplementation {
     const rule = ruleOf(method.path);
     const pass = <T>(
       context: CallContext,
       invoke: () => Promise<T>,
       request?: Buffer,
     ): Promise<T> =>
-      this.#isFresh(rule.needs) && this.#isFree(rule.callers, context)
+      this.#isFresh(rule.needs) && this.#needsNoCheck(rule.callers, context)
         ? invoke()
         : this.#admit(rule, context, request).then(invoke);
     const { path } = method;
@@ -52,8 +52,8 @@ class Gate {
         return {
           kind: 'serverStream',
           path,
-          invoke: (request, answers, context) =>
-            pass(context, () => invoke(request, answers, context), request),
+          invoke: (request, responses, context) =>
+            pass(context, () => invoke(request, responses, context), request),
         };
       }
       case 'bidi': {
@@ -61,8 +61,8 @@ class Gate {
         return {
           kind: 'bidi',
           path,
-          invoke: (requests, answers, context) =>
-            pass(context, () => invoke(requests, answers, context)),
+          invoke: (requests, responses, context) =>
+            pass(context, () => invoke(requests, responses, context)),
         };
       }
     }
@@ -79,7 +79,7 @@ class Gate {
       case 'catchUp':
         return catchUp?.isDone !== false;
       case 'barrierWithAuth':
-        return catchUp?.isDone !== false && !this.#askers.isOn;
+        return catchUp?.isDone !== false && !this.#authenticator.isEnabled;
       case 'barrierOrNoUsers':
         return this.#isOpenCopy && this.#backend.status().leader === 0n;
       case 'barrier':
@@ -94,9 +94,9 @@ class Gate {
   }
 
   /** Returns true if there is no caller to check here, as for nearly all calls. */
-  #isFree(callers: Callers, context: CallContext): boolean {
-    if (callers === 'anybody' || !this.#askers.isOn) return true;
-    return callers === 'keys' && this.#askers.knows(context);
+  #needsNoCheck(callers: Callers, context: CallContext): boolean {
+    if (callers === 'anybody' || !this.#authenticator.isEnabled) return true;
+    return callers === 'keys' && this.#authenticator.knows(context);
   }
 
   async #admit(rule: MethodRule, context: CallContext, request?: Buffer): Promise<void> {
@@ -104,12 +104,12 @@ class Gate {
     const { access } = this.#backend.state;
     try {
       if (!this.#isFresh(rule.needs)) await this.#refresh(rule, context, request);
-      if (this.#isFree(callers, context)) return;
-      await this.#askers.meet(context);
+      if (this.#needsNoCheck(callers, context)) return;
+      await this.#authenticator.resolveToken(context);
       if (callers === 'keys') return;
-      const asker = this.#askers.of(context);
-      if (callers === 'users') access.requireUser(asker);
-      else access.requireRoot(asker);
+      const principal = this.#authenticator.of(context);
+      if (callers === 'users') access.requireUser(principal);
+      else access.requireRoot(principal);
     } catch (error) {
       throw toRpcError(error);
     }

@@ -1,6 +1,6 @@
 import type { ServiceImplementation } from '../rpc/service.ts';
-import { Askers } from './askers.ts';
 import { authService } from './auth.ts';
+import { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { clusterService } from './cluster.ts';
 import { MAX_WAITING_CALLS, WaitingCalls } from './concurrency/waiting-calls.ts';
@@ -22,19 +22,19 @@ export function createServices(
   others: readonly ServiceImplementation[] = [],
 ): ServiceImplementation[] {
   const guard = new Guard(backend, deps);
-  const askers = new Askers(backend, deps);
+  const authenticator = new Authenticator(backend, deps);
   const waiting = new WaitingCalls(MAX_WAITING_CALLS, deps.stopping);
   const services = [
-    kvService(backend, guard, askers),
-    watchService(backend, guard, askers, deps),
-    leaseService(backend, guard, askers),
+    kvService(backend, guard, authenticator),
+    watchService(backend, guard, authenticator, deps),
+    leaseService(backend, guard, authenticator),
     clusterService(backend, guard),
-    maintenanceService(backend, guard, askers),
-    authService(backend, guard, askers, deps.secrets.passwords),
-    lockService(backend, guard, askers, deps, waiting),
-    electionService(backend, guard, askers, deps, waiting),
+    maintenanceService(backend, guard, authenticator),
+    authService(backend, guard, authenticator, deps.secrets.passwords),
+    lockService(backend, guard, authenticator, deps, waiting),
+    electionService(backend, guard, authenticator, deps, waiting),
     healthService(),
     ...others,
   ];
-  return secured(services, askers, backend);
+  return secured(services, authenticator, backend);
 }

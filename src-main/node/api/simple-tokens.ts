@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { LoginListener } from '../auth/types.ts';
 
 interface Session {
   /** Reused while it is current, because its encoding is cached by object identity. */
-  asker: Asker;
+  principal: Principal;
   expiresAtMs: number;
 }
 
@@ -27,37 +27,40 @@ export class SimpleTokens implements LoginListener {
   }
 
   /** Returns the token's principal and extends the token's lifetime. */
-  read(token: string): Asker | undefined {
+  read(token: string): Principal | undefined {
     const nowMs = this.#clock.nowMs();
     const session = this.#sessions.get(token);
     if (session === undefined || session.expiresAtMs <= nowMs) return undefined;
-    const isCurrent = session.asker.authRevision === this.#users.revision;
+    const isCurrent = session.principal.authRevision === this.#users.revision;
     // Most calls closely follow the previous one, so the update can be skipped.
     if (isCurrent && session.expiresAtMs - nowMs > this.#ttlMs - this.#precisionMs) {
-      return session.asker;
+      return session.principal;
     }
-    return this.#keep(token, isCurrent ? session.asker : this.#askerOf(session.asker.user));
+    return this.#keep(
+      token,
+      isCurrent ? session.principal : this.#principalOf(session.principal.user),
+    );
   }
 
   loggedIn(user: string, token: string): void {
     this.#forgetOld();
-    this.#keep(token, this.#askerOf(user));
+    this.#keep(token, this.#principalOf(user));
   }
 
   loggedOut(user?: string): void {
     for (const [token, session] of this.#sessions) {
-      if (user === undefined || session.asker.user === user) this.#sessions.delete(token);
+      if (user === undefined || session.principal.user === user) this.#sessions.delete(token);
     }
   }
 
-  #askerOf(user: string): Asker {
+  #principalOf(user: string): Principal {
     return { user, authRevision: this.#users.revision, isMember: false };
   }
 
-  #keep(token: string, asker: Asker): Asker {
+  #keep(token: string, principal: Principal): Principal {
     this.#sessions.delete(token);
-    this.#sessions.set(token, { asker, expiresAtMs: this.#clock.nowMs() + this.#ttlMs });
-    return asker;
+    this.#sessions.set(token, { principal, expiresAtMs: this.#clock.nowMs() + this.#ttlMs });
+    return principal;
   }
 
   #forgetOld(): void {

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { SnapshotResponse } from '../../proto/etcd/rpc.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { CallContext, ResponseSink } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
-import { Room } from './room.ts';
+import { StreamWriter } from './stream-writer.ts';
 
 /**
  * Streams the state as an etcd database followed by its SHA-256, at the client's pace. The temporary file is removed
@@ -11,24 +11,24 @@ import { Room } from './room.ts';
  */
 export async function streamSnapshot(
   backend: Backend,
-  asker: Asker | undefined,
+  principal: Principal | undefined,
   responses: ResponseSink<SnapshotResponse>,
   { signal }: CallContext,
 ): Promise<void> {
   const snapshot = await backend.openSnapshot(signal);
   try {
     // The snapshot may hold a newer state than the one that admitted the call.
-    backend.state.access.requireRoot(asker);
-    const room = new Room(responses, signal);
+    backend.state.access.requireRoot(principal);
+    const writer = new StreamWriter(responses, signal);
     const digest = createHash('sha256');
     let remainingBytes = snapshot.bytes;
     for await (const blob of snapshot.chunks) {
       digest.update(blob);
       remainingBytes -= blob.length;
-      await room.write({ header: undefined, remainingBytes, blob, version: '' });
+      await writer.write({ header: undefined, remainingBytes, blob, version: '' });
       if (signal.aborted) return;
     }
-    await room.write({ header: undefined, remainingBytes, blob: digest.digest(), version: '' });
+    await writer.write({ header: undefined, remainingBytes, blob: digest.digest(), version: '' });
   } finally {
     await snapshot.close();
   }

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { Event_EventType, type KeyValue } from '../../proto/etcd/kv.ts';
 import { WatchResponse } from '../../proto/etcd/rpc.ts';
 import type { WatchEvent } from '../mvcc/types.ts';
-import { type WatchAnswer, WatchEncoder } from './watch-codec.ts';
+import { type SharedWatchResponse, WatchEncoder } from './watch-codec.ts';
 
 const header = { clusterId: 2n ** 63n, memberId: 7n, revision: 300, raftTerm: 2 };
-const plain: WatchAnswer = {
+const plain: SharedWatchResponse = {
   header,
   watchId: 5,
   created: false,
@@ -32,7 +32,7 @@ function event(value: string, prevKv?: KeyValue): WatchEvent {
   return { type: Event_EventType.PUT, kv: pair(value), prevKv };
 }
 
-function expectedOf(answer: WatchAnswer): Buffer {
+function expectedOf(answer: SharedWatchResponse): Buffer {
   const watchId = Number(answer.watchId);
   return Buffer.from(
     WatchResponse.encode({ ...answer, watchId, events: [...answer.events] }).finish(),
@@ -41,7 +41,7 @@ function expectedOf(answer: WatchAnswer): Buffer {
 
 const deletion: WatchEvent = { type: Event_EventType.DELETE, kv: pair(''), prevKv: pair('old') };
 
-test.each<[string, Partial<WatchAnswer>]>([
+test.each<[string, Partial<SharedWatchResponse>]>([
   ['one event', { events: [event('v')] }],
   ['several events', { events: [event('v', pair('old')), deletion, event('w'.repeat(20_000))] }],
   ['the first watcher', { watchId: 0, events: [event('v')] }],

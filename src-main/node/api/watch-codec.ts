@@ -30,17 +30,17 @@ const TAG_EVENTS = 0x5a;
 export type WatchId = number | bigint;
 
 /** A response whose events are shared with other responses. */
-export interface WatchAnswer extends Omit<WatchResponse, 'events' | 'watchId'> {
+export interface SharedWatchResponse extends Omit<WatchResponse, 'events' | 'watchId'> {
   watchId: WatchId;
   events: readonly WatchEvent[];
 }
 
 /** Returns WatchService.watch with this codec. Create one per server, because it caches the member's IDs. */
-export function watchDescriptor(): BidiDescriptor<WatchRequest, WatchAnswer> {
+export function watchDescriptor(): BidiDescriptor<WatchRequest, SharedWatchResponse> {
   const encoder = new WatchEncoder();
   return {
     ...WatchService.watch,
-    responseSerialize: (answer) => encoder.encode(answer),
+    responseSerialize: (response) => encoder.encode(response),
     reusesResponseBytes: true,
   };
 }
@@ -48,38 +48,38 @@ export function watchDescriptor(): BidiDescriptor<WatchRequest, WatchAnswer> {
 export class WatchEncoder {
   readonly #headers = new HeaderWriter();
   /** The last response encoded. Events are never modified after they are encoded. */
-  #last: WatchAnswer | undefined;
+  #last: SharedWatchResponse | undefined;
   #bytes: Buffer = Buffer.alloc(0);
   #idAt = 0;
   #idBytes = 0;
 
   /** The result is valid until the next call. */
-  encode(answer: WatchAnswer): Buffer {
-    const { header, watchId, events } = answer;
+  encode(response: SharedWatchResponse): Buffer {
+    const { header, watchId, events } = response;
     if (typeof watchId === 'bigint') {
       const id = Buffer.alloc(NUMBER_FIELD_BYTES);
       const idBytes = writeId(id, TAG_WATCH_ID, watchId, 0);
-      return Buffer.concat([this.encode({ ...answer, watchId: 0 }), id.subarray(0, idBytes)]);
+      return Buffer.concat([this.encode({ ...response, watchId: 0 }), id.subarray(0, idBytes)]);
     }
-    if (header === undefined || events.length === 0 || watchId < 0 || isControl(answer)) {
+    if (header === undefined || events.length === 0 || watchId < 0 || isControl(response)) {
       return Buffer.from(
-        WatchResponse.encode({ ...answer, watchId, events: [...events] }).finish(),
+        WatchResponse.encode({ ...response, watchId, events: [...events] }).finish(),
       );
     }
     const last = this.#last;
     const isSame =
       last !== undefined &&
       last.events === events &&
-      last.fragment === answer.fragment &&
+      last.fragment === response.fragment &&
       numberBytes(watchId) === this.#idBytes &&
       isSameHeader(last.header, header);
     if (isSame) writeNumber(this.#bytes, TAG_WATCH_ID, watchId, this.#idAt);
-    else this.#encode(answer, header, watchId);
+    else this.#encode(response, header, watchId);
     return this.#bytes;
   }
 
-  #encode(answer: WatchAnswer, header: ResponseHeader, watchId: number): void {
-    const { events, fragment } = answer;
+  #encode(response: SharedWatchResponse, header: ResponseHeader, watchId: number): void {
+    const { events, fragment } = response;
     let most = HEADER_FIELD_BYTES + NUMBER_FIELD_BYTES + 2;
     for (const event of events) most += encodedEvent(event).length;
     const bytes = Buffer.allocUnsafe(most);
@@ -93,11 +93,16 @@ export class WatchEncoder {
       at += encoded.length;
     }
     this.#bytes = bytes.subarray(0, at);
-    this.#last = answer;
+    this.#last = response;
   }
 }
 
-function isControl({ created, canceled, compactRevision, cancelReason }: WatchAnswer): boolean {
+function isControl({
+  created,
+  canceled,
+  compactRevision,
+  cancelReason,
+}: SharedWatchResponse): boolean {
   return created || canceled || compactRevision !== 0 || cancelReason !== '';
 }
 

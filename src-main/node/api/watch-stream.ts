@@ -6,17 +6,17 @@ import {
   type WatchCreateRequest,
   type WatchRequest,
 } from '../../proto/etcd/rpc.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { WatchBatch, WatchEvent, Watcher, WatchSink, WatchSpec } from '../mvcc/types.ts';
 import { GRPC_OVERHEAD_BYTES } from '../rpc/server.ts';
 import type { RequestStream, ResponseSink } from '../rpc/service.ts';
-import type { AskerNow, Backend } from './backend.ts';
+import type { Backend, CurrentPrincipal } from './backend.ts';
 import type { ApiDeps } from './deps.ts';
 import { grpcError } from './errors.ts';
-import type { WatchAnswer, WatchId } from './watch-codec.ts';
+import type { SharedWatchResponse, WatchId } from './watch-codec.ts';
 import { fragmentEvents } from './watch-fragment.ts';
-import { refusalText, watchRefusal } from './watch-rights.ts';
+import { refusalText, watchRefusal } from './watch-permissions.ts';
 
 /** The watch ID of responses that concern no watcher, or all of them. */
 const NO_WATCH_ID = -1;
@@ -37,7 +37,7 @@ const NO_EVENTS: readonly WatchEvent[] = [];
 
 /** The caller's principal, or the reason why its token was rejected. */
 interface Caller {
-  asker?: Asker | undefined;
+  principal?: Principal | undefined;
   refusal?: string;
 }
 
@@ -102,9 +102,9 @@ export class WatchStream implements EntryOwner {
   readonly #backend: Backend;
   readonly #users: AccessTable;
   readonly #deps: ApiDeps;
-  readonly #asker: AskerNow;
+  readonly #principal: CurrentPrincipal;
   readonly #requests: RequestStream<WatchRequest>;
-  readonly #responses: ResponseSink<WatchAnswer>;
+  readonly #responses: ResponseSink<SharedWatchResponse>;
   readonly #maxFragmentBytes: number;
   readonly #entries = new Map<WatchId, Entry>();
   /** The watchers paused by backpressure, longest waiting first. */
@@ -122,14 +122,14 @@ export class WatchStream implements EntryOwner {
   constructor(
     backend: Backend,
     deps: ApiDeps,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
     requests: RequestStream<WatchRequest>,
-    responses: ResponseSink<WatchAnswer>,
+    responses: ResponseSink<SharedWatchResponse>,
   ) {
     this.#backend = backend;
     this.#users = backend.state.users;
     this.#deps = deps;
-    this.#asker = asker;
+    this.#principal = principal;
     this.#requests = requests;
     this.#responses = responses;
     this.#maxFragmentBytes = backend.limits.maxRequestBytes + GRPC_OVERHEAD_BYTES;
@@ -160,7 +160,7 @@ export class WatchStream implements EntryOwner {
         break;
       case 'progressRequest':
         this.#progressRequested = true;
-        this.#answerProgress();
+        this.#sendProgress();
         break;
       case undefined:
         this.#deps.logger.debug('ignored a watch request of an unknown type');
@@ -172,7 +172,7 @@ export class WatchStream implements EntryOwner {
    * Events from entries that this node has yet to apply are checked when they are delivered.
    */
   get #needsBarrier(): boolean {
-    return this.#backend.keepsNothing === true || this.#users.isUsed;
+    return this.#backend.isStateless === true || this.#users.isUsed;
   }
 
   /** Pauses the request stream too, because the next request may refer to this watcher. */
@@ -203,7 +203,7 @@ export class WatchStream implements EntryOwner {
     const id = request.watchId === 0n ? this.#freeId() : watchIdOf(request);
     const entry = new Entry(this, id, request, {
       spec,
-      user: caller.asker?.user,
+      user: caller.principal?.user,
       changes: this.#users.changes,
     });
     this.#entries.set(entry.id, entry);
@@ -216,10 +216,10 @@ export class WatchStream implements EntryOwner {
   #refusal(
     request: WatchCreateRequest,
     spec: WatchSpec,
-    { asker, refusal }: Caller,
+    { principal, refusal }: Caller,
   ): string | undefined {
     if (request.startRevision < 0) return grpcError('Compacted').message;
-    const denied = refusal ?? watchRefusal(this.#backend.state, asker, spec);
+    const denied = refusal ?? watchRefusal(this.#backend.state, principal, spec);
     if (denied !== undefined) return denied;
     const { key, end } = spec;
     if (end !== undefined && !isOpenEnd(end) && compareBytes(key, end) >= 0) return EMPTY_RANGE;
@@ -251,22 +251,22 @@ export class WatchStream implements EntryOwner {
 
   #caller(): Caller {
     try {
-      return { asker: this.#asker() };
+      return { principal: this.#principal() };
     } catch (error) {
       return { refusal: refusalText(error) };
     }
   }
 
   /** Rechecks read permission after users or roles have changed, and cancels the watcher if it was revoked. */
-  #mayGoOn(entry: Entry): boolean {
+  #recheckPermission(entry: Entry): boolean {
     entry.seenChanges = this.#users.changes;
     const { user, spec } = entry;
     // A watch outlives its token, so the user's current permissions apply.
-    const asker =
+    const principal =
       user === undefined
         ? undefined
         : { user, authRevision: this.#users.revision, isMember: false };
-    const cancelReason = watchRefusal(this.#backend.state, asker, spec);
+    const cancelReason = watchRefusal(this.#backend.state, principal, spec);
     if (cancelReason === undefined) return true;
     entry.watcher?.cancel();
     this.#forget(entry);
@@ -282,23 +282,27 @@ export class WatchStream implements EntryOwner {
 
   /** Called only by Entry. */
   delivered(entry: Entry, { events }: WatchBatch): boolean {
-    if (entry.seenChanges !== this.#users.changes && !this.#mayGoOn(entry)) return true;
+    if (entry.seenChanges !== this.#users.changes && !this.#recheckPermission(entry)) return true;
     entry.idle = false;
     if (entry.fragment) {
       const parts = fragmentEvents(events, this.#maxFragmentBytes);
       parts.forEach((part, index) => {
-        this.#write(this.#answer(entry.id, part, index < parts.length - 1));
+        this.#write(this.#response(entry.id, part, index < parts.length - 1));
       });
-    } else this.#write(this.#answer(entry.id, events, false));
+    } else this.#write(this.#response(entry.id, events, false));
     if (this.#blocked) this.#held.add(entry);
     return !this.#blocked;
   }
 
-  #send(response: Partial<WatchAnswer>): void {
-    this.#write({ ...this.#answer(NO_WATCH_ID, NO_EVENTS, false), ...response });
+  #send(response: Partial<SharedWatchResponse>): void {
+    this.#write({ ...this.#response(NO_WATCH_ID, NO_EVENTS, false), ...response });
   }
 
-  #answer(watchId: WatchId, events: readonly WatchEvent[], fragment: boolean): WatchAnswer {
+  #response(
+    watchId: WatchId,
+    events: readonly WatchEvent[],
+    fragment: boolean,
+  ): SharedWatchResponse {
     return {
       header: this.#header(),
       watchId,
@@ -311,7 +315,7 @@ export class WatchStream implements EntryOwner {
     };
   }
 
-  #write(answer: WatchAnswer): void {
+  #write(answer: SharedWatchResponse): void {
     if (this.#responses.write(answer) || this.#blocked) return;
     this.#blocked = true;
     this.#requests.pause();
@@ -331,14 +335,14 @@ export class WatchStream implements EntryOwner {
     }
     if (this.#blocked) return;
     if (!this.#opening) this.#requests.resume();
-    this.#answerProgress();
+    this.#sendProgress();
   }
 
   /**
    * Responds to a progress request. The response promises that every event up to header.revision has been sent, so it
    * waits until all watchers have caught up. etcd 3.5.8 and later drop the request instead.
    */
-  #answerProgress(): void {
+  #sendProgress(): void {
     if (!this.#progressRequested) return;
     const behind = [...this.#entries.values()].some((entry) => !this.#isSynced(entry));
     if (!behind && !this.#blocked) {
@@ -347,7 +351,7 @@ export class WatchStream implements EntryOwner {
     } else {
       this.#cancelProgressRetry?.();
       this.#cancelProgressRetry = this.#deps.clock.setTimer(PROGRESS_RETRY_MS, () =>
-        this.#answerProgress(),
+        this.#sendProgress(),
       );
     }
   }

@@ -1,5 +1,5 @@
 import { bidi, type ServiceImplementation } from '../rpc/service.ts';
-import type { Askers } from './askers.ts';
+import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import type { ApiDeps } from './deps.ts';
 import { callEnd, type Guard } from './guard.ts';
@@ -9,7 +9,7 @@ import { WatchStream } from './watch-stream.ts';
 export function watchService(
   backend: Backend,
   guard: Guard,
-  askers: Askers,
+  authenticator: Authenticator,
   deps: ApiDeps,
 ): ServiceImplementation {
   return {
@@ -18,8 +18,8 @@ export function watchService(
       bidi(
         watchDescriptor(),
         guard.bidi(async (requests, responses, context) => {
-          const asker = () => askers.of(context);
-          const stream = new WatchStream(backend, deps, asker, requests, responses);
+          const principal = () => authenticator.of(context);
+          const stream = new WatchStream(backend, deps, principal, requests, responses);
           // A client that half-closes keeps listening, so the stream stays open until the call ends.
           await callEnd(context.signal);
           stream.close();

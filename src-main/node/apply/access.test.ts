@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Permission_Type } from '../../proto/etcd/authpb.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import { META_APPLIED } from '../storage/schema/meta.ts';
 import {
   bytes,
@@ -19,14 +19,14 @@ beforeEach(() => {
   machine = new Machine(new MemoryStore());
 });
 
-const asker = (user: string, authRevision = machine.state.users.revision): Asker => ({
+const principal = (user: string, authRevision = machine.state.users.revision): Principal => ({
   user,
   authRevision,
   isMember: false,
 });
 
 /** What comes of a request: "ok", or why it is refused. */
-function outcome(who: Asker | undefined, request: InternalRequestBody): string {
+function outcome(who: Principal | undefined, request: InternalRequestBody): string {
   const result = machine.applyFor(who, request);
   return result.ok ? 'ok' : result.code;
 }
@@ -76,26 +76,26 @@ it('keeps users, roles and rights over a restart, and marks the state for older 
   const { revision } = machine.state.users;
   machine = new Machine(machine.store);
   expect(machine.state.users).toMatchObject({ enabled: true, revision });
-  expect(outcome(asker('ann'), put({ key: 'a/1' }))).toBe('ok');
-  expect(outcome(asker('ann'), put({ key: 'b' }))).toBe('PermissionDenied');
+  expect(outcome(principal('ann'), put({ key: 'a/1' }))).toBe('ok');
+  expect(outcome(principal('ann'), put({ key: 'b' }))).toBe('PermissionDenied');
   expect(outcome(undefined, put({ key: 'a/1' }))).toBe('UserEmpty');
 });
 
 it('refuses what was asked under rights that have changed since', () => {
   secure();
-  const before = asker('ann');
+  const before = principal('ann');
   machine.do('roleRevokePermission', { role: 'editor', key: bytes('a/'), rangeEnd: bytes('a0') });
   expect(outcome(before, put({ key: 'a/1' }))).toBe('AuthOldRevision');
-  expect(outcome(asker('ann'), put({ key: 'a/1' }))).toBe('PermissionDenied');
+  expect(outcome(principal('ann'), put({ key: 'a/1' }))).toBe('PermissionDenied');
 });
 
 it('refuses a token without a revision, or of a user that is gone, and goes on', () => {
   secure();
-  expect(outcome(asker('ann', 0), put({ key: 'a/1' }))).toBe('UserEmpty');
+  expect(outcome(principal('ann', 0), put({ key: 'a/1' }))).toBe('UserEmpty');
   machine.do('userDelete', { name: 'ann' });
-  expect(outcome(asker('ann'), put({ key: 'a/1' }))).toBe('PermissionDenied');
-  expect(outcome(asker(''), { $case: 'authDisable', value: {} })).toBe('UserEmpty');
-  expect(outcome(asker('root'), put({ key: 'a/1' }))).toBe('ok');
+  expect(outcome(principal('ann'), put({ key: 'a/1' }))).toBe('PermissionDenied');
+  expect(outcome(principal(''), { $case: 'authDisable', value: {} })).toBe('UserEmpty');
+  expect(outcome(principal('root'), put({ key: 'a/1' }))).toBe('ok');
 });
 
 describe('a right that is missing anywhere in a request refuses the whole', () => {
@@ -140,17 +140,17 @@ describe('a right that is missing anywhere in a request refuses the whole', () =
     ],
     ['a new user', { $case: 'userDelete', value: { name: 'root' } }, 'PermissionDenied'],
   ])('%s', (_, request, expected) => {
-    expect(outcome(asker('ann'), request)).toBe(expected);
+    expect(outcome(principal('ann'), request)).toBe(expected);
   });
 
   it('the old value of a key that one may only write', () => {
     grant('writer', Permission_Type.WRITE, 'w');
     addUser('wil', 'writer');
-    expect(outcome(asker('wil'), put({ key: 'w' }))).toBe('ok');
-    expect(outcome(asker('wil'), put({ key: 'w', prevKv: true }))).toBe('PermissionDenied');
-    expect(outcome(asker('wil'), txn({ key: 'w', prevKv: true }))).toBe('PermissionDenied');
+    expect(outcome(principal('wil'), put({ key: 'w' }))).toBe('ok');
+    expect(outcome(principal('wil'), put({ key: 'w', prevKv: true }))).toBe('PermissionDenied');
+    expect(outcome(principal('wil'), txn({ key: 'w', prevKv: true }))).toBe('PermissionDenied');
     const value = deleteRequest({ key: 'w', prevKv: true });
-    expect(outcome(asker('wil'), { $case: 'deleteRange', value })).toBe('PermissionDenied');
+    expect(outcome(principal('wil'), { $case: 'deleteRange', value })).toBe('PermissionDenied');
   });
 });
 

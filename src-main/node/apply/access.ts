@@ -17,7 +17,7 @@ import type {
 import type { Role, User } from '../../proto/etcd/authpb.ts';
 import type { Login } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
-import { isValid } from '../auth/key-rights.ts';
+import { isValid } from '../auth/key-permissions.ts';
 import { ROOT } from '../auth/types.ts';
 import { nodeError } from '../errors.ts';
 import type { ApplyContext } from './context.ts';
@@ -30,12 +30,12 @@ export function applyAuthEnable({ users }: ApplyContext): Nothing {
   if (users.enabled) return {};
   if (users.user(ROOT) === undefined) throw nodeError('RootUserNotExist');
   if (!users.isRoot(ROOT)) throw nodeError('RootRoleNotExist');
-  users.switch(true);
+  users.setEnabled(true);
   return {};
 }
 
 export function applyAuthDisable({ users }: ApplyContext): Nothing {
-  if (users.enabled) users.switch(false);
+  if (users.enabled) users.setEnabled(false);
   return {};
 }
 

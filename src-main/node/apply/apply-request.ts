@@ -16,28 +16,28 @@ import {
   applyUserRevokeRole,
 } from './access.ts';
 import { applyAlarm } from './alarm.ts';
+import { checkAlarms } from './alarm-check.ts';
 import { applyClusterVersion } from './cluster-version.ts';
 import { applyCompaction } from './compaction.ts';
 import type { ApplyContext } from './context.ts';
 import { applyDeleteRange } from './delete-range.ts';
-import { checkAlarms } from './gate.ts';
 import { applyLeaseCheckpoint, applyLeaseGrant, applyLeaseRevoke } from './lease.ts';
 import { applyMemberUpdate } from './member-update.ts';
+import { checkPermissions } from './permissions.ts';
 import { applyPublish } from './publish.ts';
 import { applyPut } from './put.ts';
-import { checkRights } from './rights.ts';
 import { applyTxn } from './txn.ts';
 import type { ApplyResponses, RequestKind } from './types.ts';
 
 /** Applies a request and returns its response, or throws a NodeError before writing anything. */
 export function applyRequest(
   context: ApplyContext,
-  { request, asker }: InternalRequest,
+  { request, principal }: InternalRequest,
 ): ApplyResponses[RequestKind] {
   // The request kind is known only to newer members.
   if (request === undefined) throw nodeError('NotImplemented');
   checkAlarms(context, request);
-  if (context.users.enabled) checkRights(context, asker, request);
+  if (context.users.enabled) checkPermissions(context, principal, request);
   switch (request.$case) {
     case 'put':
       return applyPut(context, request.value);

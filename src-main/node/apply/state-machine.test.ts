@@ -217,7 +217,7 @@ for (const kind of STORE_KINDS) {
         machine.put('a');
         machine.refused('put', putRequest({ key: 'b', lease: 3n }));
         machine.state.applyEmpty(7, 4);
-        expect(() => machine.state.applyEmpty(7, 4)).toThrow(/applied already/);
+        expect(() => machine.state.applyEmpty(7, 4)).toThrow(/already applied/);
         expect(() => machine.state.applyEmpty(8, 3)).toThrow(/term 3 after 4/);
         await reopen();
         expect(machine.state).toMatchObject({ appliedIndex: 7, appliedTerm: 4, revision: 2 });
@@ -225,7 +225,11 @@ for (const kind of STORE_KINDS) {
       });
 
       it('of a kind that only newer members know are refused', () => {
-        const result = machine.state.apply(1, 1, { id: 0n, request: undefined, asker: undefined });
+        const result = machine.state.apply(1, 1, {
+          id: 0n,
+          request: undefined,
+          principal: undefined,
+        });
         expect(result).toMatchObject({ ok: false, code: 'NotImplemented' });
         expect(machine.state.appliedIndex).toBe(1);
       });
@@ -274,7 +278,7 @@ describe('a batch', () => {
     expect(store.rowCount('meta')).toBe(0);
     expect(store.batches).toBe(0);
     expect(machine.range('\0', '\0').count).toBe(3);
-    expect(() => machine.state.beginBatch()).toThrow(/open already/);
+    expect(() => machine.state.beginBatch()).toThrow(/already open/);
     machine.state.endBatch();
     expect(store.batches).toBe(1);
     const reopened = new Machine(store.reopened());

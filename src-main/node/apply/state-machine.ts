@@ -8,7 +8,11 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '../../proto/etcd/rpc.ts';
-import type { Asker, InternalRequest, MembershipChange } from '../../proto/raftdeck/internal.ts';
+import type {
+  InternalRequest,
+  MembershipChange,
+  Principal,
+} from '../../proto/raftdeck/internal.ts';
 import type { ConfChangeSingle_Type, ConfState } from '../../proto/raftdeck/raft.ts';
 import { AlarmTable } from '../alarm/alarm-table.ts';
 import { Access } from '../auth/access.ts';
@@ -38,7 +42,7 @@ import {
 import type { StateStore } from '../storage/types.ts';
 import { applyRequest } from './apply-request.ts';
 import type { ApplyContext } from './context.ts';
-import { checkRights } from './rights.ts';
+import { checkPermissions } from './permissions.ts';
 import { readTxn } from './txn.ts';
 import type { ApplyResult, InternalRequestBody, StateMachine } from './types.ts';
 
@@ -221,8 +225,8 @@ class StoredStateMachine implements BatchingStateMachine {
     return readTxn(this.#kv, request);
   }
 
-  checkRights(asker: Asker | undefined, request: InternalRequestBody): void {
-    if (this.users.enabled) checkRights(this.#context, asker, request);
+  checkPermissions(principal: Principal | undefined, request: InternalRequestBody): void {
+    if (this.users.enabled) checkPermissions(this.#context, principal, request);
   }
 
   leases(): LeaseView[] {

@@ -207,7 +207,9 @@ describe('what fails, fails before anything is written', () => {
     expect(() => at(3)).toThrow(expect.objectContaining({ code: 'Compacted' }));
     expect(() => at(6)).toThrow(expect.objectContaining({ code: 'FutureRev' }));
     expect(at(4).responses).toHaveLength(1);
-    expect(() => machine.state.readOnlyTxn(txnRequest({ success: [first] }))).toThrow(/only reads/);
+    expect(() => machine.state.readOnlyTxn(txnRequest({ success: [first] }))).toThrow(
+      /read-only transaction/,
+    );
   });
 });
 

@@ -13,7 +13,11 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '../../proto/etcd/rpc.ts';
-import type { Asker, InternalRequest, MembershipChange } from '../../proto/raftdeck/internal.ts';
+import type {
+  InternalRequest,
+  MembershipChange,
+  Principal,
+} from '../../proto/raftdeck/internal.ts';
 import type { ConfChangeSingle_Type, ConfState } from '../../proto/raftdeck/raft.ts';
 import type { Access } from '../auth/access.ts';
 import type { AccessTable } from '../auth/access-table.ts';
@@ -112,7 +116,7 @@ export interface StateMachine {
   readOnlyTxn(request: TxnRequest): TxnResponse;
 
   /** Throws NodeError unless the principal may make this request now. `apply` runs this check itself. */
-  checkRights(asker: Asker | undefined, request: InternalRequestBody): void;
+  checkPermissions(principal: Principal | undefined, request: InternalRequestBody): void;
 
   leases(): LeaseView[];
   lease(id: bigint): LeaseView | undefined;

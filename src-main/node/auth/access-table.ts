@@ -15,7 +15,7 @@ import {
   userKey,
 } from '../storage/schema/access.ts';
 import type { StateStore } from '../storage/types.ts';
-import { KeyRights } from './key-rights.ts';
+import { KeyPermissions } from './key-permissions.ts';
 import { type LoginListener, ROOT } from './types.ts';
 
 /** As in etcd, the auth revision starts at 1. */
@@ -28,7 +28,7 @@ export class AccessTable {
   #users = new Map<string, User>();
   #roles = new Map<string, Role>();
   /** A cache of merged permissions by user, cleared on every change. */
-  readonly #rights = new Map<string, KeyRights>();
+  readonly #permissions = new Map<string, KeyPermissions>();
   readonly #listeners: LoginListener[] = [];
   #changes = 0;
 
@@ -90,20 +90,20 @@ export class AccessTable {
     return this.user(name)?.roles.includes(ROOT) === true;
   }
 
-  rightsOf(name: string): KeyRights {
-    let rights = this.#rights.get(name);
-    if (rights === undefined) {
+  permissionsOf(name: string): KeyPermissions {
+    let permissions = this.#permissions.get(name);
+    if (permissions === undefined) {
       const roles = this.user(name)?.roles.map((role) => this.#roles.get(role)) ?? [];
-      rights = new KeyRights(roles.filter((role) => role !== undefined));
-      this.#rights.set(name, rights);
+      permissions = new KeyPermissions(roles.filter((role) => role !== undefined));
+      this.#permissions.set(name, permissions);
     }
-    return rights;
+    return permissions;
   }
 
   /**
    * Enables or disables authentication, keeping users and roles. As in etcd, only disabling increments the revision.
    */
-  switch(enabled: boolean): void {
+  setEnabled(enabled: boolean): void {
     this.#save(enabled, enabled ? this.revision : this.revision + 1);
     if (!enabled) this.logOut();
   }
@@ -152,7 +152,7 @@ export class AccessTable {
   }
 
   #forget(): void {
-    this.#rights.clear();
+    this.#permissions.clear();
     this.#changes++;
   }
 }

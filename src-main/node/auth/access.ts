@@ -1,4 +1,4 @@
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import { nodeError } from '../errors.ts';
 import type { AccessTable } from './access-table.ts';
 
@@ -14,51 +14,53 @@ export class Access {
   }
 
   /** Requires any authenticated user. */
-  requireUser(asker: Asker | undefined): void {
-    if (!this.#isFree(asker) && isNobody(asker)) throw nodeError('UserEmpty');
+  requireUser(principal: Principal | undefined): void {
+    if (!this.#isExempt(principal) && isAnonymous(principal)) throw nodeError('UserEmpty');
   }
 
-  requireRoot(asker: Asker | undefined): void {
-    if (this.#isFree(asker)) return;
-    if (isNobody(asker) || asker.user === '') throw nodeError('UserEmpty');
-    if (this.#table.user(asker.user) === undefined) throw nodeError('UserNotFound');
-    if (!this.#table.isRoot(asker.user)) throw nodeError('PermissionDenied');
+  requireRoot(principal: Principal | undefined): void {
+    if (this.#isExempt(principal)) return;
+    if (isAnonymous(principal) || principal.user === '') throw nodeError('UserEmpty');
+    if (this.#table.user(principal.user) === undefined) throw nodeError('UserNotFound');
+    if (!this.#table.isRoot(principal.user)) throw nodeError('PermissionDenied');
   }
 
-  isRoot(asker: Asker | undefined): boolean {
-    return this.#isFree(asker) || (!isNobody(asker) && this.#table.isRoot(asker.user));
+  isRoot(principal: Principal | undefined): boolean {
+    return (
+      this.#isExempt(principal) || (!isAnonymous(principal) && this.#table.isRoot(principal.user))
+    );
   }
 
-  requireRead(asker: Asker | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
-    this.#requireKeys('read', asker, key, rangeEnd);
+  requireRead(principal: Principal | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
+    this.#requireKeys('read', principal, key, rangeEnd);
   }
 
-  requireWrite(asker: Asker | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
-    this.#requireKeys('write', asker, key, rangeEnd);
+  requireWrite(principal: Principal | undefined, key: Uint8Array, rangeEnd: Uint8Array): void {
+    this.#requireKeys('write', principal, key, rangeEnd);
   }
 
   #requireKeys(
     wanted: 'read' | 'write',
-    asker: Asker | undefined,
+    principal: Principal | undefined,
     key: Uint8Array,
     rangeEnd: Uint8Array,
   ): void {
-    if (this.#isFree(asker)) return;
-    if (isNobody(asker)) throw nodeError('UserEmpty');
+    if (this.#isExempt(principal)) return;
+    if (isAnonymous(principal)) throw nodeError('UserEmpty');
     // The principal was authenticated before the last change, which may have invalidated it.
-    if (asker.authRevision < this.#table.revision) throw nodeError('AuthOldRevision');
-    if (this.#table.isRoot(asker.user)) return;
-    if (!this.#table.rightsOf(asker.user)[wanted].cover(key, rangeEnd)) {
+    if (principal.authRevision < this.#table.revision) throw nodeError('AuthOldRevision');
+    if (this.#table.isRoot(principal.user)) return;
+    if (!this.#table.permissionsOf(principal.user)[wanted].cover(key, rangeEnd)) {
       throw nodeError('PermissionDenied');
     }
   }
 
-  #isFree(asker: Asker | undefined): boolean {
-    return !this.#table.enabled || asker?.isMember === true;
+  #isExempt(principal: Principal | undefined): boolean {
+    return !this.#table.enabled || principal?.isMember === true;
   }
 }
 
 /** A token without an auth revision counts as anonymous. */
-function isNobody(asker: Asker | undefined): asker is undefined {
-  return asker === undefined || asker.authRevision === 0;
+function isAnonymous(principal: Principal | undefined): principal is undefined {
+  return principal === undefined || principal.authRevision === 0;
 }

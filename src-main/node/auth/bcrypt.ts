@@ -16,7 +16,7 @@ const MAX_WAITING = 1_000;
 const KNOWN_MS = 5 * 60_000;
 const MAX_KNOWN = 10_000;
 /** An idle thread exits after this time, because it uses several megabytes and is quick to start. */
-const REST_MS = 10_000;
+const IDLE_MS = 10_000;
 const MAX_THREADS = 8;
 
 /**
@@ -148,7 +148,7 @@ class BcryptThread {
   readonly #worker: Worker;
   readonly #owner: { free(): void; ended(): void };
   #job: Job | undefined;
-  #rest: NodeJS.Timeout | undefined;
+  #idleTimer: NodeJS.Timeout | undefined;
 
   constructor(owner: { free(): void; ended(): void }) {
     this.#owner = owner;
@@ -161,14 +161,14 @@ class BcryptThread {
     this.#worker.on('message', (answer) => this.#answered(answer));
     this.#worker.on('error', (error) => this.#take()?.reject(error));
     this.#worker.on('exit', () => {
-      clearTimeout(this.#rest);
+      clearTimeout(this.#idleTimer);
       this.#take()?.reject(nodeError('Stopped'));
       this.#owner.ended();
     });
   }
 
   run(job: Job): void {
-    clearTimeout(this.#rest);
+    clearTimeout(this.#idleTimer);
     this.#job = job;
     this.#worker.postMessage(job.task);
   }
@@ -177,7 +177,7 @@ class BcryptThread {
     const job = this.#take();
     if (error === undefined) job?.resolve(result);
     else job?.reject(new Error(`bcrypt: ${error}`));
-    this.#rest = setTimeout(() => void this.#worker.terminate(), REST_MS).unref();
+    this.#idleTimer = setTimeout(() => void this.#worker.terminate(), IDLE_MS).unref();
     this.#owner.free();
   }
 

@@ -1,7 +1,7 @@
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 
 /** The principal of the member's own requests, which bypass permission checks. */
-export const MEMBER: Asker = { user: '', authRevision: 0, isMember: true };
+export const MEMBER: Principal = { user: '', authRevision: 0, isMember: true };
 
 export const ROOT = 'root';
 
@@ -24,7 +24,7 @@ export interface Passwords {
 export interface SignedTokens {
   sign(user: string, authRevision: number): Promise<string>;
   /** Returns undefined for an invalid or expired token. */
-  verify(token: string): Promise<(Asker & { expiresAtMs: number }) | undefined>;
+  verify(token: string): Promise<(Principal & { expiresAtMs: number }) | undefined>;
 }
 
 /** The parts of authentication that are not replicated state. */

@@ -64,7 +64,7 @@ async function* leaseRows(view: StateView, pacer: Pacer): AsyncGenerator<BoltRow
   for (const { key, value } of view.range('leases', {})) {
     // Our record uses the same field numbers as etcd's leasepb.Lease.
     yield { key, value: encodeLease(decodeLease(value)) };
-    if (pacer.spend(value.length)) await pacer.turn();
+    if (pacer.spend(value.length)) await pacer.nextSlice();
   }
   return undefined;
 }

@@ -105,7 +105,7 @@ class HistoryHasher {
         const { key, value } = etcdKeyRow(row);
         this.#hash = crc32c(value, crc32c(key, this.#hash));
       }
-      if (this.#pacer.spend(row.value.length)) await this.#pacer.turn();
+      if (this.#pacer.spend(row.value.length)) await this.#pacer.nextSlice();
     }
     return {
       hash: this.#hash,
@@ -133,7 +133,7 @@ class HistoryHasher {
     if (this.#revision === this.#applied.revision) return this.#applied.keyCount === 0;
     for (const found of searchVersions(this.#view, EVERYTHING, this.#revision)) {
       if (found !== undefined) return false;
-      if (this.#pacer.spend(0)) await this.#pacer.turn();
+      if (this.#pacer.spend(0)) await this.#pacer.nextSlice();
     }
     return true;
   }

@@ -26,7 +26,7 @@ const MAX_NODE_BYTES = 256 * 1024 * 1024;
 /** Far deeper than any real tree. */
 const MAX_DEPTH = 32;
 /** The number of rows between yields to the event loop. */
-const ROWS_PER_TURN = 1_000;
+const ROWS_PER_TICK = 1_000;
 const DIGEST_BYTES = 32;
 const READ_BYTES = 256 * 1024;
 
@@ -113,7 +113,7 @@ export class BoltFile {
     for await (const { flags, key, value } of this.#walk(await this.#root(bucket))) {
       if ((flags & BUCKET_FLAG) !== 0) continue;
       yield { key, value };
-      if (++rows % ROWS_PER_TURN === 0) await nextTurn();
+      if (++rows % ROWS_PER_TICK === 0) await nextTurn();
     }
     return undefined;
   }

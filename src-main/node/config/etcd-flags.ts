@@ -5,7 +5,7 @@ import type { Given } from './flag.ts';
 type ByReason = Readonly<Record<string, string>>;
 
 /** Accepted and ignored, because the node still behaves as the user expects. */
-const IDLE: ByReason = {
+const IGNORED: ByReason = {
   'a member that falls behind the log receives a snapshot': 'snapshot-catchup-entries',
   'the state is stored in LMDB, not in bbolt':
     'backend-batch-interval backend-batch-limit backend-bbolt-freelist-type memory-mlock' +
@@ -75,7 +75,7 @@ export interface EtcdFlag {
 /** Returns undefined if etcd has no such flag, or if the node implements it. */
 export function etcdFlag(name: string): EtcdFlag | undefined {
   const plain = name.replace(/^experimental-/, '');
-  const reason = reasonFor(IDLE, plain);
+  const reason = reasonFor(IGNORED, plain);
   const refused = reasonFor(REFUSED, plain);
   if (reason === undefined && refused === undefined) return undefined;
   return {

@@ -192,13 +192,13 @@ function isFlag(name: string): name is FlagName {
 }
 
 /** Flags that lost their `experimental-` prefix in etcd 3.6. Both names are accepted. */
-const NO_EXPERIMENTS = new Set([
+const GRADUATED = new Set([
   ...['max-learners', 'corrupt-check-time', 'watch-progress-notify-interval'],
   ...['compaction-batch-limit', 'compaction-sleep-interval', 'peer-skip-client-san-verification'],
 ]);
 
 /** Resolves a flag name or its alias. Returns undefined for an unknown flag. */
 export function flagNamed(name: string): FlagName | undefined {
-  const known = NO_EXPERIMENTS.has(name) ? `experimental-${name}` : name;
+  const known = GRADUATED.has(name) ? `experimental-${name}` : name;
   return isFlag(known) ? known : undefined;
 }

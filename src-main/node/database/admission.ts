@@ -1,7 +1,7 @@
 import type { Logger } from '../../base/logger.ts';
+import type { HeadTracker } from './head-tracker.ts';
 import { bumpRevision, compareHistory, type Lineage } from './lineage.ts';
 import { type ClusterIdentity, findSchema, openSchema, useSchema } from './schema.ts';
-import type { Seen } from './seen.ts';
 import type { Session } from './session.ts';
 import { durabilityWarnings } from './session-settings.ts';
 
@@ -12,7 +12,7 @@ export interface Handover extends Lineage {
 
 /** Checks each new connection before its first use: it must lead to the same tables, cluster and history as earlier ones. */
 export class Admission {
-  readonly #seen: Seen;
+  readonly #tracker: HeadTracker;
   readonly #logger: Logger;
   readonly #previous: Handover | undefined;
   readonly #warned = new Set<string>();
@@ -20,8 +20,8 @@ export class Admission {
   #identity: ClusterIdentity | undefined;
   #instance = '';
 
-  constructor(seen: Seen, logger: Logger, previous: Handover | undefined) {
-    this.#seen = seen;
+  constructor(tracker: HeadTracker, logger: Logger, previous: Handover | undefined) {
+    this.#tracker = tracker;
     this.#logger = logger;
     this.#previous = previous;
     this.#schema = previous?.schema;
@@ -30,7 +30,7 @@ export class Admission {
   /** Undefined until the database is open. */
   get handover(): Handover | undefined {
     if (this.#identity === undefined || this.#schema === undefined) return undefined;
-    const { head } = this.#seen;
+    const { head } = this.#tracker;
     return { ...this.#identity, schema: this.#schema, instance: this.#instance, head };
   }
 
@@ -62,8 +62,8 @@ export class Admission {
     const known = this.handover;
     if (known === undefined) return;
     const { instance, table, mismatch } = await compareHistory(session, known);
-    if (mismatch !== undefined) throw this.#seen.reset(mismatch.reason, mismatch.cause);
+    if (mismatch !== undefined) throw this.#tracker.reset(mismatch.reason, mismatch.cause);
     this.#instance = instance;
-    this.#seen.acceptTable(table);
+    this.#tracker.acceptTable(table);
   }
 }

@@ -1,5 +1,5 @@
 // Runs a batch of requests in memory, with the code of apply/, over the rows loaded from the database.
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import { applyRequest } from '../apply/apply-request.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/types.ts';
@@ -20,24 +20,24 @@ import { type LoadedRows, NOT_LOADED } from './loaded-rows.ts';
 import { type LoadedState, TOO_NEW } from './loading.ts';
 import type { SettingTables } from './settings.ts';
 
-export interface Asked {
+export interface BatchRequest {
   readonly request: InternalRequestBody;
-  readonly asker: Asker | undefined;
+  readonly principal: Principal | undefined;
 }
 
 /** Returns true if the request changes users, roles or alarms. */
-export function changesSettings({ request: { $case } }: Asked): boolean {
+export function changesSettings({ request: { $case } }: BatchRequest): boolean {
   if ($case === 'put' || $case === 'txn') return false;
   return $case === 'alarm' || /^(?:auth|user|role)/.test($case);
 }
 
-export type Answer =
+export type RequestResult =
   | { response: ApplyResponses[RequestKind]; revision: number }
   | { refusal: NodeError };
 
 /** The result of a batch. It may cover only the first requests; the rest go into the next batch. */
 export interface Applied {
-  answers: Answer[];
+  results: RequestResult[];
   revision: number;
   compacted: number;
   operations: Readonly<KvOperations>;
@@ -80,7 +80,7 @@ function contextOf(state: LoadedState, kv: KvState, settings: SettingTables): Ap
     leases: new LoadedLeases(state.present),
     members: new MemberTable(state.present),
     compactor: { schedule: (revision) => compactTo(kv, revision) },
-    appliedIndex: () => state.head.turn,
+    appliedIndex: () => state.head.sequence,
     onCommit: () => {},
   };
 }
@@ -92,21 +92,21 @@ function contextOf(state: LoadedState, kv: KvState, settings: SettingTables): Ap
 export function applyAll(
   state: LoadedState,
   settings: SettingTables,
-  asked: readonly Asked[],
+  requests: readonly BatchRequest[],
 ): Applied | undefined {
   state.present.rewind();
   const kv = state.keys({ put: 0, delete: 0, range: 0, txn: 0 });
   const context = contextOf(state, kv, settings);
-  const answers: Answer[] = [];
+  const results: RequestResult[] = [];
   let isComplete = true;
-  for (const { request, asker } of asked) {
+  for (const { request, principal } of requests) {
     try {
-      const response = applyRequest(context, { id: 0n, request, asker });
-      answers.push({ response, revision: kv.head });
+      const response = applyRequest(context, { id: 0n, request, principal });
+      results.push({ response, revision: kv.head });
     } catch (error) {
       if (error === NOT_LOADED) isComplete = false;
       else if (error === TOO_NEW) break;
-      else if (isNodeError(error)) answers.push({ refusal: error });
+      else if (isNodeError(error)) results.push({ refusal: error });
       // After a missing row the state is incomplete, so errors of later requests are meaningless.
       else if (isComplete) throw error;
     }
@@ -114,5 +114,5 @@ export function applyAll(
   }
   if (!isComplete) return undefined;
   const { revision, compactRevision: compacted, operations } = kv;
-  return { answers, revision, compacted, operations };
+  return { results, revision, compacted, operations };
 }

@@ -21,10 +21,10 @@ import { prepared } from './connections.ts';
 import { HEAD_TABLE, type Head } from './head.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 import { encodeEvents, isMove, type LogEvent, withoutInnerVersions } from './log-events.ts';
+import { nameOf } from './missing-rows.ts';
 import type { SqlValue, Statement } from './session.ts';
 import { SETTINGS } from './settings.ts';
 import { VERSION_COLUMNS } from './version-rows.ts';
-import { nameOf } from './wants.ts';
 
 /** A version of a key: a row of `live`, or of `past` if `until` is set. */
 interface Version {
@@ -249,7 +249,7 @@ export function statementOf(
   ];
   // A restored database can reach the same sequence number again, but the revision is advanced then.
   const seen =
-    `turn = ${statement.value(head.turn)} AND revision = ${statement.value(head.revision)} ` +
+    `turn = ${statement.value(head.sequence)} AND revision = ${statement.value(head.revision)} ` +
     `AND ${HEAD_TABLE} = ${statement.value(head.table)}`;
   addKeys(statement, changesOf(rows.events));
   addLeases(statement, rows);

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import { nodeError } from '../errors.ts';
-import type { DatabaseMetrics } from '../metrics/database-figures.ts';
+import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import { type RowReader, readMessages } from './binary.ts';
 import { REQUEST_TIMEOUT_MS } from './deadlines.ts';
 import { isConflict, isFollowUp, isLost } from './errors.ts';
@@ -174,7 +174,7 @@ export class Connections implements Session {
   }
 
   /** Runs a statement for a client request, and retries until the request timeout. */
-  ask(statement: Statement, clock: Clock): Promise<SqlRow[]> {
+  runWithRetry(statement: Statement, clock: Clock): Promise<SqlRow[]> {
     return untilDone(() => this.run(statement), clock);
   }
 

@@ -12,8 +12,8 @@ import type { Walked } from '../mvcc/types.ts';
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
 import type { LoadedState } from './loading.ts';
+import type { KeySink } from './missing-rows.ts';
 import type { LoadedKey } from './version-rows.ts';
-import type { KeySink } from './wants.ts';
 
 const NO_VALUE: Buffer = Buffer.alloc(0);
 

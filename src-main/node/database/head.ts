@@ -5,7 +5,7 @@ import type { Session } from './session.ts';
 /** A copy of the row of `head`, which orders all writes. */
 export interface Head {
   /** The commit sequence number, stored in the column `turn`. Every write increments it. */
-  turn: number;
+  sequence: number;
   revision: number;
   /** -1 if nothing has been compacted, as in etcd. */
   compacted: number;
@@ -30,11 +30,11 @@ export const HEAD_TABLE = 'head.tableoid::int4';
 export const HEAD_COLUMNS: string = `turn, revision, compacted, settings, ${LAST_BATCH}, ${HEAD_TABLE}`;
 
 export function isSameHead(a: Head, b: Head): boolean {
-  return a.turn === b.turn && a.lastBatch === b.lastBatch && a.table === b.table;
+  return a.sequence === b.sequence && a.lastBatch === b.lastBatch && a.table === b.table;
 }
 
-export function batchName(last: number, turn: number, id: string): string {
-  return `${last} ${turn} ${id}`;
+export function batchName(last: number, sequence: number, id: string): string {
+  return `${last} ${sequence} ${id}`;
 }
 
 export function decodeBatchName(row: RowReader): string {
@@ -42,9 +42,9 @@ export function decodeBatchName(row: RowReader): string {
 }
 
 export function decodeHead(row: RowReader): Head {
-  const [turn, revision, compacted] = [row.number(), row.number(), row.number()];
+  const [sequence, revision, compacted] = [row.number(), row.number(), row.number()];
   const [settings, lastBatch, table] = [row.number(), decodeBatchName(row), row.int4()];
-  return { turn, revision, compacted, settings, lastBatch, table };
+  return { sequence, revision, compacted, settings, lastBatch, table };
 }
 
 /** Most reads need only this statement. */

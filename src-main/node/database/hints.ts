@@ -17,15 +17,15 @@ import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf } from '../mvcc/key-ra
 import type { KeyRange } from '../mvcc/types.ts';
 import type { LoadedRows } from './loaded-rows.ts';
 import type { LoadedState } from './loading.ts';
+import type { KeySink } from './missing-rows.ts';
 import type { Counted, RecentCounts } from './recent-counts.ts';
-import type { KeySink } from './wants.ts';
 
 /** The number of keys that is first loaded for a range without a limit. */
 const FIRST_KEYS = 1_000;
 const MAX_KEYS = 10_000;
 
 export function hintRequest(state: LoadedState, request: InternalRequestBody): void {
-  const { wants } = state.present;
+  const { missing } = state.present;
   switch (request.$case) {
     case 'put':
       hintPut(state.present, request.value);
@@ -37,11 +37,11 @@ export function hintRequest(state: LoadedState, request: InternalRequestBody): v
       hintTxn(state, request.value);
       break;
     case 'leaseGrant':
-      wants.leases.add(request.value.ID);
+      missing.leases.add(request.value.ID);
       break;
     case 'leaseRevoke':
-      wants.leases.add(request.value.ID);
-      wants.leaseKeys.add(request.value.ID);
+      missing.leases.add(request.value.ID);
+      missing.leaseKeys.add(request.value.ID);
       break;
   }
 }
@@ -55,17 +55,17 @@ export function hintRange(
 ): void {
   const { revision, limit, keysOnly, countOnly } = request;
   const rows = revision > 0 ? state.at(revision) : state.present;
-  const { wants } = rows;
+  const { missing } = rows;
   const range = keyRangeOf(request.key, request.rangeEnd);
   if (isEmptyRange(range)) return;
   if (isSingleKey(range)) {
-    wants.key(range.key, !keysOnly && !countOnly);
+    missing.key(range.key, !keysOnly && !countOnly);
     return;
   }
   if (countOnly || limit > 0) hintCount(rows, range, recent?.before(revision, range));
   if (countOnly) return;
   const byKey = request.sortTarget === SortTarget.KEY;
-  wants.span({
+  missing.span({
     from: range.key,
     to: isOpenEnd(range.end) ? undefined : range.end,
     reverse: byKey && request.sortOrder === SortOrder.DESCEND,
@@ -79,30 +79,30 @@ export function hintRange(
 function hintCount(rows: LoadedRows, range: KeyRange, known: Counted | undefined): void {
   // A zero byte as the end of a range would mean "all keys".
   if (known === undefined || isOpenEnd(range.key)) {
-    rows.wants.count(range);
+    rows.missing.count(range);
     return;
   }
   const before = { key: known.key, end: range.key };
   rows.learnEnd(range, known.count, before);
   if (isEmptyRange(before)) rows.learnCount(before, 0);
-  else rows.wants.count(before);
+  else rows.missing.count(before);
 }
 
 function hintPut(rows: LoadedRows, { key, lease, ...put }: PutRequest): void {
-  rows.wants.key(key, put.prevKv || put.ignoreValue);
-  if (lease !== 0n) rows.wants.leases.add(lease);
+  rows.missing.key(key, put.prevKv || put.ignoreValue);
+  if (lease !== 0n) rows.missing.leases.add(lease);
 }
 
 function hintKeys(
-  { wants }: LoadedRows,
+  { missing }: LoadedRows,
   { key, rangeEnd }: { key: Buffer; rangeEnd: Buffer },
   values: boolean,
 ): void {
   const range = keyRangeOf(key, rangeEnd);
-  if (isSingleKey(range)) wants.key(key, values);
+  if (isSingleKey(range)) missing.key(key, values);
   else if (!isEmptyRange(range)) {
     const to = isOpenEnd(range.end) ? undefined : range.end;
-    wants.span({ from: key, to, reverse: false, limit: FIRST_KEYS, values });
+    missing.span({ from: key, to, reverse: false, limit: FIRST_KEYS, values });
   }
 }
 

@@ -7,7 +7,7 @@ import { readPage } from './log-pages.ts';
  * The number of log rows that survive any compaction, for slow nodes and for writers that must check an ambiguous
  * commit.
  */
-export const KEPT_TURNS = 1_000;
+export const RETAINED_COMMITS = 1_000;
 
 /** Deletes compacted history. It is safe for several nodes to do this concurrently. */
 export class HistoryCleaner {
@@ -49,7 +49,7 @@ export class HistoryCleaner {
     }
     await connections.run({
       name: 'shorten',
-      text: `DELETE FROM log USING head WHERE log.last < $1 AND log.turn < head.turn - ${KEPT_TURNS}`,
+      text: `DELETE FROM log USING head WHERE log.last < $1 AND log.turn < head.turn - ${RETAINED_COMMITS}`,
       // A watch can still resume after the preceding revision, so a node that has seen it must be able to verify its row.
       values: [revision - 1],
     });

@@ -62,7 +62,7 @@ export class Leases {
       "SELECT ceil(extract(epoch FROM greatest(expires, since + ttl * interval '1 second') - now())), ttl " +
       'FROM lease, sweep WHERE id = $1 AND NOT ending';
     const statement = { name: 'lease', text, values: [id] };
-    const [row] = await this.#connections.ask(statement, this.#clock);
+    const [row] = await this.#connections.runWithRetry(statement, this.#clock);
     // An expired lease exists until the sweeper revokes it.
     return row && { ttl: Math.max(0, numberOf(row[0])), grantedTtl: numberOf(row[1]) };
   }

@@ -3,7 +3,7 @@ import { inFull } from '../../../test/support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../../../test/support/postgres.ts';
 import { rangeRequest } from '../apply/testing/machine.ts';
 import { RecordingSink, watchSpec } from '../apply/testing/watchers.ts';
-import { KEPT_TURNS } from './history-cleaner.ts';
+import { RETAINED_COMMITS } from './history-cleaner.ts';
 import type { DatabaseNode } from './node.ts';
 import { getValue, nodeForTest, openNode, putKey, readRange } from './testing/nodes.ts';
 import { DatabaseProxy } from './testing/proxy.ts';
@@ -158,7 +158,7 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
 
   /** Removes all but the newest rows of the log, and returns the revision. */
   async function compactAll(node: DatabaseNode): Promise<number> {
-    postgres.sql(`UPDATE head SET turn = turn + ${KEPT_TURNS}`);
+    postgres.sql(`UPDATE head SET turn = turn + ${RETAINED_COMMITS}`);
     const { revision } = node.state;
     await node.propose({ $case: 'compaction', value: { revision, physical: true } });
     await node.reads.compacted(revision);

@@ -3,9 +3,9 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { assert } from '../../base/assert.ts';
 import { RefusedConnection } from './errors.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
-import { KEPT_TURNS } from './history-cleaner.ts';
+import { BUMPED, divergence, REVISION_BUMP } from './head-tracker.ts';
+import { RETAINED_COMMITS } from './history-cleaner.ts';
 import { type ClusterIdentity, requireCompleteTables } from './schema.ts';
-import { BUMPED, divergence, REVISION_BUMP } from './seen.ts';
 import type { Session } from './session.ts';
 
 /** The identity and history of a node's database. It survives a reset of the node. */
@@ -35,9 +35,9 @@ const COMPARE =
 /** Throws RefusedConnection if the database belongs to another cluster, which must be neither served nor changed. */
 export async function compareHistory(session: Session, known: Lineage): Promise<Comparison> {
   await requireCompleteTables(session);
-  const [last = '0', turn = '0', batch] = known.head.lastBatch.match(/\S+/g) ?? [];
+  const [last = '0', sequence = '0', batch] = known.head.lastBatch.match(/\S+/g) ?? [];
   let comparison: Comparison | undefined;
-  await session.read({ text: COMPARE, values: [last, turn] }, (row) => {
+  await session.read({ text: COMPARE, values: [last, sequence] }, (row) => {
     const head = decodeHead(row);
     if (BigInt.asUintN(64, row.int8()) !== known.clusterId) {
       throw new RefusedConnection(
@@ -51,9 +51,9 @@ export async function compareHistory(session: Session, known: Lineage): Promise<
     const mayBeCompacted =
       stored === undefined &&
       head.compacted > Number(last) &&
-      head.turn - KEPT_TURNS > Number(turn);
+      head.sequence - RETAINED_COMMITS > Number(sequence);
 
-    const reason = isBumped ? BUMPED : divergence(known.head, head, known.head.turn);
+    const reason = isBumped ? BUMPED : divergence(known.head, head, known.head.sequence);
     comparison = { instance, table: head.table, mismatch: undefined };
     if (reason !== undefined) comparison.mismatch = { reason, cause: 'lost' };
     else if (stored !== batch && !(mayBeCompacted && instance === known.instance)) {

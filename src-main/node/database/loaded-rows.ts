@@ -16,8 +16,8 @@ import {
   TABLES,
   type TableName,
 } from '../storage/types.ts';
+import { MissingRows, nameOf, nameOfRange, type Span } from './missing-rows.ts';
 import type { LoadedKey } from './version-rows.ts';
-import { nameOf, nameOfRange, type Span, Wants } from './wants.ts';
 
 /**
  * Thrown on a read of a row that is not loaded, after recording the row as missing. It is frequent, so one instance is
@@ -43,7 +43,7 @@ interface Fact {
  * the same code again.
  */
 export class LoadedRows implements StateStore {
-  wants = new Wants();
+  missing = new MissingRows();
   /** Key changes since the last `rewind`, each as a key and value of the table `revisions`. */
   events: { place: Buffer; row: Buffer }[] = [];
   /** Rows written to other tables since the last `rewind`, except those derived from key changes. */
@@ -51,7 +51,7 @@ export class LoadedRows implements StateStore {
   /** Whether missing keys are loaded with their values. */
   wantsValues = true;
   readonly #covered: Span[] = [];
-  readonly #asked: Wants['keys'][] = [];
+  readonly #asked: MissingRows['keys'][] = [];
   readonly #counts = new Map<string, number>();
   readonly #ends = new Map<string, { whole: number; before: KeyRange }>();
   readonly #leaseKeys = new Set<bigint>();
@@ -103,12 +103,12 @@ export class LoadedRows implements StateStore {
     this.learn('leases', idKey(id), TOMBSTONE);
   }
 
-  forgetWants(): void {
-    this.wants = new Wants();
+  clearMissing(): void {
+    this.missing = new MissingRows();
   }
 
   /** Records that these keys were queried, so a key without a row does not exist. */
-  learnAsked(keys: Wants['keys']): void {
+  learnAsked(keys: MissingRows['keys']): void {
     this.#asked.push(keys);
   }
 
@@ -137,7 +137,7 @@ export class LoadedRows implements StateStore {
     if (count !== undefined) return count;
     const end = this.#ends.get(name);
     if (end !== undefined) return end.whole - this.countOf(end.before);
-    this.wants.count(range);
+    this.missing.count(range);
     throw NOT_LOADED;
   }
 
@@ -154,12 +154,12 @@ export class LoadedRows implements StateStore {
     switch (table) {
       case 'current':
         if (this.#covers(key) || this.#wasAsked(key)) return undefined;
-        this.wants.key(key, this.wantsValues);
+        this.missing.key(key, this.wantsValues);
         throw NOT_LOADED;
       case 'revisions':
         return this.#missingValue(key);
       case 'leases':
-        this.wants.leases.add(Buffer.from(key).readBigInt64BE());
+        this.missing.leases.add(Buffer.from(key).readBigInt64BE());
         throw NOT_LOADED;
       default:
         return undefined;
@@ -293,7 +293,7 @@ export class LoadedRows implements StateStore {
   }
 
   #wantSpan(span: Span, reverse: boolean): never {
-    this.wants.span({ ...span, reverse, limit: this.#spanRows, values: this.wantsValues });
+    this.missing.span({ ...span, reverse, limit: this.#spanRows, values: this.wantsValues });
     this.#spanRows *= GROWTH;
     throw NOT_LOADED;
   }
@@ -302,7 +302,7 @@ export class LoadedRows implements StateStore {
   #requireLeaseKeys({ gte = EMPTY }: RangeBounds): void {
     const lease = Buffer.from(gte).readBigInt64BE();
     if (this.#leaseKeys.has(lease)) return;
-    this.wants.leaseKeys.add(lease);
+    this.missing.leaseKeys.add(lease);
     throw NOT_LOADED;
   }
 
@@ -313,10 +313,10 @@ export class LoadedRows implements StateStore {
       if (table !== 'current' || value === TOMBSTONE) continue;
       const row = value as Buffer;
       if (nameOf(revisionKey(currentMod(row), currentSub(row))) === wanted) {
-        this.wants.key(key, true);
+        this.missing.key(key, true);
       }
     }
-    assert(!this.wants.isEmpty, 'the requested version belongs to no loaded key');
+    assert(!this.missing.isEmpty, 'the requested version belongs to no loaded key');
     throw NOT_LOADED;
   }
 }

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts';
 import { CodedError } from '../../base/errors.ts';
-import { type Elsewhere, KvState } from '../mvcc/kv-state.ts';
+import { type ExternalKeys, KvState } from '../mvcc/kv-state.ts';
 import type { KeyRange, KvOperations } from '../mvcc/types.ts';
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { idKey } from '../storage/schema/numbers.ts';
@@ -17,18 +17,12 @@ import {
   LAST_BATCH,
   readHead,
 } from './head.ts';
-import {
-  type KeysAt,
-  type KnownKeys,
-  type LogRow,
-  MAX_EVENT_BYTES,
-  MAX_ROWS,
-} from './known-keys.ts';
+import { type KeyCache, type KeysAt, type LogRow, MAX_EVENT_BYTES, MAX_ROWS } from './key-cache.ts';
 import { LoadedCounts } from './loaded-counts.ts';
 import { LoadedRows } from './loaded-rows.ts';
+import type { MissingRows, WantedSpan } from './missing-rows.ts';
 import type { Session, SqlValue } from './session.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
-import type { WantedSpan, Wants } from './wants.ts';
 
 /** Thrown for a read at a revision that the same batch has created. The request must wait for the next batch. */
 export const TOO_NEW = new CodedError('TooNew', 'this revision is not written yet');
@@ -106,21 +100,22 @@ export class LoadedState {
   }
 
   /** True if rows are missing and `load` must be called. */
-  get isWanting(): boolean {
+  get hasMissing(): boolean {
     return (
-      !this.present.wants.isEmpty || [...this.#past.values()].some((rows) => !rows.wants.isEmpty)
+      !this.present.missing.isEmpty ||
+      [...this.#past.values()].some((rows) => !rows.missing.isEmpty)
     );
   }
 
   /** Fills missing keys from the cache, if it is at `head`. Uncached keys stay missing. */
-  recall(known: KeysAt, head: Head): void {
+  recall(cache: KeysAt, head: Head): void {
     this.#head = head;
-    if (known.revision !== head.revision) return;
+    if (cache.revision !== head.revision) return;
     const { present } = this;
-    const wanted = present.wants.keys;
-    const found: Wants['keys'] = new Map();
+    const wanted = present.missing.keys;
+    const found: MissingRows['keys'] = new Map();
     for (const [name, one] of wanted) {
-      const version = known.find(one.key);
+      const version = cache.find(one.key);
       if (version === undefined) continue;
       found.set(name, one);
       wanted.delete(name);
@@ -133,13 +128,13 @@ export class LoadedState {
   }
 
   /** Loads all missing rows in one statement, and so from one snapshot. Also updates the cache, if it is given. */
-  async load(session: Session, known?: KnownKeys): Promise<Head> {
-    const since = known?.revision ?? 0;
-    const isQuiet = since === 0 || known?.isQuiet === true;
+  async load(session: Session, cache?: KeyCache): Promise<Head> {
+    const since = cache?.revision ?? 0;
+    const isQuiet = since === 0 || cache?.isQuiet === true;
     const gets = this.#gets.splice(0);
     if (isQuiet && this.#present === undefined && this.#past.size + gets.length === 0) {
       this.#head = await readHead(session);
-      if (known === undefined || since === 0 || this.#head.revision <= known.revision) {
+      if (cache === undefined || since === 0 || this.#head.revision <= cache.revision) {
         return this.#head;
       }
     }
@@ -155,8 +150,8 @@ export class LoadedState {
     for (const [revision, rows] of this.#past) statement.add(rows, revision);
     await statement.run(session);
     assert(this.#head !== undefined, HEAD_MISSING);
-    known?.follow(changes, this.head.revision);
-    for (const { all } of gets) known?.learn(all, this.head.revision);
+    cache?.follow(changes, this.head.revision);
+    for (const { all } of gets) cache?.learn(all, this.head.revision);
     return this.head;
   }
 }
@@ -165,11 +160,11 @@ function keysIn(
   rows: LoadedRows,
   revision: number,
   compacted: number,
-  elsewhere: Elsewhere,
+  external: ExternalKeys,
 ): KvState {
   // No background work is scheduled, because there is no count index to build.
   const never = () => {};
-  const kv = new KvState(rows, never, never, elsewhere);
+  const kv = new KvState(rows, never, never, external);
   kv.reset(revision, compacted, 0);
   return kv;
 }
@@ -201,9 +196,9 @@ class LoadStatement {
       select: `NULL::bytea, ${LAST_BATCH}, turn, revision, ${HEAD_TABLE}, compacted, settings FROM head`,
       take: (row) => {
         row.bytes();
-        const [lastBatch, turn, revision] = [decodeBatchName(row), row.number(), row.number()];
+        const [lastBatch, sequence, revision] = [decodeBatchName(row), row.number(), row.number()];
         const [table, compacted, settings] = [row.int4(), row.number(), row.number()];
-        take({ turn, revision, compacted, settings, lastBatch, table });
+        take({ sequence, revision, compacted, settings, lastBatch, table });
       },
     });
   }
@@ -242,15 +237,15 @@ class LoadStatement {
   }
 
   add(rows: LoadedRows, revision: number | undefined): void {
-    const { wants } = rows;
-    if (wants.isEmpty) return;
-    rows.forgetWants();
+    const { missing } = rows;
+    if (missing.isEmpty) return;
+    rows.clearMissing();
     const at = revision === undefined ? undefined : `${this.#value(revision)}::int8`;
-    this.#addKeys(rows, wants, at);
-    for (const span of wants.spans) this.#addSpan(rows, span, at);
-    for (const range of wants.counts.values()) this.#addCount(rows, range, at);
-    if (wants.leases.size > 0) this.#addLeases(rows, [...wants.leases]);
-    for (const lease of wants.leaseKeys) this.#addLeaseKeys(rows, lease);
+    this.#addKeys(rows, missing, at);
+    for (const span of missing.spans) this.#addSpan(rows, span, at);
+    for (const range of missing.counts.values()) this.#addCount(rows, range, at);
+    if (missing.leases.size > 0) this.#addLeases(rows, [...missing.leases]);
+    for (const lease of missing.leaseKeys) this.#addLeaseKeys(rows, lease);
   }
 
   async run(session: Session): Promise<void> {
@@ -270,9 +265,9 @@ class LoadStatement {
     return to === undefined ? start : `${start} AND key < ${this.#value(Buffer.from(to))}::bytea`;
   }
 
-  #addKeys(rows: LoadedRows, wants: Wants, at: string | undefined): void {
-    const all = [...wants.keys.values()];
-    rows.learnAsked(wants.keys);
+  #addKeys(rows: LoadedRows, missing: MissingRows, at: string | undefined): void {
+    const all = [...missing.keys.values()];
+    rows.learnAsked(missing.keys);
     for (const withValue of [true, false]) {
       const keys = all.filter(({ value }) => value === withValue).map(({ key }) => key as Buffer);
       if (keys.length === 0) continue;

@@ -13,7 +13,7 @@ import {
   revisionSub,
   revisionUserKey,
 } from '../storage/schema/revisions.ts';
-import { nameOf } from './wants.ts';
+import { nameOf } from './missing-rows.ts';
 
 const LENGTH_BYTES = 4;
 

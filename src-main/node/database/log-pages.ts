@@ -10,9 +10,9 @@ import {
 import { arrayOf } from './binary.ts';
 import { BATCH_NAME, decodeBatchName } from './head.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';
+import { nameOf } from './missing-rows.ts';
 import type { Session } from './session.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
-import { nameOf } from './wants.ts';
 
 /** The number of log rows per page. A row holds at most a megabyte, or one large transaction. */
 const ROWS = 16;
@@ -26,7 +26,7 @@ export interface LogPage {
   first: number;
   last: number;
   /** The sequence number of the commit that wrote `last`. */
-  turn: number;
+  sequence: number;
   /** Identifies the row of `last`, as in `Head`. */
   lastBatch: string;
   events: LogEvent[];
@@ -47,8 +47,8 @@ export async function readPage(session: Session, from: number): Promise<LogPage 
   await session.read(statement, (row) => {
     const [first, last] = [row.number(), row.number()];
     const events = decodeEvents(Buffer.from(row.bytes() ?? []));
-    const [settings, turn] = [row.number(), row.number()];
-    rows.push({ first, last, events, settings, turn, lastBatch: decodeBatchName(row) });
+    const [settings, sequence] = [row.number(), row.number()];
+    rows.push({ first, last, events, settings, sequence, lastBatch: decodeBatchName(row) });
   });
   const [start] = rows;
   const end = rows.at(-1);
@@ -57,7 +57,7 @@ export async function readPage(session: Session, from: number): Promise<LogPage 
   return {
     first: first === FIRST_CHANGE ? from : Math.max(first, from),
     last: end.last,
-    turn: end.turn,
+    sequence: end.sequence,
     lastBatch: end.lastBatch,
     events: rows.flatMap(({ events }) => events).filter(({ place }) => revisionMain(place) >= from),
     settings,

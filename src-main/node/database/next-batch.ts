@@ -1,32 +1,46 @@
 import { randomUUID } from 'node:crypto';
-import { type Applied, type Asked, applyAll } from './applying.ts';
+import { type Applied, applyAll, type BatchRequest } from './applying.ts';
 import { statementOf } from './batch-statement.ts';
 import { batchName, type Head } from './head.ts';
 import { hintRequest } from './hints.ts';
-import type { KnownKeys } from './known-keys.ts';
+import type { KeyCache } from './key-cache.ts';
 import { LoadedState } from './loading.ts';
 import type { Statement } from './session.ts';
 import type { SettingTables } from './settings.ts';
 
 /** A batch that has been applied in memory and is ready to send. */
-export interface Ready {
+export interface PreparedBatch {
   id: string;
-  batch: readonly Asked[];
+  batch: readonly BatchRequest[];
   state: LoadedState;
   applied: Applied;
   /** Undefined if the batch changes nothing. */
   statement: Statement | undefined;
 }
 
-export function readyOf(batch: readonly Asked[], state: LoadedState, applied: Applied): Ready {
+export function readyOf(
+  batch: readonly BatchRequest[],
+  state: LoadedState,
+  applied: Applied,
+): PreparedBatch {
   const id = randomUUID();
   const statement = statementOf(state.head, applied, state.present, id);
   return { id, batch, state, applied, statement };
 }
 
-export function headAfter({ id, state: { head }, applied: { revision, compacted } }: Ready): Head {
-  const turn = head.turn + 1;
-  return { ...head, turn, revision, compacted, lastBatch: batchName(revision, turn, id) };
+export function headAfter({
+  id,
+  state: { head },
+  applied: { revision, compacted },
+}: PreparedBatch): Head {
+  const sequence = head.sequence + 1;
+  return {
+    ...head,
+    sequence,
+    revision,
+    compacted,
+    lastBatch: batchName(revision, sequence, id),
+  };
 }
 
 /**
@@ -35,18 +49,18 @@ export function headAfter({ id, state: { head }, applied: { revision, compacted 
  * rows that are not cached.
  */
 export function readyAfter(
-  before: Ready,
-  batch: readonly Asked[],
-  known: KnownKeys,
+  before: PreparedBatch,
+  batch: readonly BatchRequest[],
+  cache: KeyCache,
   settings: SettingTables,
-): Ready | undefined {
+): PreparedBatch | undefined {
   const state = new LoadedState();
   for (const { request } of batch) hintRequest(state, request);
   const head = headAfter(before);
-  const keys = known.after(before.state.head.revision, head.revision, before.state.present.events);
+  const keys = cache.after(before.state.head.revision, head.revision, before.state.present.events);
   state.recall(keys, head);
   try {
-    const applied = state.isWanting ? undefined : applyAll(state, settings, batch);
+    const applied = state.hasMissing ? undefined : applyAll(state, settings, batch);
     return applied && readyOf(batch, state, applied);
   } catch {
     // The batch will fail again on the normal path, which isolates and rejects the failing request.

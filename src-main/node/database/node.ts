@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Member, ResponseHeader } from '../../proto/etcd/rpc.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { Caller, KnownState, NodeLimits, NodeStatus, StateSnapshot } from '../api/backend.ts';
 import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/types.ts';
 import { MEMBER } from '../auth/types.ts';
@@ -13,7 +13,7 @@ import type { NodeConfig } from '../config.ts';
 import { nodeError } from '../errors.ts';
 import type { NodeMetrics } from '../gateway/metrics.ts';
 import { memberId } from '../membership/identity.ts';
-import { DatabaseFigures, type DatabaseMetrics } from '../metrics/database-figures.ts';
+import { CommitStats, type DatabaseMetrics } from '../metrics/database-stats.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { ClientSnapshots } from '../server/client-snapshots.ts';
 import { AutoCompactor } from '../server/leader/auto-compaction.ts';
@@ -25,9 +25,10 @@ import { Admission, type Handover } from './admission.ts';
 import { Connections, untilDone } from './connections.ts';
 import { Deadlines } from './deadlines.ts';
 import { unusable } from './errors.ts';
+import { HeadTracker, type OnReset } from './head-tracker.ts';
 import { HistoryCleaner } from './history-cleaner.ts';
+import { KeyCache } from './key-cache.ts';
 import { hasLongKey } from './key-length.ts';
-import { KnownKeys } from './known-keys.ts';
 import { Leases, type TimeToLive } from './leases.ts';
 import { Nodes } from './nodes.ts';
 import { Outage } from './outage.ts';
@@ -35,7 +36,6 @@ import { Reader } from './reader.ts';
 import { DatabaseReads } from './reads.ts';
 import { restoreDatabase } from './restore.ts';
 import type { ClusterIdentity } from './schema.ts';
-import { type OnReset, Seen } from './seen.ts';
 import { Settings } from './settings.ts';
 import { hashHistory, writeSnapshot } from './snapshot.ts';
 import { Sweeper } from './sweeper.ts';
@@ -71,9 +71,9 @@ export class DatabaseNode implements ServedNode {
   readonly reads: DatabaseReads;
   readonly isLearner = false;
   readonly isCapable = true;
-  readonly keepsNothing = true;
+  readonly isStateless = true;
   readonly #connections: readonly Connections[];
-  readonly #seen: Seen;
+  readonly #tracker: HeadTracker;
   readonly #admission: Admission;
   readonly #reader: Reader;
   readonly #writer: Writer;
@@ -83,15 +83,15 @@ export class DatabaseNode implements ServedNode {
   readonly #nodes: Nodes;
   readonly #compactor: AutoCompactor;
   readonly #snapshots: ClientSnapshots;
-  readonly #figures = new DatabaseFigures();
+  readonly #stats = new CommitStats();
   readonly #outage: Outage;
   readonly #clock: Clock;
 
   /** Connects to the database, and creates the tables if they do not exist. */
   static async open(deps: DatabaseNodeDeps): Promise<DatabaseNode> {
     const { url, config, logger } = deps;
-    const seen = new Seen(deps.onReset);
-    const admission = new Admission(seen, logger, deps.previous);
+    const tracker = new HeadTracker(deps.onReset);
+    const admission = new Admission(tracker, logger, deps.previous);
     const connect = (max: number) =>
       new Connections(
         url,
@@ -113,7 +113,12 @@ export class DatabaseNode implements ServedNode {
         if (restored !== undefined) logger.info('restored from a snapshot', { ...restored });
         else logger.warn('skipped the snapshot, because the database has already been written to');
       }
-      const node = new DatabaseNode({ ...deps, seen, admission }, connections, forWrites, identity);
+      const node = new DatabaseNode(
+        { ...deps, tracker, admission },
+        connections,
+        forWrites,
+        identity,
+      );
       await node.linearizableRead().catch(cannotStart);
       // The first connection was admitted before the node knew its database.
       await connections.session((session) => admission.verify(session)).catch(cannotStart);
@@ -128,12 +133,12 @@ export class DatabaseNode implements ServedNode {
   }
 
   private constructor(
-    deps: DatabaseNodeDeps & { seen: Seen; admission: Admission },
+    deps: DatabaseNodeDeps & { tracker: HeadTracker; admission: Admission },
     connections: Connections,
     forWrites: Connections,
     identity: ClusterIdentity,
   ) {
-    const { config, clock, logger, seen } = deps;
+    const { config, clock, logger, tracker } = deps;
     const { clusterId, secret } = identity;
     this.clusterId = clusterId;
     this.tokenSecret = secret;
@@ -141,21 +146,30 @@ export class DatabaseNode implements ServedNode {
     const { maxTxnOps, maxRequestBytes } = config;
     this.limits = { maxTxnOps, maxRequestBytes, minLeaseTtlSeconds: MIN_LEASE_TTL_SECONDS };
     this.#connections = [connections, forWrites];
-    const settings = new Settings(seen);
+    const settings = new Settings(tracker);
     const deadlines = new Deadlines(clock);
     const outage = new Outage(logger, clock);
-    const known = new KnownKeys();
-    const shared = { connections, settings, seen, known, clock, deadlines, logger, outage };
+    const cache = new KeyCache();
+    const shared = {
+      connections,
+      settings,
+      tracker,
+      cache,
+      clock,
+      deadlines,
+      logger,
+      outage,
+    };
     const tail = new Tail(shared);
     const cleaner = new HistoryCleaner(connections);
     this.#outage = outage;
     this.#clock = clock;
-    this.#seen = seen;
+    this.#tracker = tracker;
     this.#admission = deps.admission;
     this.#tail = tail;
     this.#reader = new Reader(shared);
     this.#writer = new Writer({
-      ...{ ...shared, connections: forWrites, figures: this.#figures },
+      ...{ ...shared, connections: forWrites, stats: this.#stats },
       onWritten: () => tail.wake(),
     });
     this.#leases = new Leases(connections, deadlines, clock);
@@ -169,13 +183,13 @@ export class DatabaseNode implements ServedNode {
       ...shared,
       cleaner,
       nodeId: id,
-      look: () => this.linearizableRead(),
+      refresh: () => this.linearizableRead(),
       revoke: (ID) => this.#writer.write({ $case: 'leaseRevoke', value: { ID } }, MEMBER),
     });
     this.#compactor = new AutoCompactor(
       config.autoCompaction,
       clock,
-      () => seen.revision,
+      () => tracker.revision,
       (revision) => this.#compact(revision),
     );
     this.#snapshots = new ClientSnapshots({
@@ -189,7 +203,7 @@ export class DatabaseNode implements ServedNode {
       header: (revision) => this.header(revision),
       compacted: (revision) => untilDone(() => cleaner.cleanTo(revision), clock),
     });
-    this.state = this.#known(settings);
+    this.state = this.#knownState(settings);
   }
 
   /** This node has no leader, local disk or peers. */
@@ -210,12 +224,12 @@ export class DatabaseNode implements ServedNode {
     const sum = (of: keyof (typeof loads)[0]) => loads.reduce((all, load) => all + load[of], 0);
     const { tables, oldestRevision } = this.#nodes;
     return {
-      ...{ figures: this.#figures, isUp: this.#outage.isOver, tables, oldestRevision },
+      ...{ stats: this.#stats, isUp: this.#outage.isOver, tables, oldestRevision },
       connections: { busy: sum('busy'), idle: sum('idle'), waiting: sum('waiting') },
     };
   }
 
-  header(revision: number = this.#seen.revision): ResponseHeader {
+  header(revision: number = this.#tracker.revision): ResponseHeader {
     const { clusterId, memberId } = this;
     return { clusterId, memberId, revision, raftTerm: TERM };
   }
@@ -223,10 +237,10 @@ export class DatabaseNode implements ServedNode {
   async propose<K extends RequestKind>(
     request: Extract<InternalRequestBody, { $case: K }>,
     caller?: Caller,
-    asker?: Asker,
+    principal?: Principal,
   ): Promise<{ response: ApplyResponses[K]; revision: number }> {
     if (hasLongKey(request)) throw nodeError('RequestTooLarge');
-    const done = await this.#writer.write(request, asker, caller);
+    const done = await this.#writer.write(request, principal, caller);
     // The response has the type that belongs to the request.
     return done as { response: ApplyResponses[K]; revision: number };
   }
@@ -252,9 +266,9 @@ export class DatabaseNode implements ServedNode {
   }
 
   status(): NodeStatus {
-    const { turn } = this.#seen;
-    const raft = { leader: this.#nodes.leader, term: TERM, commit: turn };
-    return nodeStatus(raft, { appliedIndex: turn, alarms: this.state.alarms() }, false);
+    const { sequence } = this.#tracker;
+    const raft = { leader: this.#nodes.leader, term: TERM, commit: sequence };
+    return nodeStatus(raft, { appliedIndex: sequence, alarms: this.state.alarms() }, false);
   }
 
   size(): StoreSize {
@@ -264,12 +278,12 @@ export class DatabaseNode implements ServedNode {
   /** Does nothing, because the database manages its own files. */
   async defragment(): Promise<void> {}
 
-  readonly memberAdd = notOurs('start another node with the same --database-url');
-  readonly memberRemove = notOurs('stop the node');
-  readonly memberUpdate = notOurs('restart the node with the new URLs');
-  readonly memberPromote = notOurs('there are no learners');
-  readonly moveLeader = notOurs('there is no leader');
-  readonly hash = notOurs('use HashKV');
+  readonly memberAdd = unsupported('start another node with the same --database-url');
+  readonly memberRemove = unsupported('stop the node');
+  readonly memberUpdate = unsupported('restart the node with the new URLs');
+  readonly memberPromote = unsupported('there are no learners');
+  readonly moveLeader = unsupported('there is no leader');
+  readonly hash = unsupported('use HashKV');
 
   /** Returns a snapshot in etcd's format, from which a member can be restored. */
   openSnapshot(signal: AbortSignal): Promise<StateSnapshot> {
@@ -289,8 +303,8 @@ export class DatabaseNode implements ServedNode {
     await Promise.all(this.#connections.map((some) => some.close()));
   }
 
-  #known(settings: Settings): KnownState {
-    const seen = this.#seen;
+  #knownState(settings: Settings): KnownState {
+    const tracker = this.#tracker;
     const nodes = this.#nodes;
     const { users, access, alarms } = settings;
     return {
@@ -301,13 +315,13 @@ export class DatabaseNode implements ServedNode {
       hub: this.#tail,
       operations: this.#writer.operations,
       get appliedIndex() {
-        return seen.turn;
+        return tracker.sequence;
       },
       get revision() {
-        return seen.revision;
+        return tracker.revision;
       },
       get compactRevision() {
-        return Math.max(0, seen.compacted);
+        return Math.max(0, tracker.compacted);
       },
       get keyCount() {
         return nodes.keyCount;
@@ -327,7 +341,7 @@ function cannotStart(error: unknown): never {
 }
 
 /** Returns a method that rejects as unimplemented and names the alternative. */
-function notOurs(instead: string): () => Promise<never> {
+function unsupported(instead: string): () => Promise<never> {
   return () => {
     const message = `etcdserver: not implemented by nodes that store their keys in a database: ${instead}`;
     return Promise.reject(new RpcError(RpcStatus.UNIMPLEMENTED, message));

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { Member } from '../../proto/etcd/rpc.ts';
-import type { TableSize } from '../metrics/database-figures.ts';
+import type { TableSize } from '../metrics/database-stats.ts';
 import type { StoreSize } from '../storage/types.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';

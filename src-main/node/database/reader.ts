@@ -5,22 +5,22 @@ import type { Deadlines, Expiring } from './deadlines.ts';
 import { isConflict, isLost } from './errors.ts';
 import { type Get, Gets } from './gets.ts';
 import type { Head } from './head.ts';
-import type { KnownKeys } from './known-keys.ts';
+import type { HeadTracker } from './head-tracker.ts';
+import type { KeyCache } from './key-cache.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
 import { LoadedState } from './loading.ts';
-import type { Seen } from './seen.ts';
 import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
 
 /** The maximum number of read statements in flight. Reads that arrive meanwhile share the next statement. */
-const MAX_UNDER_WAY = 2;
+const MAX_IN_FLIGHT = 2;
 const MAX_BATCH = 500;
 /** With this many keys, the lookups cost the database more than the statement's overhead. */
 const MANY_KEYS = 16;
 /** The longest time that a statement waits for more callers. */
 const GATHER_MS = 1;
 /** The decay per statement of the estimated number of concurrent callers. */
-const MEMORY = 0.98;
+const DECAY = 0.98;
 /** Callers can join a shared read only for this long, because they also share its deadline. */
 const SHARED_MS = 100;
 /**
@@ -83,7 +83,7 @@ class Read<T = unknown> implements Expiring {
   }
 }
 
-interface Question {
+interface SharedRead {
   read: Read<Head>;
   gets: Gets;
   sinceMs: number;
@@ -92,8 +92,8 @@ interface Question {
 export interface ReaderDeps {
   connections: Connections;
   settings: Settings;
-  seen: Seen;
-  known: KnownKeys;
+  tracker: HeadTracker;
+  cache: KeyCache;
   clock: Clock;
   deadlines: Deadlines;
 }
@@ -107,16 +107,16 @@ export class Reader {
   /** The number of callers of the waiting reads. */
   #callers = 0;
   /** The read that is shared by callers that need only the head or a single key. */
-  #question: Question | undefined;
-  #underWay = 0;
+  #shared: SharedRead | undefined;
+  #inFlight = 0;
   /** The number of callers of the reads in flight. */
   #servedCallers = 0;
   /** The estimated number of concurrent callers, including those about to send another read. */
-  #crowd = 0;
+  #concurrency = 0;
   #endGathering: (() => void) | undefined;
-  #isAsked = false;
+  #isScheduled = false;
   readonly #long: Read[] = [];
-  #longUnderWay = 0;
+  #longInFlight = 0;
 
   constructor(deps: ReaderDeps) {
     this.#deps = deps;
@@ -137,19 +137,19 @@ export class Reader {
     return { get: gets.add(key), head: read.result };
   }
 
-  #join(): Question {
+  #join(): SharedRead {
     const nowMs = this.#deps.clock.nowMs();
-    const open = this.#question;
+    const open = this.#shared;
     const isFull = open === undefined || open.gets.all.length >= MAX_BATCH;
     if (isFull || open.read.isOver || nowMs > open.sinceMs + SHARED_MS) {
       const gets = new Gets();
       const read = this.#add((state) => state.want(gets), headOf);
-      this.#question = { read, gets, sinceMs: nowMs };
-      return this.#question;
+      this.#shared = { read, gets, sinceMs: nowMs };
+      return this.#shared;
     }
     open.read.callers++;
     this.#callers++;
-    this.#askForNext();
+    this.#scheduleNext();
     return open;
   }
 
@@ -157,7 +157,7 @@ export class Reader {
     const read = new Read(hint, answer, this.#deps.deadlines);
     this.#waiting.push(read);
     this.#callers++;
-    this.#askForNext();
+    this.#scheduleNext();
     return read;
   }
 
@@ -165,46 +165,46 @@ export class Reader {
    * Schedules the next statement. A statement costs as much as many reads, so it waits for half of the callers while
    * the other half is served. The wait is short, because they may not return.
    */
-  #askForNext(): void {
-    if (this.#isAsked || this.#underWay >= MAX_UNDER_WAY || this.#waiting.length === 0) return;
-    if (this.#callers >= Math.floor(this.#crowd / 2)) this.#ask();
-    else this.#endGathering ??= this.#deps.clock.setTimer(GATHER_MS, () => this.#ask());
+  #scheduleNext(): void {
+    if (this.#isScheduled || this.#inFlight >= MAX_IN_FLIGHT || this.#waiting.length === 0) return;
+    if (this.#callers >= Math.floor(this.#concurrency / 2)) this.#schedule();
+    else this.#endGathering ??= this.#deps.clock.setTimer(GATHER_MS, () => this.#schedule());
   }
 
-  #ask(): void {
+  #schedule(): void {
     this.#endGathering?.();
     this.#endGathering = undefined;
-    this.#isAsked = true;
+    this.#isScheduled = true;
     // Reads that arrive in the same event-loop tick share a statement. With many keys, though, the database is the
     // bottleneck and should not wait while this node responds to other callers.
-    const hasMany = (this.#question?.gets.all.length ?? 0) >= MANY_KEYS;
+    const hasMany = (this.#shared?.gets.all.length ?? 0) >= MANY_KEYS;
     (hasMany ? queueMicrotask : setImmediate)(() => this.#send());
   }
 
   #send(): void {
-    this.#isAsked = false;
+    this.#isScheduled = false;
     const reads = this.#waiting.splice(0, MAX_BATCH);
     const callers = reads.reduce((sum, read) => sum + read.callers, 0);
-    this.#question = undefined;
-    this.#underWay++;
+    this.#shared = undefined;
+    this.#inFlight++;
     this.#callers -= callers;
     this.#servedCallers += callers;
-    this.#crowd = Math.max(this.#servedCallers, this.#crowd * MEMORY);
+    this.#concurrency = Math.max(this.#servedCallers, this.#concurrency * DECAY);
     void this.#answerAll(reads).finally(() => {
-      this.#underWay--;
+      this.#inFlight--;
       this.#servedCallers -= callers;
-      this.#askForNext();
+      this.#scheduleNext();
     });
-    this.#askForNext();
+    this.#scheduleNext();
   }
 
   async #answerAll(reads: Read[]): Promise<void> {
-    const { connections, known } = this.#deps;
-    await this.#untilThere(reads, async () => {
+    const { connections, cache } = this.#deps;
+    await this.#withRetry(reads, async () => {
       const left = reads.filter(({ isOver }) => !isOver);
       const state = new LoadedState();
       for (const { hint } of left) hint(state);
-      await this.#load(state, connections, known.isOfUse() ? known : undefined);
+      await this.#load(state, connections, cache.isOfUse() ? cache : undefined);
       for (const read of left) {
         // A read that needs more statements continues separately, so that it does not delay the others.
         if (!read.tryAnswer(state)) this.#long.push(read);
@@ -214,12 +214,12 @@ export class Reader {
   }
 
   #nextLong(): void {
-    if (this.#longUnderWay >= MAX_LONG) return;
+    if (this.#longInFlight >= MAX_LONG) return;
     const read = this.#long.shift();
     if (read === undefined) return;
-    this.#longUnderWay++;
-    void this.#untilThere([read], () => this.#answerAlone(read)).finally(() => {
-      this.#longUnderWay--;
+    this.#longInFlight++;
+    void this.#withRetry([read], () => this.#answerAlone(read)).finally(() => {
+      this.#longInFlight--;
       this.#nextLong();
     });
     this.#nextLong();
@@ -240,16 +240,16 @@ export class Reader {
     });
   }
 
-  async #load(state: LoadedState, session: Session, known?: KnownKeys): Promise<void> {
-    const { seen, settings, connections } = this.#deps;
-    const from = seen.turn;
-    const head = await state.load(session, known);
-    seen.saw(head, from);
-    while (!settings.areOf(head.settings)) await settings.refresh(connections);
+  async #load(state: LoadedState, session: Session, cache?: KeyCache): Promise<void> {
+    const { tracker, settings, connections } = this.#deps;
+    const from = tracker.sequence;
+    const head = await state.load(session, cache);
+    tracker.observe(head, from);
+    while (!settings.includes(head.settings)) await settings.refresh(connections);
   }
 
   /** Retries after a lost connection or a conflict while any of the reads is still waiting. */
-  async #untilThere(reads: Read[], run: () => Promise<void>): Promise<void> {
+  async #withRetry(reads: Read[], run: () => Promise<void>): Promise<void> {
     while (reads.some(({ isOver }) => !isOver)) {
       try {
         await run();

@@ -6,12 +6,12 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '../../proto/etcd/rpc.ts';
-import type { AskerNow, FoundKeys, StateReads } from '../api/backend.ts';
+import type { CurrentPrincipal, FoundKeys, StateReads } from '../api/backend.ts';
 import { HeaderWriter } from '../api/header-writer.ts';
 import { type EncodedRange, RangeWriter } from '../api/range-writer.ts';
-import { ReadTurns } from '../api/read-turns.ts';
+import { ReadScheduler } from '../api/read-scheduler.ts';
 import { withOpHeaders } from '../api/txn-headers.ts';
-import { checkRights } from '../apply/rights.ts';
+import { checkPermissions } from '../apply/permissions.ts';
 import { readTxn } from '../apply/txn.ts';
 import type { LeaseView } from '../lease/types.ts';
 import { keyRangeOf } from '../mvcc/key-range.ts';
@@ -24,7 +24,7 @@ import { bytesOf, idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import { type Answered, DirectList, isFiltered, isPlainList } from './direct-list.ts';
 import { hintRange, hintRequest } from './hints.ts';
-import type { KnownKeys } from './known-keys.ts';
+import type { KeyCache } from './key-cache.ts';
 import type { LoadedState } from './loading.ts';
 import type { Reader } from './reader.ts';
 import { RecentCounts } from './recent-counts.ts';
@@ -33,7 +33,7 @@ import type { Settings } from './settings.ts';
 
 export interface ReadsDeps {
   reader: Reader;
-  known: KnownKeys;
+  cache: KeyCache;
   connections: Connections;
   settings: Settings;
   clock: Clock;
@@ -45,7 +45,7 @@ export interface ReadsDeps {
 /** Reads keys and leases from the database. */
 export class DatabaseReads implements StateReads {
   readonly #deps: ReadsDeps;
-  readonly #turns: ReadTurns;
+  readonly #scheduler: ReadScheduler;
   readonly #writer = new RangeWriter(new HeaderWriter());
   readonly #counts = new RecentCounts();
   /** Requests that share a statement also share a KvState. */
@@ -53,27 +53,28 @@ export class DatabaseReads implements StateReads {
 
   constructor(deps: ReadsDeps) {
     this.#deps = deps;
-    this.#turns = new ReadTurns(deps.clock);
+    this.#scheduler = new ReadScheduler(deps.clock);
   }
 
   async range(
     request: RangeRequest,
     caller: CallContext,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
   ): Promise<RangeResponse | EncodedRange> {
     // Backpressure: a client that is not reading its responses must wait.
-    if (caller.isCongested === true) await this.#turns.take(caller, nothing, nothing);
-    const { reader, known } = this.#deps;
+    if (caller.isCongested === true) await this.#scheduler.take(caller, nothing, nothing);
+    const { reader, cache } = this.#deps;
     if (isPlainGet(request)) {
       const { key } = request;
-      if (known.has(key) && (await reader.head()).revision <= known.revision) {
+      if (cache.has(key) && (await reader.head()).revision <= cache.revision) {
         // The key may have been evicted during the wait.
-        const version = known.find(key);
-        if (version !== undefined) return this.#answerGet(version, known.revision, request, asker);
+        const version = cache.find(key);
+        if (version !== undefined)
+          return this.#answerGet(version, cache.revision, request, principal);
       }
       const { get, head } = reader.get(key);
       const { revision } = await head;
-      return this.#answerGet(get.version, revision, request, asker);
+      return this.#answerGet(get.version, revision, request, principal);
     }
     // Only the first attempt streams into the response. A retry goes through LoadedRows.
     let isDirect = isPlainList(request);
@@ -85,7 +86,7 @@ export class DatabaseReads implements StateReads {
         hintRange(state, request, this.#counts, list);
       },
       (state) => {
-        const kv = this.#keysAt(state, request, asker);
+        const kv = this.#keysAt(state, request, principal);
         const { more, count, response } = list?.finish(kv) ?? this.#answer(state, kv, request);
         const revision = request.revision || state.head.revision;
         if (more) this.#counts.note(revision, rangeOf(request), count);
@@ -98,10 +99,10 @@ export class DatabaseReads implements StateReads {
     version: Buffer | null,
     revision: number,
     { key, rangeEnd }: RangeRequest,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
   ): EncodedRange {
     const { settings, operations } = this.#deps;
-    if (settings.users.enabled) settings.access.requireRead(asker(), key, rangeEnd);
+    if (settings.users.enabled) settings.access.requireRead(principal(), key, rangeEnd);
     operations.range++;
     this.#writer.begin(this.#deps.header(revision), key.length + (version?.length ?? 0));
     if (version !== null) this.#writer.add(key, version, version, CURRENT_BYTES);
@@ -118,7 +119,11 @@ export class DatabaseReads implements StateReads {
     return { ...response, response };
   }
 
-  txn(request: TxnRequest, _caller: CallContext, asker: AskerNow): Promise<TxnResponse> {
+  txn(
+    request: TxnRequest,
+    _caller: CallContext,
+    principal: CurrentPrincipal,
+  ): Promise<TxnResponse> {
     const value = { $case: 'txn', value: request } as const;
     return this.#deps.reader.read(
       (state) => hintRequest(state, value),
@@ -126,7 +131,7 @@ export class DatabaseReads implements StateReads {
         const { users, access } = this.#deps.settings;
         // A read-only transaction touches no leases.
         const leases = { keys: () => [] };
-        if (users.enabled) checkRights({ access, leases }, asker(), value);
+        if (users.enabled) checkPermissions({ access, leases }, principal(), value);
         const response = readTxn(this.#kvOf(state), request);
         const { revision } = state.head;
         return { ...withOpHeaders(response, revision), header: this.#deps.header(revision) };
@@ -134,11 +139,11 @@ export class DatabaseReads implements StateReads {
     );
   }
 
-  keys(request: RangeRequest, asker: AskerNow): Promise<FoundKeys> {
+  keys(request: RangeRequest, principal: CurrentPrincipal): Promise<FoundKeys> {
     return this.#deps.reader.read(
       (state) => hintRange(state, request),
       (state) => {
-        const kv = this.#keysAt(state, request, asker);
+        const kv = this.#keysAt(state, request, principal);
         const { kvs } = rangeKeys(kv, { ...request, revision: 0 });
         return { kvs, revision: state.head.revision };
       },
@@ -164,7 +169,7 @@ export class DatabaseReads implements StateReads {
 
   #ask(statement: Statement): Promise<SqlRow[]> {
     const { connections, clock } = this.#deps;
-    return connections.ask(statement, clock);
+    return connections.runWithRetry(statement, clock);
   }
 
   #kvOf(state: LoadedState): KvState {
@@ -180,9 +185,9 @@ export class DatabaseReads implements StateReads {
    * Returns the keys at the requested revision. Throws if the principal lacks permission or the revision is
    * unavailable.
    */
-  #keysAt(state: LoadedState, request: RangeRequest, asker: AskerNow): KvState {
+  #keysAt(state: LoadedState, request: RangeRequest, principal: CurrentPrincipal): KvState {
     const { users, access } = this.#deps.settings;
-    if (users.enabled) access.requireRead(asker(), request.key, request.rangeEnd);
+    if (users.enabled) access.requireRead(principal(), request.key, request.rangeEnd);
     const kv = this.#kvOf(state);
     checkReadRevision(kv, request.revision);
     return request.revision > 0 && kv.past !== undefined ? kv.past(request.revision) : kv;

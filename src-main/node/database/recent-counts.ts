@@ -1,6 +1,6 @@
 import { compareBytes } from '../../base/bytes.ts';
 import type { KeyRange } from '../mvcc/types.ts';
-import { nameOf } from './wants.ts';
+import { nameOf } from './missing-rows.ts';
 
 const MAX_COUNTS = 1_000;
 

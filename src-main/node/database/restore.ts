@@ -83,7 +83,7 @@ class RestoringRows extends LoadedRows {
     const statement = statementOf(this.#head, { revision, compacted }, this, randomUUID());
     if (statement !== undefined) {
       await this.#session.run(statement);
-      this.#head = { ...this.#head, turn: this.#head.turn + 1, revision };
+      this.#head = { ...this.#head, sequence: this.#head.sequence + 1, revision };
     }
     this.events = all.slice(this.events.length);
     this.written = [];
@@ -103,7 +103,7 @@ export function restoreDatabase(
     await session.run({ text: 'SELECT turn FROM head FOR UPDATE' });
     const head = await new LoadedState().load(session);
     const restored =
-      head.turn === 0 ? await restoreState(new RestoringRows(session, head), path) : undefined;
+      head.sequence === 0 ? await restoreState(new RestoringRows(session, head), path) : undefined;
     await session.run({ text: 'COMMIT' });
     return restored;
   });

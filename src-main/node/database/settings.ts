@@ -5,8 +5,8 @@ import { Access } from '../auth/access.ts';
 import { AccessTable } from '../auth/access-table.ts';
 import type { TableName } from '../storage/types.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
+import type { HeadTracker } from './head-tracker.ts';
 import { LoadedRows } from './loaded-rows.ts';
-import type { Seen } from './seen.ts';
 import type { Session } from './session.ts';
 import { checkSettingRows, type SettingRow } from './setting-rows.ts';
 
@@ -34,12 +34,12 @@ export class Settings implements SettingTables {
   readonly users: AccessTable;
   readonly access: Access;
   readonly alarms: AlarmTable;
-  readonly #seen: Seen;
-  #turn = -1;
+  readonly #tracker: HeadTracker;
+  #sequence = -1;
   #refreshing: Promise<void> | undefined;
 
-  constructor(seen: Seen) {
-    this.#seen = seen;
+  constructor(tracker: HeadTracker) {
+    this.#tracker = tracker;
     const { users, access, alarms } = tablesIn(this.#rows);
     this.users = users;
     this.access = access;
@@ -47,8 +47,8 @@ export class Settings implements SettingTables {
   }
 
   /** Returns true if the settings include the change with this sequence number (`Head.settings`). */
-  areOf(turn: number): boolean {
-    return this.#turn >= turn;
+  includes(sequence: number): boolean {
+    return this.#sequence >= sequence;
   }
 
   /**
@@ -83,17 +83,17 @@ export class Settings implements SettingTables {
       rows.push({ kind: kind.toString(), key: Buffer.from(key), value: Buffer.from(value) });
     });
     assert(head !== undefined, HEAD_MISSING);
-    this.#seen.saw(head);
+    this.#tracker.observe(head);
     try {
       checkSettingRows(rows, this.users.isUsed);
     } catch (error) {
-      this.#seen.reset(errorMessage(error), 'undecodable');
+      this.#tracker.reset(errorMessage(error), 'undecodable');
       throw error;
     }
     this.#rows.clear();
     for (const { kind, key, value } of rows) this.#rows.learn(kind as TableName, key, value);
     this.users.load();
     this.alarms.load();
-    this.#turn = head.settings;
+    this.#sequence = head.settings;
   }
 }

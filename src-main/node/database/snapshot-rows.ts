@@ -8,9 +8,9 @@ import {
 import type { Row } from '../storage/types.ts';
 import type { LogEvent } from './log-events.ts';
 import { readPage } from './log-pages.ts';
+import { nameOf } from './missing-rows.ts';
 import type { Session } from './session.ts';
 import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
-import { nameOf } from './wants.ts';
 
 const ROWS = 1_000;
 const COLUMNS = VERSION_COLUMNS.join(', ');

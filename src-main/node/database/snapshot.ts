@@ -76,13 +76,13 @@ async function* etcdRows(
 /** Loads every table except the keys. */
 async function smallTables(
   session: Session,
-  { turn, revision, compacted, settings: changed }: Head,
+  { sequence, revision, compacted, settings: changed }: Head,
   settings: Settings,
 ): Promise<LoadedRows> {
-  while (!settings.areOf(changed)) await settings.refresh(session);
+  while (!settings.includes(changed)) await settings.refresh(session);
   const rows = new LoadedRows();
   const { users } = settings.copyTo(rows);
-  const applied = { index: turn, term: 1, revision, keyCount: 0 };
+  const applied = { index: sequence, term: 1, revision, keyCount: 0 };
   rows.learn('meta', META_APPLIED, encodeApplied(applied, users.isUsed));
   if (compacted > 0) {
     const done = { scheduled: compacted, finished: compacted, running: 0 };

@@ -3,9 +3,9 @@ import { isNodeError } from '../errors.ts';
 import { evenBlocks } from './blocks.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
+import type { HeadTracker } from './head-tracker.ts';
 import type { HistoryCleaner } from './history-cleaner.ts';
 import type { Outage } from './outage.ts';
-import type { Seen } from './seen.ts';
 
 const SWEEP_MS = 500;
 /** A gap this long between sweeps means that leases could not be renewed either, so each gets its full TTL again. */
@@ -15,13 +15,13 @@ const MAX_ENDING = 1_000;
 
 export interface SweeperDeps {
   connections: Connections;
-  seen: Seen;
+  tracker: HeadTracker;
   clock: Clock;
   outage: Outage;
   cleaner: HistoryCleaner;
   nodeId: bigint;
   /** Refreshes the head, users and roles. */
-  look(): Promise<void>;
+  refresh(): Promise<void>;
   revoke(lease: bigint): Promise<unknown>;
 }
 
@@ -58,9 +58,9 @@ export class Sweeper {
   }
 
   async #sweep(): Promise<void> {
-    const { connections, nodeId, cleaner, seen } = this.#deps;
-    await this.#deps.look();
-    const [turn] = await connections.run({
+    const { connections, nodeId, cleaner, tracker } = this.#deps;
+    await this.#deps.refresh();
+    const [claim] = await connections.run({
       name: 'sweep',
       text:
         'UPDATE sweep SET node = $1, at = now(), ' +
@@ -68,10 +68,10 @@ export class Sweeper {
         "WHERE one = 1 AND at < now() - interval '400 milliseconds' RETURNING cleaned",
       values: [BigInt.asIntN(64, nodeId)],
     });
-    if (turn === undefined) return;
+    if (claim === undefined) return;
     await this.#endLeases();
     await evenBlocks(connections);
-    if (numberOf(turn[0]) < seen.compacted) await cleaner.cleanTo(seen.compacted);
+    if (numberOf(claim[0]) < tracker.compacted) await cleaner.cleanTo(tracker.compacted);
   }
 
   /**

@@ -13,13 +13,13 @@ import {
   versionOf,
 } from '../storage/schema/revisions.ts';
 import type { Connections } from './connections.ts';
+import type { HeadTracker } from './head-tracker.ts';
 import { LoadedCounts } from './loaded-counts.ts';
 import { LoadedRows } from './loaded-rows.ts';
 import { type LogPage, type ReplacedVersions, readPage, readReplaced } from './log-pages.ts';
+import { nameOf } from './missing-rows.ts';
 import type { Outage } from './outage.ts';
-import type { Seen } from './seen.ts';
 import type { Settings } from './settings.ts';
-import { nameOf } from './wants.ts';
 
 /** The polling interval while there are watchers. It bounds the delay of events that other nodes write. */
 const POLL_MS = 20;
@@ -92,7 +92,7 @@ class TailState extends KvState {
 
 export interface TailDeps {
   connections: Connections;
-  seen: Seen;
+  tracker: HeadTracker;
   settings: Settings;
   clock: Clock;
   logger: Logger;
@@ -129,12 +129,12 @@ export class Tail implements WatchHub {
    * Starts a watch at the next revision or a past one. The observed head must include every write acknowledged so far.
    */
   watch(spec: WatchSpec, sink: WatchSink): Watcher {
-    const { seen } = this.#deps;
+    const { tracker } = this.#deps;
     this.#wantsReplaced ||= spec.prevKv;
-    this.#state.compactRevision = seen.compacted;
+    this.#state.compactRevision = tracker.compacted;
     // There were no watchers, so earlier revisions can be skipped.
-    if (!this.#isRunning) this.#jump(seen.revision);
-    const startRevision = spec.startRevision > 0 ? spec.startRevision : seen.revision + 1;
+    if (!this.#isRunning) this.#jump(tracker.revision);
+    const startRevision = spec.startRevision > 0 ? spec.startRevision : tracker.revision + 1;
     const watcher = this.#hub.watch({ ...spec, startRevision }, sink);
     if (!this.#isRunning) void this.#run();
     return watcher;
@@ -184,10 +184,10 @@ export class Tail implements WatchHub {
 
   /** Reads a page and refreshes the permissions before it is delivered, because another node may have revoked one. */
   async #read(from: number): Promise<LogPage | undefined> {
-    const { connections, settings, seen } = this.#deps;
+    const { connections, settings, tracker } = this.#deps;
     const page = await readPage(connections, from);
-    if (page !== undefined) seen.follow(page.turn, page.last, page.lastBatch);
-    while (page !== undefined && !settings.areOf(page.settings)) {
+    if (page !== undefined) tracker.follow(page.sequence, page.last, page.lastBatch);
+    while (page !== undefined && !settings.includes(page.settings)) {
       await settings.refresh(connections);
     }
     return page;
@@ -217,7 +217,7 @@ export class Tail implements WatchHub {
    */
   #skip(revision: number): void {
     this.#deps.logger.warn('the log was compacted before this node read it', { revision });
-    this.#state.compactRevision = Math.max(this.#deps.seen.compacted, revision);
+    this.#state.compactRevision = Math.max(this.#deps.tracker.compacted, revision);
     this.#state.revision = revision;
     this.#hub.reload();
   }
@@ -246,13 +246,13 @@ export class Tail implements WatchHub {
           return;
         } catch (error) {
           if (!(error instanceof PageMissing)) throw error;
-          await this.#turnTo(error.from);
+          await this.#loadPage(error.from);
         }
       }
     });
   }
 
-  async #turnTo(from: number): Promise<void> {
+  async #loadPage(from: number): Promise<void> {
     const { connections, outage, clock } = this.#deps;
     const state = this.#state;
     // Captured before the read, because the page may lack revisions that are written during it.
@@ -262,7 +262,7 @@ export class Tail implements WatchHub {
       const page = (await this.#read(from)) ?? {
         first: from,
         last,
-        turn: 0,
+        sequence: 0,
         lastBatch: '',
         events: [],
         settings: 0,

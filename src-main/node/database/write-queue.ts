@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import { type Asked, changesSettings } from './applying.ts';
-import type { Ready } from './next-batch.ts';
+import { type BatchRequest, changesSettings } from './applying.ts';
+import type { PreparedBatch } from './next-batch.ts';
 
 /** The limits of one batch. */
 const MAX_BATCH = 1_000;
@@ -10,14 +10,14 @@ const GATHER_MS = 1;
 /** The smallest batch that is worth preparing while the previous one is being written. */
 const MIN_AHEAD = 8;
 
-export interface Queued extends Asked {
+export interface Queued extends BatchRequest {
   readonly bytes: number;
 }
 
 /** A batch that was prepared while the batch with the id `after` was being written. */
-export type Next = Ready & { after: string };
+export type Next = PreparedBatch & { after: string };
 
-type Prepare = (before: Ready, batch: readonly Asked[]) => Ready | undefined;
+type Prepare = (before: PreparedBatch, batch: readonly BatchRequest[]) => PreparedBatch | undefined;
 
 /** Queues writes and groups them into batches. */
 export class WriteQueue<One extends Queued> {
@@ -27,7 +27,7 @@ export class WriteQueue<One extends Queued> {
   /** The queue length at which a batch is sent without waiting: half the size of the previous batch. */
   #enough = 0;
   #onEnough: (() => void) | undefined;
-  #underWay: { ready: Ready; hasNext: boolean } | undefined;
+  #inFlight: { ready: PreparedBatch; hasNext: boolean } | undefined;
   /** The prepared batch for the front of the queue. */
   #next: Next | undefined;
 
@@ -63,23 +63,23 @@ export class WriteQueue<One extends Queued> {
   }
 
   /** Marks a batch as in flight, so that the next one can be prepared meanwhile. */
-  during<T>(ready: Ready, writing: Promise<T>): Promise<T> {
-    this.#underWay = { ready, hasNext: false };
+  during<T>(ready: PreparedBatch, writing: Promise<T>): Promise<T> {
+    this.#inFlight = { ready, hasNext: false };
     this.#prepareSoon();
     return writing.finally(() => {
-      this.#underWay = undefined;
+      this.#inFlight = undefined;
     });
   }
 
   /** Prepares the next batch at the end of the event-loop tick, once the queue is as long as the batch in flight. */
   #prepareSoon(): void {
-    const before = this.#underWay;
+    const before = this.#inFlight;
     if (before === undefined || before.hasNext) return;
     if (this.length < Math.max(MIN_AHEAD, before.ready.batch.length)) return;
     before.hasNext = true;
     setImmediate(() => {
       const batch = this.#waiting.slice(0, this.#batchSize());
-      if (this.#underWay !== before || batch.some(changesSettings)) return;
+      if (this.#inFlight !== before || batch.some(changesSettings)) return;
       const ready = this.#prepare(before.ready, batch);
       this.#next = ready && { ...ready, after: before.ready.id };
     });

@@ -43,11 +43,11 @@ describe.skipIf(!hasPostgres)('nodes that write alone for a while', () => {
   test('write nothing over what they have not seen', async () => {
     const [a, b] = nodes;
     for (let i = 0; i < ALONE; i++) await put(a, 'k', `a${i}`);
-    const { lostRaces } = a.database.figures;
+    const { lostRaces } = a.database.stats;
     await put(b, 'k', 'b');
     expect(await put(a, 'k', 'a')).toMatchObject({ replaced: 'b', version: ALONE + 2 });
     // It had sent its put without reading the key.
-    expect(a.database.figures.lostRaces).toBe(lostRaces + 1);
+    expect(a.database.stats.lostRaces).toBe(lostRaces + 1);
   });
 
   test('answer what a transaction has read from the database', async () => {

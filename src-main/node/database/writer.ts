@@ -1,23 +1,23 @@
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { Caller } from '../api/backend.ts';
 import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/types.ts';
 import { nodeError } from '../errors.ts';
-import type { DatabaseFigures } from '../metrics/database-figures.ts';
+import type { CommitStats } from '../metrics/database-stats.ts';
 import type { KvOperations } from '../mvcc/types.ts';
-import { type Answer, type Applied, applyAll, changesSettings } from './applying.ts';
+import { type Applied, applyAll, changesSettings, type RequestResult } from './applying.ts';
+import { commitOutcome } from './commit-outcome.ts';
 import { type Connections, WRITE_SILENCE_MS } from './connections.ts';
 import type { Deadlines } from './deadlines.ts';
 import { isConflict, isLost, refusalOf } from './errors.ts';
-import { fateOf } from './fate.ts';
 import { type Head, isSameHead } from './head.ts';
+import type { HeadTracker } from './head-tracker.ts';
 import { hintRequest } from './hints.ts';
-import type { KnownKeys } from './known-keys.ts';
+import type { KeyCache } from './key-cache.ts';
 import { LoadedState } from './loading.ts';
-import { headAfter, type Ready, readyAfter, readyOf } from './next-batch.ts';
-import type { Seen } from './seen.ts';
+import { headAfter, type PreparedBatch, readyAfter, readyOf } from './next-batch.ts';
 import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
 import { type Next, type Queued, WriteQueue } from './write-queue.ts';
@@ -37,18 +37,18 @@ interface Waiting extends Queued {
   readonly caller: Caller | undefined;
   /** True once the request has succeeded, failed or timed out. */
   isOver: boolean;
-  answer(answer: Answer): void;
+  answer(answer: RequestResult): void;
   fail(error: unknown): void;
 }
 
 export interface WriterDeps {
   connections: Connections;
   settings: Settings;
-  seen: Seen;
-  known: KnownKeys;
+  tracker: HeadTracker;
+  cache: KeyCache;
   clock: Clock;
   deadlines: Deadlines;
-  figures: DatabaseFigures;
+  stats: CommitStats;
   logger: Logger;
   /** Called after each committed batch. */
   onWritten(): void;
@@ -59,7 +59,7 @@ interface Written {
   id: string;
   head: Head;
   /** True if no other node had written since the previous batch. */
-  isAlone: boolean;
+  isSoleWriter: boolean;
   /** `Connections.opened` at the time. A newer connection may lead to a server that lacks this batch. */
   connection: number;
 }
@@ -79,9 +79,9 @@ export class Writer {
 
   constructor(deps: WriterDeps) {
     this.#deps = deps;
-    const { clock, known, settings } = deps;
+    const { clock, cache, settings } = deps;
     this.#queue = new WriteQueue(clock, (before, batch) =>
-      readyAfter(before, batch, known, settings),
+      readyAfter(before, batch, cache, settings),
     );
   }
 
@@ -89,11 +89,15 @@ export class Writer {
     return { pending: this.#queue.length, failed: this.#failed };
   }
 
-  write(request: InternalRequestBody, asker: Asker | undefined, caller?: Caller): Promise<Done> {
+  write(
+    request: InternalRequestBody,
+    principal: Principal | undefined,
+    caller?: Caller,
+  ): Promise<Done> {
     return new Promise((resolve, reject) => {
       const waiting: Waiting = {
         request,
-        asker,
+        principal,
         caller,
         bytes: request.$case === 'put' ? request.value.value.length : 0,
         isOver: false,
@@ -151,7 +155,7 @@ export class Writer {
    * it was sent, any error can hide a commit, so every error leads to the outcome check.
    */
   async #finish(batch: Waiting[], next?: Next): Promise<void> {
-    let sent: Ready | undefined;
+    let sent: PreparedBatch | undefined;
     /** An error that a retry would only repeat. */
     let failure: unknown;
     for (;;) {
@@ -167,7 +171,7 @@ export class Writer {
         });
         return;
       } catch (error) {
-        if (isConflict(error)) this.#deps.figures.lostRaces++;
+        if (isConflict(error)) this.#deps.stats.lostRaces++;
         else if (!isLost(error) && failure === undefined) {
           failure = error;
           continue;
@@ -183,25 +187,25 @@ export class Writer {
   }
 
   /** Resolves an ambiguous commit. Returns false if the batch was not written and can be sent again. */
-  async #settle(batch: Waiting[], sent: Ready): Promise<boolean> {
-    const fate = await fateOf(sent, this.#deps.connections);
-    if (fate === 'written') {
-      this.#deps.seen.wrote(headAfter(sent));
+  async #settle(batch: Waiting[], sent: PreparedBatch): Promise<boolean> {
+    const outcome = await commitOutcome(sent, this.#deps.connections);
+    if (outcome === 'written') {
+      this.#deps.tracker.wrote(headAfter(sent));
       await this.#answer(batch, sent.applied);
     }
-    if (fate === 'unknown') for (const one of batch) one.fail(nodeError('Timeout'));
-    return fate !== 'lost';
+    if (outcome === 'unknown') for (const one of batch) one.fail(nodeError('Timeout'));
+    return outcome !== 'lost';
   }
 
   /** Calls `onSend` just before the statement is sent. From then on, the batch may have committed. */
   async #writeAll(
     batch: Waiting[],
     next: Next | undefined,
-    onSend: (sent: Ready) => void,
+    onSend: (sent: PreparedBatch) => void,
   ): Promise<void> {
     const applied = await this.#deps.connections.session(
       async (session) =>
-        (await this.#writeAlone(session, batch, next, onSend)) ??
+        (await this.#writeOptimistically(session, batch, next, onSend)) ??
         (await this.#writeLocked(session, batch, onSend)),
       WRITE_SILENCE_MS,
     );
@@ -212,17 +216,17 @@ export class Writer {
    * Writes optimistically, without the lock: the statement does nothing if another node has written meanwhile. Returns
    * undefined in that case, or if other nodes are known to be writing.
    */
-  async #writeAlone(
+  async #writeOptimistically(
     session: Session,
     batch: Waiting[],
     next: Next | undefined,
-    onSend: (sent: Ready) => void,
+    onSend: (sent: PreparedBatch) => void,
   ): Promise<Applied | undefined> {
-    const { connections, seen, figures } = this.#deps;
+    const { connections, tracker, stats } = this.#deps;
     const last = this.#last;
-    if (last?.isAlone !== true || last.connection !== connections.opened) return undefined;
-    const { turn } = last.head;
-    if (seen.turn !== turn || batch.some(changesSettings)) return undefined;
+    if (last?.isSoleWriter !== true || last.connection !== connections.opened) return undefined;
+    const { sequence } = last.head;
+    if (tracker.sequence !== sequence || batch.some(changesSettings)) return undefined;
     const startedMs = performance.now();
     // Requests may have timed out or been cancelled since the batch was prepared.
     const isReady = next?.after === last.id && next.batch.length === batch.length;
@@ -237,20 +241,24 @@ export class Writer {
     onSend(ready);
     const written = await this.#queue.during(ready, session.run(statement));
     if (written.length === 0) {
-      figures.lostRaces++;
+      stats.lostRaces++;
       return undefined;
     }
-    this.#note(ready, { startedMs, waitedMs: 0, isAlone: true });
+    this.#note(ready, { startedMs, waitedMs: 0, isSoleWriter: true });
     return applied;
   }
 
   /** Returns undefined if another write has committed since `head`, or if the batch loads too many keys. */
-  async #prepare(session: Session, batch: Waiting[], head: Head): Promise<Ready | undefined> {
+  async #prepare(
+    session: Session,
+    batch: Waiting[],
+    head: Head,
+  ): Promise<PreparedBatch | undefined> {
     const state = new LoadedState();
     for (const { request } of batch) hintRequest(state, request);
-    state.recall(this.#deps.known, head);
+    state.recall(this.#deps.cache, head);
     for (;;) {
-      if (state.isWanting) await state.load(session);
+      if (state.hasMissing) await state.load(session);
       if (!isSameHead(state.head, head) || state.present.rowCount > MAX_KEYS) return undefined;
       const applied = applyAll(state, this.#deps.settings, batch);
       if (applied !== undefined) return readyOf(batch, state, applied);
@@ -260,12 +268,12 @@ export class Writer {
   async #writeLocked(
     session: Session,
     batch: Waiting[],
-    onSend: (sent: Ready) => void,
+    onSend: (sent: PreparedBatch) => void,
   ): Promise<Applied> {
-    const { seen } = this.#deps;
+    const { tracker } = this.#deps;
     const state = new LoadedState();
     for (const { request } of batch) hintRequest(state, request);
-    const from = seen.turn;
+    const from = tracker.sequence;
     const startedMs = performance.now();
     let begunMs = 0;
     let waitedMs = 0;
@@ -278,7 +286,7 @@ export class Writer {
       }),
       state.load(session),
     ]);
-    seen.saw(head, from);
+    tracker.observe(head, from);
     const applied = await this.#apply(session, state, batch);
     const ready = readyOf(batch, state, applied);
     const { statement } = ready;
@@ -289,32 +297,41 @@ export class Writer {
     onSend(ready);
     const [written] = await Promise.all([session.run(statement), session.run({ text: 'COMMIT' })]);
     if (written.length === 0) throw new Error('the table head changed while it was locked');
-    const isAlone = this.#last?.head.turn === head.turn;
-    this.#note(ready, { startedMs, waitedMs, isAlone });
+    const isSoleWriter = this.#last?.head.sequence === head.sequence;
+    this.#note(ready, { startedMs, waitedMs, isSoleWriter });
     return applied;
   }
 
   /** Records a committed batch in the metrics, the observed head and the cache. */
   #note(
-    ready: Ready,
-    { startedMs, waitedMs, isAlone }: { startedMs: number; waitedMs: number; isAlone: boolean },
+    ready: PreparedBatch,
+    {
+      startedMs,
+      waitedMs,
+      isSoleWriter,
+    }: { startedMs: number; waitedMs: number; isSoleWriter: boolean },
   ): void {
-    const { connections, seen, known, figures } = this.#deps;
+    const { connections, tracker, cache, stats } = this.#deps;
     const { head, present } = ready.state;
-    figures.commits.observe(performance.now() - startedMs);
-    figures.turns.observe(waitedMs);
-    figures.changes += present.events.length;
+    stats.commits.observe(performance.now() - startedMs);
+    stats.lockWaits.observe(waitedMs);
+    stats.changes += present.events.length;
     const now = headAfter(ready);
-    seen.wrote(now);
-    if (isAlone) known.wrote(head.revision + 1, now.revision, present.events);
+    tracker.wrote(now);
+    if (isSoleWriter) cache.wrote(head.revision + 1, now.revision, present.events);
     // Only a write under the lock checks that the settings in memory are current.
-    const needsLock = !isAlone || ready.batch.some(changesSettings);
-    this.#last = { id: ready.id, head: now, isAlone: !needsLock, connection: connections.opened };
+    const needsLock = !isSoleWriter || ready.batch.some(changesSettings);
+    this.#last = {
+      id: ready.id,
+      head: now,
+      isSoleWriter: !needsLock,
+      connection: connections.opened,
+    };
   }
 
   async #apply(session: Session, state: LoadedState, batch: Waiting[]): Promise<Applied> {
     const { settings } = this.#deps;
-    while (!settings.areOf(state.head.settings)) await settings.refresh(session);
+    while (!settings.includes(state.head.settings)) await settings.refresh(session);
     const isChange = batch.some(changesSettings);
     const tables = isChange ? settings.copyTo(state.present) : settings;
     for (;;) {
@@ -325,17 +342,17 @@ export class Writer {
     }
   }
 
-  async #answer(batch: Waiting[], { answers, operations }: Applied): Promise<void> {
+  async #answer(batch: Waiting[], { results, operations }: Applied): Promise<void> {
     if (batch.some(changesSettings)) await this.#deps.settings.refresh(this.#deps.connections);
     for (const kind of ['put', 'delete', 'range', 'txn'] as const) {
       this.operations[kind] += operations[kind];
     }
-    const answerAll = () => answers.forEach((answer, i) => void batch[i]?.answer(answer));
+    const answerAll = () => results.forEach((result, i) => void batch[i]?.answer(result));
     // Sends the next batch first, so that the database writes it while these responses are encoded.
     if (this.#queue.length > 0) setImmediate(answerAll);
     else answerAll();
     // Requests that read a revision created by this batch go into the next one.
-    this.#queue.putBack(batch.slice(answers.length));
+    this.#queue.putBack(batch.slice(results.length));
     this.#deps.onWritten();
   }
 }

@@ -7,7 +7,7 @@ import type { Faults } from './faults.ts';
 export function faultyFiles(files: WalFiles, faults: Faults, clock: Clock): WalFiles {
   const wrap = (file: WalFile): WalFile => ({
     write: async (bytes, position) => {
-      assertRoom(faults);
+      assertFreeSpace(faults);
       return file.write(bytes, position);
     },
     datasync: async () => {
@@ -26,14 +26,14 @@ export function faultyFiles(files: WalFiles, faults: Faults, clock: Clock): WalF
   return {
     ...files,
     create: async (path) => {
-      assertRoom(faults);
+      assertFreeSpace(faults);
       return wrap(await files.create(path));
     },
     open: async (path) => wrap(await files.open(path)),
   };
 }
 
-function assertRoom(faults: Faults): void {
+function assertFreeSpace(faults: Faults): void {
   if (faults.disk.error === DiskError.FULL) {
     throw diskError('ENOSPC', 'no space left on device, write (injected fault)');
   }

@@ -24,7 +24,7 @@ export function faultyNetwork(
   };
 }
 
-type Way = 'out' | 'in';
+type Direction = 'out' | 'in';
 
 /** The maximum number of deliveries that a delayed link queues per direction. Further ones are dropped. */
 export const MAX_HELD = 10_000;
@@ -48,9 +48,9 @@ class Link {
     this.#random = random;
   }
 
-  isCut(peer: bigint, way: Way): boolean {
+  isCut(peer: bigint, direction: Direction): boolean {
     const fault = this.#faults.link(peer);
-    return fault !== undefined && (way === 'out' ? fault.cutOutgoing : fault.cutIncoming);
+    return fault !== undefined && (direction === 'out' ? fault.cutOutgoing : fault.cutIncoming);
   }
 
   /** Decides at random whether to drop one message. */
@@ -60,10 +60,10 @@ class Link {
   }
 
   /** Delivers a message now, later or never. A link's delay is split between its two directions. */
-  pass(peer: bigint, way: Way, deliver: () => void): void {
-    if (this.isCut(peer, way)) return;
+  pass(peer: bigint, direction: Direction, deliver: () => void): void {
+    if (this.isCut(peer, direction)) return;
     const delayMs = (this.#faults.link(peer)?.delayMs ?? 0) / 2;
-    const key = `${way}${peer}`;
+    const key = `${direction}${peer}`;
     const held = this.#held.get(key);
     if (held === undefined) {
       if (delayMs === 0) {
@@ -71,14 +71,14 @@ class Link {
         return;
       }
       this.#held.set(key, [{ atMs: this.#clock.nowMs() + delayMs, deliver }]);
-      this.#releaseLater(key, peer, way);
+      this.#releaseLater(key, peer, direction);
     } else if (held.length < MAX_HELD) {
       const last = held.at(-1)?.atMs ?? 0;
       held.push({ atMs: Math.max(last, this.#clock.nowMs() + delayMs), deliver });
     }
   }
 
-  #releaseLater(key: string, peer: bigint, way: Way): void {
+  #releaseLater(key: string, peer: bigint, direction: Direction): void {
     const held = this.#held.get(key) ?? [];
     const nowMs = this.#clock.nowMs();
     this.#clock.setTimer(Math.max(0, (held[0]?.atMs ?? nowMs) - nowMs), () => {
@@ -86,23 +86,23 @@ class Link {
       while (held[0] !== undefined && held[0].atMs <= until) {
         const { deliver } = held.shift() as Held;
         // Messages in flight are lost when the link is cut.
-        if (!this.isCut(peer, way)) deliver();
+        if (!this.isCut(peer, direction)) deliver();
       }
       if (held.length === 0) this.#held.delete(key);
-      else this.#releaseLater(key, peer, way);
+      else this.#releaseLater(key, peer, direction);
     });
   }
 
   /** Passes a stream through, and rejects as soon as the link is cut. */
-  async *stream<T>(peer: bigint, way: Way, items: AsyncIterable<T>): AsyncIterable<T> {
+  async *stream<T>(peer: bigint, direction: Direction, items: AsyncIterable<T>): AsyncIterable<T> {
     for await (const item of items) {
-      this.assertUncut(peer, way);
+      this.assertUncut(peer, direction);
       yield item;
     }
   }
 
-  assertUncut(peer: bigint, way: Way): void {
-    if (this.isCut(peer, way))
+  assertUncut(peer: bigint, direction: Direction): void {
+    if (this.isCut(peer, direction))
       throw new CodedError('PeerUnknown', 'the link is cut (injected fault)');
   }
 }

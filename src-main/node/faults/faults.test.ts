@@ -234,7 +234,7 @@ describe('a set of faults', () => {
     expect(refusalOfFaults(set({ disk: { syncDelayMs: MAX_DELAY_MS + 1 } }))).toMatch(/delay/);
     expect(refusalOfFaults(set(link({ peer: 0n })))).toMatch(/must name the member/);
     expect(refusalOfFaults(set({ links: [{ peer: 1n }, { peer: 1n }] }))).toMatch(/twice/);
-    expect(refusalOfFaults(set(link({ lossPerMille: 1_001 })))).toMatch(/thousand/);
+    expect(refusalOfFaults(set(link({ lossPerMille: 1_001 })))).toMatch(/1000 per mille/);
     expect(refusalOfFaults(set({ durationMs: MAX_DURATION_MS + 1 }))).toMatch(/at most/);
     expect(refusalOfFaults(set({ disk: { error: 7 as DiskError } }))).toMatch(/unknown disk error/);
     const many = Array.from({ length: 65 }, (_, i) => ({ peer: BigInt(i + 1) }));

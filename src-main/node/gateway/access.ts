@@ -5,7 +5,7 @@ import type { WebAccess } from '../config/web-access.ts';
 const ANY = '*';
 
 /** The default policy: any host name is accepted, and cross-origin browser requests are rejected. */
-export const FOR_PROGRAMS: WebAccess = { origins: new Set(), hosts: new Set([ANY]) };
+export const DEFAULT_ACCESS: WebAccess = { origins: new Set(), hosts: new Set([ANY]) };
 
 /** The HTTP status and message for a rejected request. */
 export interface Refusal {

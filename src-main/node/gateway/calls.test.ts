@@ -12,13 +12,13 @@ const BIG_ANSWER = Buffer.concat([Buffer.of(0x1a, 0x80, 0x80, 0x04), Buffer.allo
 let port: number;
 let stopping: AbortController;
 let written: number;
-let askers: unknown[];
+let authenticator: unknown[];
 let aborted: Promise<void>;
 const sockets: Socket[] = [];
 
 beforeEach(async () => {
   written = 0;
-  askers = [];
+  authenticator = [];
   stopping = new AbortController();
   let onAbort = () => {};
   aborted = new Promise((resolve) => {
@@ -50,7 +50,7 @@ beforeEach(async () => {
         await new Promise((resolve) =>
           signal.addEventListener('abort', () => setImmediate(resolve)),
         );
-        askers.push(metadata.get('authorization'));
+        authenticator.push(metadata.get('authorization'));
         return Buffer.alloc(0);
       },
     },
@@ -136,5 +136,5 @@ test('a handler that goes on after its deadline keeps its own headers', async ()
     request('/v3/kv/range', '{}', 2, `grpc-timeout: 20m\r\nauthorization: ${token}\r\n`);
   const socket = post('/v3/kv/put', '{}');
   socket.write(late('ann') + late('bob') + request('/v3/kv/put', '{}'));
-  await expect.poll(() => askers).toEqual(['ann', 'bob']);
+  await expect.poll(() => authenticator).toEqual(['ann', 'bob']);
 });

@@ -9,7 +9,7 @@ import { readBody } from './body.ts';
 import { parseObjects } from './json/parse.ts';
 import { type Message, messageOf } from './json/schema.ts';
 import { jsonToProto } from './json/to-proto.ts';
-import { answerError, JsonCall, type JsonCallDeps, type JsonMethod } from './json-call.ts';
+import { JsonCall, type JsonCallDeps, type JsonMethod, respondError } from './json-call.ts';
 
 /** The memory limit for all incomplete request bodies together. */
 const MAX_HALF_BODY_BYTES = 64 * 1024 * 1024;
@@ -66,7 +66,7 @@ export class JsonCalls {
       if (!(error instanceof RpcError)) throw error;
       // Drains the rest of the body, which would otherwise block the connection.
       request.resume();
-      answerError(response, error);
+      respondError(response, error);
     }
   }
 

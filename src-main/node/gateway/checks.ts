@@ -22,7 +22,7 @@ async function readHere({ reads }: Backend): Promise<void> {
 
 /** Always passes for a database-backed node, because restarting it cannot fix an unreachable database. */
 async function readOwn(backend: Backend): Promise<void> {
-  if (backend.keepsNothing !== true) await readHere(backend);
+  if (backend.isStateless !== true) await readHere(backend);
 }
 
 /** Runs a linearizable read with its own timeout, because an aborted read may never settle. */
@@ -36,7 +36,7 @@ export async function readWithQuorum(backend: Backend): Promise<void> {
   await Promise.race([read, late]).finally(() => clearTimeout(timer));
 }
 
-async function isWhole({ state }: Backend): Promise<void> {
+async function isUncorrupted({ state }: Backend): Promise<void> {
   if (state.alarms().some(({ alarm }) => alarm === AlarmType.CORRUPT)) {
     throw new Error('alarm activated: CORRUPT');
   }
@@ -50,7 +50,7 @@ async function isNoLearner({ isLearner }: Backend): Promise<void> {
 export const CHECKS: Readonly<Record<string, Readonly<Record<string, Check>>>> = {
   '/livez': { serializable_read: readOwn },
   '/readyz': {
-    data_corruption: isWhole,
+    data_corruption: isUncorrupted,
     serializable_read: readHere,
     linearizable_read: readWithQuorum,
     non_learner: isNoLearner,

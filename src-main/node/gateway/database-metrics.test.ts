@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import { DatabaseFigures } from '../metrics/database-figures.ts';
+import { CommitStats } from '../metrics/database-stats.ts';
 import { MetricsText } from '../metrics/text.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 
 test('a node tells of its work with the database, and how large that is', () => {
-  const figures = new DatabaseFigures();
+  const figures = new CommitStats();
   figures.commits.observe(3);
-  figures.turns.observe(1);
+  figures.lockWaits.observe(1);
   figures.changes = 20;
   const text = new MetricsText();
   addDatabaseMetrics(text, {
-    ...{ figures, isUp: true, oldestRevision: 7 },
+    ...{ stats: figures, isUp: true, oldestRevision: 7 },
     connections: { busy: 1, idle: 2, waiting: 0 },
     tables: [{ name: 'live', bytes: 8_192, rows: 12, deadRows: 5 }],
   });

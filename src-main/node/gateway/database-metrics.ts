@@ -1,23 +1,23 @@
-import type { DatabaseMetrics } from '../metrics/database-figures.ts';
+import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { MetricsText, Sample } from '../metrics/text.ts';
 
 /** Adds the metrics of a database-backed node, which have no etcd equivalent. */
 export function addDatabaseMetrics(text: MetricsText, database: DatabaseMetrics): void {
-  const { figures, isUp, connections, tables, oldestRevision } = database;
+  const { stats, isUp, connections, tables, oldestRevision } = database;
   const add = (name: string, type: 'gauge' | 'counter', help: string, value: number) =>
     text.add(`raftdeck_database_${name}`, type, help, value);
   add('up', 'gauge', 'Whether the database is responding to this node.', Number(isUp));
-  add('changes_total', 'counter', 'Keys put or deleted by commits of this node.', figures.changes);
+  add('changes_total', 'counter', 'Keys put or deleted by commits of this node.', stats.changes);
   add(
     'lost_races_total',
     'counter',
     'Commits retried because of a conflict with another node.',
-    figures.lostRaces,
+    stats.lostRaces,
   );
-  const times = (name: string, help: string, of: typeof figures.commits) =>
+  const times = (name: string, help: string, of: typeof stats.commits) =>
     text.addTimes(`raftdeck_database_${name}_duration_seconds`, help, [[{}, of]]);
-  times('commit', 'Commit latency of this node, from the first statement.', figures.commits);
-  times('commit_wait', 'Time that commits waited for other nodes.', figures.turns);
+  times('commit', 'Commit latency of this node, from the first statement.', stats.commits);
+  times('commit_wait', 'Time that commits waited for other nodes.', stats.lockWaits);
 
   const { busy, idle, waiting } = connections;
   text.addAll('raftdeck_database_connections', 'gauge', 'Open connections to the database.', [

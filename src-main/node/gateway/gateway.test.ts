@@ -7,12 +7,12 @@ import { TestBackend } from '../api/testing/backend.ts';
 import { nodeError } from '../errors.ts';
 import { networkHistogram } from '../metrics/latency-histogram.ts';
 import { NodeCounters } from '../metrics/node-counters.ts';
-import { FOR_PROGRAMS } from './access.ts';
+import { DEFAULT_ACCESS } from './access.ts';
 import { createGateway } from './gateway.ts';
 
 let backend: TestBackend;
 let server: Server;
-const access = { ...FOR_PROGRAMS };
+const access = { ...DEFAULT_ACCESS };
 
 beforeEach(async () => {
   backend = new TestBackend();
@@ -23,7 +23,7 @@ beforeEach(async () => {
     ...{ leaderChanges: 4, quotaBytes: 2 ** 31, proposals: { pending: 2, failed: 1 } },
     ...{ roundTrips: new Map([[0xabn, networkHistogram()]]), counters },
   });
-  Object.assign(access, FOR_PROGRAMS);
+  Object.assign(access, DEFAULT_ACCESS);
   server = createServer(createGateway(backend, { logger: silentLogger, metrics, access }));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
 });

@@ -7,12 +7,12 @@ import type { Logger } from '../../base/logger.ts';
 import type { Backend } from '../api/backend.ts';
 import type { WebAccess } from '../config/web-access.ts';
 import { ETCD_API_VERSION } from '../version.ts';
-import { allowOrigin, FOR_PROGRAMS, refusalOf } from './access.ts';
-import { answer } from './answer.ts';
+import { allowOrigin, DEFAULT_ACCESS, refusalOf } from './access.ts';
 import type { JsonCalls } from './calls.ts';
 import { CHECKS, runChecks } from './checks.ts';
-import { illness } from './health.ts';
+import { unhealthyReason } from './health.ts';
 import { type HealthCounters, type NodeMetrics, renderMetrics } from './metrics.ts';
+import { respond } from './respond.ts';
 import type { V2Api } from './v2/api.ts';
 
 export interface GatewayDeps {
@@ -39,7 +39,7 @@ export function createGateway(backend: Backend, deps: GatewayDeps): RequestListe
         url: request.url,
         error: errorMessage(error),
       });
-      if (!response.headersSent) answer(response, 500, 'Internal Server Error\n');
+      if (!response.headersSent) respond(response, 500, 'Internal Server Error\n');
       else response.destroy();
     });
   };
@@ -64,12 +64,12 @@ class Gateway {
   }
 
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { access = FOR_PROGRAMS, calls, v2 } = this.#deps;
+    const { access = DEFAULT_ACCESS, calls, v2 } = this.#deps;
     const refusal = refusalOf(request, access);
     if (refusal !== undefined) {
       this.#deps.logger.warn('rejected an HTTP request', { reason: refusal.text.trim() });
       request.resume();
-      return answer(response, refusal.status, refusal.text);
+      return respond(response, refusal.status, refusal.text);
     }
     allowOrigin(response, request.headers.origin, access);
     const path = pathOf(request);
@@ -81,7 +81,7 @@ class Gateway {
         'location',
         path.replace(/^[^?]*/, (all) => all.replace(/\/{2,}/g, '/')),
       );
-      return answer(response, 307, '');
+      return respond(response, 307, '');
     }
     if (calls !== undefined && /^\/v3(?:beta)?\//.test(path) && request.method !== 'OPTIONS') {
       return calls.handle(path.replace(/^\/v3beta/, '/v3').replace(/\?.*/s, ''), request, response);
@@ -92,26 +92,26 @@ class Gateway {
     const url = urlOf(request);
     // Drains the unused body, which would otherwise block the connection.
     request.resume();
-    if (request.method === 'OPTIONS') return answer(response, 200, '');
-    if (url === undefined) return answer(response, 400, 'Bad Request\n');
+    if (request.method === 'OPTIONS') return respond(response, 200, '');
+    if (url === undefined) return respond(response, 400, 'Bad Request\n');
     const route = this.#routes.get(url.pathname);
-    if (route === undefined) return answer(response, 404, '404 page not found\n');
+    if (route === undefined) return respond(response, 404, '404 page not found\n');
     if (request.method !== 'GET') {
       response.setHeader('allow', 'GET');
-      return answer(response, 405, 'Method Not Allowed\n');
+      return respond(response, 405, 'Method Not Allowed\n');
     }
     await route(url, response);
   }
 
   async #health(url: URL, response: ServerResponse): Promise<void> {
-    const reason = await illness(this.#backend, {
+    const reason = await unhealthyReason(this.#backend, {
       excludedAlarms: new Set(url.searchParams.getAll('exclude')),
       serializable: url.searchParams.get('serializable') === 'true',
     });
     const healthy = reason === '';
     this.#counters[healthy ? 'success' : 'failures']++;
     if (!healthy) this.#deps.logger.warn('the health check failed', { reason });
-    answerJson(response, healthy ? 200 : 503, { health: String(healthy), reason });
+    respondJson(response, healthy ? 200 : 503, { health: String(healthy), reason });
   }
 
   /** Returns a route for each probe, and one for each of its checks. */
@@ -125,7 +125,7 @@ class Gateway {
           const asked = some.filter(([name]) => !excluded.has(name));
           const { ok, details } = await runChecks(this.#backend, asked);
           const text = searchParams.has('verbose') ? `${details}ok\n` : 'ok\n';
-          answer(response, ok ? 200 : 503, ok ? text : details);
+          respond(response, ok ? 200 : 503, ok ? text : details);
         },
       ];
       return [route(probe, all), ...all.map((check) => route(`${probe}/${check[0]}`, [check]))];
@@ -134,7 +134,7 @@ class Gateway {
 
   #version(response: ServerResponse): void {
     const cluster = this.#backend.state.clusterVersion() ?? ETCD_API_VERSION;
-    answerJson(response, 200, { etcdserver: ETCD_RELEASE, etcdcluster: cluster });
+    respondJson(response, 200, { etcdserver: ETCD_RELEASE, etcdcluster: cluster });
   }
 
   /** Uses gzip if the client accepts it, as Prometheus does, because the text is very repetitive. */
@@ -144,7 +144,7 @@ class Gateway {
     const isPacked = /\bgzip\b/.test(response.req.headers['accept-encoding']?.toString() ?? '');
     const body = isPacked ? await pack(text) : text;
     if (isPacked) response.setHeader('content-encoding', 'gzip');
-    answer(response, 200, body, 'text/plain; version=0.0.4; charset=utf-8');
+    respond(response, 200, body, 'text/plain; version=0.0.4; charset=utf-8');
   }
 }
 
@@ -158,6 +158,6 @@ function urlOf({ url = '/' }: IncomingMessage): URL | undefined {
   return URL.canParse(url, base) ? new URL(url, base) : undefined;
 }
 
-function answerJson(response: ServerResponse, status: number, body: unknown): void {
-  answer(response, status, JSON.stringify(body), 'application/json');
+function respondJson(response: ServerResponse, status: number, body: unknown): void {
+  respond(response, status, JSON.stringify(body), 'application/json');
 }

@@ -18,7 +18,7 @@ const ALARM_NAMES = new Map<number, string>(
  * Returns why the member is unhealthy, in the wording of etcd's /health, or an empty string. A healthy member has no
  * alarm, has a leader, and can complete a linearizable read.
  */
-export async function illness(backend: Backend, query: HealthQuery): Promise<string> {
+export async function unhealthyReason(backend: Backend, query: HealthQuery): Promise<string> {
   for (const { alarm } of backend.state.alarms()) {
     const name = ALARM_NAMES.get(alarm) ?? 'UNKNOWN';
     if (!query.excludedAlarms.has(name)) return `ALARM ${name}`;

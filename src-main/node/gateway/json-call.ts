@@ -7,9 +7,9 @@ import { BufferedRequests } from '../rpc/h2/request-stream.ts';
 import { handlerError } from '../rpc/handler-error.ts';
 import type { CallContext, MessageSink, MethodImplementation } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
-import { answer } from './answer.ts';
 import { protoToJson } from './json/from-proto.ts';
 import type { Message } from './json/schema.ts';
+import { respond } from './respond.ts';
 
 /** The HTTP status for each gRPC status code, as in grpc-gateway. */
 const HTTP_STATUS = [
@@ -31,9 +31,9 @@ export interface JsonCallDeps {
 }
 
 /** Repeats the message as `error`, which is its name up to etcd 3.5 and the only one that some clients read. */
-export function answerError(response: ServerResponse, { status, message }: RpcError): void {
+export function respondError(response: ServerResponse, { status, message }: RpcError): void {
   const body = JSON.stringify({ code: status, message, error: message });
-  answer(response, HTTP_STATUS[status] ?? 500, body, 'application/json');
+  respond(response, HTTP_STATUS[status] ?? 500, body, 'application/json');
 }
 
 /** Returns the final line of a failed stream, with the fields of both current etcd and etcd 3.5. */
@@ -139,9 +139,9 @@ export class JsonCall implements CallContext {
   end(error: RpcError): void {
     if (!this.#end(error.status)) return;
     const stream = this.#stream;
-    if (stream === undefined) answerError(this.#response, error);
+    if (stream === undefined) respondError(this.#response, error);
     else if (stream.headersSent) stream.end(errorLine(error));
-    else answer(stream, HTTP_STATUS[error.status] ?? 500, errorLine(error), 'application/json');
+    else respond(stream, HTTP_STATUS[error.status] ?? 500, errorLine(error), 'application/json');
     this.#abort?.abort(error);
   }
 
@@ -159,7 +159,7 @@ export class JsonCall implements CallContext {
     if (!this.#end(RpcStatus.OK)) return;
     this.#countSent(message);
     const json = protoToJson(this.#method.output, message);
-    answer(this.#response, 200, json, 'application/json');
+    respond(this.#response, 200, json, 'application/json');
   }
 
   #fail(error: unknown): void {

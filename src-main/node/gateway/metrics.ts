@@ -1,6 +1,6 @@
 import { ETCD_RELEASE } from '../../base/etcd-release.ts';
 import type { Backend } from '../api/backend.ts';
-import type { DatabaseMetrics } from '../metrics/database-figures.ts';
+import type { DatabaseMetrics } from '../metrics/database-stats.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
 import type { NodeCounters } from '../metrics/node-counters.ts';
 import { MetricsText, type Sample } from '../metrics/text.ts';

@@ -31,13 +31,13 @@ export async function* compactedRows(
   if (finished < scheduled) {
     for (const row of view.range('revisions', { lt: revisionKey(scheduled + 1, 0) })) {
       if (!isRemoved(row)) yield row;
-      if (pacer.spend(row.value.length)) await pacer.turn();
+      if (pacer.spend(row.value.length)) await pacer.nextSlice();
     }
   }
   const from = finished < scheduled ? revisionKey(scheduled + 1, 0) : revisionKey(0, 0);
   for (const row of view.range('revisions', { gte: from })) {
     yield row;
-    if (pacer.spend(row.value.length)) await pacer.turn();
+    if (pacer.spend(row.value.length)) await pacer.nextSlice();
   }
   return undefined;
 }

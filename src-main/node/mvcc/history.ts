@@ -22,7 +22,7 @@ export async function countInSlices(
   let count = 0;
   for (const found of searchVersions(view, range, revision)) {
     if (found !== undefined) count++;
-    if (pacer.spend(found?.key.length ?? 0)) await pacer.turn();
+    if (pacer.spend(found?.key.length ?? 0)) await pacer.nextSlice();
   }
   return count;
 }

@@ -148,12 +148,12 @@ export class KeyCounts {
     this.#blocks = [{ start: Buffer.alloc(0), count: 0 }];
     this.#builtTo = undefined;
     const generation = this.#generation;
-    begin(() => this.#buildInTurn(generation));
+    begin(() => this.#buildStep(generation));
   }
 
-  #buildInTurn(generation: number): void {
+  #buildStep(generation: number): void {
     try {
-      if (this.#buildSlice(generation)) this.#schedule(() => this.#buildInTurn(generation));
+      if (this.#buildSlice(generation)) this.#schedule(() => this.#buildStep(generation));
     } catch (error) {
       // The node is stopping.
       if (!isStoreClosed(error)) throw error;

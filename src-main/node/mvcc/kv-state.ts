@@ -28,7 +28,7 @@ export interface Change {
 export type Counts = Pick<KeyCounts, 'total' | 'reset' | 'added' | 'removed' | 'count'>;
 
 /** The hooks for keys that are stored in a database, of which the store holds only a loaded subset. */
-export interface Elsewhere {
+export interface ExternalKeys {
   counts: Counts;
   /** Counters that several states may share. */
   operations: KvOperations;
@@ -43,7 +43,7 @@ export interface Elsewhere {
 export class KvState {
   readonly store: StateStore;
   readonly counts: Counts;
-  readonly past: Elsewhere['past'] | undefined;
+  readonly past: ExternalKeys['past'] | undefined;
   /** The last committed main revision. It never decreases. */
   revision = 1;
   /** Reads below this revision are rejected. As in etcd, it is -1 before the first compaction. */
@@ -56,11 +56,11 @@ export class KvState {
   /** The number of changes in the open transaction, which is also the next sub-revision. */
   #sub = 0;
 
-  constructor(store: StateStore, schedule: Schedule, later = schedule, elsewhere?: Elsewhere) {
+  constructor(store: StateStore, schedule: Schedule, later = schedule, external?: ExternalKeys) {
     this.store = store;
-    this.counts = elsewhere?.counts ?? new KeyCounts(store, schedule, later);
-    this.past = elsewhere?.past;
-    this.operations = elsewhere?.operations ?? { put: 0, delete: 0, range: 0, txn: 0 };
+    this.counts = external?.counts ?? new KeyCounts(store, schedule, later);
+    this.past = external?.past;
+    this.operations = external?.operations ?? { put: 0, delete: 0, range: 0, txn: 0 };
   }
 
   /** The revision that reads see. It includes the open transaction once that has a change. */

@@ -27,7 +27,7 @@ export class Pacer {
   }
 
   /** Yields to the event loop. Throws the signal's reason if the read was aborted. */
-  async turn(): Promise<void> {
+  async nextSlice(): Promise<void> {
     this.#rows = 0;
     this.#bytes = 0;
     this.#signal?.throwIfAborted();

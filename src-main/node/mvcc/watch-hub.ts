@@ -126,7 +126,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     assert(!this.#stepping, 'a sink must not step the hub');
     this.#stepping = true;
     try {
-      const first = this.#nextInTurn();
+      const first = this.#nextToReplay();
       if (first !== undefined) this.#replay(first.nextRevision);
     } finally {
       this.#stepping = false;
@@ -135,7 +135,7 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
   }
 
   /** Returns the first watcher that needs replay, after removing those that are caught up or compacted. */
-  #nextInTurn(): HubWatcher | undefined {
+  #nextToReplay(): HubWatcher | undefined {
     for (const watcher of this.#unsynced) {
       const { compactRevision, revision } = this.#kv;
       if (watcher.nextRevision < compactRevision) {

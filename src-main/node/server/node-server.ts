@@ -1,7 +1,7 @@
 import { idToHex } from '../../base/bytes.ts';
 import type { Member, RangeRequest, ResponseHeader } from '../../proto/etcd/rpc.ts';
 import type { RaftResponse } from '../../proto/raftdeck/inspect.ts';
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type {
   Backend,
   Caller,
@@ -117,11 +117,13 @@ export class NodeServer implements Backend, InspectBackend {
   propose<K extends RequestKind>(
     request: Extract<InternalRequestBody, { $case: K }>,
     caller?: Caller,
-    asker?: Asker,
+    principal?: Principal,
   ): Promise<{ response: ApplyResponses[K]; revision: number }> {
     const { quota } = this.#parts;
     const body = request as InternalRequestBody;
-    const applied = quota.admits(body) ? this.#group.propose(body, asker, caller) : quota.refuse();
+    const applied = quota.admits(body)
+      ? this.#group.propose(body, principal, caller)
+      : quota.refuse();
     // The response type corresponds to the request type.
     return applied as Promise<unknown> as Promise<{
       response: ApplyResponses[K];

@@ -66,11 +66,11 @@ export interface InternalRequest {
     | { $case: "roleRevokePermission"; value: AuthRoleRevokePermissionRequest }
     | undefined;
   /** Unset for an anonymous client. */
-  asker: Asker | undefined;
+  principal: Principal | undefined;
 }
 
 /** The identity whose permissions are checked when the request is applied. */
-export interface Asker {
+export interface Principal {
   user: string;
   /** The auth revision at the time of the request. A later change may have revoked a permission. */
   authRevision: number;
@@ -129,7 +129,7 @@ export interface LeaseRecord {
 }
 
 function createBaseInternalRequest(): InternalRequest {
-  return { id: 0n, request: undefined, asker: undefined };
+  return { id: 0n, request: undefined, principal: undefined };
 }
 
 export const InternalRequest: MessageFns<InternalRequest> = {
@@ -211,8 +211,8 @@ export const InternalRequest: MessageFns<InternalRequest> = {
         AuthRoleRevokePermissionRequest.encode(message.request.value, writer.uint32(194).fork()).join();
         break;
     }
-    if (message.asker !== undefined) {
-      Asker.encode(message.asker, writer.uint32(202).fork()).join();
+    if (message.principal !== undefined) {
+      Principal.encode(message.principal, writer.uint32(202).fork()).join();
     }
     return writer;
   },
@@ -445,7 +445,7 @@ export const InternalRequest: MessageFns<InternalRequest> = {
               break;
             }
 
-            message.asker = Asker.decode(reader, reader.uint32());
+            message.principal = Principal.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -624,17 +624,19 @@ export const InternalRequest: MessageFns<InternalRequest> = {
         break;
       }
     }
-    message.asker = (object.asker !== undefined && object.asker !== null) ? Asker.fromPartial(object.asker) : undefined;
+    message.principal = (object.principal !== undefined && object.principal !== null)
+      ? Principal.fromPartial(object.principal)
+      : undefined;
     return message;
   },
 };
 
-function createBaseAsker(): Asker {
+function createBasePrincipal(): Principal {
   return { user: "", authRevision: 0, isMember: false };
 }
 
-export const Asker: MessageFns<Asker> = {
-  encode(message: Asker, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const Principal: MessageFns<Principal> = {
+  encode(message: Principal, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.user !== "") {
       writer.uint32(10).string(message.user);
     }
@@ -650,7 +652,7 @@ export const Asker: MessageFns<Asker> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): Asker {
+  decode(input: BinaryReader | Uint8Array, length?: number): Principal {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -659,7 +661,7 @@ export const Asker: MessageFns<Asker> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseAsker();
+      const message = createBasePrincipal();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -699,11 +701,11 @@ export const Asker: MessageFns<Asker> = {
     }
   },
 
-  create(base?: DeepPartial<Asker>): Asker {
-    return Asker.fromPartial(base ?? {});
+  create(base?: DeepPartial<Principal>): Principal {
+    return Principal.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<Asker>): Asker {
-    const message = createBaseAsker();
+  fromPartial(object: DeepPartial<Principal>): Principal {
+    const message = createBasePrincipal();
     message.user = object.user ?? "";
     message.authRevision = object.authRevision ?? 0;
     message.isMember = object.isMember ?? false;

@@ -69,7 +69,7 @@ const CODECS: [codec: Codec, samples: { finish(): Uint8Array }[]][] = [
       .filter(([path]) => path.endsWith('/Txn'))
       .map(([, [txn]]) => TxnRequest.decode(txn as Uint8Array))
       .map((value) =>
-        InternalRequest.encode({ id: 1n, request: { $case: 'txn', value }, asker: undefined }),
+        InternalRequest.encode({ id: 1n, request: { $case: 'txn', value }, principal: undefined }),
       ),
   ],
   [

@@ -36,7 +36,7 @@ class CodecBackend extends LiveBackend {
     const entry = InternalRequest.encode({
       id: 1n,
       request: request as InternalRequestBody,
-      asker: undefined,
+      principal: undefined,
     });
     const decoded = fatalUnless(() => InternalRequest.decode(entry.finish()).request);
     if (decoded?.$case !== request.$case) throw new Finding('an entry comes back as another');

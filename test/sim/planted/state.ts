@@ -209,12 +209,12 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'src-main/node/api/local-reads.ts',
-        find: 'return this.#turns.take(caller, () => this.#read(request, asker), costOfRange);',
+        find: 'return this.#scheduler.take(caller, () => this.#read(request, principal), costOfRange);',
         replace: `const read = () => ({
       ...node.state.range(request),
       header: node.header(),
     });
-    const response = await this.#turns.take(caller, read, ({ kvs }) => costOf(kvs));
+    const response = await this.#scheduler.take(caller, read, ({ kvs }) => costOf(kvs));
     if (response.kvs.length < 2) return response;
     await new Promise<void>((resolve) => {
       Promise.resolve().then(() => node.linearizableRead()).then(resolve, resolve);
@@ -274,7 +274,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     violates: ['quota: no put past a refusal', 'quota: no put past an alarm'],
     edits: [
       {
-        file: `${APPLY}/gate.ts`,
+        file: `${APPLY}/alarm-check.ts`,
         find: '  if (alarms.isActive(AlarmType.NOSPACE) && grows(request)) throw',
         replace: '  if (alarms.list().length > 1 && grows(request)) throw',
       },

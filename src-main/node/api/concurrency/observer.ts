@@ -45,7 +45,7 @@ export class Observer {
       const sighting = kv === undefined ? await this.#firstAfter(revision) : { kv, revision };
       if (sighting === undefined) continue;
       this.#write(sighting);
-      await this.#sink.room();
+      await this.#sink.drained();
       await this.#whileLeading(sighting);
     }
   }
@@ -56,7 +56,7 @@ export class Observer {
     const { prefix } = this.#queue;
     const keys = { key: prefix, end: prefixEnd(prefix), startRevision: revision + 1 };
     await this.#follow(keys, ({ events }) => {
-      if (!this.#mayGoOn()) return 'enough';
+      if (!this.#mayRead()) return 'enough';
       const kv = events.find(({ type }) => type === EventType.PUT)?.kv;
       if (kv === undefined) return 'more';
       sighting = { kv, revision: kv.modRevision };
@@ -68,12 +68,12 @@ export class Observer {
   async #whileLeading({ kv, revision }: Sighting): Promise<void> {
     const keys = { key: kv.key, end: undefined, startRevision: revision + 1 };
     const follower = this.#follow(keys, (batch) => this.#proclaimed(batch));
-    this.#sink.onRoom = () => follower.resume();
+    this.#sink.onDrain = () => follower.resume();
     await follower.ended;
   }
 
   #proclaimed({ events, revision }: WatchBatch): Verdict {
-    if (!this.#mayGoOn()) return 'enough';
+    if (!this.#mayRead()) return 'enough';
     for (const { type, kv } of events) {
       if (type === EventType.DELETE) return 'enough';
       if (kv !== undefined) this.#write({ kv, revision });
@@ -82,7 +82,7 @@ export class Observer {
   }
 
   /** Returns false if read permission was revoked. The next read of the queue then ends the call. */
-  #mayGoOn(): boolean {
+  #mayRead(): boolean {
     try {
       this.#queue.requireRead();
       return true;

@@ -6,14 +6,14 @@ export class PacedSink<Response> {
   readonly #signal: AbortSignal;
   #full = false;
   /** Called when the sink drains. */
-  onRoom: () => void = () => {};
+  onDrain: () => void = () => {};
 
   constructor(sink: ResponseSink<Response>, signal: AbortSignal) {
     this.#sink = sink;
     this.#signal = signal;
     sink.onDrain(() => {
       this.#full = false;
-      this.onRoom();
+      this.onDrain();
     });
   }
 
@@ -26,14 +26,14 @@ export class PacedSink<Response> {
   }
 
   /** Resolves once the sink can accept more, or the call ends. */
-  room(): Promise<void> {
+  drained(): Promise<void> {
     return new Promise((resolve) => {
       if (!this.#full || this.#signal.aborted) {
         resolve();
         return;
       }
       this.#signal.addEventListener('abort', () => resolve(), { once: true });
-      this.onRoom = resolve;
+      this.onDrain = resolve;
     });
   }
 }

@@ -19,7 +19,7 @@ import {
   type TxnResponse,
 } from '../../../proto/etcd/rpc.ts';
 import { MEMBER } from '../../auth/types.ts';
-import type { AskerNow, Backend } from '../backend.ts';
+import type { Backend, CurrentPrincipal } from '../backend.ts';
 import { checkTxn, checkTxnSize } from '../checks.ts';
 import { callEnded } from './errors.ts';
 import { follow } from './follow.ts';
@@ -34,7 +34,7 @@ export interface Place {
 export interface TakenPlace extends Place {
   /** False if the lease already had a key in the queue. */
   readonly isNew: boolean;
-  readonly hasTurn: boolean;
+  readonly isOwner: boolean;
   /** The existing value, if the key is not new. */
   readonly value: Buffer;
   /** The revision of the transaction. */
@@ -44,18 +44,18 @@ export interface TakenPlace extends Place {
 export class Queue {
   readonly prefix: Buffer;
   readonly #backend: Backend;
-  readonly #asker: AskerNow;
+  readonly #principal: CurrentPrincipal;
 
-  constructor(backend: Backend, name: Buffer, asker: AskerNow) {
+  constructor(backend: Backend, name: Buffer, principal: CurrentPrincipal) {
     this.#backend = backend;
-    this.#asker = asker;
+    this.#principal = principal;
     this.prefix = Buffer.concat([name, Buffer.from('/')]);
   }
 
   /** Creates the lease's key, or returns its existing one. */
   async take(lease: bigint, value: Buffer): Promise<TakenPlace> {
     const key = Buffer.concat([this.prefix, Buffer.from(lease.toString(16))]);
-    const { response, revision } = await proposeTxn(this.#backend, this.#asker, {
+    const { response, revision } = await proposeTxn(this.#backend, this.#principal, {
       compare: [createdAt(key, 0)],
       success: [putOp(key, value, lease), rangeOp(this.#oldest())],
       failure: [rangeOp(RangeRequest.fromPartial({ key })), rangeOp(this.#oldest())],
@@ -68,14 +68,14 @@ export class Queue {
       key,
       createRevision,
       isNew,
-      hasTurn: oldest === undefined || oldest.createRevision === createRevision,
+      isOwner: oldest === undefined || oldest.createRevision === createRevision,
       value: own?.value ?? value,
       revision,
     };
   }
 
   /** Resolves once no older key remains. Rejects if the call ends first. */
-  async turnOf({ createRevision }: Place, signal: AbortSignal): Promise<void> {
+  async waitUntilOwner({ createRevision }: Place, signal: AbortSignal): Promise<void> {
     const { hub } = this.#backend.state;
     const older = RangeRequest.fromPartial({
       ...this.#all(),
@@ -86,7 +86,7 @@ export class Queue {
     });
     for (;;) {
       if (signal.aborted) throw callEnded();
-      const { kvs, revision } = await this.#backend.reads.keys(older, this.#asker, signal);
+      const { kvs, revision } = await this.#backend.reads.keys(older, this.#principal, signal);
       if (signal.aborted) throw callEnded();
       const [predecessor] = kvs;
       if (predecessor === undefined) return;
@@ -99,14 +99,18 @@ export class Queue {
 
   /** Returns the owner's key, if any, and the revision of the read, which is linearizable. */
   async holder(signal: AbortSignal): Promise<{ kv: KeyValue | undefined; revision: number }> {
-    const { kvs, revision } = await this.#backend.reads.keys(this.#oldest(), this.#asker, signal);
+    const { kvs, revision } = await this.#backend.reads.keys(
+      this.#oldest(),
+      this.#principal,
+      signal,
+    );
     return { kv: kvs[0], revision };
   }
 
   /** Throws NodeError unless the caller may read all candidates. */
   requireRead(): void {
     const { key, rangeEnd } = this.#all();
-    this.#backend.state.access.requireRead(this.#asker(), key, rangeEnd);
+    this.#backend.state.access.requireRead(this.#principal(), key, rangeEnd);
   }
 
   #oldest(): RangeRequest {
@@ -145,31 +149,31 @@ export async function updatePlace(
   { key, createRevision }: Place,
   value: Buffer,
   lease: bigint,
-  asker: AskerNow,
+  principal: CurrentPrincipal,
 ): Promise<Outcome> {
-  return ifPresent(backend, asker, key, createRevision, putOp(key, value, lease));
+  return ifPresent(backend, principal, key, createRevision, putOp(key, value, lease));
 }
 
 /** Deletes the key, if it still exists. */
 export async function leavePlace(
   backend: Backend,
   { key, createRevision }: Place,
-  asker: AskerNow,
+  principal: CurrentPrincipal,
 ): Promise<Outcome> {
   const value = { key, rangeEnd: Buffer.alloc(0), prevKv: false };
   const op: RequestOp = { request: { $case: 'requestDeleteRange', value } };
-  return ifPresent(backend, asker, key, createRevision, op);
+  return ifPresent(backend, principal, key, createRevision, op);
 }
 
 async function ifPresent(
   backend: Backend,
-  asker: AskerNow,
+  principal: CurrentPrincipal,
   key: Buffer,
   createRevision: number,
   op: RequestOp,
 ): Promise<Outcome> {
   const compare = [createdAt(key, createRevision)];
-  const { response, revision } = await proposeTxn(backend, asker, {
+  const { response, revision } = await proposeTxn(backend, principal, {
     compare,
     success: [op],
     failure: [],
@@ -183,12 +187,12 @@ async function ifPresent(
  */
 async function proposeTxn(
   backend: Backend,
-  asker: AskerNow,
+  principal: CurrentPrincipal,
   value: TxnRequest,
 ): Promise<{ response: TxnResponse; revision: number }> {
   checkTxn(value, backend.limits.maxTxnOps);
   checkTxnSize(value, backend.limits.maxRequestBytes);
-  return backend.propose<'txn'>({ $case: 'txn', value }, undefined, asker());
+  return backend.propose<'txn'>({ $case: 'txn', value }, undefined, principal());
 }
 
 function createdAt(key: Buffer, revision: number): Compare {

@@ -1,4 +1,4 @@
-import type { AskerNow, Backend } from '../backend.ts';
+import type { Backend, CurrentPrincipal } from '../backend.ts';
 import { grantLease } from '../lease.ts';
 
 /** The TTL of etcd's sessions, in seconds. */
@@ -12,10 +12,10 @@ const SESSION_TTL = 60;
 export async function sessionLease(
   backend: Backend,
   lease: bigint,
-  asker: AskerNow,
+  principal: CurrentPrincipal,
 ): Promise<bigint> {
   if (lease !== 0n) return lease;
   const ID = backend.nextLeaseId();
-  await grantLease(backend, { ID, TTL: SESSION_TTL }, asker());
+  await grantLease(backend, { ID, TTL: SESSION_TTL }, principal());
   return ID;
 }

@@ -278,7 +278,7 @@ export class TestBackend implements Backend {
       keyCount: 1,
       users,
       access: new Access(users),
-      checkRights: () => {},
+      checkPermissions: () => {},
       apply: unexpected,
       applyEmpty: unexpected,
       checkMembershipChange: unexpected,

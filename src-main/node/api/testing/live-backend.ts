@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
 import type { Member, ResponseHeader } from '../../../proto/etcd/rpc.ts';
-import type { Asker } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import { Machine } from '../../apply/testing/machine.ts';
 import { MemoryStore } from '../../apply/testing/memory-store.ts';
 import type {
@@ -43,12 +43,12 @@ export class LiveBackend implements Backend {
   async propose<K extends RequestKind>(
     request: Extract<InternalRequestBody, { $case: K }>,
     _caller?: Caller,
-    asker?: Asker,
+    principal?: Principal,
   ): Promise<{ response: ApplyResponses[K]; revision: number }> {
     await Promise.resolve();
     const body = request as InternalRequestBody;
     this.beforeApply(body);
-    const result = this.machine.applyFor(asker, body);
+    const result = this.machine.applyFor(principal, body);
     if (!result.ok) throw nodeError(result.code);
     return { response: result.response as ApplyResponses[K], revision: result.revision };
   }

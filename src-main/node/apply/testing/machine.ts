@@ -8,7 +8,7 @@ import {
   type RequestOp,
   TxnRequest,
 } from '../../../proto/etcd/rpc.ts';
-import type { Asker } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import { MEMBER } from '../../auth/types.ts';
 import type { StateStore } from '../../storage/types.ts';
 import { type BatchingStateMachine, createStateMachine } from '../state-machine.ts';
@@ -89,8 +89,8 @@ export class Machine {
     return this.applyFor(MEMBER, request);
   }
 
-  applyFor(asker: Asker | undefined, request: InternalRequestBody): ApplyResult {
-    return this.state.apply(this.state.appliedIndex + 1, 1, { id: 0n, request, asker });
+  applyFor(principal: Principal | undefined, request: InternalRequestBody): ApplyResult {
+    return this.state.apply(this.state.appliedIndex + 1, 1, { id: 0n, request, principal });
   }
 
   /** Applies a request that must succeed. */

@@ -8,8 +8,8 @@ import { putRequest, rangeRequest } from '../../apply/testing/machine.ts';
 import { MEMBER } from '../../auth/types.ts';
 import { parseNodeFlags } from '../../config.ts';
 import type { CallContext } from '../../rpc/service.ts';
+import type { OnReset } from '../head-tracker.ts';
 import { DatabaseNode, type DatabaseNodeDeps } from '../node.ts';
-import type { OnReset } from '../seen.ts';
 
 /** Opens a node in this process. */
 export function openNode(

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { Asker } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import type { Passwords } from '../../auth/types.ts';
 import { isNodeError } from '../../errors.ts';
@@ -7,13 +7,13 @@ import { V2Error } from './errors.ts';
 import { ALL } from './layout.ts';
 
 /** The permission that a v2 request needs. */
-export type Wish = 'read' | 'write' | 'root';
+export type RequiredAccess = 'read' | 'write' | 'root';
 
 /**
  * Returns the authorised principal. Call it again during a long response, because permissions can change. Throws
  * V2Error.
  */
-export type AskerNow = () => Asker | undefined;
+export type CurrentPrincipal = () => Principal | undefined;
 
 /** A login is valid only while the user still has the password hash that it was checked against. */
 interface Login {
@@ -34,11 +34,11 @@ export class V2Access {
     this.#passwords = passwords;
   }
 
-  async admit(request: IncomingMessage, wish: Wish): Promise<AskerNow> {
+  async admit(request: IncomingMessage, required: RequiredAccess): Promise<CurrentPrincipal> {
     const login = this.#state.users.enabled ? await this.#logIn(request) : undefined;
-    const asker = () => this.#allowed(login, wish);
-    asker();
-    return asker;
+    const principal = () => this.#allowed(login, required);
+    principal();
+    return principal;
   }
 
   async #logIn({ headers }: IncomingMessage): Promise<Login> {
@@ -51,21 +51,21 @@ export class V2Access {
     return { user: name, hash };
   }
 
-  #allowed(login: Login | undefined, wish: Wish): Asker | undefined {
+  #allowed(login: Login | undefined, required: RequiredAccess): Principal | undefined {
     const { users, access } = this.#state;
     if (!users.enabled) return undefined;
     if (login?.hash === undefined) throw refusal();
     const { user, hash } = login;
     if (users.user(user)?.password.equals(hash) !== true) throw refusal();
-    const asker = { user, authRevision: users.revision, isMember: false };
+    const principal = { user, authRevision: users.revision, isMember: false };
     try {
-      if (wish === 'root') access.requireRoot(asker);
-      else access.requireRead(asker, ALL.key, ALL.end);
-      if (wish === 'write') access.requireWrite(asker, ALL.key, ALL.end);
+      if (required === 'root') access.requireRoot(principal);
+      else access.requireRead(principal, ALL.key, ALL.end);
+      if (required === 'write') access.requireWrite(principal, ALL.key, ALL.end);
     } catch (error) {
       throw isNodeError(error) ? refusal() : error;
     }
-    return asker;
+    return principal;
   }
 }
 

@@ -6,7 +6,7 @@ import type { Passwords } from '../../auth/types.ts';
 import { isNodeError } from '../../errors.ts';
 import type { PeerTraffic } from '../../peer/traffic.ts';
 import { RpcError } from '../../rpc/status.ts';
-import { answer } from '../answer.ts';
+import { respond } from '../respond.ts';
 import { V2Access } from './access.ts';
 import { V2Error } from './errors.ts';
 import { V2Expiry } from './expiry.ts';
@@ -14,13 +14,13 @@ import { V2History } from './history.ts';
 import { V2Keys } from './keys.ts';
 import { V2Members } from './members.ts';
 import { BAD_ESCAPE } from './request.ts';
-import { type RaftFigures, V2Stats } from './stats.ts';
+import { type RaftStats, V2Stats } from './stats.ts';
 import { type V2Backend, V2Store } from './store.ts';
-import { answerUsers } from './users.ts';
+import { handleAuth } from './users.ts';
 
 export interface V2Deps {
   readonly backend: V2Backend;
-  readonly figures: RaftFigures;
+  readonly figures: RaftStats;
   readonly traffic: PeerTraffic;
   readonly passwords: Passwords;
   readonly logger: Logger;
@@ -54,7 +54,7 @@ export class V2Api {
     } catch (error) {
       const { index, status, body } = v2ErrorOf(error);
       response.setHeader('x-etcd-index', index);
-      answer(response, status, body, 'application/json');
+      respond(response, status, body, 'application/json');
     }
     // Drains the rest of the body, which would otherwise block the connection.
     request.resume();
@@ -63,7 +63,7 @@ export class V2Api {
   async #route(request: IncomingMessage, response: ServerResponse): Promise<void> {
     // URL is not used, because it would normalise some characters of a key.
     const [path = '', query = ''] = request.url?.split(/\?(.*)/s) ?? [];
-    if (BAD_ESCAPE.test(path)) return answer(response, 400, '400 Bad Request');
+    if (BAD_ESCAPE.test(path)) return respond(response, 400, '400 Bad Request');
     const [, , area, name = ''] = path.split('/');
     await this.#backend.catchUp?.waitOrAcceptStale();
     switch (area) {
@@ -80,10 +80,10 @@ export class V2Api {
         return this.#stats.handle(name, request, response);
       case 'auth': {
         const { enabled } = this.#backend.state.users;
-        return answerUsers(path.slice('/v2/auth/'.length), enabled, request, response);
+        return handleAuth(path.slice('/v2/auth/'.length), enabled, request, response);
       }
       default:
-        answer(response, 404, '404 page not found\n');
+        respond(response, 404, '404 page not found\n');
     }
   }
 }

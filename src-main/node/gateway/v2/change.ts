@@ -125,7 +125,7 @@ class Planner {
   }
 
   #isDir(path: string): boolean {
-    return (this.#look(dirKey(path)) ?? readDir(this.#state, path)) !== undefined;
+    return (this.#read(dirKey(path)) ?? readDir(this.#state, path)) !== undefined;
   }
 
   /** Any previous node at this path has been removed or is overwritten. */
@@ -219,7 +219,7 @@ class Planner {
     const last = readKey(this.#state, key);
     const number = Math.max(this.#state.revision, this.#names.last, Number(last?.value ?? 0)) + 1;
     const name = String(number).padStart(NAME_DIGITS, '0');
-    if (last === undefined) this.#look(key);
+    if (last === undefined) this.#read(key);
     else this.#compare.push(lessThan(Buffer.from(key), Buffer.from(name)));
     this.#put(key, name);
     const place = `${path === ROOT_DIR ? '' : path}/${name}`;
@@ -230,23 +230,23 @@ class Planner {
 
   #makeParents(path: string): void {
     for (let dir = parentOf(path); dir !== ROOT_DIR; dir = parentOf(dir)) {
-      if (this.#look(dirKey(dir)) !== undefined) return;
-      if (this.#look(fileKey(dir)) !== undefined) throw this.#error('NotADirectory', dir);
+      if (this.#read(dirKey(dir)) !== undefined) return;
+      if (this.#read(fileKey(dir)) !== undefined) throw this.#error('NotADirectory', dir);
       this.#put(dirKey(dir), '');
     }
   }
 
   #find(path: string): V2Node | undefined {
-    const file = path === ROOT_DIR ? undefined : this.#look(fileKey(path));
-    const own = file ?? this.#look(dirKey(path)) ?? readDir(this.#state, path);
+    const file = path === ROOT_DIR ? undefined : this.#read(fileKey(path));
+    const own = file ?? this.#read(dirKey(path)) ?? readDir(this.#state, path);
     if (own === undefined && path !== ROOT_DIR) return undefined;
     const dir = file === undefined;
-    const about = this.#look(aboutKey(dir ? dirKey(path) : fileKey(path)));
+    const about = this.#read(aboutKey(dir ? dirKey(path) : fileKey(path)));
     return nodeOf(path, dir, own, aboutOf(about), this.#nowMs);
   }
 
   /** Reads a key, and makes the transaction fail if the key changes before the commit. */
-  #look(key: string): KeyValue | undefined {
+  #read(key: string): KeyValue | undefined {
     if (this.#seen.has(key)) return this.#seen.get(key);
     const kv = readKey(this.#state, key);
     this.#seen.set(key, kv);

@@ -67,10 +67,10 @@ export class V2Expiry {
     clearTimeout(this.#timer);
     this.#timerAtMs = atMs;
     const delayMs = Math.min(Math.max(atMs - Date.now(), 0), MAX_TIMER_MS);
-    this.#timer = setTimeout(() => this.#look(), delayMs);
+    this.#timer = setTimeout(() => this.#removeExpired(), delayMs);
   }
 
-  #look(): void {
+  #removeExpired(): void {
     this.#timerAtMs = Number.POSITIVE_INFINITY;
     const { backend } = this.#deps;
     const waitMs = backend.status().leader === backend.memberId ? 0 : OTHERS_WAIT_MS;

@@ -23,7 +23,7 @@ const MAX_EVENTS = 1000;
 /** Limits the total size of the history when values are large. */
 const MAX_CHARACTERS = 32 * 1024 * 1024;
 
-interface Happened {
+interface HistoryEntry {
   index: number;
   /** The path of the affected node. */
   key: string;
@@ -49,7 +49,7 @@ export class V2History {
   readonly #state: StateMachine;
   readonly #logger: Logger;
   readonly #waiters = new Map<Waiter, number>();
-  #events: Happened[] = [];
+  #events: HistoryEntry[] = [];
   #characters = 0;
   /** The history is complete from this index on. */
   #firstIndex = 0;
@@ -120,11 +120,11 @@ export class V2History {
     });
   }
 
-  #add(happened: Happened): void {
+  #add(happened: HistoryEntry): void {
     this.#events.push(happened);
     this.#characters += happened.line.length;
     while (this.#events.length > MAX_EVENTS || this.#characters > MAX_CHARACTERS) {
-      const { index, line } = this.#events.shift() as Happened;
+      const { index, line } = this.#events.shift() as HistoryEntry;
       this.#characters -= line.length;
       this.#firstIndex = index + 1;
     }
@@ -160,7 +160,7 @@ export class V2History {
  * Like `concerns`, for past events (event_history.go). It also matches hidden nodes, and waiters inside a removed
  * directory.
  */
-function concerned(happened: Happened, waiter: Waiter): boolean {
+function concerned(happened: HistoryEntry, waiter: Waiter): boolean {
   const { key, removedDir } = happened;
   const { path, recursive } = waiter;
   if (removedDir !== undefined && path.startsWith(`${removedDir}/`)) return true;
@@ -170,7 +170,7 @@ function concerned(happened: Happened, waiter: Waiter): boolean {
 }
 
 /** Returns true if a live event matches a waiter, by etcd's rules (server/etcdserver/api/v2store/watcher_hub.go). */
-function concerns({ key, removed }: Happened, { path, recursive }: Waiter): boolean {
+function concerns({ key, removed }: HistoryEntry, { path, recursive }: Waiter): boolean {
   if (key === path || removed.has(path)) return true;
   const top = path === '/' ? '' : path;
   // A hidden node is visible only to waiters that name it.
@@ -178,7 +178,7 @@ function concerns({ key, removed }: Happened, { path, recursive }: Waiter): bool
 }
 
 /** Converts the v3 events of one or more revisions to v2 events. */
-function happenings(events: readonly WatchEvent[]): Happened[] {
+function happenings(events: readonly WatchEvent[]): HistoryEntry[] {
   const revisions = new Map<number, WatchEvent[]>();
   for (const event of events) {
     const index = event.kv?.modRevision ?? 0;
@@ -189,7 +189,7 @@ function happenings(events: readonly WatchEvent[]): Happened[] {
   return [...revisions].flatMap(([index, changes]) => eventsOf(index, changes));
 }
 
-function eventsOf(index: number, changes: readonly WatchEvent[]): Happened[] {
+function eventsOf(index: number, changes: readonly WatchEvent[]): HistoryEntry[] {
   const keys = new Map(changes.map((change) => [change.kv?.key.toString() ?? '', change]));
   const record = eventOf(keys.get(LAST_CHANGE)?.kv);
   if (record === undefined) return [...keys].flatMap((entry) => byOthers(index, ...entry));
@@ -210,7 +210,7 @@ function eventsOf(index: number, changes: readonly WatchEvent[]): Happened[] {
   return [happened(index, event, new Set(removed))];
 }
 
-function happened(index: number, event: V2Event, removed: Happened['removed']): Happened {
+function happened(index: number, event: V2Event, removed: HistoryEntry['removed']): HistoryEntry {
   const { action, node, prevNode } = atIndex(event, index);
   const line = `${JSON.stringify({ action, node, prevNode })}\n`;
   const { key = '' } = node;
@@ -221,7 +221,7 @@ function happened(index: number, event: V2Event, removed: Happened['removed']): 
 const valueIn = (kv: KeyValue | undefined) => kv && { value: kv.value.toString() };
 
 /** Converts a change that a v3 client, such as the app, made directly to a v2 key. */
-function byOthers(index: number, key: string, { type, kv, prevKv }: WatchEvent): Happened[] {
+function byOthers(index: number, key: string, { type, kv, prevKv }: WatchEvent): HistoryEntry[] {
   const path = pathOf(key);
   if (path === undefined || path === ROOT_DIR) return [];
   const dir = key.endsWith('/');

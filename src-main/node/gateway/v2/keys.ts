@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Backend } from '../../api/backend.ts';
 import { HalfRequests } from '../../rpc/h2/half-requests.ts';
 import { readBody } from '../body.ts';
-import type { AskerNow, V2Access } from './access.ts';
+import type { CurrentPrincipal, V2Access } from './access.ts';
 import type { V2History, Waiter } from './history.ts';
 import { allows, reply } from './reply.ts';
 import { Fields, nodePath, parseRequest, type V2Read } from './request.ts';
@@ -47,17 +47,17 @@ export class V2Keys {
     const { read, change, isBrief } = parseRequest(method, nodePath(pathname), fields, Date.now());
     const isPlainRead = change === undefined && !read.wait;
     if (!isPlainRead && backend.catchUp?.isDone === false) await backend.linearizableRead();
-    const asker = await access.admit(request, change === undefined ? 'read' : 'write');
+    const principal = await access.admit(request, change === undefined ? 'read' : 'write');
     // As in etcd, `quorum` overrides `wait`.
-    if (read.wait && !read.quorum) return this.#wait(read, asker, request, response);
-    const answer = change === undefined ? store.read(read) : store.change(change, asker());
+    if (read.wait && !read.quorum) return this.#wait(read, principal, request, response);
+    const answer = change === undefined ? store.read(read) : store.change(change, principal());
     // A quorum read, and an error that quotes a key, can come from a newer state than the one that admitted the caller.
     const { event, index } = await answer.catch((error: unknown) => {
-      asker();
+      principal();
       throw error;
     });
-    if (change === undefined) asker();
-    this.#tellIndices(response, index);
+    if (change === undefined) principal();
+    this.#setIndexHeaders(response, index);
     const { action, node, prevNode } = event;
     const isNew = action === 'create' || (action === 'set' && prevNode === undefined);
     const body =
@@ -78,19 +78,19 @@ export class V2Keys {
   /** Sends the headers immediately, and each event as it occurs. */
   #wait(
     { path, recursive, waitIndex, stream }: V2Read,
-    asker: AskerNow,
+    principal: CurrentPrincipal,
     request: IncomingMessage,
     response: ServerResponse,
   ): void {
     const { history, backend } = this.#deps;
     const take = (line: string): boolean => {
-      if (!isAllowed(asker)) return false;
+      if (!isAllowed(principal)) return false;
       response.write(line);
       return stream && response.writableLength <= MAX_UNREAD_BYTES;
     };
     const since = history.since(waitIndex);
     const waiter: Waiter = { path, recursive, take, end: () => response.end() };
-    this.#tellIndices(response, backend.state.revision);
+    this.#setIndexHeaders(response, backend.state.revision);
     response.setHeader('content-type', 'application/json');
     history.wait(waiter, since);
     response.once('close', () => history.leave(waiter));
@@ -98,7 +98,7 @@ export class V2Keys {
     response.flushHeaders();
   }
 
-  #tellIndices(response: ServerResponse, index: number): void {
+  #setIndexHeaders(response: ServerResponse, index: number): void {
     const { commitIndex, raftTerm } = this.#deps.backend.status();
     response.setHeader('x-etcd-index', index);
     response.setHeader('x-raft-index', commitIndex);
@@ -107,9 +107,9 @@ export class V2Keys {
 }
 
 /** Rechecks the permission, which may have been revoked. */
-function isAllowed(asker: AskerNow): boolean {
+function isAllowed(principal: CurrentPrincipal): boolean {
   try {
-    asker();
+    principal();
     return true;
   } catch {
     return false;

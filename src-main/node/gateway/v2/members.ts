@@ -5,8 +5,8 @@ import type { Member } from '../../../proto/etcd/rpc.ts';
 import { grpcError } from '../../api/errors.ts';
 import { isNodeError } from '../../errors.ts';
 import { HalfRequests } from '../../rpc/h2/half-requests.ts';
-import { answer } from '../answer.ts';
 import { readBody } from '../body.ts';
+import { respond } from '../respond.ts';
 import type { V2Access } from './access.ts';
 import { allows, reply } from './reply.ts';
 import type { V2Backend } from './store.ts';
@@ -38,7 +38,7 @@ export class V2Members {
   machines(request: IncomingMessage, response: ServerResponse): void {
     if (!allows(request.method, ['GET', 'HEAD'], response)) return;
     const urls = this.#backend.members().flatMap(({ clientURLs }) => clientURLs);
-    answer(response, 200, urls.sort().join(', '));
+    respond(response, 200, urls.sort().join(', '));
   }
 
   /** `name` is what follows `/v2/members/`. */

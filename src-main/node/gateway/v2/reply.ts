@@ -1,9 +1,9 @@
 import type { ServerResponse } from 'node:http';
-import { answer } from '../answer.ts';
+import { respond } from '../respond.ts';
 
 /** Sends JSON with a trailing newline, as etcd does. */
 export function reply(response: ServerResponse, status: number, body: unknown): void {
-  answer(response, status, `${JSON.stringify(body)}\n`, 'application/json');
+  respond(response, status, `${JSON.stringify(body)}\n`, 'application/json');
 }
 
 /** Responds with 405 and returns false if the method is not allowed. */
@@ -14,6 +14,6 @@ export function allows(
 ): boolean {
   if (method !== undefined && methods.includes(method)) return true;
   response.setHeader('allow', methods.join());
-  answer(response, 405, 'Method Not Allowed\n');
+  respond(response, 405, 'Method Not Allowed\n');
   return false;
 }

@@ -3,13 +3,13 @@ import { idToHex } from '../../../base/bytes.ts';
 import { EventKind, type RaftResponse, Role } from '../../../proto/raftdeck/inspect.ts';
 import type { LatencyHistogram } from '../../metrics/latency-histogram.ts';
 import type { PeerTraffic } from '../../peer/traffic.ts';
-import { answer } from '../answer.ts';
+import { respond } from '../respond.ts';
 import type { V2History } from './history.ts';
 import { allows, reply } from './reply.ts';
 import type { V2Backend, V2Store } from './store.ts';
 
 /** A member's Raft statistics. */
-export interface RaftFigures {
+export interface RaftStats {
   inspectRaft(afterEvent: number): RaftResponse;
   /** Heartbeat round-trip times since startup. */
   readonly roundTrips: ReadonlyMap<bigint, LatencyHistogram>;
@@ -19,7 +19,7 @@ export interface RaftFigures {
 
 export interface V2StatsDeps {
   readonly backend: V2Backend;
-  readonly figures: RaftFigures;
+  readonly figures: RaftStats;
   readonly traffic: PeerTraffic;
   readonly store: V2Store;
   readonly history: V2History;
@@ -41,7 +41,7 @@ export class V2Stats {
       ['store', () => ({ ...store.counts, watchers: history.waiterCount })],
     ]);
     const page = pages.get(name);
-    if (page === undefined) answer(response, 404, '404 page not found\n');
+    if (page === undefined) respond(response, 404, '404 page not found\n');
     else if (allows(request.method, ['GET'], response)) {
       const body = page();
       if (body !== undefined) reply(response, 200, body);

@@ -1,5 +1,5 @@
 import type { TxnResponse } from '../../../proto/etcd/rpc.ts';
-import type { Asker } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import type { Backend } from '../../api/backend.ts';
 import { checkTxnSize } from '../../api/checks.ts';
 import type { StateMachine } from '../../apply/types.ts';
@@ -15,7 +15,7 @@ export interface V2Backend extends Backend {
 }
 
 /** An event and the store's index at that time. */
-export interface V2Answer {
+export interface V2Result {
   event: V2Event;
   index: number;
 }
@@ -52,7 +52,7 @@ export class V2Store {
     this.#backend = backend;
   }
 
-  read({ path, quorum, recursive, sorted }: V2Read): Promise<V2Answer> {
+  read({ path, quorum, recursive, sorted }: V2Read): Promise<V2Result> {
     return this.#counted('gets', async () => {
       const { state } = this.#backend;
       if (quorum) await this.#backend.linearizableRead();
@@ -61,16 +61,17 @@ export class V2Store {
     });
   }
 
-  async change(change: V2Change, asker?: Asker): Promise<V2Answer> {
+  async change(change: V2Change, principal?: Principal): Promise<V2Result> {
     const { action } = change;
-    const run = () => (isFree(change) ? this.#change(change, asker) : this.#inTurn(change, asker));
+    const run = () =>
+      isFree(change) ? this.#change(change, principal) : this.#serialized(change, principal);
     if (action !== 'expire') return this.#counted(COUNTED[action], run);
     const answer = await run();
     this.counts.expireCount++;
     return answer;
   }
 
-  async #counted(what: Counted, run: () => Promise<V2Answer>): Promise<V2Answer> {
+  async #counted(what: Counted, run: () => Promise<V2Result>): Promise<V2Result> {
     try {
       const answer = await run();
       this.counts[`${what}Success`]++;
@@ -82,22 +83,22 @@ export class V2Store {
   }
 
   /** Serialises the changes of one path. If they ran concurrently, all but one would have to retry. */
-  async #inTurn(change: V2Change, asker?: Asker): Promise<V2Answer> {
+  async #serialized(change: V2Change, principal?: Principal): Promise<V2Result> {
     const { path } = change;
     const before = this.#busy.get(path);
-    const turn = (async () => {
+    const queued = (async () => {
       await before?.catch(() => {});
-      return this.#change(change, asker);
+      return this.#change(change, principal);
     })();
-    this.#busy.set(path, turn);
+    this.#busy.set(path, queued);
     try {
-      return await turn;
+      return await queued;
     } finally {
-      if (this.#busy.get(path) === turn) this.#busy.delete(path);
+      if (this.#busy.get(path) === queued) this.#busy.delete(path);
     }
   }
 
-  async #change(change: V2Change, asker?: Asker): Promise<V2Answer> {
+  async #change(change: V2Change, principal?: Principal): Promise<V2Result> {
     for (let isFresh = false; ; isFresh = true) {
       const plan = this.#plan(change, isFresh);
       if (plan === undefined) {
@@ -108,7 +109,7 @@ export class V2Store {
       const { response, revision } = await this.#backend.propose<'txn'>(
         { $case: 'txn', value: plan.txn },
         undefined,
-        asker,
+        principal,
       );
       if (!response.succeeded) continue;
       const event = atIndex(plan.event, revision);

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { answer } from '../answer.ts';
+import { respond } from '../respond.ts';
 import { allows, reply } from './reply.ts';
 
 const ROOT = { role: 'root', permissions: { kv: { read: ['/*'], write: ['/*'] } } };
@@ -10,7 +10,7 @@ const REFUSAL =
  * Serves `/v2/auth`; `path` is the rest of the URL. While authentication is disabled, reads get the responses of an
  * etcd without v2 users, which clients probe for.
  */
-export function answerUsers(
+export function handleAuth(
   path: string,
   isEnabled: boolean,
   request: IncomingMessage,
@@ -18,7 +18,7 @@ export function answerUsers(
 ): void {
   const [, kind, name = ''] = /^(enable$|users|roles)(?:\/(.*))?$/.exec(path) ?? [];
   if (kind === undefined) {
-    answer(response, 404, '404 page not found\n');
+    respond(response, 404, '404 page not found\n');
     return;
   }
   const isList = kind !== 'enable' && name === '';

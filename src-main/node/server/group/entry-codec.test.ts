@@ -27,7 +27,7 @@ test('a put is written and read as the generated codec does it', () => {
   for (const keyBytes of SIZES) {
     for (const valueBytes of SIZES) {
       const request = put({ key: bytes(keyBytes), value: bytes(valueBytes) });
-      const one = { id: id(), request, asker: undefined };
+      const one = { id: id(), request, principal: undefined };
       const data = encodeEntry(one.id, request);
       expect(data.equals(InternalRequest.encode(one).finish())).toBe(true);
       expect(printed(decodeEntry(data))).toBe(printed(InternalRequest.decode(data)));
@@ -39,9 +39,9 @@ test('a put is written and read as the generated codec does it', () => {
 test('a put says who asks for it as the generated codec does', () => {
   const request = put({ key: Buffer.from('k'), value: Buffer.from('v') });
   for (const user of ['ann', 'bob', 'bob', '', 'x'.repeat(300)]) {
-    const asker = { user, authRevision: 7, isMember: user === '' };
-    const one = { id: 5n, request, asker };
-    const data = encodeEntry(5n, request, asker);
+    const principal = { user, authRevision: 7, isMember: user === '' };
+    const one = { id: 5n, request, principal };
+    const data = encodeEntry(5n, request, principal);
     expect(data.equals(InternalRequest.encode(one).finish())).toBe(true);
     expect(decodeEntry(data)).toEqual(one);
   }

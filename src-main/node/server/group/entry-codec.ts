@@ -5,7 +5,7 @@
  */
 import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '../../../base/varint.ts';
 import type { PutRequest } from '../../../proto/etcd/rpc.ts';
-import { type Asker, InternalRequest } from '../../../proto/raftdeck/internal.ts';
+import { InternalRequest, type Principal } from '../../../proto/raftdeck/internal.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 
 const TAG_ID = 0x08;
@@ -13,14 +13,22 @@ const TAG_PUT = 0x12;
 const TAG_KEY = 0x0a;
 const TAG_VALUE = 0x12;
 /** The first byte of a two-byte tag. The second is 1. */
-const TAG_ASKER = 0xca;
+const TAG_PRINCIPAL = 0xca;
 const NOTHING: Buffer = Buffer.alloc(0);
 
-export function encodeEntry(id: bigint, request: InternalRequestBody, asker?: Asker): Buffer {
+export function encodeEntry(
+  id: bigint,
+  request: InternalRequestBody,
+  principal?: Principal,
+): Buffer {
   if (request.$case === 'put' && isPlain(request.value)) {
-    return encodePut(id, request.value, asker === undefined ? NOTHING : askerField(asker));
+    return encodePut(
+      id,
+      request.value,
+      principal === undefined ? NOTHING : principalField(principal),
+    );
   }
-  return Buffer.from(InternalRequest.encode({ id, request, asker }).finish());
+  return Buffer.from(InternalRequest.encode({ id, request, principal }).finish());
 }
 
 /** Decodes an entry. The request's buffers are views of `data`. Throws if the bytes are invalid. */
@@ -35,9 +43,9 @@ function isPlain({ key, value, lease, prevKv, ignoreValue, ignoreLease }: PutReq
   );
 }
 
-function encodePut(id: bigint, { key, value }: PutRequest, asker: Buffer): Buffer {
+function encodePut(id: bigint, { key, value }: PutRequest, principal: Buffer): Buffer {
   const putBytes = fieldBytes(key.length) + fieldBytes(value.length);
-  const data = Buffer.allocUnsafe(1 + MAX_VARINT_BYTES + fieldBytes(putBytes) + asker.length);
+  const data = Buffer.allocUnsafe(1 + MAX_VARINT_BYTES + fieldBytes(putBytes) + principal.length);
   data[0] = TAG_ID;
   let at = writeVarint64(data, Number(id >> 32n), Number(BigInt.asUintN(32, id)), 1);
   data[at] = TAG_PUT;
@@ -50,32 +58,35 @@ function encodePut(id: bigint, { key, value }: PutRequest, asker: Buffer): Buffe
   at = writeVarint(data, value.length, at + 1);
   data.set(value, at);
   at += value.length;
-  if (asker.length > 0) data.set(asker, at);
-  return data.subarray(0, at + asker.length);
+  if (principal.length > 0) data.set(principal, at);
+  return data.subarray(0, at + principal.length);
 }
 
 /** Returns the encoded principal, which is the last field of an entry and the same for all requests of a user. */
-function askerField(asker: Asker): Buffer {
-  let field = fields.get(asker);
+function principalField(principal: Principal): Buffer {
+  let field = fields.get(principal);
   if (field === undefined) {
-    field = Buffer.from(InternalRequest.encode({ id: 0n, request: undefined, asker }).finish());
-    fields.set(asker, field);
+    field = Buffer.from(InternalRequest.encode({ id: 0n, request: undefined, principal }).finish());
+    fields.set(principal, field);
   }
   return field;
 }
 
-const fields = new WeakMap<Asker, Buffer>();
+const fields = new WeakMap<Principal, Buffer>();
 
-function askerOf(field: Buffer): Asker | undefined {
+function principalOf(field: Buffer): Principal | undefined {
   if (!last.field.equals(field)) {
     // Copy the field, because a view would retain the whole entry.
-    last = { field: Buffer.from(field), asker: InternalRequest.decode(field).asker };
+    last = { field: Buffer.from(field), principal: InternalRequest.decode(field).principal };
   }
-  return last.asker;
+  return last.principal;
 }
 
 /** The last decoded principal. Consecutive entries often have the same one. */
-let last: { field: Buffer; asker: Asker | undefined } = { field: NOTHING, asker: undefined };
+let last: { field: Buffer; principal: Principal | undefined } = {
+  field: NOTHING,
+  principal: undefined,
+};
 
 function fieldBytes(length: number): number {
   return 1 + varintBytes(length) + length;
@@ -103,11 +114,11 @@ function decodePut(data: Buffer): InternalRequest | undefined {
   const value = lengthAt(data, key.end, TAG_VALUE);
   if (value === undefined || value.end !== put.end) return undefined;
   const isWhole = put.end === data.length;
-  if (!isWhole && (data[put.end] !== TAG_ASKER || data[put.end + 1] !== 1)) return undefined;
+  if (!isWhole && (data[put.end] !== TAG_PRINCIPAL || data[put.end + 1] !== 1)) return undefined;
   const id = (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0);
   const request = plainPut(data.subarray(key.start, key.end), data.subarray(value.start, put.end));
-  const asker = isWhole ? undefined : askerOf(data.subarray(put.end));
-  return { id, request: { $case: 'put', value: request }, asker };
+  const principal = isWhole ? undefined : principalOf(data.subarray(put.end));
+  return { id, request: { $case: 'put', value: request }, principal };
 }
 
 /** Returns the bounds of a field's content, or undefined if the tag differs or the field is truncated. */

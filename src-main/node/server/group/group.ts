@@ -1,5 +1,5 @@
 import type { Logger } from '../../../base/logger.ts';
-import type { Asker } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import { type Message, MessageType, type SnapshotHeader } from '../../../proto/raftdeck/raft.ts';
 import type { Caller } from '../../api/backend.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
@@ -125,14 +125,14 @@ export class RaftGroup {
    */
   propose(
     body: InternalRequestBody,
-    asker: Asker | undefined,
+    principal: Principal | undefined,
     caller?: Caller,
     onlyInTerm?: number,
   ): Promise<Applied> {
     if (this.#stopping) return Promise.reject(nodeError('Stopped'));
     const { leader } = this.raft;
     const deadlineMs = this.#deadlineMs();
-    const applied = this.proposals.add(body, deadlineMs, leader, caller, onlyInTerm, asker);
+    const applied = this.proposals.add(body, deadlineMs, leader, caller, onlyInTerm, principal);
     this.driver.wake();
     if (body.$case !== 'compaction') return applied;
     return applied.then((result) => {

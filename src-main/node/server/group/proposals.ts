@@ -1,6 +1,6 @@
 import type { CodedError } from '../../../base/errors.ts';
 import { IdTable } from '../../../base/id-table.ts';
-import type { Asker } from '../../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../../proto/raftdeck/internal.ts';
 import type { Caller } from '../../api/backend.ts';
 import type { ApplyResult, InternalRequestBody } from '../../apply/types.ts';
 import type { NodeErrorCode } from '../../errors.ts';
@@ -63,13 +63,13 @@ export class Proposals {
     leader: bigint,
     caller: Caller | undefined,
     onlyInTerm?: number,
-    asker?: Asker,
+    principal?: Principal,
   ): Promise<Applied> {
     if (this.#waiting.size >= MAX_PENDING_PROPOSALS) {
       return Promise.reject(nodeError('TooManyRequests'));
     }
     const { id, applied } = this.expect(deadlineMs, leader, caller, onlyInTerm);
-    this.#outbox.push({ id, data: encodeEntry(id, request, asker) });
+    this.#outbox.push({ id, data: encodeEntry(id, request, principal) });
     return applied;
   }
 

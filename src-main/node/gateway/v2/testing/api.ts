@@ -4,16 +4,16 @@ import type { LiveBackend } from '../../../api/testing/live-backend.ts';
 import { TEST_SECRETS } from '../../../api/testing/secrets.ts';
 import { PeerTraffic } from '../../../peer/traffic.ts';
 import { V2Api } from '../api.ts';
-import type { RaftFigures } from '../stats.ts';
+import type { RaftStats } from '../stats.ts';
 
 /** Creates the v2 API over a standalone state machine, with optional Raft statistics. */
 export function testApi(
   backend: LiveBackend,
   logger: Logger,
   stopping: AbortSignal,
-  figures: Partial<RaftFigures> = {},
+  figures: Partial<RaftStats> = {},
 ): V2Api {
-  const none: RaftFigures = {
+  const none: RaftStats = {
     inspectRaft: () => RaftResponse.fromPartial({ memberId: backend.memberId }),
     roundTrips: new Map(),
     appends: { sent: 0, received: 0 },

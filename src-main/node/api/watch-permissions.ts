@@ -1,4 +1,4 @@
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import { isNodeError } from '../errors.ts';
 import type { WatchSpec } from '../mvcc/types.ts';
 import { RpcStatus } from '../rpc/status.ts';
@@ -10,11 +10,11 @@ const ONE_KEY: Buffer = Buffer.alloc(0);
 /** Returns the cancel reason if the principal may not watch these keys. */
 export function watchRefusal(
   { access }: KnownState,
-  asker: Asker | undefined,
+  principal: Principal | undefined,
   { key, end = ONE_KEY }: WatchSpec,
 ): string | undefined {
   try {
-    access.requireRead(asker, key, end);
+    access.requireRead(principal, key, end);
     return undefined;
   } catch (error) {
     return refusalText(error);

@@ -1,7 +1,7 @@
 import type { ResponseSink } from '../rpc/service.ts';
 
 /** Writes stream messages one at a time, with backpressure. */
-export class Room<Response> {
+export class StreamWriter<Response> {
   readonly #responses: ResponseSink<Response>;
   readonly #signal: AbortSignal;
   #release: () => void = () => {};

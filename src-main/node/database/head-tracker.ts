@@ -20,8 +20,8 @@ export const BUMPED = 'another node has noticed it and advanced the revision';
  * The newest state of the database that this node has observed. Every result passes through here before a client or a cache
  * gets it, so that nothing from a different history is used.
  */
-export class Seen {
-  #head: Head = { turn: -1, revision: 1, compacted: -1, settings: -1, lastBatch: '', table: 0 };
+export class HeadTracker {
+  #head: Head = { sequence: -1, revision: 1, compacted: -1, settings: -1, lastBatch: '', table: 0 };
   #isReset = false;
   readonly #onReset: OnReset;
 
@@ -33,8 +33,8 @@ export class Seen {
     return this.#head;
   }
 
-  get turn(): number {
-    return this.#head.turn;
+  get sequence(): number {
+    return this.#head.sequence;
   }
 
   get revision(): number {
@@ -50,18 +50,18 @@ export class Seen {
    * that was known when the statement was sent, because responses can overtake each other; omit it for a read from an
    * older snapshot.
    */
-  saw(head: Head, from = -1): void {
+  observe(head: Head, from = -1): void {
     const reason = this.#isReset ? '' : divergence(this.#head, head, from);
     if (reason !== undefined) throw this.reset(reason, 'lost');
-    if (this.turn >= 0 && head.table !== this.#head.table) {
+    if (this.sequence >= 0 && head.table !== this.#head.table) {
       throw this.reset('the table head was dropped and created again', 'replaced');
     }
-    if (head.turn >= this.#head.turn) this.#head = head;
+    if (head.sequence >= this.#head.sequence) this.#head = head;
   }
 
-  /** Like `saw`, for a row of the log, which has only these fields. */
-  follow(turn: number, revision: number, lastBatch: string): void {
-    this.saw({ ...this.#head, turn, revision, lastBatch });
+  /** Like `observe`, for a row of the log, which has only these fields. */
+  follow(sequence: number, revision: number, lastBatch: string): void {
+    this.observe({ ...this.#head, sequence, revision, lastBatch });
   }
 
   /** Accepts restored tables that are known to be complete and to continue the history. */
@@ -70,10 +70,10 @@ export class Seen {
   }
 
   wrote(head: Head): void {
-    if (head.turn > this.#head.turn) this.#head = head;
+    if (head.sequence > this.#head.sequence) this.#head = head;
   }
 
-  /** Takes the node out of service: `saw` throws from now on. Returns the error for requests that are in progress. */
+  /** Takes the node out of service: `observe` throws from now on. Returns the error for requests that are in progress. */
   reset(reason: string, cause: ResetCause): Error {
     if (!this.#isReset) this.#onReset(reason, cause);
     this.#isReset = true;
@@ -83,9 +83,14 @@ export class Seen {
 
 /** Returns why `head` cannot follow `known`, or undefined if it can. */
 export function divergence(known: Head, head: Head, from: number): string | undefined {
-  if (known.turn < 0) return undefined;
-  if (head.turn < from) return `the database went back from commit ${from} to commit ${head.turn}`;
-  if (head.turn === known.turn && head.lastBatch !== known.lastBatch && head.lastBatch !== '') {
+  if (known.sequence < 0) return undefined;
+  if (head.sequence < from)
+    return `the database went back from commit ${from} to commit ${head.sequence}`;
+  if (
+    head.sequence === known.sequence &&
+    head.lastBatch !== known.lastBatch &&
+    head.lastBatch !== ''
+  ) {
     return `the database has a different commit at revision ${head.revision}`;
   }
   // This node may have seen more of the lost revisions than the node that advanced the revision.

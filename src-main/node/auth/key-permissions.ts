@@ -54,7 +54,7 @@ function spanOf(key: Uint8Array, rangeEnd: Uint8Array): Span {
 }
 
 /** The merged permissions of a user's roles. */
-export class KeyRights {
+export class KeyPermissions {
   readonly read: KeySpans;
   readonly write: KeySpans;
 

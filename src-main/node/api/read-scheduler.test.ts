@@ -1,15 +1,15 @@
 import { beforeEach, expect, test } from 'vitest';
 import { KeyValue } from '../../proto/etcd/kv.ts';
-import { costOf, ReadTurns } from './read-turns.ts';
+import { costOf, ReadScheduler } from './read-scheduler.ts';
 
 const LARGE_BYTES = 1024 * 1024;
 
 let timers: (() => void)[];
-let turns: ReadTurns;
+let turns: ReadScheduler;
 let read: string[];
 beforeEach(() => {
   timers = [];
-  turns = new ReadTurns({
+  turns = new ReadScheduler({
     nowMs: () => 0,
     setTimer: (_delayMs, callback) => {
       timers.push(callback);

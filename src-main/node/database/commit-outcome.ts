@@ -1,15 +1,15 @@
 import { type Connections, WRITE_SILENCE_MS } from './connections.ts';
 import { isConflict, isLost } from './errors.ts';
-import { KEPT_TURNS } from './history-cleaner.ts';
-import type { Ready } from './next-batch.ts';
+import { RETAINED_COMMITS } from './history-cleaner.ts';
+import type { PreparedBatch } from './next-batch.ts';
 
 /**
  * Determines the outcome of an ambiguous commit. Advancing the sequence number disables a statement that is still in
  * flight, so a batch that is not in the log by then never will be. The outcome is unknown if compaction may have
  * removed the batch from the log. Rejects if the check should be retried.
  */
-export async function fateOf(
-  { id, state, applied }: Ready,
+export async function commitOutcome(
+  { id, state, applied }: PreparedBatch,
   connections: Connections,
 ): Promise<'written' | 'lost' | 'unknown'> {
   try {
@@ -18,8 +18,8 @@ export async function fateOf(
       return session.run({
         text:
           'SELECT EXISTS (SELECT 1 FROM log WHERE last = $1 AND turn = $2 AND batch = $3), ' +
-          `compacted > $1 AND turn - ${KEPT_TURNS} > $2 FROM head`,
-        values: [applied.revision, state.head.turn + 1, id],
+          `compacted > $1 AND turn - ${RETAINED_COMMITS} > $2 FROM head`,
+        values: [applied.revision, state.head.sequence + 1, id],
       });
     }, WRITE_SILENCE_MS);
     if (isThere === 't') return 'written';

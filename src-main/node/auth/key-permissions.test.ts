@@ -1,18 +1,18 @@
 import { expect, it } from 'vitest';
 import { Permission_Type, Role } from '../../proto/etcd/authpb.ts';
-import { KeyRights } from './key-rights.ts';
+import { KeyPermissions } from './key-permissions.ts';
 
 const { READ, WRITE, READWRITE } = Permission_Type;
 type Grant = [type: Permission_Type, key: string, rangeEnd?: string];
 const bytes = (text: string) => Buffer.from(text, 'latin1');
 
-function rights(...grants: Grant[]): KeyRights {
+function rights(...grants: Grant[]): KeyPermissions {
   const keyPermission = grants.map(([permType, key, rangeEnd = '']) => ({
     permType,
     key: bytes(key),
     rangeEnd: bytes(rangeEnd),
   }));
-  return new KeyRights([Role.fromPartial({ keyPermission })]);
+  return new KeyPermissions([Role.fromPartial({ keyPermission })]);
 }
 
 const mayRead = (grants: Grant[], key: string, rangeEnd = '') =>

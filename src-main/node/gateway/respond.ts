@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 
-export function answer(
+export function respond(
   response: ServerResponse,
   status: number,
   body: string | Buffer,

@@ -1,4 +1,4 @@
-import type { Asker } from '../../proto/raftdeck/internal.ts';
+import type { Principal } from '../../proto/raftdeck/internal.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { SignedTokens } from '../auth/types.ts';
 import type { CallContext } from '../rpc/service.ts';
@@ -13,7 +13,7 @@ const MAX_VERIFIED = 10_000;
 type Verified = NonNullable<Awaited<ReturnType<SignedTokens['verify']>>>;
 
 /** Identifies the caller by its token, or else by the common name in its client certificate. */
-export class Askers {
+export class Authenticator {
   readonly #backend: Backend;
   readonly #deps: ApiDeps;
   readonly #users: AccessTable;
@@ -28,18 +28,18 @@ export class Askers {
   }
 
   /** True if authentication is enabled. */
-  get isOn(): boolean {
+  get isEnabled(): boolean {
     return this.#users.enabled;
   }
 
   /** Returns undefined for an anonymous caller, or while authentication is disabled. Throws InvalidAuthToken. */
-  of(context: CallContext): Asker | undefined {
+  of(context: CallContext): Principal | undefined {
     if (!this.#users.enabled) return undefined;
     const token = tokenOf(context);
     if (token === undefined) return this.#byCertificate(context);
-    const asker = this.#read(token);
-    if (asker === undefined) throw apiError('InvalidAuthToken');
-    return asker;
+    const principal = this.#read(token);
+    if (principal === undefined) throw apiError('InvalidAuthToken');
+    return principal;
   }
 
   /** Returns true if `of` needs no prior token lookup, as for every call except a client's first. */
@@ -49,7 +49,7 @@ export class Askers {
   }
 
   /** Looks up or verifies the call's token, so that `of` recognises it if it is valid. */
-  async meet(context: CallContext): Promise<void> {
+  async resolveToken(context: CallContext): Promise<void> {
     const token = tokenOf(context);
     if (token === undefined || this.knows(context)) return;
     const { signed } = this.#deps.secrets;
@@ -68,7 +68,7 @@ export class Askers {
     return response.token;
   }
 
-  #read(token: string): Asker | undefined {
+  #read(token: string): Principal | undefined {
     if (this.#deps.secrets.signed === undefined) return this.#simple.read(token);
     const verified = this.#verified.get(token);
     if (verified === undefined || verified.expiresAtMs > this.#deps.clock.nowMs()) return verified;
@@ -93,7 +93,7 @@ export class Askers {
     this.#verified.set(token, verified);
   }
 
-  #byCertificate({ commonName, metadata }: CallContext): Asker | undefined {
+  #byCertificate({ commonName, metadata }: CallContext): Principal | undefined {
     if (commonName === undefined || commonName === '') return undefined;
     // etcd's JSON gateway presents its own certificate for every client, so that name must not be trusted.
     if (metadata.get('grpcgateway-accept') !== undefined) return undefined;

@@ -12,7 +12,7 @@ export interface TableSize {
 }
 
 /** The commit statistics of a database-backed node. */
-export class DatabaseFigures {
+export class CommitStats {
   /** Keys put or deleted, in all commits. */
   changes = 0;
   /** Commits that were retried because of a conflict with another node. */
@@ -20,12 +20,12 @@ export class DatabaseFigures {
   /** Commit latency, from the first statement to the confirmation: 0.5 ms to 8 s. */
   readonly commits = new LatencyHistogram(0.5, 15);
   /** The part of the commit latency spent waiting for the lock on `head`. */
-  readonly turns = new LatencyHistogram(0.5, 15);
+  readonly lockWaits = new LatencyHistogram(0.5, 15);
 }
 
 /** The database metrics that /metrics exposes. */
 export interface DatabaseMetrics {
-  figures: DatabaseFigures;
+  stats: CommitStats;
   isUp: boolean;
   /** `waiting` counts the statements that are waiting for a connection. */
   connections: { busy: number; idle: number; waiting: number };

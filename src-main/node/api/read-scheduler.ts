@@ -7,7 +7,7 @@ import { RpcError, RpcStatus } from '../rpc/status.ts';
  * The bytes read per event-loop tick before yielding: one or two milliseconds of work. A larger read gets a tick to
  * itself.
  */
-const TURN_BYTES = 512 * 1024;
+const TICK_BYTES = 512 * 1024;
 /** The overhead of an entry, as the number of bytes that could be copied in the same time. */
 const ENTRY_BYTES = 256;
 /** Smaller reads do not count against the budget. */
@@ -28,13 +28,13 @@ interface Waiting {
  * block the others. Clients are served round-robin, and a client that is not reading its responses waits, so they
  * cannot pile up. Small reads do not use up the budget.
  */
-export class ReadTurns {
+export class ReadScheduler {
   readonly #clock: Clock;
   /** The remaining budget of this tick. */
-  #leftBytes = TURN_BYTES;
+  #leftBytes = TICK_BYTES;
   /** The queued reads by client, least recently served first. */
   readonly #waiting = new Map<string, Waiting[]>();
-  #isNextAsked = false;
+  #isScheduled = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -67,7 +67,7 @@ export class ReadTurns {
 
   #spend(bytes: number): void {
     this.#leftBytes -= bytes;
-    if (this.#leftBytes <= 0) this.#askForNext(0);
+    if (this.#leftBytes <= 0) this.#scheduleNext(0);
   }
 
   #wait(waiting: Waiting): void {
@@ -75,18 +75,18 @@ export class ReadTurns {
     const others = this.#waiting.get(peer);
     if (others === undefined) this.#waiting.set(peer, [waiting]);
     else others.push(waiting);
-    this.#askForNext(RETRY_MS);
+    this.#scheduleNext(RETRY_MS);
   }
 
-  #askForNext(delayMs: number): void {
-    if (this.#isNextAsked) return;
-    this.#isNextAsked = true;
+  #scheduleNext(delayMs: number): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     this.#clock.setTimer(delayMs, () => this.#next());
   }
 
   #next(): void {
-    this.#isNextAsked = false;
-    this.#leftBytes = TURN_BYTES;
+    this.#isScheduled = false;
+    this.#leftBytes = TICK_BYTES;
     // A client with more reads goes to the back of the queue.
     for (const [peer, reads] of this.#waiting) {
       if (this.#leftBytes <= 0) break;
@@ -98,7 +98,7 @@ export class ReadTurns {
       if (first?.reader.aborted === true) first.fail(gone());
       else first?.read();
     }
-    if (this.#waiting.size > 0) this.#askForNext(RETRY_MS);
+    if (this.#waiting.size > 0) this.#scheduleNext(RETRY_MS);
   }
 }
 

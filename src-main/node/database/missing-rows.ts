@@ -34,7 +34,7 @@ export function nameOfRange({ key, end }: KeyRange): string {
 }
 
 /** The rows at one revision that must be loaded before the requests can run. */
-export class Wants {
+export class MissingRows {
   /** Keyed by `nameOf`. `value` is true if the value is needed too. */
   readonly keys = new Map<string, { key: Uint8Array; value: boolean }>();
   readonly spans: WantedSpan[] = [];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { encodeDelete, encodePut, revisionKey } from '../storage/schema/revisions.ts';
-import { type KeysAt, KnownKeys } from './known-keys.ts';
+import { KeyCache, type KeysAt } from './key-cache.ts';
 import { encodeEvents, type LogEvent } from './log-events.ts';
 
 function put(key: string, revision: number, value: string): LogEvent {
@@ -19,7 +19,7 @@ function endOf(known: KeysAt, key: string): string | null | undefined {
 }
 
 test('keys that a node has written are known, until others have written too much', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   known.wrote(2, 3, [put('a', 2, 'a2'), put('b', 3, 'b3')]);
   known.wrote(4, 5, [put('a', 4, 'a4'), deletion('b', 5)]);
   expect([known.revision, endOf(known, 'a'), endOf(known, 'b')]).toEqual([5, 'a4', null]);
@@ -33,14 +33,14 @@ test('keys that a node has written are known, until others have written too much
 });
 
 test('what was written behind something unknown is all that is known', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   known.wrote(4, 4, [put('b', 4, 'b4')]);
   expect([known.revision, endOf(known, 'a'), endOf(known, 'b')]).toEqual([4, undefined, 'b4']);
 });
 
 test('a small value keeps no memory but its place among the others', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   known.wrote(2, 3, [put('a', 2, 'a2'), put('b', 3, 'b3')]);
   const [a, b] = ['a', 'b'].map((key) => known.find(Buffer.from(key))) as [Buffer, Buffer];
   expect(a.buffer === b.buffer).toBe(true);
@@ -48,7 +48,7 @@ test('a small value keeps no memory but its place among the others', () => {
 });
 
 test('a huge key that was asked for is not kept, and pushes nothing out', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   const key = Buffer.alloc(33 * 1024 * 1024);
   known.learn([{ key, version: null }], 2);
@@ -56,14 +56,14 @@ test('a huge key that was asked for is not kept, and pushes nothing out', () => 
 });
 
 test('a key whose value has grown too large is no longer known', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   known.wrote(2, 2, [put('a', 2, 'a2')]);
   known.wrote(3, 3, [put('a', 3, 'x'.repeat(20_000))]);
   expect(endOf(known, 'a')).toBeUndefined();
 });
 
 test('once it is full it keeps few of the keys that pass, and one that comes again and again', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   const learn = (name: string) =>
     known.learn([{ key: Buffer.from(name), version: Buffer.alloc(16_000) }], 2);
   const namesOf = (kind: string, length: number) => Array.from({ length }, (_, i) => kind + i);
@@ -80,7 +80,7 @@ test('once it is full it keeps few of the keys that pass, and one that comes aga
 });
 
 test('keys are told as they will be after a batch, which changes nothing yet', () => {
-  const known = new KnownKeys();
+  const known = new KeyCache();
   known.wrote(2, 4, [put('a', 2, 'a2'), put('b', 3, 'b3'), put('c', 4, 'c4')]);
   const events = [put('a', 5, 'a5'), deletion('b', 6)];
   const ends = (keys: KeysAt) => ['a', 'b', 'c'].map((key) => endOf(keys, key));

@@ -1,8 +1,8 @@
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { isDelete, revisionUserKey, versionOf } from '../storage/schema/revisions.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';
+import { nameOf } from './missing-rows.ts';
 import { type Version, VersionRing } from './version-ring.ts';
-import { nameOf } from './wants.ts';
 
 const MAX_BYTES = 32 * 1024 * 1024;
 /**
@@ -16,7 +16,7 @@ const MAX_PAIR_BYTES = 16 * 1024;
 export const MAX_ROWS = 16;
 export const MAX_EVENT_BYTES = 64 * 1024;
 /** The maximum number of reads that bypass the cache after it fell behind. The backoff doubles each time. */
-const MAX_REST = 1_000;
+const MAX_BACKOFF = 1_000;
 
 /** The cached keys at one revision. */
 export interface KeysAt {
@@ -36,15 +36,15 @@ export interface LogRow {
  * A cache of recently used keys. Every read also fetches the log since the cache's revision and applies it, so the
  * cache never serves stale data, and most reads need nothing else from the database.
  */
-export class KnownKeys implements KeysAt {
+export class KeyCache implements KeysAt {
   readonly #versions = new VersionRing(MAX_BYTES);
   #newcomers = 0;
   /** The revision at which all cached versions are current. */
   #revision = 0;
   /** True if the last read of the log found no changes. */
   isQuiet = false;
-  #rest = 1;
-  #restsLeft = 0;
+  #backoff = 1;
+  #bypassesLeft = 0;
 
   /** 0 if the cache is empty. */
   get revision(): number {
@@ -53,8 +53,8 @@ export class KnownKeys implements KeysAt {
 
   /** Returns false while the cache is bypassed after a burst of changes. Each call counts down the backoff. */
   isOfUse(): boolean {
-    if (this.#restsLeft === 0) return true;
-    this.#restsLeft--;
+    if (this.#bypassesLeft === 0) return true;
+    this.#bypassesLeft--;
     return false;
   }
 
@@ -117,12 +117,12 @@ export class KnownKeys implements KeysAt {
       this.#revision = last;
     }
     if (this.#revision >= head) {
-      this.#rest = 1;
+      this.#backoff = 1;
       return;
     }
     this.#versions.clear();
-    this.#restsLeft = this.#rest;
-    this.#rest = Math.min(2 * this.#rest, MAX_REST);
+    this.#bypassesLeft = this.#backoff;
+    this.#backoff = Math.min(2 * this.#backoff, MAX_BACKOFF);
   }
 
   #set(key: Buffer, version: Version): void {

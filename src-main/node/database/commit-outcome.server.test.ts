@@ -3,7 +3,7 @@ import { inFull } from '../../../test/support/full.ts';
 import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
 import { Cable } from '../../services/testing/cable.ts';
 import { putRequest } from '../apply/testing/machine.ts';
-import { KEPT_TURNS } from './history-cleaner.ts';
+import { RETAINED_COMMITS } from './history-cleaner.ts';
 import type { DatabaseNode } from './node.ts';
 import { openNode } from './testing/nodes.ts';
 
@@ -13,7 +13,7 @@ const put = (node: DatabaseNode, key: string) =>
 describe.skipIf(!hasPostgres)('a write whose answer is lost is done once', inFull, () => {
   test.each([
     ['and answered, if the log still has it', 0, 'answered'],
-    ['and times out, if the log may have lost it', KEPT_TURNS, 'Timeout'],
+    ['and times out, if the log may have lost it', RETAINED_COMMITS, 'Timeout'],
   ])('%s', async (_, turns, told) => {
     const postgres = await sharedPostgres();
     const url = postgres.database();

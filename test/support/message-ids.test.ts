@@ -12,8 +12,7 @@ const THROWN =
   /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError|WrongClusterError)$/;
 const NAMED = /^(hint|message|why|reason)$/;
 /** Schema errors that only a hand-edited cluster definition can cause. */
-const INTERNAL =
-  /^(must be inside the cluster folder|x x is used twice)/;
+const INTERNAL = /^(must be inside the cluster folder|x x is used twice)/;
 
 function sentencesOf(file: string): string[] {
   const found: string[] = [];

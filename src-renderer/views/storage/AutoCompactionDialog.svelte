@@ -1,9 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type {
-  AutoCompaction,
-  AutoCompactionView,
-} from '../../../src-main/contract/storage/storage.ts';
+import type { AutoCompactionView } from '../../../src-main/contract/storage/auto-compaction.ts';
+import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';

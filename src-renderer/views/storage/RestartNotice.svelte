@@ -1,8 +1,6 @@
 <script lang="ts">
-import type {
-  AutoCompaction,
-  AutoCompactionView,
-} from '../../../src-main/contract/storage/storage.ts';
+import type { AutoCompactionView } from '../../../src-main/contract/storage/auto-compaction.ts';
+import type { AutoCompaction } from '../../../src-main/contract/storage/storage.ts';
 import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';

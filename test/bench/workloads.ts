@@ -79,7 +79,7 @@ export interface Group {
 const PUT_GOAL = { ratio: 1.5 };
 const LONE_PUT_GOAL = { ratio: 1.2 };
 const RANGE_GOAL = { ratio: 2 };
-const JSON_GOAL = { ratio: 2 };
+const JSON_GOAL = { ratio: 1 };
 /** One client makes few calls, and a server compiles only what it runs often. */
 const LONE_WARM_UP_MS = 1_500;
 /** Short, so that no server makes many more puts than the other. */

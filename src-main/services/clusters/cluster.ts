@@ -149,7 +149,13 @@ export class Cluster implements Disposable {
     const { id, nodes } = supervisor.definition;
     const endpoints = nodes.map(clientUrl);
     const settings = { ...localAccess(supervisor), ...access };
-    const identity = { id, traits, endpoints, supervisor, access: new Access(settings) };
+    const identity = {
+      id,
+      traits,
+      endpoints,
+      supervisor,
+      access: new Access(settings, times.clock),
+    };
     return new Cluster(identity, operationsDir, times);
   }
 

@@ -126,7 +126,7 @@ export class RemoteClusters {
       clusterId: this.#clusterIds.get(id),
       onChange: (etcdId: bigint, previous?: bigint) => this.#clusterIds.set(id, etcdId, previous),
     };
-    const remote = { id, endpoints, access: new Access(profiles.settings(id)), saved };
+    const remote = { id, endpoints, access: new Access(profiles.settings(id), times.clock), saved };
     return clusters.add(Cluster.remote(remote, traits, operationsDir(registry, id), times));
   }
 }

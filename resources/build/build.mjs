@@ -1,6 +1,6 @@
-// `npm run build`: main and renderer side by side, since each of them keeps one core busy. With --if-needed nothing is
-// built while no source is newer than the last whole build; with --if-packing only where npm makes a package of it, from
-// here or from a git address.
+// Implements `npm run build`. Main and renderer are built concurrently, because each uses one core. --if-needed skips
+// the build if no source is newer than the last complete one. --if-packing builds only when npm packs the project, from
+// here or from a git URL.
 import '../../bin/needs-node.js';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,7 +12,7 @@ const stamp = join(root, 'dist', 'built');
 /** A build reads these folders and the files at the top level. */
 const SOURCES = ['src-main', 'src-renderer', 'resources'];
 
-/** Folders are looked at too: they change when a file in them is removed. */
+/** Folders are checked too, because removing a file changes their mtime. */
 function isBuilt() {
   const builtMs = statSync(stamp, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const files = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile());
@@ -23,7 +23,7 @@ function isBuilt() {
 }
 
 async function run(script) {
-  // Through a shell: on Windows npm is a batch file.
+  // A shell is needed because npm is a batch file on Windows.
   const options = { cwd: root, stdio: 'inherit', shell: true };
   const [status] = await once(spawn(`npm run --silent ${script}`, options), 'exit');
   return status === 0;

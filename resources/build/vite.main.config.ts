@@ -1,14 +1,14 @@
 /*
- * Three programs, chosen by --mode, each as a few files: they would read hundreds otherwise, packages included, before they do
- * anything. They stand as deep as the parts that look for the node from their own place. What loads binaries or threads by file
- * name stays outside.
+ * Bundles one of three programs, chosen by --mode, into a few files, so that it does not load hundreds at startup. The
+ * bundles have the same folder depth as the sources that locate the node by a relative path. Packages that load
+ * binaries or worker threads by file name stay external.
  */
 import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin, transformWithOxc, type UserConfig } from 'vite';
 
 const PRELOAD = 'src-main/hosts/electron/preload.cts';
 
-/** CommonJS among modules, and it imports nothing: only its types are taken away. */
+/** The preload script is CommonJS and has no imports, so only its types are stripped. */
 const preload: Plugin = {
   name: 'preload',
   async generateBundle() {
@@ -17,7 +17,7 @@ const preload: Plugin = {
   },
 };
 
-/** Only that can be loaded by start/code-cache.ts. */
+/** start/code-cache.ts can only load CommonJS. */
 const commonJs: Plugin = {
   name: 'common-js',
   outputOptions: (given) => ({ ...given, format: 'cjs', strict: true, dynamicImportInCjs: false }),
@@ -46,7 +46,7 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
     plugins: [commonJs, builtNode],
     input: { cli: 'src-main/hosts/cli/main.ts', ...keyFileReader, ...codeCache },
   },
-  // Modules: Electron waits for what its entry awaits.
+  // An ES module, because Electron waits for the top-level await of its entry point.
   app: {
     plugins: [preload],
     input: { window: 'src-main/hosts/electron/main.ts', ...keyFileReader },

@@ -12,7 +12,7 @@ export default defineConfig({
     target: 'es2022',
     sourcemap: true,
     license: { fileName: 'licenses.md' },
-    // The page's policy lets fonts come from files only, and small ones would become data: addresses.
+    // The security policy allows fonts only from files, so small ones must not be inlined as data: URLs.
     assetsInlineLimit: 0,
     rolldownOptions: { checks: { pluginTimings: false } },
   },

@@ -3,12 +3,12 @@ import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-/** As electron-builder calls the systems, and as npm does. */
+/** Maps electron-builder's platform names to npm's. */
 const NPM_OS: Readonly<Record<string, string>> = { linux: 'linux', mac: 'darwin', win: 'win32' };
 
 /**
- * Installs what the app needs at run time for another machine: npm alone knows which binaries belong there, and checks
- * them against the lock file. The checkout's own node_modules has those of this machine, and stays as it is.
+ * Installs the run-time dependencies for another platform. npm selects the right binaries and verifies them against the
+ * lock file. The checkout's own node_modules is not changed.
  */
 export function installModules(os: string, arch: string): void {
   const folder = join(ROOT, 'dist', 'modules', `${os}-${arch}`);
@@ -25,7 +25,7 @@ export function installModules(os: string, arch: string): void {
     stdio: ['ignore', 'ignore', 'inherit'],
     shell: isWindows,
   });
-  // npm leaves out without a word what it cannot fetch, if it is optional, as binaries are.
+  // npm silently skips optional dependencies, such as binaries, that it cannot download.
   const binaries = join(folder, 'node_modules', '@lmdb', `lmdb-${NPM_OS[os]}-${arch}`);
   if (!existsSync(binaries)) throw new Error(`npm has fetched no LMDB for ${os}-${arch}`);
 }

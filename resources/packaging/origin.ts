@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 
-/** What a package says of where it comes from. */
+/** The origin that a package records. */
 export interface Origin {
-  /** The address of the repository that builds it, for a browser; null if that has none. */
+  /** The web address of the repository, or null if it has none. */
   homepage: string | null;
-  /** Who made the commit that is built. */
+  /** The author of the commit that is built. */
   author: { name: string; email: string } | null;
 }
 
@@ -19,7 +19,7 @@ export function originOf(env: NodeJS.ProcessEnv, folder: string): Origin {
   };
 }
 
-/** Of `https://user:token@host/path.git`, `git@host:path` or `ssh://git@host/path`; null for a folder. */
+/** Converts `https://user:token@host/path.git`, `git@host:path` or `ssh://git@host/path`. Returns null for a folder. */
 export function webAddress(remote: string): string | null {
   const [, host, path] =
     /^(?:https?|ssh):\/\/(?:[^@/]*@)?([^:/]+)(?::\d+)?\/(.+)$/.exec(remote) ??

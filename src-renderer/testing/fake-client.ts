@@ -1,4 +1,4 @@
-/** For tests: a client whose answers and streams the test drives. */
+/** A client whose responses and streams the test controls. */
 import type { CallInput, CallName, CallOutput } from '../../src-main/contract/calls.ts';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import { quorumOf } from '../../src-main/contract/members/quorum.ts';
@@ -29,7 +29,7 @@ export class FakeClient {
   received = 0;
   readonly #answers = new Map<CallName, (input: unknown) => unknown>();
 
-  /** As the type that the code under test wants. */
+  /** This object, cast to the type that the code under test expects. */
   get client(): ContractClient {
     return this as unknown as ContractClient;
   }
@@ -42,7 +42,7 @@ export class FakeClient {
     });
   }
 
-  /** From now on calls of this name are answered at once, by `answer`. */
+  /** Makes calls of this name resolve immediately with the result of `answer`. */
   answer<N extends CallName>(
     name: N,
     answer: (input: CallInput<N>) => CallOutput<N> | Promise<CallOutput<N>>,
@@ -50,7 +50,7 @@ export class FakeClient {
     this.#answers.set(name, answer as (input: unknown) => unknown);
   }
 
-  /** It is always there. */
+  /** The fake connection is always open. */
   onState(listener: (state: 'open') => void): () => void {
     listener('open');
     return () => {};
@@ -78,7 +78,7 @@ export class FakeClient {
     };
   }
 
-  /** The newest call or stream of a name. */
+  /** Returns the most recent call with this name. */
   lastCall(name: CallName): MadeCall {
     const call = this.calls.findLast((made) => made.name === name);
     if (call === undefined) throw new Error(`no call ${name}`);
@@ -144,7 +144,7 @@ export function node(name: string, change: Partial<NodeView> = {}): NodeView {
   };
 }
 
-/** A node that was stopped, or ended as told. */
+/** Returns a node that is stopped, crashed or paused. */
 export function downNode(
   name: string,
   state: 'stopped' | 'crashed' | 'paused' = 'stopped',

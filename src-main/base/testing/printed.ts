@@ -1,4 +1,4 @@
-/** Everything in a message as text: comparing large buffers octet by octet takes a test's time. */
+/** Converts a message to text, because comparing large buffers byte by byte is slow. */
 export function printed(message: unknown): string {
   return JSON.stringify(plain(message));
 }

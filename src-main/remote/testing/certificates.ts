@@ -1,4 +1,4 @@
-/** Certificates of an authority of the test's own, by openssl: etcd and the app read the same files. */
+/** Creates test certificates with openssl. etcd and the app read the same files. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -13,7 +13,7 @@ export interface Pair {
   key: string;
 }
 
-/** An authority in a folder, and what it signs. */
+/** A certificate authority in a folder. */
 export class Authority {
   readonly ca: string;
   readonly #dir: string;
@@ -31,7 +31,7 @@ export class Authority {
     ]);
   }
 
-  /** `names` as in subjectAltName, e.g. `IP:127.0.0.1`; `days` below 0 has ended already. */
+  /** `names` is a subjectAltName, such as `IP:127.0.0.1`. A negative `days` gives an expired certificate. */
   async sign(commonName: string, names: string, days = 2): Promise<Pair> {
     const base = join(this.#dir, `${commonName}-${++this.#serial}`);
     const [cert, key, request, extensions] = ['.crt', '.key', '.csr', '.ext'].map(

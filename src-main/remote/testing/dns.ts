@@ -1,4 +1,4 @@
-/** A DNS server on this machine that knows SRV records alone: tests ask no other. */
+/** A local DNS server for SRV records, so that tests query no other server. */
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
@@ -13,7 +13,7 @@ const HEAD_BYTES = 12;
 const TYPE_AND_CLASS = Buffer.from([0, 33, 0, 1]);
 const NO_SUCH_NAME = 3;
 
-/** By name: priority, weight, port and target of each record. */
+/** `records` maps each name to the priority, weight, port and target of its records. */
 export async function testDns(
   records: Readonly<Record<string, readonly [number, number, number, string][]>>,
 ): Promise<TestDns> {

@@ -1,15 +1,15 @@
-/** etcd's own client, for what the app cannot do itself. */
+/** Runs etcdctl, for setup that the app cannot do. */
 import { execFileSync } from 'node:child_process';
 import { ETCD } from './etcd.ts';
 
 const ETCDCTL = ETCD.replace(/etcd$/, 'etcdctl');
 
-/** etcdctl gives a login two seconds, which the hash of a password may take on a busy machine. */
+/** Raises etcdctl's two-second login timeout, which a password hash can exceed on a busy machine. */
 export function withTimeToLogIn(args: string[]): string[] {
   return args.some((arg) => arg.startsWith('--user')) ? ['--dial-timeout=20s', ...args] : args;
 }
 
-/** What it prints. Throws if it fails. */
+/** Returns the output. Throws if the command fails. */
 export function etcdctl(...args: string[]): string {
   const env = { ...process.env, ETCDCTL_API: '3' };
   return execFileSync(ETCDCTL, withTimeToLogIn(args), {
@@ -19,7 +19,7 @@ export function etcdctl(...args: string[]): string {
   });
 }
 
-/** With root:secret and somebody:word, who may read and write below /app/ alone. */
+/** Creates root:secret, and somebody:word with read and write permission under /app/ only. */
 export function enableAuth(ctl: (...args: string[]) => unknown): void {
   ctl('user', 'add', 'root:secret');
   ctl('user', 'grant-role', 'root', 'root');

@@ -1,4 +1,4 @@
-/** What people put in front of a cluster, as etcd itself brings it: a client sees one address. */
+/** Runs etcd's gateway or gRPC proxy in front of a cluster, so that a client sees one address. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,12 +17,12 @@ export class TestFront {
     this.#server = server;
   }
 
-  /** Hands every new connection to the next member, and knows nothing of what is said on it. */
+  /** Forwards each new TCP connection to the next member, without inspecting it. */
   static gateway(members: readonly string[], command: Command = [ETCD]): Promise<TestFront> {
     return TestFront.#start([...command, 'gateway'], members, () => ['--retry-delay', '100ms']);
   }
 
-  /** Answers calls itself, and lists itself as the only member. */
+  /** Terminates gRPC calls, and lists itself as the only member. */
   static grpcProxy(members: readonly string[], command: Command = [ETCD]): Promise<TestFront> {
     return TestFront.#start([...command, 'grpc-proxy'], members, (address, dir) => [
       '--advertise-client-url',

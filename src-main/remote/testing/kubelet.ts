@@ -5,12 +5,12 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { Pair } from './certificates.ts';
 
-/** The part of a kubelet that forwards ports: the API server passes a client's WebSocket on to it. */
+/** The port-forwarding part of a kubelet. The API server passes a client's WebSocket to it. */
 export class Kubelet {
   readonly port: number;
-  /** Where the ports of pods lead: "namespace/pod:port" to a port of this machine. */
+  /** Maps "namespace/pod:port" to a local port. */
   readonly ports = new Map<string, number>();
-  /** What was forwarded, in order. */
+  /** The forwarded targets, in order. */
   readonly asked: string[] = [];
   readonly #server: Server;
   readonly #open = new Set<WebSocket>();
@@ -40,7 +40,7 @@ export class Kubelet {
     return new Kubelet(server);
   }
 
-  /** As when a node's network fails for a moment. */
+  /** Simulates a brief network failure of the node. */
   cut(): void {
     for (const client of this.#open) client.terminate();
   }
@@ -50,7 +50,7 @@ export class Kubelet {
     this.#server.close();
   }
 
-  /** Channel 0 has the bytes, channel 1 what went wrong; each begins with the port in two bytes. */
+  /** Channel 0 carries the data and channel 1 the errors. Each starts with the port as two bytes. */
   #forward(client: WebSocket, where: string, port: number): void {
     this.asked.push(where);
     const greeting = Buffer.alloc(2);

@@ -1,12 +1,12 @@
-/** Pods of etcd as programs make them. */
+/** etcd pods as common installers create them. */
 import type { Manifest } from './kubernetes.ts';
 
-/** Of the node, in a network for examples: nobody can reach it but by the way that is tested. */
+/** The node's address is in a documentation range, so only the tunnel under test can reach it. */
 export const NODE_ADDRESS = '192.0.2.10';
 
 type PodManifest = Manifest & { spec: { containers: object[]; [field: string]: unknown } };
 
-/** By kubeadm 1.34 on the node control-1, with the name that a kubelet gives it. */
+/** The pod that kubeadm 1.34 creates on the node control-1. */
 export function kubeadmEtcd(): PodManifest {
   const pki = '/etc/kubernetes/pki/etcd';
   return {
@@ -48,7 +48,7 @@ export function kubeadmEtcd(): PodManifest {
   };
 }
 
-/** A member of a StatefulSet of Bitnami's chart, with what it has by default: a password, and no TLS. */
+/** A member of Bitnami's StatefulSet with the chart's defaults: a password and no TLS. */
 export function chartEtcd(namespace: string, release: string, index = 0): PodManifest {
   const set = `${release}-etcd`;
   const name = `${set}-${index}`;
@@ -91,7 +91,7 @@ export function chartEtcd(namespace: string, release: string, index = 0): PodMan
   };
 }
 
-/** Of Cilium's cluster mesh. */
+/** The etcd of Cilium's cluster mesh. */
 export function ciliumEtcd(): PodManifest {
   const certificates = '/var/lib/etcd-secrets';
   const secret = (name: string) => ({

@@ -1,4 +1,4 @@
-/** A real API server of Kubernetes. Of its nodes there is that part of the kubelet alone which forwards ports. */
+/** Runs a real Kubernetes API server. Its only node is the port-forwarding part of a kubelet. */
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
@@ -20,7 +20,7 @@ if (!hasKubernetes) {
   console.warn('SKIPPED: tests of Kubernetes. test/support/prepare.mjs --kubernetes installs it.');
 }
 
-/** By their tokens: who may do everything, and who may do nothing yet. */
+/** Maps each user's token to a group. `admin` has full access, and `jane` has no permissions yet. */
 const USERS = { admin: 'system:masters', jane: 'people' };
 const NODE = 'control-1';
 
@@ -52,7 +52,7 @@ export class TestKubernetes {
     this.kubelet = kubelet;
   }
 
-  /** On an etcd with these options, or on those that run at these URLs. */
+  /** Starts a new etcd with these options, or uses the members at these URLs. */
   static async start(options?: ClusterOptions | readonly string[]): Promise<TestKubernetes> {
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-kubernetes-'));
     const authority = new Authority(dir);
@@ -84,7 +84,7 @@ export class TestKubernetes {
       'service-account-issuer': 'https://kubernetes.default.svc',
       'token-auth-file': file('tokens.csv'),
       'authorization-mode': 'RBAC',
-      // There is no controller that would make them.
+      // No controller is running that would create service accounts.
       'disable-admission-plugins': 'ServiceAccount',
       'service-cluster-ip-range': '10.0.0.0/24',
       'endpoint-reconciler-type': 'none',
@@ -103,18 +103,18 @@ export class TestKubernetes {
     );
   }
 
-  /** The API server's. */
+  /** The API server's log. */
   get log(): string {
     return this.#process?.stderr ?? '';
   }
 
-  /** Creates an object in a list, and says what it is like. */
+  /** Creates an object and sets its status. */
   async create(list: string, object: Manifest, status: object): Promise<void> {
     await this.ask('POST', list, object);
     await this.ask('PATCH', `${list}/${object.metadata.name}/status`, { status });
   }
 
-  /** A pod on the node, which runs and is ready. */
+  /** Creates a running, ready pod on the node. */
   createPod(pod: Manifest & { spec: object }, podIP: string): Promise<void> {
     const { namespace = 'default' } = pod.metadata;
     return this.create(
@@ -124,7 +124,7 @@ export class TestKubernetes {
     );
   }
 
-  /** As the admin. Gives the answer's text. */
+  /** Sends a request as the admin, and returns the response body. */
   async ask(method: string, path: string, body?: object): Promise<string> {
     const text = body === undefined ? '' : JSON.stringify(body);
     const asking = request(`https://127.0.0.1:${this.#port}${path}`, {
@@ -132,7 +132,7 @@ export class TestKubernetes {
       ca: await readFile(this.#authority.ca),
       headers: {
         authorization: 'Bearer admin',
-        // Node leaves it out of a DELETE.
+        // Node omits this header from a DELETE.
         'content-length': Buffer.byteLength(text),
         'content-type': `application/${method === 'PATCH' ? 'merge-patch+json' : 'json'}`,
       },

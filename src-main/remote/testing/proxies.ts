@@ -1,19 +1,19 @@
-/** Small proxies on this machine, for members that only they can find. */
+/** Small local proxies, for members that are reachable only through them. */
 import { once } from 'node:events';
 import { createServer as createHttp } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
-/** The members that a proxy knows: host:port of theirs to a port of this machine. */
+/** Maps each host:port that a proxy knows to a local port. */
 export type Members = ReadonlyMap<string, number>;
 
 export interface TestProxy {
   url: string;
-  /** What it was asked for. */
+  /** The requested addresses. */
   asked: string[];
   close(): void;
 }
 
-/** An HTTP proxy that takes CONNECT, from whoever has the password. */
+/** An HTTP CONNECT proxy with an optional password. */
 export async function httpProxy(members: Members, password?: string): Promise<TestProxy> {
   const asked: string[] = [];
   const wanted = `Basic ${Buffer.from(`me:${password}`).toString('base64')}`;
@@ -36,7 +36,7 @@ export async function httpProxy(members: Members, password?: string): Promise<Te
 const SOCKS_CONNECTED = Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0]);
 const SOCKS_REFUSED = Buffer.from([5, 2, 0, 1, 0, 0, 0, 0, 0, 0]);
 
-/** A SOCKS5 proxy that looks names up itself. */
+/** A SOCKS5 proxy that resolves names itself. */
 export async function socksProxy(members: Members): Promise<TestProxy> {
   const asked: string[] = [];
   const server = createServer((socket) => {

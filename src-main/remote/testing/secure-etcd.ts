@@ -42,7 +42,7 @@ export class SecureEtcd {
     return `https://${this.address}`;
   }
 
-  /** The same data, shown with another certificate, and asking for one or not. */
+  /** Restarts on the same data, with another server certificate or client certificate requirement. */
   async restart(change: { server?: Pair; demandsCertificate?: boolean } = {}): Promise<void> {
     await this.kill();
     this.#server = change.server ?? this.#server;
@@ -79,7 +79,7 @@ export class SecureEtcd {
     await this.#process.answers(this.url, access);
   }
 
-  /** What etcdctl prints. */
+  /** Runs etcdctl and returns its output. */
   ctl(...args: string[]): string {
     const { cert, key } = this.client;
     const flags = ['--endpoints', this.url, '--cacert', this.authority.ca];
@@ -87,7 +87,7 @@ export class SecureEtcd {
     return etcdctl(...flags, ...args);
   }
 
-  /** With root:secret and somebody:word, who may read and write below /app/ alone. */
+  /** Creates root:secret, and somebody:word with read and write permission under /app/ only. */
   enableAuth(): void {
     enableAuth((...args) => this.ctl(...args));
   }

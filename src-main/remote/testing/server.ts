@@ -1,15 +1,15 @@
-/** A server that a test starts and ends: an etcd, one of our nodes, or what stands in front of them. */
+/** A server process that a test starts and stops: etcd, our node, or a proxy in front of them. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { until } from '../../base/testing/wait.ts';
 import type { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 
-/** A program, and what always comes before its flags. */
+/** A program and its fixed leading arguments. */
 export type Command = readonly [program: string, ...before: string[]];
 
-/** On a busy machine. */
+/** Long enough for a busy machine. */
 const READY_MS = 60_000;
-/** Of what it complained about, this much at the end is told when it does not start. */
+/** How much of the end of stderr is reported if the server does not start. */
 const COMPLAINT_CHARS = 2_000;
 
 export interface ServerExit {
@@ -19,14 +19,14 @@ export interface ServerExit {
 }
 
 export interface ServerOptions {
-  /** On top of this process's own variables. */
+  /** Added to this process's environment. */
   env?: NodeJS.ProcessEnv | undefined;
   uid?: number;
   gid?: number;
 }
 
 export class TestServer {
-  /** Once it has ended, by itself or by a signal. */
+  /** Resolves when the process has exited. */
   readonly exit: Promise<ServerExit>;
   readonly #child: ChildProcess;
   #stderr = '';
@@ -52,7 +52,7 @@ export class TestServer {
     );
   }
 
-  /** What it logged and complained so far. */
+  /** The log so far. */
   get stderr(): string {
     return this.#stderr;
   }
@@ -66,7 +66,7 @@ export class TestServer {
     return pid === undefined || exitCode !== null || signalCode !== null;
   }
 
-  /** Waits until its log holds this. */
+  /** Waits until the log contains this text. */
   async says(text: string): Promise<void> {
     await until(`it says "${text}"`, () => {
       if (this.#stderr.includes(text)) return true;
@@ -75,7 +75,7 @@ export class TestServer {
     });
   }
 
-  /** Waits until a member answers at this address and knows a leader. */
+  /** Waits until a member responds at this address and knows a leader. */
   async answers(url: string, access?: Access): Promise<void> {
     const options = { timeoutMs: 500, ...(access === undefined ? {} : { access }) };
     const connection = new EtcdConnection([url], options);
@@ -105,7 +105,7 @@ export class TestServer {
   }
 }
 
-/** Some versions tell their status to nobody but root: the refusal comes from a member that runs. */
+/** Some etcd versions report their status only to root. The rejection still shows that the member is running. */
 function leaderOfRefused(error: unknown): bigint {
   const { code } = error as { code?: string };
   return code === 'PermissionDenied' || code === 'Unauthenticated' ? 1n : 0n;

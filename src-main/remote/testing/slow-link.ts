@@ -3,21 +3,21 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { setTimeout as after } from 'node:timers/promises';
 
 export interface LinkSpeed {
-  /** There and back. */
+  /** The round-trip time. */
   roundTripMs: number;
   bitsPerSecond: number;
 }
 
 const PACKET_BYTES = 1_400;
-/** What waits to be sent on one way at most, as in a router. */
+/** The queue limit per direction, as in a router. */
 const MAX_QUEUE_BYTES = 64 * 1024;
 
-/** A port of this machine that leads to another one as over a slow network, whose bandwidth all connections share. */
+/** Forwards a local port over a simulated slow network, whose bandwidth all connections share. */
 export class SlowLink {
   readonly #server: Server;
   readonly #speed: LinkSpeed;
   readonly #sockets = new Set<Socket>();
-  /** When the last byte of each way will have been sent, by performance.now(). */
+  /** When the last queued byte of each direction will have been sent, by performance.now(). */
   readonly #freeAtMs = { there: 0, back: 0 };
   #targetPort = 0;
   #forgotten: ReadonlySet<Socket> = new Set();
@@ -43,17 +43,19 @@ export class SlowLink {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** To be told before anybody connects: a member advertises the link's address, and is started after it. */
+  /**
+   * Sets the target. It is separate from `open`, because a member advertises the link's address and starts after it.
+   */
   leadsTo(url: string): void {
     this.#targetPort = Number(new URL(url).port);
   }
 
-  /** Ends all connections, as a proxy does with idle ones and a network that changes. */
+  /** Closes all connections, as a proxy does with idle ones. */
   cut(): void {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Nothing more passes on the connections that there are, and nobody is told: another network has other addresses. */
+  /** Silently drops all traffic on the existing connections, as after a network change. */
   forget(): void {
     for (const socket of this.#sockets) socket.pause();
     this.#forgotten = new Set(this.#sockets);
@@ -85,7 +87,7 @@ export class SlowLink {
     to.destroy();
   }
 
-  /** How long it takes until all is sent that waits there, with these. */
+  /** Queues `bytes`, and returns the time until the queue is empty. */
   #send(bytes: number, way: 'there' | 'back'): number {
     const now = performance.now();
     this.#freeAtMs[way] = Math.max(now, this.#freeAtMs[way]) + this.#msOf(bytes);

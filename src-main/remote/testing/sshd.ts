@@ -1,4 +1,4 @@
-/** A real sshd on this machine, and an ssh of the test's own settings before the user's on PATH. */
+/** Runs a real local sshd, and provides an `ssh` wrapper with the test's own configuration. */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -15,11 +15,11 @@ if (!hasSshd) console.warn(`SKIPPED: tests of SSH. There is no ${SSHD} or no ${S
 
 export interface TestSshd {
   /**
-   * In the settings of `bin`'s ssh: "bastion" has a plain key, "locked" one with the passphrase "word". So has "slow",
-   * whose ssh takes a second from its login until that is in the background.
+   * The wrapper knows three hosts: "bastion" has a plain key, and "locked" a key with the passphrase "word". "slow" is
+   * like "locked", but takes a second after the login to move to the background.
    */
   dir: string;
-  /** To be first on PATH. */
+  /** A PATH with the wrapper first. */
   path: string;
   close(): Promise<void>;
 }
@@ -48,7 +48,7 @@ export async function startSshd(): Promise<TestSshd> {
   mkdirSync(file('bin'));
   await writeFile(file('bin/ssh'), `#!/bin/sh\nexec ${SSH} -F ${file('ssh_config')} "$@"\n`);
   await chmod(file('bin/ssh'), 0o755);
-  // Where it runs as root it wants this folder, which a start of the machine would make.
+  // As root, sshd needs this folder, which the system normally creates at boot.
   if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true });
   const child = spawn(SSHD, ['-D', '-e', '-f', file('sshd_config')], { stdio: 'ignore' });
   await until('sshd answers', () => answers(port));

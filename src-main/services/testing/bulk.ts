@@ -1,4 +1,4 @@
-/** Operations on many keys whose files go with the test's process. */
+/** Creates bulk operations whose files are deleted when the test process exits. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export function newBulk(
   return new BulkOperations(etcd, newFolder(), limits);
 }
 
-/** Steps that make keys with a value. */
+/** Returns steps that create keys with a value. */
 export function creations(
   keys: readonly (string | Buffer)[],
   value: (i: number) => string | Buffer = () => 'v',

@@ -1,6 +1,6 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** On the way to a server: from a chosen moment on its answers are lost, until all is cut. */
+/** A TCP proxy that can drop a server's responses and then cut the connections. */
 export class Cable {
   readonly #sockets = new Set<Socket>();
   readonly #server = createServer((near) => this.#join(near));
@@ -21,12 +21,12 @@ export class Cable {
     this.#isMute = true;
   }
 
-  /** As after a machine slept: connections are dead without being closed, and new ones work. */
+  /** Simulates waking from sleep: existing connections are dead but not closed, and new ones work. */
   forget(): void {
     for (const socket of this.#sockets) socket.pause();
   }
 
-  /** New connections work at once, or once it is mended. */
+  /** Closes all connections. If `isBroken`, new ones fail until the cable is repaired. */
   cut(isBroken = false): void {
     for (const socket of this.#sockets) socket.destroy();
     this.#isMute = false;

@@ -9,7 +9,7 @@ import type { ServerFrame } from '../../contract/wire.ts';
 import { ETCD } from '../../remote/testing/etcd.ts';
 import { type App, createApp } from '../app/app.ts';
 
-/** The app with etcd's own binary as the nodes of new local clusters. */
+/** Opens an app whose new local clusters run the real etcd. */
 export function openApp(dataDir: string): Promise<App> {
   return createApp({
     dataDir,
@@ -23,7 +23,7 @@ export const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 export const text = (value: Uint8Array | undefined | null) => Buffer.from(value ?? []).toString();
 export const hasLeader = (overview: ClusterOverview) => overview.leader !== null;
 
-/** The renderer's side, in a few lines. */
+/** A minimal contract client, in place of the renderer. */
 export class TestClient {
   readonly #app: App;
   readonly #session: ReturnType<App['openSession']>;

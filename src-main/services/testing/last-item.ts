@@ -1,6 +1,6 @@
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 
-/** What a stream says last; rejects with the error that ended it. */
+/** Resolves with the last item of a stream, or rejects with its error. */
 export function lastItem<T>(
   open: (sink: StreamSink<T>) => StreamSource | Promise<StreamSource>,
 ): Promise<T> {

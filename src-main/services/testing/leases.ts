@@ -1,12 +1,12 @@
 import type { LeaseChange, LeaseRow } from '../../contract/leases/leases.ts';
 
 export interface FollowedLeases {
-  /** What is known of each that is listed; null: only its id. */
+  /** The row of each listed lease, or null if only its id is known. */
   leases: Map<string, LeaseRow | null>;
   total: number;
 }
 
-/** What a page knows after these items of `leases.follow`. */
+/** Returns the state that the renderer would have after these items of `leases.follow`. */
 export function followedLeases(changes: readonly LeaseChange[]): FollowedLeases {
   const leases = new Map<string, LeaseRow | null>();
   let total = 0;

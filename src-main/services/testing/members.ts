@@ -1,6 +1,6 @@
 /**
- * Changes of members past the app. etcd refuses them until its voters have been connected for five seconds, and may lose
- * one soon after an election: as the app does, these wait and ask again.
+ * Changes membership without the app. etcd rejects a change until its voters have been connected for five seconds, and
+ * may lose one just after an election, so these functions retry as the app does.
  */
 import { systemClock } from '../../base/clock.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';

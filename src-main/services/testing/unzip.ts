@@ -1,6 +1,6 @@
 import { crc32, inflateRawSync } from 'node:zlib';
 
-/** The texts in a zip, by its central directory, as other readers do it. Checks the sums. */
+/** Reads the text files of a zip archive through its central directory, and verifies their checksums. */
 export function unzip(bytes: Uint8Array): Map<string, string> {
   const file = Buffer.from(bytes);
   const end = file.lastIndexOf(Buffer.from('PK\x05\x06', 'latin1'));

@@ -10,8 +10,8 @@ export async function tempDir(): Promise<string> {
 }
 
 /**
- * A child that listens on its client port and then does as RAFTDECK_TEST_MODE says; its stand-in for a node lets
- * tests crash it in ways that a real one must not.
+ * A stand-in for a node, which listens on its client port and behaves as its mode file specifies. Tests use it for
+ * failures that a real node must never have.
  */
 const FAKE_NODE = `
 import { createServer } from 'node:net';

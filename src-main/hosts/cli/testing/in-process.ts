@@ -1,4 +1,4 @@
-/** A command in the test's own process, which spares it the start of another. */
+/** Runs a command in the test's own process, which saves the time of starting another. */
 import { run } from '../main.ts';
 
 export interface Said {

@@ -40,11 +40,11 @@ describe.skipIf(!hasPostgres)('TLS to the database', () => {
   });
 });
 
-// A code of its own ends the node for good; anything else has the supervisor start it again.
+// A coded error stops the node permanently; after any other error the supervisor restarts it.
 test.skipIf(!hasPostgres).each([
-  ['user', (url: URL) => (url.username = 'nobody-here'), 'make that user'],
+  ['user', (url: URL) => (url.username = 'nobody-here'), 'create the user'],
   ['database', (url: URL) => (url.pathname = '/nothing-here'), 'createdb'],
-])('an unknown %s is for people to mend', async (_, change, remedy) => {
+])('an unknown %s is a permanent error, with advice', async (_, change, remedy) => {
   const url = new URL((await sharedPostgres()).database());
   change(url);
   const connections = new Connections(url.href, 'test', 1, () => {});

@@ -2,6 +2,7 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
 import type { Logger } from '../base/logger.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
 import { configFileOf, flagsInFile } from './config/config-file.ts';
@@ -197,8 +198,11 @@ async function tidyDataDir(dir: string, logger: Logger): Promise<void> {
 }
 
 function printError(error: unknown): void {
-  process.stderr.write(`raftdeck node: ${errorMessage(error)}\n`);
-  if (error instanceof CodedError && error.hint !== undefined) {
-    process.stderr.write(`  ${error.hint}\n`);
-  }
+  const cause = errorMessage(error);
+  const advice = error instanceof CodedError ? error.hint : undefined;
+  const text =
+    advice === undefined
+      ? supervisorMessage('nodeError', { cause })
+      : supervisorMessage('nodeErrorWithAdvice', { cause, advice });
+  process.stderr.write(`${text}\n`);
 }

@@ -1,4 +1,5 @@
 import type { LogLine } from '../contract/logs/logs.ts';
+import { supervisorMessage } from '../messages/supervisor.ts';
 
 /**
  * - stopped: the node was stopped on request or never started.
@@ -48,14 +49,20 @@ export interface NodeSnapshot {
 }
 
 /** Describes an exit for the user, such as "exited with code 1: …" or "killed by SIGKILL". */
-export function describeExit(exit: NodeExit): string {
-  const how =
-    exit.signal !== null
-      ? `killed by ${exit.signal}`
-      : exit.code !== null
-        ? `exited with code ${exit.code}`
-        : 'exited';
-  return exit.reason === '' ? how : `${how}: ${exit.reason}`;
+export function describeExit({ signal, code, reason: cause }: NodeExit): string {
+  if (signal !== null) {
+    return String(
+      cause === ''
+        ? supervisorMessage('killedBy', { signal })
+        : supervisorMessage('killedByWithCause', { signal, cause }),
+    );
+  }
+  if (code === null) return cause === '' ? 'exited' : `exited: ${cause}`;
+  return String(
+    cause === ''
+      ? supervisorMessage('exitedWithCode', { code })
+      : supervisorMessage('exitedWithCodeAndCause', { code, cause }),
+  );
 }
 
 const MAX_REASON_CHARS = 2_000;

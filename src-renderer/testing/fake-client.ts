@@ -42,7 +42,7 @@ export class FakeClient {
     });
   }
 
-  /** Makes calls of this name resolve immediately with the result of `answer`. */
+  /** Makes calls of this name resolve immediately with the callback's result. */
   answer<N extends CallName>(
     name: N,
     answer: (input: CallInput<N>) => CallOutput<N> | Promise<CallOutput<N>>,

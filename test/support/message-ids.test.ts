@@ -11,8 +11,9 @@ const NOT_SHOWN =
 const THROWN =
   /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError|WrongClusterError)$/;
 const NAMED = /^(hint|message|why|reason)$/;
-/** Schema errors that only a hand-edited cluster definition can cause. */
-const INTERNAL = /^(must be inside the cluster folder|x x is used twice)/;
+/** Schema errors that only a hand-edited cluster definition or a direct contract call can cause. */
+const INTERNAL =
+  /^(must be inside the cluster folder|x x is used twice|expectModRevision is|electionMs must)/;
 
 function sentencesOf(file: string): string[] {
   const found: string[] = [];

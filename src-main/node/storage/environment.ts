@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
-import { type Database, open, type RootDatabase, type Transaction } from 'lmdb';
+import { open, type RootDatabase } from 'lmdb';
 import { assert } from '../../base/assert.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { storageError } from './errors.ts';
@@ -11,11 +11,14 @@ import type { Overlay } from './overlay.ts';
 import { CHUNK_BYTES } from './physical-keys.ts';
 import { ROW_ENCODER } from './row-copies.ts';
 import { TOMBSTONE } from './row-memory.ts';
-import { type LentTable, TableCursor } from './table-cursor.ts';
+import {
+  type BinaryDatabase,
+  type LentTable,
+  type ReadTransaction,
+  TableCursor,
+} from './table-cursor.ts';
 import { type RangeBounds, TABLES, type TableName } from './types.ts';
 
-export type BinaryDatabase = Database<Buffer, Buffer>;
-export type ReadTransaction = Transaction;
 export type TableOverlays = Record<TableName, Overlay>;
 
 export interface EnvironmentUsage {

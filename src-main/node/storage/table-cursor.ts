@@ -1,4 +1,4 @@
-import type { BinaryDatabase, ReadTransaction } from './environment.ts';
+import type { Database, Transaction } from 'lmdb';
 import type { LentRows } from './lent-rows.ts';
 import {
   CHUNK_BYTES,
@@ -12,6 +12,9 @@ import {
 } from './physical-keys.ts';
 import { keySuffix } from './row-copies.ts';
 import type { RangeBounds } from './types.ts';
+
+export type BinaryDatabase = Database<Buffer, Buffer>;
+export type ReadTransaction = Transaction;
 
 /** A table whose rows use reused memory, available to one cursor at a time. */
 export interface LentTable {

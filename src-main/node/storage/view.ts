@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts';
-import type { LmdbEnvironment, ReadTransaction } from './environment.ts';
-import type { TableCursor } from './table-cursor.ts';
+import type { LmdbEnvironment } from './environment.ts';
+import type { ReadTransaction, TableCursor } from './table-cursor.ts';
 import type { RangeBounds, Row, StateView, TableName } from './types.ts';
 
 /** One reader's view of a file: its read transaction and its open cursors. */

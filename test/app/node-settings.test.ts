@@ -25,7 +25,7 @@ function connect(port: number): TestClient {
 test.each([
   [['--no-such-flag'], {}, 'unknown flag --no-such-flag', 'See raftdeck node --help.'],
   [['--max-txn-op=1'], {}, 'unknown flag --max-txn-op', 'Did you mean --max-txn-ops?'],
-  [['--cert-file=x'], {}, '--cert-file and --key-file go together', undefined],
+  [['--cert-file=x'], {}, '--cert-file and --key-file must be set together', undefined],
   [[], { ETCD_NO_SUCH: 'x' }, 'unknown environment variable ETCD_NO_SUCH', 'ETCD_*'],
   [[], { ETCD_AUTH_TOKEN: 'jwt' }, 'ETCD_AUTH_TOKEN "jwt": sign-method must be', undefined],
   [[], { ETCD_ELECTION_TIMEOUT: 'soon' }, 'ETCD_ELECTION_TIMEOUT "soon"', undefined],

@@ -22,7 +22,7 @@ import type {
 import { type LockResponse, LockService } from '../../../proto/etcd/v3lock.ts';
 import type { Method } from '../../../remote/channel.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
-import { isServiceError, RemoteError } from '../../../remote/errors.ts';
+import { isServiceError, RemoteError, toRemoteError } from '../../../remote/errors.ts';
 import { WatchSubscription } from '../../../remote/watch.ts';
 import { failure } from '../../shared/errors.ts';
 
@@ -33,6 +33,8 @@ export const EXPERIMENT_TIMEOUT_MS = 60_000;
 const CLEANUP_TIMEOUT_MS = 5_000;
 /** A longer HTTP response body is not shown. */
 const MAX_SHOWN = 300;
+/** Calls that cannot create a key. Any other call counts as a write. */
+const KEYLESS_METHODS = ['Range', 'Watch', 'LeaseGrant'];
 
 export interface ExperimentOptions {
   etcd: EtcdConnection;
@@ -53,6 +55,8 @@ export class ExperimentRun {
   #calls = 0;
   #checks = 0;
   #held = 0;
+  /** The number of writes that were sent and not denied, so each may have created a key. */
+  #writes = 0;
 
   constructor(options: ExperimentOptions) {
     this.etcd = options.etcd;
@@ -98,11 +102,14 @@ export class ExperimentRun {
     this.#push({ kind: 'sent', call: id, ...call, atMs: this.atMs });
     const answered = (ok: boolean, response: string) =>
       this.#push({ kind: 'answer', call: id, ok, response, atMs: this.atMs });
+    const isWrite = !KEYLESS_METHODS.includes(call.method);
+    if (isWrite) this.#writes += 1;
     try {
       const response = await make();
       answered(true, describe(response));
       return response;
     } catch (error) {
+      if (isWrite && isDenied(error)) this.#writes -= 1;
       answered(false, errorMessage(error));
       throw error;
     }
@@ -288,8 +295,8 @@ export class ExperimentRun {
   }
 
   /**
-   * Deletes the run's keys and leases, even after it was stopped. `left` counts the remaining keys, or is null on
-   * failure.
+   * Deletes the run's keys and leases, even after it was stopped. `left` counts the remaining keys, or is null if
+   * some may remain.
    */
   async cleanUp(): Promise<{ keys: number; leases: number; left: number | null; error?: string }> {
     for (const watch of this.#watches) watch.close();
@@ -311,6 +318,7 @@ export class ExperimentRun {
       return { keys: deleted, leases, left: count };
     } catch (error) {
       if (!(error instanceof RemoteError)) throw error;
+      if (this.#writes === 0 && isDenied(error)) return { keys: 0, leases, left: 0 };
       return { keys: 0, leases, left: null, error: error.message };
     }
   }
@@ -367,6 +375,11 @@ export class ExperimentWatch {
     this.#subscription.dispose();
     this.#reject(failure('Cancelled', experimentsMessage('watchClosed')));
   }
+}
+
+function isDenied(error: unknown): boolean {
+  const { code } = toRemoteError(error, { endpoint: '', method: '' });
+  return code === 'PermissionDenied' || code === 'Unauthenticated';
 }
 
 function describeEvent(experiment: ExperimentRun, { type, kv }: Event): string {

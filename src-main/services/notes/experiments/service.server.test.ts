@@ -13,6 +13,7 @@ import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import type { App } from '../../app/app.ts';
 import { bytes, openApp, TestClient } from '../../testing/client.ts';
 import { EXPERIMENT_PREFIX, ExperimentRun } from './experiment-run.ts';
+import { election } from './keys.ts';
 import { casLoses, lockFencing } from './rivals.ts';
 import { MAX_EXPERIMENTS } from './service.ts';
 
@@ -194,5 +195,37 @@ describe.skipIf(!hasEtcd)('a claim that does not hold', () => {
       false,
     );
     etcd.dispose();
+  });
+});
+
+describe.skipIf(!hasEtcd)('an experiment that is denied access', () => {
+  it('reports that keys may remain only if it wrote some', async () => {
+    const member = await startMember('etcd');
+    const etcd = new EtcdConnection([member.clientUrl]);
+    const { signal } = new AbortController();
+    const begin = () => new ExperimentRun({ etcd, push: () => {}, signal, clock: systemClock });
+    try {
+      const interrupted = begin();
+      await interrupted.put('a', 'seat', 'taken');
+      for (const [path, body] of [
+        ['user/add', { name: 'root', password: 'secret' }],
+        ['user/grant', { user: 'root', role: 'root' }],
+        ['enable', {}],
+      ] as const) {
+        const url = `${member.clientUrl}/v3/auth/${path}`;
+        expect((await fetch(url, { method: 'POST', body: JSON.stringify(body) })).status).toBe(200);
+      }
+      await expect(interrupted.put('a', 'seat', 'free')).rejects.toThrow();
+      expect(await interrupted.cleanUp()).toMatchObject({ left: null });
+
+      for (const experiment of [casLoses, lockFencing, election]) {
+        const denied = begin();
+        await expect(experiment(denied)).rejects.toThrow(/user name is empty/);
+        expect(await denied.cleanUp()).toMatchObject({ keys: 0, left: 0 });
+      }
+    } finally {
+      etcd.dispose();
+      await member.dispose();
+    }
   });
 });

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { TIMINGS, type Timing } from './definition.ts';
 import { nodePaths } from './layout.ts';
 import { writePidFile } from './pid-file.ts';
 import { ClusterRegistry } from './registry.ts';
@@ -155,6 +156,18 @@ describe('standalone cluster', () => {
       expect(again).toMatchObject({ definition: first.definition, isNew: false });
       await again.lock.release();
     }
+  });
+
+  it('restarts with the local timing if an earlier release stored a shorter one', async () => {
+    const dataDir = await tempDir();
+    const open = async (timing: Timing) => {
+      const { lock, definition } = await openStandalone({ dataDir, settings: { timing } });
+      await lock.release();
+      return definition.timing;
+    };
+    const former = await open({ heartbeatMs: 50, electionMs: 300 });
+    expect(await open(TIMINGS.local)).toEqual(former);
+    await expect(open(TIMINGS.etcd)).rejects.toThrow('other settings: timing');
   });
 
   it('takes another database, since nothing in the folder belongs to one', async () => {

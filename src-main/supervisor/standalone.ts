@@ -4,6 +4,7 @@ import { prepareDataDir } from './data-dir.ts';
 import {
   type ClusterDefinition,
   composeDefinition,
+  LOCAL_TIMING,
   readDefinition,
   writeDefinition,
 } from './definition.ts';
@@ -11,6 +12,9 @@ import type { SupervisorErrorCode } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { DEFAULT_NODES } from './limits.ts';
 import { checkPorts, findFreeBlock, UP_BASE_PORT } from './ports.ts';
+
+/** What earlier releases stored for `--timing local`. The same command must still restart those clusters. */
+const FORMER_LOCAL_TIMING = { heartbeatMs: 50, electionMs: 300 };
 
 export interface StandaloneOptions {
   /** An absolute path, which is also the cluster's folder. */
@@ -109,13 +113,18 @@ function checkSame(stored: ClusterDefinition, options: StandaloneOptions): void 
   const settings = { ...stored, secure: isSecure(stored) };
   for (const [name, value] of Object.entries(options.settings ?? {})) {
     const kept = settings[name as keyof StandaloneSettings];
-    if (JSON.stringify(value) === JSON.stringify(kept)) continue;
+    if (isSame(value, kept)) continue;
+    if (isSame(value, LOCAL_TIMING) && isSame(kept, FORMER_LOCAL_TIMING)) continue;
     throw new CodedError<SupervisorErrorCode>(
       'DefinitionInvalid',
       `${dataDir} holds a cluster with other settings: ${name} is ${JSON.stringify(kept ?? false)}`,
       { hint },
     );
   }
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
 }
 
 function countNodes(count: number): string {

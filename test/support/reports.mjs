@@ -2,10 +2,14 @@
 import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-/** Returns the first lines of a message. The complete text is in the step's log. */
+/** A stack frame of a library or of Node itself. */
+const FOREIGN_FRAME = /^\s+at .*(node_modules|node:internal|<anonymous>\)$)/;
+
+/** Returns the first lines of a message, with only our own stack frames. The complete text is in the step's log. */
 export function shortened(message) {
-  const lines = stripVTControlCharacters(message).split('\n').slice(0, 15);
-  return lines.map((line) => `    ${line.slice(0, 300)}`).join('\n');
+  const lines = stripVTControlCharacters(message).split('\n');
+  const own = lines.filter((line) => !FOREIGN_FRAME.test(line)).slice(0, 15);
+  return own.map((line) => `    ${line.slice(0, 300)}`).join('\n');
 }
 
 export function countsOfVitest(root, { testResults }) {

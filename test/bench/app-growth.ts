@@ -1,4 +1,4 @@
-/** What the app does with all keys and leases of a cluster, by how many there are. */
+/** Measures how the app's operations on all keys and leases scale with the size of the cluster's data. */
 
 import { systemClock } from '../../src-main/base/clock.ts';
 import type { BulkProgress } from '../../src-main/contract/keys/bulk.ts';
@@ -21,20 +21,20 @@ export const APP_FIGURES = ['app-import', 'app-search', 'app-leases'] as const;
 type AppFigure = (typeof APP_FIGURES)[number];
 
 const KEYS_PER_LEASE = 20;
-/** Every third has no key. */
+/** Every third lease has no key. */
 const WITHOUT_KEYS = 3;
 const MAX_IMPORTED = 100_000;
 const CALLS_AT_ONCE = 64;
 
 interface AppRound {
   keys: number;
-  /** The first one brings the leases. */
+  /** Round 0 creates the leases. */
   round: number;
   wants: (figure: string) => boolean;
   add: (point: Point) => void;
 }
 
-/** On a server that has so many keys. */
+/** Measures the app against a server that already holds `asked.keys` keys. */
 export async function useApp(cluster: Cluster, address: Address, asked: AppRound): Promise<void> {
   const { keys, round } = asked;
   const leases = Math.ceil(keys / KEYS_PER_LEASE);
@@ -63,7 +63,7 @@ export async function useApp(cluster: Cluster, address: Address, asked: AppRound
   }
 }
 
-/** Of the app, which is this process, and of the server. */
+/** Returns the combined CPU time of the app (this process) and the server. */
 function cpuSeconds(cluster: Cluster): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6 + cluster.cpuSeconds();
@@ -86,7 +86,7 @@ async function grant(address: Address, count: number): Promise<void> {
   }
 }
 
-/** From the file to the last key, as the app and its command line do it. */
+/** Runs a complete import, from the file to the last key, as the app and its CLI do. */
 async function importKeys(etcd: EtcdConnection, count: number, round: number): Promise<void> {
   const bulk = newBulk(etcd);
   const lineOf = (_: unknown, i: number) =>
@@ -101,7 +101,7 @@ async function importKeys(etcd: EtcdConnection, count: number, round: number): P
   if (changed !== count) throw new Error(`${changed} of ${count} keys were imported`);
 }
 
-/** Through names and values. */
+/** Searches key names and values. */
 async function search(etcd: EtcdConnection, text: string): Promise<void> {
   const how = { mode: 'contains', foldCase: true, inValues: true, beginsFirst: true } as const;
   const wanted = { ...how, text, prefix: new Uint8Array() };

@@ -15,42 +15,41 @@ export interface BenchArguments {
   abuseScale: AbuseScale;
   idleScale: IdleScale;
   windowScale: WindowScale;
-  /** Workloads whose id contains one of these; all if empty. */
+  /** Selects the workloads whose id contains one of these strings, or all workloads if empty. */
   only: string[];
-  /** Where the figures go as JSON. */
+  /** The file that receives the results as JSON. */
   json: string | undefined;
-  /** As said by --keys. */
+  /** The value of --keys. */
   keys: number | undefined;
   /** Another build of the node, measured as "before". */
   before: string | undefined;
-  /** A PostgreSQL for nodes that keep their keys there; empty for one that the benchmark starts. */
+  /** The URL of a PostgreSQL server for database-backed nodes. If empty, the benchmark starts its own. */
   database: string | undefined;
-  /** Leave etcd out. */
   noEtcd: boolean;
   /** All servers and the client use TLS. */
   tls: boolean;
-  /** With access control, for a user with rights to the keys alone. */
+  /** Enables authentication and runs as a user who only has permissions on the keys. */
   users: boolean;
 }
 
 export const HELP = `npm run bench -- [options]
-  --quick         less of everything: under two minutes
-  --only W        only workloads whose name contains W; may be given several times
-  --rounds N      rounds of each workload on each server
-  --seconds S     how long one run is measured
-  --keys N        in the store that is restarted, that the app works with (--growth --only app), or in the database
-  --json FILE     the figures, with the machine that they are of
-  --growth        how speed changes with keys, revisions and clients, as plots in test-output/
-  --abuse         what an innocent client sees while another one attacks the node; --only names attacks
-  --idle          what a cluster costs that nobody uses, how long it has no leader after losing one, and what the app
-                  adds with its window open on each view (--only window)
-  --ways          how long the app takes from adding a cluster to its first keys, for each way that leads there
-  --before FILE   another build's main.js of the node, to compare with
-  --database [URL]  the node on a PostgreSQL, beside kine on the same one and a node without; makes databases of
-                  its own there, and without URL a server, too. With --keys as many keys beside 10,000
-  --no-etcd       only the node
-  --tls           with TLS for clients and among members, on all servers
-  --users         with access control on, as a user with rights to the keys alone
+  --quick           run a smaller benchmark that takes under two minutes
+  --only W          run only workloads whose name contains W (repeatable)
+  --rounds N        number of rounds per workload and server
+  --seconds S       measured duration of each run
+  --keys N          number of keys for the restart, app (--growth --only app) or database benchmark
+  --json FILE       write the results and a description of the machine to FILE
+  --growth          plot speed against the number of keys, revisions and clients, in test-output/
+  --abuse           measure a well-behaved client while another attacks the node; --only selects attacks
+  --idle            measure the cost of an idle cluster, the time to replace a lost leader, and the app's cost
+                    with each view open (--only window)
+  --ways            measure the time from adding a cluster to listing its first keys, per connection method
+  --before FILE     compare with another build of the node, given its main.js
+  --database [URL]  compare the node on PostgreSQL with kine and with a node on its own storage; creates its own
+                    databases, and starts a server if URL is omitted. With --keys N, compares N keys with 10,000
+  --no-etcd         skip etcd and measure only the node
+  --tls             use TLS for client and peer connections on all servers
+  --users           enable authentication and run as a user who only has permissions on the keys
 `;
 
 const FULL: Scale = {
@@ -86,7 +85,7 @@ const QUICK_GROWTH = {
   appKeys: [10_000, 100_000],
 };
 
-/** Throws for what it does not know. */
+/** Parses the command line. Throws on an unknown option. */
 export function parseArguments(args: string[]): BenchArguments {
   const { values } = parseArgs({
     args: args.map((arg, i) => {

@@ -14,7 +14,7 @@ export interface Ceiling {
   perSecond: number;
 }
 
-/** What the load generator reaches against a server that does nothing, on the machine as it is. */
+/** Measures the load generator's maximum throughput on this machine, against a server that does no work. */
 export async function measureCeilings(generator: LoadGenerator, scale: Scale): Promise<Ceiling[]> {
   const child = fork(join(import.meta.dirname, 'null-server.js'));
   try {

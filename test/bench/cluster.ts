@@ -11,23 +11,23 @@ import { type Address, callOnce } from './client/call.ts';
 import { framed, Path } from './client/messages.ts';
 import { cpuSeconds, proportionalMib, residentMib, wakeUps } from './processes.ts';
 
-/** A server to measure: its name in the tables and how one member is started. */
+/** A server to measure: its name in the tables and how to start a member. */
 export interface Engine {
   name: string;
   command: string;
   args: string[];
   env?: NodeJS.ProcessEnv;
-  /** Flags of a server that is no member of anything; by itself those that etcd and our node share. */
+  /** The flags of a standalone server. The default is the cluster flags that etcd and our node share. */
   flags?: (address: string) => string[];
-  /** Keys that it begins with, if others than the rest. */
+  /** The initial number of keys, if it differs from the other servers. */
   keys?: number;
-  /** Puts them where it will find them, faster than by its API. */
+  /** Loads the initial keys directly into the server's storage, which is faster than using its API. */
   fill?: (keys: number) => Promise<void>;
-  /** CPU seconds of what works for it in other processes. */
+  /** Returns the CPU seconds that other processes spent on this server's behalf. */
   cpuElsewhere?: () => number;
-  /** Answers a put that lost against another one with OK, and does not do it. */
+  /** Whether the server responds OK to a put that lost a race, without applying it. */
   dropsPuts?: boolean;
-  /** With TLS for clients and among members. */
+  /** Whether client and peer connections use TLS. */
   secure?: boolean;
 }
 
@@ -35,16 +35,16 @@ const OURS = resolve(import.meta.dirname, '../main/node/main.js');
 const POLL_MS = 5;
 const START_TIMEOUT_MS = 120_000;
 const HOST = '127.0.0.1';
-/** Large enough that no workload meets it: both would refuse. */
+/** Large enough that no workload reaches it, because both servers would then reject writes. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
 
-/** The built node, run as the app runs it. */
+/** Returns the built node, configured as the app runs it. */
 export function ourEngine(name = 'raftdeck', main: string = OURS): Engine {
   const env = nodeRuntimeEnvironment(process.env);
   return { name, command: process.execPath, args: [...NODE_EXEC_ARGV, main], env };
 }
 
-/** The etcd on PATH; undefined if there is none. */
+/** Returns the etcd on PATH, or undefined if there is none. */
 export function etcdEngine(): Engine | undefined {
   for (const dir of (process.env.PATH ?? '').split(delimiter)) {
     const command = join(dir, 'etcd');
@@ -53,7 +53,7 @@ export function etcdEngine(): Engine | undefined {
   return undefined;
 }
 
-/** A cluster of real processes with flags that both kinds of server know, durable writes included. */
+/** A cluster of real processes, with durable writes, started with flags that both servers support. */
 export class Cluster {
   readonly engine: Engine;
   readonly addresses: Address[];
@@ -75,7 +75,7 @@ export class Cluster {
     process.on('exit', this.#abandon);
   }
 
-  /** Starts the members and answers once there is a leader that serves. */
+  /** Starts the members and resolves once a leader is serving. */
   static async start(engine: Engine, nodes: number): Promise<Cluster> {
     const cluster = new Cluster(engine, nodes, await freeBasePort(2 * nodes));
     try {
@@ -88,7 +88,7 @@ export class Cluster {
     }
   }
 
-  /** Members that have been stopped are started again, on the same data. */
+  /** Starts every member that is not running. Stopped members keep their data. */
   launch(): void {
     const { secure = false } = this.engine;
     const urlOf = (i: number) => `${secure ? 'https' : 'http'}://${HOST}:${this.#basePort + i}`;
@@ -111,7 +111,7 @@ export class Cluster {
     }
   }
 
-  /** The leader's address, once a member says that it leads. */
+  /** Waits until a member reports that it is the leader, and returns its address. */
   async leader(): Promise<Address> {
     const deadlineMs = performance.now() + START_TIMEOUT_MS;
     const status = framed(StatusRequest.encode(StatusRequest.create()).finish());
@@ -129,27 +129,27 @@ export class Cluster {
     }
   }
 
-  /** CPU seconds of all members together, with those that others spend for them. */
+  /** Returns the total CPU seconds of all members, including what other processes spent on their behalf. */
   cpuSeconds(): number {
     return this.#sum(cpuSeconds) + (this.engine.cpuElsewhere?.() ?? 0);
   }
 
-  /** Resident memory in MiB, of the member that has most. */
+  /** Returns the largest resident memory of any member, in MiB. */
   residentMib(): number {
     return Math.max(...this.#pids().map(residentMib));
   }
 
-  /** Memory of all members together in MiB, what they share counted once. */
+  /** Returns the total memory of all members in MiB, counting shared pages once. */
   proportionalMib(): number {
     return this.#sum(proportionalMib);
   }
 
-  /** Of all members together. */
+  /** Returns the total wake-ups of all members. */
   wakeUps(): number {
     return this.#sum(wakeUps);
   }
 
-  /** Sends a signal to one member. A killed one can be launched again. */
+  /** Sends a signal to one member. A killed member can be launched again. */
   async signal(address: Address, signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Promise<void> {
     const at = this.addresses.indexOf(address);
     const child = this.#processes[at];
@@ -159,7 +159,7 @@ export class Cluster {
     this.#processes[at] = undefined;
   }
 
-  /** Stops the members as an administrator would, and keeps their data. */
+  /** Stops the members, gracefully by default, and keeps their data. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     await Promise.all(
       this.#processes.map(async (child, i) => {
@@ -172,14 +172,14 @@ export class Cluster {
     );
   }
 
-  /** Ends the members at once and removes their data. */
+  /** Kills the members and removes their data. */
   async destroy(): Promise<void> {
     await this.stop('SIGKILL');
     this.#abandon();
     process.off('exit', this.#abandon);
   }
 
-  /** For a benchmark that ends early, too, where nothing can be waited for: its members may still write. */
+  /** Also runs on an early exit, where nothing can be awaited, so the members may still be writing. */
   #abandon = (): void => {
     for (const child of this.#processes) child?.kill('SIGKILL');
     rmSync(this.#dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });

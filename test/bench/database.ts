@@ -1,4 +1,4 @@
-/** Our node on a PostgreSQL, beside kine on the same one and a node that keeps its keys itself. */
+/** Compares our node on PostgreSQL with kine on the same server and with a node that uses its own storage. */
 import { totalmem } from 'node:os';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { Connections } from '../../src-main/node/database/connections.ts';
@@ -12,22 +12,22 @@ import { markdownTable } from './report/table.ts';
 import { type Plan, runGroup } from './run.ts';
 import { ON_A_DATABASE, WITH_MANY_KEYS } from './workloads.ts';
 
-/** What its manual recommends for a server of its own. */
+/** The share that the PostgreSQL manual recommends for a dedicated server. */
 const SHARE_OF_MEMORY = 0.25;
-/** For both alike. By itself kine sets no limit, and opens a connection for almost every request. */
+/** The same limit for both servers. By default kine has none and opens a connection for almost every request. */
 const KINE_CONNECTIONS = 50;
 const FILL_MS = 3_600_000;
 
 export interface DatabaseTarget {
-  /** Empty for one that is started here. */
+  /** If empty, the benchmark starts its own server. */
   url: string;
-  /** So many beside few, to see how speed changes; kine is left out. */
+  /** Compares a store with this many keys against a small store, and skips kine. */
   keys: number | undefined;
   /** Another build of the node, on the same database server. */
   before: string | undefined;
 }
 
-/** Answers the table. */
+/** Runs the database workloads and returns the results table. */
 export async function runDatabase(
   plan: Omit<Plan, 'engines' | 'users'>,
   { url, keys, before }: DatabaseTarget,
@@ -64,13 +64,13 @@ async function startPostgres(): Promise<TestPostgres> {
   return postgres;
 }
 
-/** A database for each server, on one PostgreSQL. */
+/** Creates one database per benchmarked server, all on one PostgreSQL server. */
 class Databases {
   readonly #url: string;
   readonly #pid: number | undefined;
   readonly #names: string[] = [];
 
-  /** Without `pid` the CPU time of the database is not known. */
+  /** Without `pid`, the database's CPU time is unknown. */
   constructor(url: string, pid: number | undefined) {
     this.#url = url;
     this.#pid = pid;
@@ -91,7 +91,7 @@ class Databases {
     };
   }
 
-  /** None where it cannot be built. */
+  /** Returns an empty list if kine cannot be built. */
   async kine(): Promise<Engine[]> {
     const command = ensureKine();
     if (command === undefined) {
@@ -115,7 +115,7 @@ class Databases {
 
   async drop(): Promise<void> {
     for (const name of this.#names) {
-      // The connections of a node that was killed are there for a moment.
+      // The connections of a killed node linger briefly.
       const drop = () => run(this.#url, { text: `DROP DATABASE ${name}` }).then(() => true);
       await until(`${name} can be dropped`, () => drop().catch(() => undefined));
     }
@@ -150,7 +150,7 @@ async function run(url: string, statement: Statement): Promise<void> {
   }
 }
 
-/** Names and values as client/messages.ts makes them. */
+/** Generates the same keys and values as client/messages.ts. */
 const NAME =
   `'k/' || lpad((i / ${FOLDER_KEYS})::text, 9, '0') || '/' || ` +
   `lpad((i % ${FOLDER_KEYS})::text, 4, '0')`;

@@ -1,4 +1,4 @@
-/** How a server's speed changes with what it holds and with how many ask: as plots, and as figures. */
+/** Measures and plots how a server's speed changes with the amount of data and the number of clients. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CompactionRequest } from '../../src-main/proto/etcd/rpc.ts';
@@ -23,7 +23,7 @@ export interface GrowthPlan {
   say: (line: string) => void;
 }
 
-/** One measured point; a round gives one for each server. */
+/** One measurement. Each round produces one per server. */
 export interface Point {
   figure: string;
   engine: string;
@@ -72,7 +72,7 @@ const CLIENTS = [1, 10, 100, 1000];
 const CLIENTS_PER_CONNECTION = 10;
 const SPAN_KEYS = 10_000;
 const COMPACTION_CLIENTS = 10;
-/** The load during a compaction is made in runs of this length, until it is done. */
+/** The load during a compaction runs in slices of this length until the compaction finishes. */
 const PIECE_MS = 500;
 
 export async function runGrowth(plan: GrowthPlan, outputDir: string): Promise<Point[]> {
@@ -112,7 +112,7 @@ function draw(
   }
 }
 
-/** Clusters of one node side by side; each round loads them in turn. */
+/** Runs single-node clusters side by side. Each round loads them one at a time. */
 async function onAll(
   plan: GrowthPlan,
   keys: number,
@@ -205,7 +205,7 @@ async function compaction(plan: GrowthPlan, add: (point: Point) => void): Promis
     const startedMs = performance.now();
     let seconds: number | undefined;
     const bytes = framed(CompactionRequest.encode(request).finish());
-    // What goes wrong is told once the load has ended, by `await done`.
+    // `await done` reports any error after the load has finished.
     const done = callOnce(address, Path.compact, bytes).then((answer) => {
       if (headerRevision(answer, 0, answer.length) < revision) throw new Error('a wrong answer');
       seconds = (performance.now() - startedMs) / 1000;

@@ -1,4 +1,4 @@
-/** What a cluster costs while nobody uses it, and how long it has no leader when it loses the one that it had. */
+/** Measures the cost of an idle cluster, and how long it takes to elect a new leader after losing one. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StatusRequest, StatusResponse } from '../../src-main/proto/etcd/rpc.ts';
 import { FaultSet } from '../../src-main/proto/raftdeck/inspect.ts';
@@ -11,10 +11,10 @@ import type { Results } from './report/table.ts';
 import type { Measurement } from './workloads.ts';
 
 export interface IdleScale {
-  /** From the first leader until the figures are taken: compilers and collectors of garbage come to rest. */
+  /** The delay between the first election and the measurement, so that JIT compilers and garbage collectors settle. */
   restMs: number;
   durationMs: number;
-  /** How often each kind of loss is tried. */
+  /** The number of trials for each kind of leader loss. */
   tries: number;
 }
 
@@ -40,9 +40,9 @@ const MEMORY: Measurement = {
   ...{ id: 'idle-memory', title: `${IDLE}, memory`, unit: 'MiB', ...lower },
 };
 
-/** A way to lose a leader, and what makes it whole again. */
+/** A kind of leader failure, and how to repair it. */
 interface Loss extends Measurement {
-  /** Whether etcd can lose its leader like this, too. */
+  /** Whether this failure can also be injected into etcd. */
   ofAll: boolean;
   lose(cluster: Cluster, leader: Address): Promise<void>;
   mend(cluster: Cluster, leader: Address): Promise<void>;
@@ -50,7 +50,7 @@ interface Loss extends Measurement {
 
 const FAULTS_PATH = '/raftdeck.inspect.FaultLab/Set';
 const FAULT_LAB = '--experimental-fault-lab';
-/** As the app starts its clusters. */
+/** The timing that the app uses for its own clusters. */
 const TIMING = [
   ...['--heartbeat-interval', String(LOCAL_TIMING.heartbeatMs)],
   ...['--election-timeout', String(LOCAL_TIMING.electionMs)],
@@ -79,7 +79,7 @@ const LOSSES: readonly Loss[] = [
   },
 ];
 
-/** Between two losses: the leader has nothing left to tell anybody, and is lost at any moment of its rhythm. */
+/** The pause between failures. It lets the leader go idle and randomizes the failure within the heartbeat cycle. */
 const CALM_MS = { from: 1_500, to: 2_500 };
 const LOSS_TIMEOUT_MS = 30_000;
 const LOOK_MS = 2;
@@ -91,7 +91,7 @@ export async function runIdle(given: IdlePlan): Promise<void> {
   for (const loss of LOSSES) if (plan.wants(loss.id)) await runLosses(plan, loss);
 }
 
-/** All servers at once: what counts is their own processor time, not when they get it. */
+/** Measures all servers concurrently, since only their own CPU time counts, not when they are scheduled. */
 async function runRest({ engines, scale, results, say }: IdlePlan): Promise<void> {
   const clusters: Cluster[] = [];
   try {
@@ -146,12 +146,12 @@ async function runLosses({ engines, scale, results, say }: IdlePlan, loss: Loss)
   );
 }
 
-/** Milliseconds until another member says that it leads. */
+/** Returns the milliseconds until another member reports that it is the leader. */
 async function loseLeader(cluster: Cluster, loss: Loss): Promise<number> {
   await allFollow(cluster);
   await sleep(CALM_MS.from + Math.random() * (CALM_MS.to - CALM_MS.from));
   const leader = await cluster.leader();
-  // Connections that stay, so that looking takes hardly any time from the members.
+  // Persistent connections keep the cost of polling low for the members.
   const others = await Promise.all(
     cluster.addresses
       .filter((address) => address !== leader)

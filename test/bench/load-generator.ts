@@ -9,8 +9,8 @@ interface Reply {
 }
 
 /**
- * The process that makes the load. One for a whole benchmark, so that every server meets the same compiled code. Rejects
- * what was asked of it if an answer was wrong: a figure made of wrong answers is none.
+ * The process that generates load. One process serves the entire benchmark, so every server faces the same JIT-compiled
+ * code. A run rejects if any response was incorrect, because its result would be meaningless.
  */
 export class LoadGenerator {
   readonly #child: ChildProcess;

@@ -1,4 +1,4 @@
-/** The load generator's process: does what it is sent and answers with the result. */
+/** The load generator's process. It runs each load that it receives and sends back the result. */
 import { errorMessage } from '../../src-main/base/errors.ts';
 import { runClosedLoop } from './client/closed-loop.ts';
 import { runFanOut } from './client/fan-out.ts';

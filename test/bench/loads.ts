@@ -1,18 +1,18 @@
 import type { Address } from './client/call.ts';
 
-/** What the load generator can be asked for, and what it answers. Crosses between processes. */
+/** The requests and results exchanged with the load generator's process. */
 
-/** Those with JSON go over HTTP/1.1, where each client has a connection of its own. */
+/** The JSON operations use HTTP/1.1, with one connection per client. */
 export type Operation =
   | 'put'
   | 'range'
   | 'rangeSerializable'
   | 'span'
-  /** A folder of 500 keys. */
+  /** Reads a folder of 500 keys. */
   | 'list'
-  /** The first 500 of all keys, with their count. */
+  /** Reads the first 500 of all keys, with the total count. */
   | 'page'
-  /** Kubernetes' transaction. */
+  /** Runs a Kubernetes-style update transaction. */
   | 'update'
   | 'putJson'
   | 'rangeJson';
@@ -20,26 +20,26 @@ export type Operation =
 export interface ClosedLoop {
   kind: 'closedLoop';
   operation: Operation;
-  /** Connections are spread over them in turn. */
+  /** Connections are assigned to these addresses round-robin. */
   addresses: Address[];
   connections: number;
-  /** Each waits for its answer before it asks again. */
+  /** Each client waits for its response before sending the next request. */
   clients: number;
-  /** Keys are drawn at random from so many. */
+  /** The size of the keyspace from which keys are drawn at random. */
   keys: number;
-  /** Keys of one range, for `span`. */
+  /** The number of keys per range, for `span`. */
   spanKeys: number;
   warmupMs: number;
   durationMs: number;
   seed: number;
 }
 
-/** Puts all keys once, many in one transaction. */
+/** Puts every key, batched into transactions. */
 export interface Fill {
   kind: 'fill';
   address: Address;
   keys: number;
-  /** How often the whole is done: further rounds make revisions. */
+  /** The number of passes over the keys. Further passes add revisions. */
   rounds: number;
 }
 
@@ -55,12 +55,12 @@ export interface FanOut {
 export type Load = ClosedLoop | Fill | FanOut;
 
 export interface LoadResult {
-  /** Within the time that was measured. */
+  /** The operations completed within the measured interval. */
   operations: number;
   seconds: number;
-  /** Of the latencies: Histogram.buckets. */
+  /** The latencies, as returned by Histogram.buckets. */
   buckets: number[];
-  /** All that were answered with OK, before and after that time, too. */
+  /** All successful operations, including those outside the measured interval. */
   succeeded: number;
   errors: number;
   firstError: string;

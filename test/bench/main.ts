@@ -14,7 +14,7 @@ import { describeMachine, machineLine } from './report/machine.ts';
 import { compact, markdownTable, Results } from './report/table.ts';
 import { runPlan } from './run.ts';
 
-/** Where plots go, as seen from the project's folder. */
+/** The directory for plots, relative to the project root. */
 const OUTPUT_DIR = 'test-output';
 
 async function main(args: string[]): Promise<void> {
@@ -41,7 +41,7 @@ async function main(args: string[]): Promise<void> {
     const results = new Results();
     await runIdle({ engines, scale: wanted.idleScale, results, wants, say });
     if (results.measurements.size > 0) console.log(`\n${markdownTable(results, names)}`);
-    // Only this needs a browser.
+    // Imported lazily, because only this benchmark needs a browser.
     const { runWindow, windowTable } = await import('./window.ts');
     const windows = await runWindow({ scale: wanted.windowScale, wants, say });
     if (windows.size > 0) console.log(`\n${windowTable(windows)}`);
@@ -64,7 +64,7 @@ async function main(args: string[]): Promise<void> {
       return;
     }
     if (wanted.ways) {
-      // What it starts its servers with complains on import where one is missing.
+      // Imported lazily, because its server helpers complain on import if a server is not installed.
       const { runWays } = await import('./ways.ts');
       const results = new Results();
       await runWays({ engines, rounds: scale.rounds, generator, results, wants, say });
@@ -102,7 +102,7 @@ function save(file: string | undefined, figures: object): void {
   if (file !== undefined) writeFileSync(file, `${JSON.stringify(figures, undefined, 2)}\n`);
 }
 
-// Ends by way of 'exit', where the servers are stopped and their data removed.
+// Exit through the 'exit' handlers, which stop the servers and remove their data.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => process.exit(128 + constants.signals[signal]));
 }

@@ -1,6 +1,6 @@
 /**
- * Answers every put with the same bytes and does nothing else, on the node's own server: how fast the load generator
- * is against it is the ceiling of what it can measure.
+ * Responds to every put with the same bytes, using the node's HTTP/2 server. The load generator's throughput against
+ * this server is the upper limit of what it can measure.
  */
 import { silentLogger } from '../../src-main/base/logger.ts';
 import { createH2Server } from '../../src-main/node/rpc/h2/server.ts';

@@ -1,34 +1,34 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Clock ticks of /proc/<pid>/stat in a second: fixed for user space. */
+/** The unit of the times in /proc/<pid>/stat, which is fixed for user space. */
 const TICKS_PER_SECOND = 100;
-/** Of stat, counted behind the name in brackets. */
+/** Field indexes in stat, counted from after the parenthesized process name. */
 const USER_TICKS = 11;
 const SYSTEM_TICKS = 12;
-/** Of children that have ended. */
+/** The times of children that have exited. */
 const ENDED_USER_TICKS = 13;
 const ENDED_SYSTEM_TICKS = 14;
 
-/** CPU seconds that a process has used, all its threads; NaN where there is no /proc. */
+/** Returns the CPU seconds used by all threads of a process, or NaN without /proc. */
 export function cpuSeconds(pid: number): number {
   return secondsOf(pid, [USER_TICKS, SYSTEM_TICKS]);
 }
 
-/** The same of a process and its children, those that have ended included. */
+/** Returns the CPU seconds used by a process and its children, including those that have exited. */
 export function familyCpuSeconds(pid: number): number {
   const all = [USER_TICKS, SYSTEM_TICKS, ENDED_USER_TICKS, ENDED_SYSTEM_TICKS];
   const children = read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean);
-  // One may end meanwhile: then its parent has its time, and tells it the next time.
+  // If a child exits meanwhile, its time moves to the parent and is counted by the next call.
   const ofChildren = children.map((child) => cpuSeconds(Number(child)) || 0);
   return ofChildren.reduce((sum, seconds) => sum + seconds, secondsOf(pid, all));
 }
 
-/** A process, its children and theirs; some may have ended meanwhile. */
+/** Returns a process and all its descendants. Some may have exited since. */
 export function familyOf(pid: number): number[] {
   return [pid, ...childrenOf(pid).flatMap(familyOf)];
 }
 
-/** A thread has children of its own. */
+/** Returns the children of a process. /proc lists them per thread. */
 export function childrenOf(pid: number): number[] {
   return threadsOf(pid).flatMap((thread) =>
     read(`/proc/${pid}/task/${thread}/children`).split(' ').filter(Boolean).map(Number),
@@ -41,19 +41,19 @@ function secondsOf(pid: number, fields: readonly number[]): number {
   return fields.reduce((sum, field) => sum + Number(values[field]), 0) / TICKS_PER_SECOND;
 }
 
-/** Resident memory in MiB; NaN where there is no /proc. */
+/** Returns the resident memory in MiB, or NaN without /proc. */
 export function residentMib(pid: number): number {
   const kib = /VmRSS:\s+(\d+)/.exec(read(`/proc/${pid}/status`))?.[1];
   return Number(kib) / 1024;
 }
 
-/** Memory in MiB, where a page that several processes share counts for each in part; NaN where there is no /proc. */
+/** Returns the proportional set size in MiB (shared pages are split between processes), or NaN without /proc. */
 export function proportionalMib(pid: number): number {
   const kib = /^Pss:\s+(\d+)/m.exec(read(`/proc/${pid}/smaps_rollup`))?.[1];
   return Number(kib) / 1024;
 }
 
-/** How often the threads of a process have gone to sleep so far, and so were woken. */
+/** Returns the number of wake-ups so far, counted as the voluntary context switches of all threads. */
 export function wakeUps(pid: number): number {
   const counts = threadsOf(pid).map((thread) => {
     const status = read(`/proc/${pid}/task/${thread}/status`);

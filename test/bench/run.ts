@@ -19,19 +19,19 @@ export interface Plan {
   scale: Scale;
   generator: LoadGenerator;
   results: Results;
-  /** Whether clients have to log in; then the starts of clusters are left out. */
+  /** Whether clients must authenticate. If so, the startup and restart benchmarks are skipped. */
   users: boolean;
-  /** Which workloads are wanted. */
+  /** Selects the workloads to run. */
   wants: (id: string) => boolean;
   say: (line: string) => void;
 }
 
-/** Rest between two runs: what a server still has to put away falls on itself and not on the next. */
+/** The pause between runs, so that one server's background work does not slow down the next. */
 const REST_MS = 200;
 
 /**
- * Runs what is wanted. The clusters of a group run side by side, but only one is loaded at a time; round by round the
- * servers take turns, in one order and then in the other, so that what disturbs the machine falls on all of them.
+ * Runs the selected workloads. The clusters of a group run side by side, but only one is under load at a time. The
+ * order of the servers is reversed every round, so that noise on the machine affects them all.
  */
 export async function runPlan(plan: Plan): Promise<void> {
   for (const group of GROUPS) await runGroup(plan, group);

@@ -1,5 +1,5 @@
-// Saves a snapshot of many small keys from one node and says how long it takes, how much memory the node uses for it,
-// and how long a put waits meanwhile. Also of a compaction that has to be seen through while the snapshot is written.
+// Saves a snapshot of many small keys from one node and reports the duration, the node's memory use and the latency of
+// concurrent puts. Also measures a snapshot taken while a compaction is in progress.
 //   npm run build && vite build -c test/bench/vite.config.ts -l error && node dist/bench/snapshot.js [--keys 1000000]
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -59,7 +59,7 @@ const fileMib = () => {
   const smaps = readFileSync(`/proc/${node.pid}/status`, 'utf8');
   return Math.round(Number(/RssFile:\s+(\d+)/.exec(smaps)[1]) / 1024);
 };
-/** Of all threads, in seconds: what a machine with other work to do does not change. */
+/** Returns the CPU seconds of all the node's threads, which other load on the machine does not affect. */
 const cpuSeconds = () => {
   const fields = readFileSync(`/proc/${node.pid}/stat`, 'utf8').split(') ')[1].split(' ');
   return (Number(fields[11]) + Number(fields[12])) / 100;
@@ -89,7 +89,7 @@ async function fill(round) {
   await Promise.all(Array.from({ length: IN_FLIGHT }, run));
 }
 
-/** Latencies of puts, one after the other, until stopped. */
+/** Measures the latency of sequential puts until the returned function is called. */
 function probe() {
   const latencies = [];
   let running = true;

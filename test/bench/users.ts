@@ -17,7 +17,7 @@ const PASSWORD = 'secret';
 const call = (address: Address, method: string, message: { finish(): Uint8Array }) =>
   callOnce(address, `/etcdserverpb.Auth/${method}`, framed(message.finish()));
 
-/** Switches access control on, and gives each address the token of a user who may read and write the keys. */
+/** Enables authentication and gives each address the token of a user who can read and write the keys. */
 export async function logIn(addresses: readonly Address[]): Promise<void> {
   const first = addresses[0] as Address;
   for (const [name, role] of [
@@ -47,7 +47,7 @@ async function tokenOf(address: Address, name: string): Promise<string> {
 
 const LOGINS = 50;
 
-/** To be run with access control on. */
+/** Requires authentication to be enabled. */
 export const BESIDE_LOGINS: Group = {
   id: 'logins',
   nodes: 1,
@@ -66,7 +66,7 @@ function pauses(id: string, title: string, logins: number): Workload {
     goal: { absolute: 50 },
     async run(cluster, generator, { keys, warmupMs, durationMs }, round) {
       const address = await cluster.leader();
-      // A node may know a password that was right a short time ago.
+      // Use new users, because a node may cache a recently verified password.
       const names = Array.from({ length: logins }, (_, i) => `user-${round}-${i}`);
       await addUsers(address, names);
       const load = {
@@ -84,7 +84,7 @@ function pauses(id: string, title: string, logins: number): Workload {
   };
 }
 
-/** One after the other: etcd gives up where many come at once. */
+/** Adds the users sequentially, because etcd fails if many are added concurrently. */
 async function addUsers(address: Address, names: readonly string[]): Promise<void> {
   const root = { ...address, token: await tokenOf(address, 'root') };
   for (const name of names) {

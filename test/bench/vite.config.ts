@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite';
 
-/** The benchmark, its load generator and its null server as files that Node runs: packages stay outside. */
+/** Builds the benchmark, its load generator and its null server for Node. Packages stay external. */
 export default defineConfig({
   build: {
     ssr: true,
@@ -17,7 +17,7 @@ export default defineConfig({
         'null-server': 'test/bench/null-server.ts',
         snapshot: 'test/bench/snapshot.mjs',
       },
-      // Threads and processes are started from files beside the one that starts them.
+      // Workers and child processes are loaded from files next to the module that starts them.
       output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' },
     },
   },

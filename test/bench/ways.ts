@@ -1,4 +1,4 @@
-/** How long the app takes from adding a cluster to its first keys, for each way that leads there. */
+/** Measures the time from adding a cluster in the app to listing its first keys, for each connection method. */
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ export interface WaysPlan {
   say: (line: string) => void;
 }
 
-/** What a person types, and what ends that which stands in between. */
+/** The connection settings that a user would enter, and a function that stops the tunnel or proxy. */
 interface Opened {
   access: AccessInput;
   close?: () => unknown;
@@ -34,7 +34,7 @@ interface Opened {
 
 interface Way {
   title: string;
-  /** What it takes is on this machine. */
+  /** Whether the required tools are installed on this machine. */
   isHere?: boolean;
   secure?: boolean;
   open(address: string): Promise<Opened>;
@@ -42,7 +42,7 @@ interface Way {
 
 const KEYS = 10_000;
 const LEVEL_ENTRIES = 200;
-/** What the proxies know the member as. */
+/** The member's address as the proxies know it. */
 const INSIDE = 'etcd.inside:2379';
 
 const WAYS: Readonly<Record<string, Way>> = {
@@ -71,7 +71,7 @@ const WAYS: Readonly<Record<string, Way>> = {
   },
 };
 
-/** To a host that the user has logged in to before, with a key that needs no passphrase. */
+/** Connects through a known SSH host, with a key that has no passphrase. */
 async function throughSsh(address: string): Promise<Opened> {
   const sshd = await startSshd();
   const { PATH } = process.env;
@@ -89,13 +89,13 @@ async function throughSsh(address: string): Promise<Opened> {
 function throughProxy(start: (members: Map<string, number>) => Promise<TestProxy>) {
   return async (address: string): Promise<Opened> => {
     const port = Number(address.split(':')[1]);
-    // The member itself says that it is at its own address.
+    // The member advertises its real address, so the proxy must know that name too.
     const { url, close } = await start(new Map([INSIDE, address].map((name) => [name, port])));
     return { access: { endpoints: [INSIDE], via: { kind: 'proxy', url } }, close };
   };
 }
 
-/** The API server keeps its own objects in the same cluster. */
+/** The API server stores its own objects in the same cluster. */
 async function inKubernetes(address: string): Promise<Opened> {
   const kubernetes = await TestKubernetes.start([`http://${address}`]);
   const { kubelet, kubeconfig } = kubernetes;
@@ -127,7 +127,7 @@ async function runWay(plan: WaysPlan, id: string, way: Way, engine: Engine): Pro
   const { title, secure = false } = way;
   const cluster = await Cluster.start({ ...engine, secure }, 1);
   let opened: Opened | undefined;
-  // For a benchmark that ends early: what is stopped first needs no waiting.
+  // On an early exit nothing can be awaited, but the first step of `close` is synchronous.
   const abandon = () => void opened?.close?.();
   process.once('exit', abandon);
   try {
@@ -148,7 +148,7 @@ async function runWay(plan: WaysPlan, id: string, way: Way, engine: Engine): Pro
   }
 }
 
-/** Milliseconds until what the view of keys shows first is there. */
+/** Returns the milliseconds until the initial data of the Keys view is available. */
 async function timeToKeys(client: TestClient, access: AccessInput): Promise<number> {
   const startedMs = performance.now();
   const { id: clusterId } = await client.call('clusters.addRemote', { name: 'far', ...access });
@@ -160,7 +160,7 @@ async function timeToKeys(client: TestClient, access: AccessInput): Promise<numb
   return tookMs;
 }
 
-/** A new one each time: it knows no login and has no connection. */
+/** Runs `work` with a new app, which has no cached credentials or connections. */
 async function withApp<T>(work: (client: TestClient) => Promise<T>): Promise<T> {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-ways-'));
   let app: App | undefined;

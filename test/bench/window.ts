@@ -1,4 +1,4 @@
-/** What the app costs while its window is open on a local cluster that nobody uses, and what its nodes do. */
+/** Measures the cost of the app and its nodes while the window is open on an idle local cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectToApp } from '../../src-main/hosts/control/client.ts';
 import { closeChromium, hide, openInBrowser, type Served, serve } from '../e2e/hosts.ts';
@@ -7,7 +7,7 @@ import { childrenOf, cpuSeconds, familyOf, wakeUps } from './processes.ts';
 
 export interface WindowScale {
   rounds: number;
-  /** After each change of the view, before it is measured. */
+  /** The delay between switching views and measuring. */
   restMs: number;
   durationMs: number;
 }
@@ -18,7 +18,7 @@ export interface WindowPlan {
   say: (line: string) => void;
 }
 
-/** Processes whose costs are told apart. */
+/** The groups of processes that are measured separately. */
 interface Watched {
   nodes: number[];
   app: number[];
@@ -28,7 +28,7 @@ interface Watched {
 interface Cost {
   /** In % of a core. */
   cpu: Record<keyof Watched, number>;
-  /** In a second, of the nodes and the app. */
+  /** Wake-ups per second, for the nodes and the app together. */
   wakeUps: number;
 }
 
@@ -37,14 +37,14 @@ const CLOSED = 'closed';
 const HIDDEN = 'hidden';
 const WINDOWS = [CLOSED, 'overview', 'keys', 'watch', 'raft', 'storage', HIDDEN] as const;
 
-/** Of each view the round that cost least: whatever else runs on the machine only adds to it. */
+/** Returns each view's cheapest round, because other load on the machine can only add to the cost. */
 export async function runWindow({ scale, wants, say }: WindowPlan): Promise<Map<string, Cost>> {
   const costs = new Map<string, Cost>();
   const windows = WINDOWS.filter((name) => wants(`window-${name}`));
   if (windows.length === 0) return costs;
   const dataDir = tempDir();
   const served = await serve(dataDir);
-  // For a benchmark that ends early, too: the app stops its nodes.
+  // Also stop the app on an early exit. The app then stops its nodes.
   process.once('exit', () => served.process.kill());
   try {
     const nodes = await nodesOf(dataDir);
@@ -79,7 +79,7 @@ export function windowTable(costs: ReadonlyMap<string, Cost>): string {
     .join('\n');
 }
 
-/** Pids, once all of them serve. */
+/** Waits until the cluster is healthy and returns the pids of its nodes. */
 async function nodesOf(dataDir: string): Promise<number[]> {
   const app = await connectToApp(dataDir);
   if (app === null) throw new Error('the app has ended');

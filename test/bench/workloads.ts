@@ -7,44 +7,44 @@ import type { LoadResult, Operation } from './loads.ts';
 import { Histogram } from './measure/histogram.ts';
 import { settle } from './settle.ts';
 
-/** How long and how much. */
+/** The duration and size of a benchmark. */
 export interface Scale {
   rounds: number;
   warmupMs: number;
   durationMs: number;
-  /** In the key space that puts and reads are drawn from. */
+  /** The size of the keyspace from which puts and reads are drawn. */
   keys: number;
-  /** In the store that is restarted. */
+  /** The number of keys in the restart benchmark. */
   restartKeys: number;
-  /** Before each look at the memory. */
+  /** The number of puts before each memory measurement. */
   memoryPuts: number;
 }
 
-/** How far the growth is followed. */
+/** The sizes that the growth benchmark covers. */
 export interface GrowthScale {
   rounds: number;
   warmupMs: number;
   durationMs: number;
-  /** Keys in the store, ascending. */
+  /** Store sizes in keys, ascending. */
   keys: number[];
-  /** Likewise, where the app works with all of them. */
+  /** Store sizes for the app's operations on all keys, ascending. */
   appKeys: number[];
-  /** That are compacted. */
+  /** The number of revisions to compact. */
   revisions: number;
 }
 
-/** What one run of a workload on one server gave. Higher is better for `value` if the workload says so. */
+/** The result of one run of a workload on one server. The workload defines whether a higher `value` is better. */
 export interface Sample {
   value: number;
   p50Ms?: number;
   p99Ms?: number;
-  /** CPU time of all members for one operation: hardly disturbed by what else the machine does. */
+  /** The CPU time of all members per operation, which other load on the machine barely affects. */
   cpuUsPerOperation?: number;
-  /** Share of one core that the load generator used. */
+  /** The fraction of one core that the load generator used. */
   generatorCores?: number;
 }
 
-/** A sample beside the first one, under a workload's id of its own. */
+/** Several samples from one run, keyed by measurement id. */
 export type Samples = Record<string, Sample>;
 
 export interface Measurement {
@@ -52,11 +52,11 @@ export interface Measurement {
   title: string;
   unit: string;
   higherIsBetter: boolean;
-  /** Of the median of (ours / the other's), or an absolute bound in the unit. */
+  /** A bound on the median ratio of our result to the other server's, or an absolute bound in `unit`. */
   goal?: { ratio?: number; absolute?: number };
 }
 
-/** Something that is measured on a running cluster. */
+/** A measurement taken on a running cluster. */
 export interface Workload extends Measurement {
   run(cluster: Cluster, generator: LoadGenerator, scale: Scale, round: number): Promise<Sample>;
 }
@@ -65,7 +65,7 @@ interface LoopShape {
   operation: Operation;
   clients: number;
   connections: number;
-  /** Otherwise the leader alone. */
+  /** Sends requests to all members instead of only the leader. */
   toAll?: boolean;
 }
 
@@ -80,9 +80,9 @@ const PUT_GOAL = { ratio: 1.5 };
 const LONE_PUT_GOAL = { ratio: 1.2 };
 const RANGE_GOAL = { ratio: 2 };
 const JSON_GOAL = { ratio: 1 };
-/** One client makes few calls, and a server compiles only what it runs often. */
+/** A single client needs a longer warm-up: it makes few calls, and the JIT only compiles hot code. */
 const LONE_WARM_UP_MS = 1_500;
-/** Short, so that no server makes many more puts than the other. */
+/** Kept short, so that all servers end up with about the same number of puts. */
 const SLICE_MS = 250;
 const WATCH_CONNECTIONS = 10;
 const WATCH_STREAMS_PER_CONNECTION = 10;
@@ -137,7 +137,7 @@ export const GROUPS: readonly Group[] = [
   },
 ];
 
-/** Goals are for kine on the same database. */
+/** Goals are relative to kine on the same database. */
 export const ON_A_DATABASE: Group = {
   id: 'database',
   nodes: 1,
@@ -152,7 +152,7 @@ export const ON_A_DATABASE: Group = {
   ],
 };
 
-/** Goals are for the same node with few keys. */
+/** Goals are relative to the same node with few keys. */
 export const WITH_MANY_KEYS: Group = {
   id: 'many-keys',
   nodes: 1,
@@ -235,7 +235,10 @@ function fanOut(id: string, title: string, watchers: number): Workload {
   };
 }
 
-/** After as many puts on each server, whatever time they take: each leaves a revision to be kept. Then keys are read. */
+/**
+ * Measures memory after a fixed number of puts, followed by reads. The count is fixed rather than the duration, because
+ * each put adds a revision to keep.
+ */
 function memory(id: string, title: string): Workload {
   return {
     id,
@@ -256,7 +259,7 @@ function memory(id: string, title: string): Workload {
   };
 }
 
-/** Runs a load and checks that every put that was answered is a revision, no more and no less. */
+/** Runs a load and checks that each acknowledged put created exactly one revision. */
 export async function measured(
   cluster: Cluster,
   writes: boolean,
@@ -281,7 +284,7 @@ export async function measured(
   };
 }
 
-/** As a linearizable read tells it. */
+/** Returns the current revision, using a linearizable read. */
 export async function revisionOf(cluster: Cluster): Promise<number> {
   const request = RangeRequest.fromPartial({ key: keyOf(0), countOnly: true });
   const bytes = framed(RangeRequest.encode(request).finish());
@@ -289,7 +292,7 @@ export async function revisionOf(cluster: Cluster): Promise<number> {
   return headerRevision(answer, 0, answer.length);
 }
 
-/** Seconds from starting three processes to a member that says that it leads. */
+/** Measures the seconds from starting three processes until a member reports that it is the leader. */
 export async function measureBirth(engine: Engine): Promise<Sample> {
   const startedMs = performance.now();
   const cluster = await Cluster.start(engine, 3);
@@ -298,7 +301,7 @@ export async function measureBirth(engine: Engine): Promise<Sample> {
   return { value: seconds };
 }
 
-/** Stops and starts a node with many keys; the first answer is a linearizable read. */
+/** Measures the time from restarting a node with many keys to its first linearizable read. */
 export async function measureRestart(
   engine: Engine,
   generator: LoadGenerator,

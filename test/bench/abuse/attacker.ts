@@ -1,4 +1,4 @@
-/** The hostile client's process: attacks as it is told until it is killed. */
+/** The hostile client's process. It runs the requested attack until it is killed. */
 import { connect } from 'node:net';
 import { constants, setPriority } from 'node:os';
 import type { Address } from '../client/call.ts';
@@ -6,7 +6,7 @@ import { ATTACKS, type Attack } from './attacks.ts';
 
 const RETRY_MS = 20;
 
-// It stands for another machine: what it needs of this one must not be missing to the others.
+// This process simulates another machine, so it must not take CPU time from the other processes.
 setPriority(constants.priority.PRIORITY_LOW);
 
 function strike(address: Address, attack: Attack, bytes: Buffer): void {
@@ -16,7 +16,7 @@ function strike(address: Address, attack: Attack, bytes: Buffer): void {
     failed = true;
   });
   socket.on('close', () => {
-    // One that is refused at once would come again in the same turn for ever.
+    // Without a delay, a connection that is refused immediately would be retried in a busy loop.
     if (failed) setTimeout(() => strike(address, attack, bytes), RETRY_MS);
     else strike(address, attack, bytes);
   });

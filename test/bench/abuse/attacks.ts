@@ -15,18 +15,18 @@ import { RangeRequest } from '../../../src-main/proto/etcd/rpc.ts';
 import { requestHeaders } from '../client/connection.ts';
 import { framed, Path } from '../client/messages.ts';
 
-/** What one hostile client does: it sends these bytes on each of its connections, and makes anew what is cut. */
+/** A hostile client's behaviour: it sends these bytes on each connection and reconnects when one is closed. */
 export interface Attack {
   title: string;
   connections: number;
   bytes: () => Buffer;
-  /** Whether it reads what comes. */
+  /** Whether the client reads responses. */
   reads: boolean;
-  /** Whether it goes once everything is sent, to come again; it stays for as long as it can otherwise. */
+  /** Whether the client reconnects after sending everything. Otherwise it stays connected as long as it can. */
   leaves: boolean;
 }
 
-/** More than one connection may send of anything that brings no call to its end. */
+/** Exceeds the per-connection limit for every kind of frame that does not complete a call. */
 const FLOOD_FRAMES = 20_000;
 const MAX_FRAME_BYTES = 16_384;
 const WIDE = 2 ** 31 - 1;
@@ -64,7 +64,7 @@ function siege(title: string, connections: number, bytes: () => Buffer, reads = 
   return { title, connections, bytes, reads, leaves: false };
 }
 
-/** The whole key space, again and again. */
+/** Builds repeated requests for the entire keyspace. */
 const askForAll = (calls: number) => {
   const all = RangeRequest.fromPartial({ key: Buffer.of(0), rangeEnd: Buffer.of(0) });
   const message = framed(RangeRequest.encode(all).finish());
@@ -73,7 +73,7 @@ const askForAll = (calls: number) => {
   );
 };
 
-/** Messages of which the last octet never comes, each almost as large as a request may be. */
+/** Builds messages that are close to the maximum request size and are never completed. */
 function halfMessages(calls: number): Buffer {
   const messageBytes = 1_500_000;
   const prefix = Buffer.concat([Buffer.of(0), uint32(messageBytes)]);
@@ -88,7 +88,7 @@ function halfMessages(calls: number): Buffer {
   );
 }
 
-/** A field of 4,000 octets that goes into the table, and a block that names it in each of its octets. */
+/** Adds a 4,000-byte field to the HPACK table, then builds header blocks in which every byte references it. */
 function headerBomb(): Buffer {
   const value = Buffer.alloc(4000, 'a');
   const length = Buffer.of(
@@ -105,7 +105,7 @@ function headerBomb(): Buffer {
 
 const half = frameBytes(FrameType.HEADERS, 0, 1, Buffer.of(0x82));
 
-/** By the name that `--only` looks for. */
+/** The attacks, keyed by the name that `--only` matches. */
 export const ATTACKS: Readonly<Record<string, Attack>> = {
   'rapid-reset': flood('rapid reset', (i) => Buffer.concat([open(i), reset(i)])),
   continuation: flood(

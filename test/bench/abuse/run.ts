@@ -11,10 +11,10 @@ import { Histogram } from '../measure/histogram.ts';
 import { ATTACKS } from './attacks.ts';
 
 const KEYS = 10_000;
-/** What an attack needs to show its strength. */
+/** The time an attack needs to reach full strength. */
 const RISE_MS = 500;
 const SAMPLE_MS = 50;
-/** Beyond the time of a measurement: a client that waits for so long has no answer. */
+/** How long a client may wait past the end of a measurement before it counts as having no response. */
 const PATIENCE_MS = 10_000;
 
 export interface AbuseScale {
@@ -22,15 +22,15 @@ export interface AbuseScale {
   durationMs: number;
 }
 
-/** What one client that does nothing wrong sees; the reason instead, where its calls failed. */
+/** The latencies of a well-behaved client, or the error message if its calls failed. */
 export type Seen = { p50Ms: number; p99Ms: number } | string;
 
-/** One attack: what the innocent client saw before it and during it, and the node's memory. */
+/** The result of one attack: the well-behaved client's latencies before and during it, and the node's memory. */
 export interface Abuse {
   title: string;
   operations: { operation: Operation; before: Seen; during: Seen }[];
   memoryBeforeMib: number;
-  /** The most that it had during the attack. */
+  /** Peak memory during the attack. */
   memoryMib: number;
 }
 
@@ -42,7 +42,7 @@ export interface AbusePlan {
   say: (line: string) => void;
 }
 
-/** A client that puts, or reads, one key after the other, while somebody else attacks the node; each on a new one. */
+/** Measures a client that puts or reads keys sequentially while the node is attacked. Each attack gets a new node. */
 export async function runAbuse(plan: AbusePlan): Promise<Abuse[]> {
   const seen: Abuse[] = [];
   for (const [name, { title }] of Object.entries(ATTACKS)) {

@@ -3,9 +3,9 @@ import { ClientConnection, requestHeaders } from './connection.ts';
 export interface Address {
   host: string;
   port: number;
-  /** With TLS. */
+  /** Whether to use TLS. */
   secure?: boolean;
-  /** Of the user that calls there. */
+  /** The auth token for calls to this address. */
   token?: string;
 }
 
@@ -13,7 +13,7 @@ export function authority({ host, port }: Address): string {
   return `${host}:${port}`;
 }
 
-/** One unary call on a connection: its answer's message. Rejects with the status if that is not OK. */
+/** Makes a unary call and returns the response message. Rejects if the status is not OK. */
 export function callOn(
   connection: ClientConnection,
   address: Address,
@@ -34,7 +34,7 @@ export function callOn(
   });
 }
 
-/** The same on a connection of its own. */
+/** Like `callOn`, but on a new connection. */
 export async function callOnce(address: Address, path: string, framed: Buffer): Promise<Buffer> {
   const connection = await ClientConnection.connect(address);
   try {

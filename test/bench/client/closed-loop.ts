@@ -26,13 +26,13 @@ import {
   writeKey,
 } from './messages.ts';
 
-/** That it changes by transactions. */
+/** The number of keys that each client updates with transactions. */
 const KEYS_OF_A_CLIENT = 2;
 
-/** What the clients of one run share. */
+/** Counters shared by all clients of a run. */
 class Tally {
   readonly histogram = new Histogram();
-  /** By performance.now(); answers in between are measured. */
+  /** The start of the measured interval, on the performance.now() clock. */
   fromMs = Number.POSITIVE_INFINITY;
   untilMs = Number.POSITIVE_INFINITY;
   running = true;
@@ -48,7 +48,7 @@ class Tally {
 
 type Connection = ClientConnection | HttpConnection;
 
-/** One client: asks, checks the answer, asks again. */
+/** A client that sends a request, checks the response and repeats. */
 abstract class Client implements CallListener {
   readonly finished: Promise<void>;
   protected readonly random: FastRandom;
@@ -104,9 +104,9 @@ abstract class Client implements CallListener {
     else this.#finish();
   }
 
-  /** Chooses what to ask next. */
+  /** Prepares the next request. */
   protected abstract aim(): void;
-  /** Undefined if nothing was done and nothing is wrong: that is not counted. */
+  /** Validates a response. Returns undefined for a valid response that changed nothing, which is not counted. */
   protected abstract isRight(bytes: Buffer, start: number, end: number): boolean | undefined;
 }
 
@@ -173,7 +173,7 @@ class PageClient extends Client {
   }
 }
 
-/** Changes a few keys of its own, whose revisions it knows after the first try. */
+/** Updates a few keys that no other client uses. It learns each key's revision from the first attempt. */
 class UpdateClient extends Client {
   protected request: Buffer = Buffer.alloc(0);
   readonly #revisions = new Map<number, number>();
@@ -240,7 +240,7 @@ const KINDS = {
   rangeJson: { make: JsonRangeClient, path: '/v3/kv/range', over: HttpConnection },
 } as const;
 
-/** As many requests under way as there are clients, until the time is over; then waits for the last answers. */
+/** Keeps one request in flight per client until the time is up, then waits for the last responses. */
 export async function runClosedLoop(load: ClosedLoop): Promise<LoadResult> {
   const { make, path, over } = KINDS[load.operation];
   const tally = new Tally();

@@ -17,30 +17,30 @@ import { MessageReader } from '../../../src-main/node/rpc/h2/message-reader.ts';
 import { FrameOutput } from '../../../src-main/node/rpc/h2/output.ts';
 import type { Address } from './call.ts';
 
-/** The least that every peer takes. */
+/** The frame size that every HTTP/2 peer must accept. */
 const MAX_FRAME_BYTES = 16_384;
 const HEADER_TABLE_BYTES = 4096;
 const MAX_HEADER_LIST_BYTES = 64 * 1024;
-/** A response of this many bytes is a defect: the largest that is asked for is some megabytes. */
+/** A response this large is a bug: the largest one requested is a few megabytes. */
 const MAX_MESSAGE_BYTES = 512 * 1024 * 1024;
 const GRPC_PREFIX_BYTES = 5;
-/** Credit is given back when so much of a window is used up. */
+/** Flow-control credit is returned once this much of a window is used. */
 const REFUND_BYTES = 2 ** 29;
 
-/** Who waits for the answers of one call. `bytes` from `start` to `end` are valid during the call. */
+/** Receives the responses of one call. `bytes` from `start` to `end` is only valid during the callback. */
 export interface CallListener {
   onMessage(bytes: Buffer, start: number, end: number): void;
-  /** `status` is gRPC's; -1 if the stream or the connection broke, and then `message` says how. */
+  /** `status` is the gRPC status, or -1 if the stream or connection failed; `message` then gives the cause. */
   onEnd(status: number, message: string): void;
 }
 
-/** One call on its stream. */
+/** The stream state of one call. */
 export class ClientCall {
   readonly id: number;
   readonly listener: CallListener;
   sendWindowBytes: number;
   receivedBytes = 0;
-  /** Only for messages that do not come in one frame. */
+  /** Only used for messages that span several frames. */
   reader: MessageReader | undefined;
 
   constructor(id: number, listener: CallListener, sendWindowBytes: number) {
@@ -57,7 +57,7 @@ interface Waiting {
   readonly endStream: boolean;
 }
 
-/** Request headers of a method. One object for each method and address: it is what the encoder caches by. */
+/** Returns a method's request headers. Reuse one object per method and address: the encoder caches by identity. */
 export function requestHeaders(path: string, authority: string, token?: string): ConstantHeaders {
   return {
     fields: [
@@ -73,12 +73,12 @@ export function requestHeaders(path: string, authority: string, token?: string):
   };
 }
 
-/** Rejects if nobody listens there. */
+/** Rejects if nothing listens at the address. */
 export async function openSocket(
   { host, port, secure }: Address,
   protocol: string,
 ): Promise<Socket> {
-  // The servers have made their certificates themselves.
+  // The servers use self-signed certificates.
   const options = { host, port, ALPNProtocols: [protocol], rejectUnauthorized: false };
   const socket = secure ? connectSecurely(options) : connect({ host, port });
   await once(socket, secure ? 'secureConnect' : 'connect');
@@ -86,8 +86,8 @@ export async function openSocket(
 }
 
 /**
- * The client's side of one HTTP/2 connection with gRPC on it, made of the codec of the node's server. Everything is
- * called back, nothing is a promise: what one read from the socket brings about leaves in one write.
+ * The client side of a gRPC connection over HTTP/2, built on the codec of the node's server. It uses callbacks instead
+ * of promises, so all output caused by one socket read is sent in one write.
  */
 export class ClientConnection {
   readonly #socket: Socket;
@@ -100,9 +100,9 @@ export class ClientConnection {
   #sendWindowBytes = DEFAULT_WINDOW_BYTES;
   #initialWindowBytes = DEFAULT_WINDOW_BYTES;
   #receivedBytes = 0;
-  /** Messages that wait for a window, in order. */
+  /** Messages blocked by flow control, in order. */
   #waiting: Waiting[] = [];
-  /** While a read is handled: it flushes at its end. */
+  /** True while a read is being handled. The read handler flushes when it finishes. */
   #reading = false;
   #flushScheduled = false;
   #failure: string | undefined;
@@ -127,7 +127,7 @@ export class ClientConnection {
     socket.on('close', () => this.#fail('the connection was closed'));
   }
 
-  /** Rejects if nobody listens there. */
+  /** Rejects if nothing listens at the address. */
   static async connect(address: Address): Promise<ClientConnection> {
     return new ClientConnection(await openSocket(address, 'h2'));
   }
@@ -136,13 +136,13 @@ export class ClientConnection {
     return this.#failure;
   }
 
-  /** A unary call: `framed` is the message with gRPC's prefix; it may be changed after the call. */
+  /** Makes a unary call. `framed` includes the gRPC prefix and may be modified once this method returns. */
   unary(headers: ConstantHeaders, framed: Buffer, listener: CallListener): void {
     const call = this.open(headers, listener);
     if (call !== undefined) this.#send(call, framed, true);
   }
 
-  /** A call whose messages follow by `send`. Undefined if the connection is broken; the listener is told. */
+  /** Opens a stream for `send`. If the connection has failed, notifies the listener and returns undefined. */
   open(headers: ConstantHeaders, listener: CallListener): ClientCall | undefined {
     if (this.#failure !== undefined) {
       listener.onEnd(-1, this.#failure);
@@ -161,7 +161,7 @@ export class ClientConnection {
     this.#send(call, framed, false);
   }
 
-  /** Ends a call from this side; its listener hears no more. */
+  /** Cancels a call. Its listener gets no further callbacks. */
   cancel(call: ClientCall): void {
     if (!this.#calls.delete(call.id)) return;
     this.#output.resetStream(call.id, ErrorCode.CANCEL);
@@ -195,7 +195,7 @@ export class ClientConnection {
     this.#output.bytesOf(bytes, start, end);
   }
 
-  /** Sends what waits, as far as the windows allow. */
+  /** Sends queued messages as far as the flow-control windows allow. */
   #pump(): void {
     const waiting = this.#waiting;
     let kept = 0;
@@ -293,7 +293,7 @@ export class ClientConnection {
 
   #onPayload(call: ClientCall, bytes: Buffer, start: number, end: number): void {
     let at = start;
-    // Whole messages, as nearly all are, are read where they stand.
+    // Nearly all messages arrive complete and are read in place.
     while (call.reader === undefined && end - at >= GRPC_PREFIX_BYTES && bytes[at] === 0) {
       const messageEnd = at + GRPC_PREFIX_BYTES + bytes.readUInt32BE(at + 1);
       if (messageEnd > end) break;

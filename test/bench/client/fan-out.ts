@@ -12,21 +12,21 @@ import {
 } from './messages.ts';
 
 const KEY = 0;
-/** An event that has not come by then is lost. */
+/** An event that takes longer than this counts as lost. */
 const PATIENCE_MS = 30_000;
 
-/** All watchers of a run: counts what they are told, and whether it is right. */
+/** Counts and validates the events of all watchers in a run. */
 class Watchers {
   created = 0;
-  /** Events of the put at hand; each watcher has to get exactly one. */
+  /** The number of events for the current put. Each watcher must get exactly one. */
   received = 0;
   revision = 0;
   problem = '';
   #wake: () => void = () => {};
-  /** By stream and watch id: the revision that it was told last. */
+  /** The last revision received, by stream and watch id. */
   readonly #last: Map<number, number>[] = [];
 
-  /** The listener of one stream. */
+  /** Creates the listener for one stream. */
   listener(): CallListener {
     const last = new Map<number, number>();
     this.#last.push(last);
@@ -36,7 +36,7 @@ class Watchers {
     };
   }
 
-  /** Until `done` answers true. Throws on a wrong answer, and after PATIENCE_MS. */
+  /** Waits until `done` returns true. Throws on an incorrect response or after PATIENCE_MS. */
   async until(what: string, done: () => boolean): Promise<void> {
     const timer = setTimeout(
       () => this.#fail(`${what}: not within ${PATIENCE_MS} ms, ${this.received} events came`),
@@ -75,7 +75,7 @@ class Watchers {
   }
 }
 
-/** One put after the other, each once every watcher has got the one before. */
+/** Sends puts sequentially, each after every watcher has received the previous one. */
 export async function runFanOut(load: FanOut): Promise<LoadResult> {
   const { address, watchers, connections, streamsPerConnection, durationMs } = load;
   const all = new Watchers();

@@ -7,7 +7,7 @@ import { fillRequest, headerRevision, Path } from './messages.ts';
 const KEYS_PER_TXN = 100;
 const TXNS_IN_FLIGHT = 16;
 
-/** Puts keys 0 to `keys`, in order, and checks every answer. */
+/** Puts keys 0 to `keys` in order and checks every response. */
 export async function runFill({ address, keys, rounds }: Fill): Promise<LoadResult> {
   const connection = await ClientConnection.connect(address);
   const cpu = process.cpuUsage();

@@ -5,7 +5,7 @@ import { type CallListener, openSocket } from './connection.ts';
 
 const HEAD_END = '\r\n\r\n';
 
-/** HTTP/1.1, kept alive, one request at a time: as the clients of a JSON gateway have it. */
+/** An HTTP/1.1 keep-alive connection with one request at a time, as JSON gateway clients use. */
 export class HttpConnection {
   readonly #socket: Socket;
   #listener: CallListener | undefined;
@@ -28,7 +28,7 @@ export class HttpConnection {
     return this.#failure;
   }
 
-  /** The headers are those of the same call in gRPC. */
+  /** Takes the same headers as the equivalent gRPC call. */
   unary({ fields }: ConstantHeaders, body: Buffer, listener: CallListener): void {
     const value = (name: string) => fields.find((field) => field.name === name)?.value;
     const token = value('token');

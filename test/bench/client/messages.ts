@@ -1,6 +1,6 @@
 /**
- * etcd's messages as the load generator needs them: requests are made once and their keys written over, answers are
- * read without making objects. The generated codecs would cost more than all the rest of the client.
+ * etcd messages for the load generator. Requests are built once and their keys are overwritten; responses are read
+ * without allocating objects. The generated codecs would cost more than the rest of the client.
  */
 import {
   Compare_CompareResult as CompareResult,
@@ -15,10 +15,10 @@ import {
 
 export const KEY_BYTES = 16;
 export const VALUE_BYTES = 256;
-/** Keys with a common path, as a list in Kubernetes has them. */
+/** The number of keys that share a prefix, as in a Kubernetes list. */
 export const FOLDER_KEYS = 500;
 
-/** Where a key has the number of its folder, and its own number in it. */
+/** The offsets in a key of the folder number and of the key's number within the folder. */
 const FOLDER_AT = 2;
 const FILE_AT = 12;
 const SLASH = 0x2f;
@@ -34,10 +34,10 @@ export const Path = {
 } as const;
 
 const GRPC_PREFIX_BYTES = 5;
-/** Where the key stands in a request that begins with its key field: prefix, tag and length. */
+/** The offset of the key in a request whose first field is the key: after the prefix, tag and length. */
 export const KEY_AT: number = GRPC_PREFIX_BYTES + 2;
 
-/** "k/000000003/0042": the 42nd key of the third folder. They are in the order of their numbers. */
+/** Writes a key such as "k/000000003/0042" (key 42 of folder 3). Keys sort in numeric order. */
 export function writeKey(target: Buffer, at: number, number: number): void {
   target[at] = 0x6b;
   target[at + 1] = SLASH;
@@ -60,12 +60,12 @@ export function keyOf(number: number): Buffer {
   return key;
 }
 
-/** The key again and again, so that a reader can tell whose value it is. */
+/** Repeats the key to form the value, so that a reader can verify which key a value belongs to. */
 export function valueFor(key: Buffer): Buffer {
   return Buffer.alloc(VALUE_BYTES, key);
 }
 
-/** A message with gRPC's prefix. */
+/** Adds the gRPC length prefix to a message. */
 export function framed(message: Uint8Array): Buffer {
   const out = Buffer.alloc(GRPC_PREFIX_BYTES + message.length);
   out.writeUInt32BE(message.length, 1);
@@ -73,7 +73,7 @@ export function framed(message: Uint8Array): Buffer {
   return out;
 }
 
-/** A put whose key (at KEY_AT) and value are written over by `aimPut`. */
+/** Builds a put whose key (at KEY_AT) and value are overwritten by `aimPut`. */
 export function putTemplate(): Buffer {
   const key = keyOf(0);
   return framed(PutRequest.encode(PutRequest.fromPartial({ key, value: valueFor(key) })).finish());
@@ -87,14 +87,14 @@ export function aimPut(template: Buffer, number: number): void {
   }
 }
 
-/** A read of one key, which is written over at KEY_AT. */
+/** Builds a single-key read. The caller overwrites the key at KEY_AT. */
 export function rangeTemplate(serializable: boolean): Buffer {
   return framed(
     RangeRequest.encode(RangeRequest.fromPartial({ key: keyOf(0), serializable })).finish(),
   );
 }
 
-/** Keys [from, to) with their values in one transaction, to fill a store. */
+/** Builds one transaction that puts the keys [from, to), to fill a store. */
 export function fillRequest(from: number, to: number): Buffer {
   const success: RequestOp[] = [];
   for (let number = from; number < to; number++) {
@@ -105,13 +105,13 @@ export function fillRequest(from: number, to: number): Buffer {
   return framed(TxnRequest.encode(TxnRequest.fromPartial({ success })).finish());
 }
 
-/** A range over [from, to). */
+/** Builds a range request for [from, to). */
 export function spanRequest(from: number, to: number): Buffer {
   const request = RangeRequest.fromPartial({ key: keyOf(from), rangeEnd: keyOf(to) });
   return framed(RangeRequest.encode(request).finish());
 }
 
-/** All keys whose names begin with those of `number` up to and with the slash at `slash`. */
+/** Builds a request for all keys that share the prefix of key `number`, up to and including offset `slash`. */
 function prefixRequest(number: number, slash: number, limit: number): Buffer {
   const key = keyOf(number).subarray(0, slash + 1);
   const rangeEnd = Buffer.from(key);
@@ -119,17 +119,17 @@ function prefixRequest(number: number, slash: number, limit: number): Buffer {
   return framed(RangeRequest.encode(RangeRequest.fromPartial({ key, rangeEnd, limit })).finish());
 }
 
-/** The folder of a key as a whole. */
+/** Builds a request for the entire folder that contains the key. */
 export function folderRequest(number: number): Buffer {
   return prefixRequest(number, FILE_AT - 1, 0);
 }
 
-/** Of all keys the first ones, with the count of all. */
+/** Builds a request for the first page of all keys, with the total count. */
 export function pageRequest(): Buffer {
   return prefixRequest(0, 1, FOLDER_KEYS);
 }
 
-/** What Kubernetes changes an object with: only if it is still the one that it knows, else it is read again. */
+/** Builds a Kubernetes-style update: it puts the key if its revision is unchanged, and otherwise reads it. */
 export function updateRequest(number: number, modRevision: number): Buffer {
   const key = keyOf(number);
   const put = PutRequest.fromPartial({ key, value: valueFor(key) });
@@ -148,7 +148,7 @@ export function updateRequest(number: number, modRevision: number): Buffer {
   return framed(TxnRequest.encode(request).finish());
 }
 
-/** Whether it was changed, and its revision now; 0 if the answer is wrong. */
+/** Returns whether the key was updated, and its current revision (0 if the response is incorrect). */
 export function updateAnswer(bytes: Buffer): { isDone: boolean; modRevision: number } {
   const { succeeded, header, responses } = TxnResponse.decode(bytes);
   const [{ response } = {}] = responses;
@@ -163,12 +163,12 @@ export function watchRequest(number: number): Buffer {
   return framed(WatchRequest.encode(WatchRequest.fromPartial({ requestUnion })).finish());
 }
 
-/** Reads protobuf's wire format where it stands; one object for a whole process. */
+/** Reads the protobuf wire format in place. The process shares one instance. */
 class WireReader {
   bytes: Buffer = Buffer.alloc(0);
   at = 0;
   end = 0;
-  /** Of the field at hand: its number, and for one with a length where its content ends. */
+  /** The number of the current field. */
   field = 0;
   wireType = 0;
 
@@ -178,7 +178,7 @@ class WireReader {
     this.end = end;
   }
 
-  /** Steps to the next field; false at the end. */
+  /** Advances to the next field. Returns false at the end. */
   next(): boolean {
     if (this.at >= this.end) return false;
     const tag = this.varint();
@@ -191,7 +191,7 @@ class WireReader {
     return this.field === field && this.wireType === wireType;
   }
 
-  /** Exact up to 2^53; beyond it only its bytes are skipped. */
+  /** Reads a varint. Values above 2^53 are consumed correctly but lose precision. */
   varint(): number {
     let value = 0;
     let factor = 1;
@@ -215,7 +215,7 @@ class WireReader {
 
 const wire = new WireReader();
 
-/** The revision in the header of any answer, whose header is its field 1; 0 if there is none. */
+/** Returns the revision in a response's header (field 1), or 0 if there is none. */
 export function headerRevision(bytes: Buffer, start: number, end: number): number {
   wire.start(bytes, start, end);
   while (wire.next()) {
@@ -232,7 +232,7 @@ export function headerRevision(bytes: Buffer, start: number, end: number): numbe
   return 0;
 }
 
-/** Whether an answer is exactly this key with the value that `valueFor` gives it. */
+/** Returns whether the response holds exactly the requested key, with the value from `valueFor`. */
 export function isAnswerFor(bytes: Buffer, start: number, end: number, request: Buffer): boolean {
   wire.start(bytes, start, end);
   let found = 0;
@@ -271,7 +271,7 @@ function isValueAt(bytes: Buffer, at: number, request: Buffer): boolean {
   return isKeyAt(bytes, at, request) && isKeyAt(bytes, at + VALUE_BYTES - KEY_BYTES, request);
 }
 
-/** How many keys a range answered, and its count field. */
+/** Returns the number of keys in a range response, and its count field. */
 export function rangeCounts(
   bytes: Buffer,
   start: number,
@@ -290,7 +290,7 @@ export function rangeCounts(
   return { kvs, count };
 }
 
-/** What a watch response says, in an object that is used again. */
+/** The fields of the last watch response. The object is reused. */
 export const watchAnswer = {
   watchId: 0,
   created: false,

@@ -1,15 +1,15 @@
-/** Sub-buckets of each power of two: a reading is off by less than a hundredth. */
+/** Sub-buckets per power of two. The error of a reading is under 1%. */
 const SUB_BITS = 7;
 const SUB_BUCKETS = 2 ** SUB_BITS;
 /** Up to 2^31 microseconds. */
 const BUCKETS = (31 - SUB_BITS + 1) * SUB_BUCKETS;
 
-/** Latencies, counted in buckets that grow with their value. Can be sent between processes and added. */
+/** Counts latencies in buckets whose width grows with the value. The buckets can be sent between processes. */
 export class Histogram {
   readonly #counts: Float64Array;
   #total = 0;
 
-  /** From what `buckets` gave. */
+  /** Restores a histogram from the result of `buckets`. */
   constructor(buckets: readonly number[] = []) {
     this.#counts = new Float64Array(BUCKETS);
     for (let i = 0; i + 1 < buckets.length; i += 2) {
@@ -29,14 +29,14 @@ export class Histogram {
     this.#total++;
   }
 
-  /** Pairs of bucket and count of those that hold something. */
+  /** Returns the non-empty buckets as a flat list of (bucket, count) pairs. */
   buckets(): number[] {
     const pairs: number[] = [];
     for (const [bucket, count] of this.#counts.entries()) if (count > 0) pairs.push(bucket, count);
     return pairs;
   }
 
-  /** Milliseconds that this share of the latencies does not exceed; NaN without any. */
+  /** Returns the latency in milliseconds at quantile `share`, or NaN if the histogram is empty. */
   percentile(share: number): number {
     if (this.#total === 0) return Number.NaN;
     let left = Math.max(1, Math.ceil(this.#total * share));

@@ -1,9 +1,9 @@
-/** xorshift32: a number below `limit` in a few nanoseconds. */
+/** An xorshift32 generator, which produces a number in a few nanoseconds. */
 export class FastRandom {
   #state: number;
 
   constructor(seed: number) {
-    // Zero would stay zero, and neighbouring seeds begin alike.
+    // Scramble the seed: a zero state stays zero, and neighbouring seeds start with similar sequences.
     this.#state = (Math.imul(seed + 1, 0x9e37_79b1) | 1) >>> 0;
     for (let i = 0; i < 8; i++) this.below(1);
   }

@@ -6,14 +6,14 @@ export function median(values: readonly number[]): number {
   return ((sorted[middle - 1] ?? Number.NaN) + (sorted[middle] ?? Number.NaN)) / 2;
 }
 
-/** Half of the distance between the least and the greatest, as a share of the median; 0 for one value. */
+/** Returns half the range as a fraction of the median, or 0 for a single value. */
 export function spread(values: readonly number[]): number {
   const middle = median(values);
   const width = Math.max(...values) - Math.min(...values);
   return width === 0 ? 0 : width / 2 / middle;
 }
 
-/** The median of a[i] / b[i]: what varies from round to round falls on both alike. */
+/** Returns the median of a[i] / b[i]. Pairing cancels out noise that varies between rounds. */
 export function pairedRatio(a: readonly number[], b: readonly number[]): number {
   const pairs = Math.min(a.length, b.length);
   return median(Array.from({ length: pairs }, (_, i) => (a[i] as number) / (b[i] as number)));

@@ -1,10 +1,10 @@
 import type { Abuse, Seen } from '../abuse/run.ts';
 import { compact } from './table.ts';
 
-/** An attack may at most double what one call in a hundred takes. */
+/** An attack may at most double the p99 latency. */
 const GOAL = 2;
 
-/** A Markdown table: an attack a line, with what the innocent client saw of it. */
+/** Returns a Markdown table with one row per attack, showing the well-behaved client's latencies. */
 export function abuseTable(attacks: readonly Abuse[]): string {
   const operations = attacks[0]?.operations.map(({ operation }) => operation) ?? [];
   const head = [

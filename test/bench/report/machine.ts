@@ -8,7 +8,7 @@ export interface Machine {
   system: string;
   node: string;
   etcd: string | undefined;
-  /** Of the last minute, when the benchmark began: what else ran there. */
+  /** The one-minute load average when the benchmark started, which shows how busy the machine was. */
   loadBefore: number;
 }
 

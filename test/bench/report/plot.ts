@@ -58,7 +58,7 @@ export function plot({ title, xLabel, yLabel, lines }: Chart): string {
   return `${[...parts, '</svg>'].join('\n')}\n`;
 }
 
-/** The next of 1, 2, 5 times a power of ten. */
+/** Rounds up to 1, 2 or 5 times a power of ten. */
 export function niceCeiling(value: number): number {
   if (value <= 0) return 1;
   const power = 10 ** Math.floor(Math.log10(value));

@@ -1,7 +1,7 @@
 import { median, pairedRatio, spread } from '../measure/statistics.ts';
 import type { Measurement, Sample } from '../workloads.ts';
 
-/** All samples of a benchmark: by workload and server, one for each round. */
+/** All samples of a benchmark, by workload and server, with one sample per round. */
 export class Results {
   readonly measurements = new Map<string, Measurement>();
   readonly #samples = new Map<string, Map<string, Sample[]>>();
@@ -36,7 +36,10 @@ export function goalMet(
   return higherIsBetter ? value >= wanted : value <= wanted;
 }
 
-/** A Markdown table: ours, then the others with the ratio of ours to each, paired round by round. Goals are for one of them. */
+/**
+ * Returns a Markdown table of our results, the other servers' results, and the ratio of ours to each, paired by round.
+ * Goals are relative to `rival`.
+ */
 export function markdownTable(
   results: Results,
   engines: readonly string[],
@@ -103,7 +106,7 @@ function goalOf(measurement: Measurement, ours: Sample[], ratio: number | undefi
   return `${sign} ${wanted}${met === undefined ? '' : met ? ', met' : ', missed'}`;
 }
 
-/** Three digits that count; thousands as k. */
+/** Formats a number with about three significant digits, using "k" for thousands. */
 export function compact(value: number): string {
   if (Number.isNaN(value)) return '?';
   if (value >= 10_000) return `${(value / 1000).toFixed(1)}k`;

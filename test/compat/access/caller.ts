@@ -20,7 +20,7 @@ export interface Method<Request, Response> {
 
 const TIMEOUT_MS = 20_000;
 
-/** Calls any method of one server, with or without a token, and says in a few words what comes of it. */
+/** Calls any method of one server, with or without a token, and summarizes the outcome. */
 export class AnyCaller {
   readonly #client: Client;
   readonly #timeoutMs: number;
@@ -34,7 +34,7 @@ export class AnyCaller {
     this.#client = new Client(address, channel);
   }
 
-  /** "ok", or the status and its message. Of a stream the first answer counts. */
+  /** Returns "ok", or the status and its message. For a stream, only the first response counts. */
   async outcome<Request, Response>(
     method: Method<Request, Response>,
     request: Request,

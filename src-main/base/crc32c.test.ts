@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { crc32c } from './crc32c.ts';
 
-/** RFC 3720, appendix B.4; the check value is that of every catalogue of CRCs. */
+/** Vectors from RFC 3720, appendix B.4, and the standard CRC check value. */
 it.each([
   ['123456789', Buffer.from('123456789'), 0xe3069283],
   ['nothing', Buffer.alloc(0), 0],

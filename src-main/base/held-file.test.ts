@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { retryWhileHeld, retryWhileHeldSync } from './held-file.ts';
 
-/** Fails that often, as moving a file does while a scanner holds it. */
+/** Returns an operation that fails `times` times, like a rename while a virus scanner holds the file. */
 function heldFor(times: number, code = 'EPERM') {
   let left = times;
   return () => {

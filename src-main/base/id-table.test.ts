@@ -7,12 +7,12 @@ describe('a table of ids', () => {
     const random = seededRandom(seed);
     const table = new IdTable<{ of: number }>();
     const model = new Map<number, { of: number }>();
-    /** An assertion for each step would take most of the time. */
+    /** Collects mismatches, because an assertion per step would dominate the run time. */
     const wrong: string[] = [];
     const same = (found: unknown, expected: unknown, what: string) => {
       if (found !== expected) wrong.push(`${what}: ${found}, not ${expected}`);
     };
-    // Few ids that collide much, and then many in a row with old ones among them.
+    // Mixes a few IDs that often collide with many sequential IDs, some of them reused.
     for (let i = 0; i < 20_000; i++) {
       const id =
         random.below(4) === 0 ? random.below(64) * 16 : Math.floor(i / 2) + random.below(99);

@@ -4,7 +4,7 @@ import { collectGarbage, collectWhenIdle } from './idle-memory.ts';
 
 const SECOND_MS = 1_000;
 
-/** Runs through seconds, in each of which so much of a core is used; answers in which ones memory was given back. */
+/** Simulates one second per CPU share, and returns the seconds in which memory was released. */
 function tidiedIn(shares: number[]): number[] {
   const clock = new FakeClock();
   const tidied: number[] = [];
@@ -46,7 +46,7 @@ test('it does not collect while it is busy', () => {
 
 test('garbage is collected', async () => {
   const garbage = new WeakRef(Buffer.alloc(1_000));
-  // A weak reference holds on until the turn ends in which it was made.
+  // A WeakRef keeps its target alive until the end of the tick that created it.
   await new Promise((resolve) => setImmediate(resolve));
   collectGarbage();
   expect(garbage.deref()).toBeUndefined();

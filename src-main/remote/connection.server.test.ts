@@ -43,7 +43,7 @@ function connect(endpoints: string[], options = {}): EtcdConnection {
   return connection;
 }
 
-/** For calls with little time, which connecting would use up on a busy machine. */
+/** Connects in advance, because connecting could use up a short call timeout on a busy machine. */
 async function connected(endpoint: string, options = {}): Promise<EtcdConnection> {
   const connection = connect([endpoint], options);
   await connection.candidates()[0]?.ready(30_000);
@@ -56,8 +56,8 @@ const FUTURE = {
 };
 
 /**
- * A KV server that answers as told and counts. It lags behind `revision`, and has what is newer only after it waited
- * for the others, which a serializable range does not.
+ * Starts a fake KV server that counts its calls. Its state lags at `revision`, and only a linearizable range waits for
+ * newer data.
  */
 async function kvServer(
   onPut: 'answer' | 'hang' | 'fail' = 'answer',
@@ -102,7 +102,7 @@ async function listen(server: Server, at = '127.0.0.1:0'): Promise<string> {
   return `127.0.0.1:${port}`;
 }
 
-/** Accepts connections and says nothing, or speaks something else. */
+/** Starts a TCP server that stays silent or speaks another protocol. */
 async function tcpServer(onConnection: (socket: Socket) => void): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -134,7 +134,7 @@ describe('EtcdConnection', () => {
   it('reaches a server that has started since it refused', async () => {
     const at = await closedEndpoint();
     const connection = connect([at]);
-    // Each refusal lengthens the pause before the next try to connect.
+    // Each refusal increases the reconnect backoff.
     for (let i = 0; i < 3; i++) await connection.range({ key }).catch(() => {});
     const { counts } = await kvServer('answer', { at });
     await connection.put({ key });
@@ -182,7 +182,7 @@ describe('EtcdConnection', () => {
     const other = await kvServer();
     const connection = connect([lost.endpoint, other.endpoint]);
     const write = connection.put({ key });
-    // The connection breaks once the request is there.
+    // The connection breaks after the request has arrived.
     while (lost.counts.put === 0) await new Promise((resolve) => setImmediate(resolve));
     lost.server.forceShutdown();
     await expect(write).rejects.toMatchObject({
@@ -255,7 +255,7 @@ describe('EtcdConnection', () => {
 
   it('reports a slow compaction as still running, because it has been committed', async () => {
     const { endpoint } = await kvServer();
-    // Half a second instead of two minutes.
+    // Scales the timeout from two minutes to half a second.
     const connection = await connected(endpoint, { access: new Access({ timeoutMs: 20 }) });
     await expect(connection.compact({ revision: 5, physical: true })).rejects.toMatchObject({
       message: expect.stringContaining('the compaction is still running'),
@@ -282,7 +282,7 @@ describe('EtcdConnection', () => {
 
   it('waits as long as the user of the profile wants, and all that waits with it', async () => {
     const hanging = await kvServer('hang');
-    // 250 times less than the usual 5 s: of these 150 s, too.
+    // This is 1/250 of the default 5 s, so the 150 s timeout is scaled by the same factor.
     const access = new Access({ timeoutMs: 20 });
     const startedAtMs = performance.now();
     const write = connect([hanging.endpoint], { access, timeoutMs: 150_000 }).put({ key });
@@ -346,7 +346,7 @@ describe('EtcdConnection', () => {
 });
 
 describe('EtcdConnection during an election', () => {
-  /** A member that refuses so many calls. */
+  /** Starts a member that rejects the first `refusals` calls. */
   async function electing(refusals: number, details = 'etcdserver: no leader') {
     const member = { refusals, calls: 0, endpoint: '' };
     const answer = (response: object) => (_call: unknown, done: sendUnaryData<object>) => {
@@ -432,7 +432,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     const leads = await Promise.all(members.map((member) => member.leads()));
     const hanging = members[leads.indexOf(false)] as TestMember;
     const urls = members.map(({ clientUrl }) => clientUrl);
-    // The others may take its time: a busy machine is no member that hangs.
+    // Long timeouts keep a busy machine from being mistaken for a hung member.
     const connection = connect(urls, { attemptTimeoutMs: 30_000, timeoutMs: 30_000 });
     const isHanging = ({ endpoint }: EndpointChannel) => endpoint.url === hanging.clientUrl;
     const asked = vi.spyOn(connection.candidates().find(isHanging) as EndpointChannel, 'unary');
@@ -470,7 +470,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
       const { leader } = await connection.status(left.clientUrl);
       return leader === 0n || undefined;
     });
-    // Whoever logged in while it still waited for the other one was told of a time-out.
+    // Regression: a login timed out while the member was still waiting for its peer.
     await until('a change is refused at once', () =>
       connection.put({ key }).catch(({ code }) => (code === 'NoLeader' ? true : undefined)),
     );
@@ -486,7 +486,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     const urls = [hanging, ...others].map(({ clientUrl }) => clientUrl);
     const old = connect(urls);
     for (const channel of old.candidates()) expect(await channel.ready(30_000)).toBe(true);
-    // What was heard a moment ago is trusted.
+    // Waits, because a member that responded recently is assumed to be alive.
     await after(3_100);
     hanging.signal('SIGSTOP');
     await connect(urls).put({ key });
@@ -519,7 +519,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
       const etcd = await startMember('etcd');
       cleanups.push(() => etcd.dispose());
       link.leadsTo(etcd.clientUrl);
-      // gRPC itself would notice after many minutes.
+      // gRPC keepalive alone would take many minutes to notice.
       const connection = connect([link.url], { access: new Access({ keepAliveMs: 3_600_000 }) });
       await connection.put({ key, value: Buffer.from('v') });
       const limits = { timeoutMs: 60_000 };
@@ -531,7 +531,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
       expect(kvs[0]?.value.toString()).toBe('v');
       expect(header?.revision).toBe(2);
 
-      // One that was heard a moment ago is trusted with a change.
+      // Waits, because a write goes unchecked to a member that responded recently.
       await after(3_100);
       link.forget();
       const put = await connection.put({ key }, limits);
@@ -561,7 +561,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     const learner = await addLearner([voter]);
     cleanups.push(() => learner.dispose());
     const connection = connect([learner.clientUrl, voter.clientUrl]);
-    /** So that the next call begins at the learner every other time. */
+    /** Marks all members healthy, so that every other call starts at the learner. */
     const forgive = () => {
       for (const channel of connection.candidates()) connection.report(channel, true);
     };
@@ -587,7 +587,7 @@ describe.skipIf(!hasEtcd)('EtcdConnection with a real etcd', () => {
     cleanups.push(() => etcd.dispose());
     const connection = connect([etcd.clientUrl]);
     await connection.put({ key, value: Buffer.from('v') });
-    // Nobody calls while it is gone.
+    // No call is made while etcd is down.
     await etcd.kill();
     await etcd.start();
     const { kvs } = await connection.range({ key });

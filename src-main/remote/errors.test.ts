@@ -66,7 +66,7 @@ describe('toRemoteError', () => {
       'unsent',
       false,
     ],
-    // Said of the answer: the request was carried out.
+    // This error refers to the response, so the request was executed.
     [
       GrpcStatus.RESOURCE_EXHAUSTED,
       'Received message larger than max (5 vs 4)',
@@ -74,7 +74,7 @@ describe('toRemoteError', () => {
       'unknown',
       false,
     ],
-    // The server's own deadline: it had the request.
+    // The deadline expired on the server, so the server received the request.
     [
       GrpcStatus.DEADLINE_EXCEEDED,
       'etcdserver: context deadline exceeded',
@@ -82,7 +82,7 @@ describe('toRemoteError', () => {
       'unknown',
       true,
     ],
-    // 3.4 and 3.5, then 3.6 and later.
+    // The first status is from 3.4 and 3.5, the second from 3.6 and later.
     ...([GrpcStatus.UNAVAILABLE, GrpcStatus.FAILED_PRECONDITION] as const).flatMap(
       (status) =>
         [
@@ -100,7 +100,7 @@ describe('toRemoteError', () => {
     [GrpcStatus.UNKNOWN, 'etcdserver: too many requests', 'Unavailable', 'unsent', true],
     [GrpcStatus.UNKNOWN, 'not a primary lessor', 'NoLeader', 'unsent', true],
     [GrpcStatus.UNKNOWN, 'raft proposal dropped', 'Unavailable', 'unsent', true],
-    // It may come after the proposal.
+    // This error can occur after the proposal.
     [GrpcStatus.UNAVAILABLE, 'etcdserver: server stopped', 'Unavailable', 'unknown', true],
     [
       GrpcStatus.UNKNOWN,
@@ -110,7 +110,7 @@ describe('toRemoteError', () => {
       false,
     ],
     [GrpcStatus.DATA_LOSS, 'etcdserver: corrupt cluster', 'FailedPrecondition', 'refused', false],
-    // As Defragment, HashKV and Snapshot say it in 3.4 and 3.5.
+    // Defragment, HashKV and Snapshot return this form in 3.4 and 3.5.
     [GrpcStatus.UNKNOWN, 'auth: permission denied', 'PermissionDenied', 'refused', false],
     [GrpcStatus.INVALID_ARGUMENT, 'etcdserver: request is too large', 'TooLarge', 'refused', false],
     [

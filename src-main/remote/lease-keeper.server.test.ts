@@ -72,7 +72,7 @@ describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
   });
 });
 
-/** Renews every lease for 7 s, but for the first streams, on which it says nothing. */
+/** Starts a server that renews every lease for 7 s, but never responds on the first `silentStreams` streams. */
 async function leaseServer(silentStreams: number): Promise<string> {
   let streams = 0;
   const server = new Server();

@@ -7,7 +7,7 @@ import { hasEtcd } from './testing/etcd.ts';
 import { httpProxy, socksProxy, type TestProxy } from './testing/proxies.ts';
 import { SecureEtcd } from './testing/secure-etcd.ts';
 
-/** A name that nobody on this machine can look up, and that the member's certificate has. */
+/** A name that does not resolve on this machine, and that is in the member's certificate. */
 const INSIDE = 'etcd.inside:2379';
 
 describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () => {
@@ -23,7 +23,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a member that only a proxy finds', () 
   afterEach(() => proxy?.close());
   afterAll(() => etcd?.dispose());
 
-  /** The revision that is read through it. */
+  /** Reads through the proxy and returns the revision. */
   async function readThrough(url: string, member = INSIDE): Promise<number | undefined> {
     const tls = { ca: { kind: 'file', path: etcd.authority.ca } as const, skipVerify: false };
     const access = new Access({ tls, tunnel: new ProxyTunnel(url, 'a test') });

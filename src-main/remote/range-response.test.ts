@@ -38,7 +38,7 @@ describe('the answer to a range', () => {
     const known = Buffer.from(
       RangeResponse.encode(RangeResponse.fromPartial({ count: 5 })).finish(),
     );
-    // Numbers 15 to 18: a varint, eight bytes, a text and four bytes.
+    // Fields 15 to 18: a varint, a fixed64, a string and a fixed32.
     const unknown = [0x78, 0x96, 0x01, 0x81, 0x01, ...Array(8).fill(1), 0x8a, 0x01, 1, 65];
     const bytes = Buffer.from([...unknown, 0x95, 0x01, 1, 2, 3, 4, ...known]);
     expect(decode(bytes).count).toBe(5);

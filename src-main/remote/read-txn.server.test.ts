@@ -35,7 +35,7 @@ async function start() {
   cleanups.push(() => connection.dispose());
   const channel = connection.openChannel(etcd.clientUrl);
   cleanups.push(() => channel.dispose());
-  /** What etcd itself answers. Nobody cancels it. */
+  /** Sends the transaction directly to etcd, and never cancels it. */
   const real = (txn: Partial<TxnRequest>) =>
     channel.unary(KVService.txn, { ...TxnRequest.create(), ...txn }, { timeoutMs: 20_000 });
   return { connection, real };
@@ -59,7 +59,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
       expect({ txn, actual }).toEqual({ txn, actual: await real(txn) });
       succeeded += Number(actual.succeeded);
     }
-    // Both branches had their turn.
+    // Both branches were exercised.
     expect(succeeded).toBeGreaterThan(25);
     expect(succeeded).toBeLessThan(175);
   });
@@ -111,7 +111,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
     );
     expect(counts).toEqual([1, 0]);
     await expect(connection.txn({})).resolves.toMatchObject({ succeeded: true });
-    // All but what lies between the first and the last.
+    // The user may read every requested key, but not the entire range between the first and the last.
     etcd.ctl('--user', 'root:secret', 'role', 'grant-permission', 'app', 'read', 'x');
     const many = [...Array.from({ length: 10 }, (_, i) => bytes(`/app/${i}`)), bytes('x')];
     await expect(
@@ -122,7 +122,7 @@ describe.skipIf(!hasEtcd)('a transaction that only reads, with a real etcd', () 
   });
 });
 
-/** Whatever a transaction that reads can hold, over a few keys. */
+/** Generates arbitrary read-only transactions over a few keys. */
 class Requests {
   readonly #random = seededRandom(1);
 
@@ -163,7 +163,7 @@ class Requests {
       target: this.#one(0, 1, 2, 3, 4),
       key: bytes(this.#one('a', 'b', 'c', 'd', 'x')),
       rangeEnd: this.#one(bytes(''), bytes(''), bytes('c'), bytes('z'), Buffer.from([0])),
-      // Also one that is not what the target asks for.
+      // The operand may not match the comparison target.
       targetUnion: this.#one<Compare['targetUnion']>(
         { $case: 'version', value },
         { $case: 'createRevision', value },

@@ -12,7 +12,7 @@ const context = createSecureContext({ ca: own.certPem });
 beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
 afterAll(() => server.close());
 
-/** The name that a server is asked for by whoever expects this host there. */
+/** Returns the SNI name that a client sends when it expects this host. */
 async function askedFor(host: string): Promise<unknown> {
   const given = { hasAuthority: false, hasCertificate: false };
   const material = { context, ...given, serverName: null, skipVerify: false };

@@ -92,7 +92,7 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
     const lines = cert.split('\n');
     const shorter = text([...lines.slice(0, 3), ...lines.slice(4)].join('\n'));
     const wrong: [Partial<TlsSettings>, string][] = [
-      // Although the certificate's file has the right one, too.
+      // This fails even though the certificate file also contains the correct key.
       [{ cert: text(`${key}\n${cert}`), key: file(other.key) }, 'the client key does not match'],
       [{ cert: pair.cert, key: locked }, 'the client key requires a passphrase'],
       [
@@ -128,7 +128,7 @@ describe.skipIf(!hasOpenssl)('certificates as people have them', () => {
   });
 });
 
-/** Whether the client trusts a server that shows this certificate. */
+/** Returns whether the client trusts a server that presents this certificate. */
 async function handshake({ cert, key }: Pair, client: SecureContext): Promise<boolean> {
   const options = { cert: await readFile(cert), key: await readFile(key) };
   const listener = createServer(options, (socket) => socket.end());

@@ -102,7 +102,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     link.leadsTo(etcd.clientUrl);
-    // A ping would tell after an hour.
+    // A keepalive ping would only detect the failure after an hour.
     const connection = connect(link.url, new Access({ keepAliveMs: 3_600_000 }));
     const { reports } = watch(connection);
     await opened(reports);
@@ -175,7 +175,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     subscription.pause();
     const value = Buffer.alloc(64 * 1024, 1);
     for (let i = 0; i < 300; i++) await connection.put({ key: Buffer.from(`k/${i}`), value });
-    // What was in the hands of the stream may have come; the rest waits at the server.
+    // Events that the stream had buffered may have arrived. The rest wait on the server.
     expect(eventsOf(reports).length).toBeLessThan(250);
     subscription.resume();
     await until('all came', () => eventsOf(reports).length >= 300);
@@ -211,7 +211,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
 
 type WatchCall = ServerDuplexStream<WatchRequest, WatchResponse>;
 
-/** A watch server that plays one script per stream, and is at this revision. */
+/** Starts a watch server that runs one script per stream and reports `store.revision`. */
 async function scriptedServer(...scripts: ((call: WatchCall, request: WatchRequest) => void)[]) {
   const requests: WatchRequest[] = [];
   const server = new Server();
@@ -276,7 +276,7 @@ describe('WatchSubscription', () => {
         call.write(response({ created: true }, 4));
         const events = [event('a', 5), event('b', 6)];
         call.write(response({ events, fragment: true }, 7));
-        // The rest of revision 6 never comes.
+        // The rest of revision 6 never arrives.
         setImmediate(() => call.emit('error', Object.assign(new Error('gone'), { code: 14 })));
       },
       (call) => {
@@ -348,7 +348,7 @@ describe('WatchSubscription', () => {
 
   it.each([
     'rpc error: code = Unauthenticated desc = etcdserver: invalid auth token',
-    // What 3.5.0 to 3.5.5 say of it.
+    // etcd 3.5.0 to 3.5.5 report an invalid token like this.
     'rpc error: code = PermissionDenied desc = etcdserver: permission denied',
   ])('signs in again after "%s"', async (cancelReason) => {
     const tokens: unknown[] = [];

@@ -17,7 +17,7 @@ test.each([
 ])('keeps the password of %s apart', (text, url, password) => {
   const parsed = parseDatabaseUrl(text);
   expect(parsed).toEqual({ url, password });
-  // Whole again it names the same database and the same password.
+  // The reassembled URL has the same database and password.
   expect(parsed && parseDatabaseUrl(withPassword(parsed))).toEqual(parsed);
 });
 

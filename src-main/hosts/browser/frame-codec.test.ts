@@ -24,7 +24,7 @@ describe('decodeFrame', () => {
   });
 
   it('refuses a few bytes that announce millions of items', () => {
-    // An array of 2^25 items in an array of as many, and so on: 8 bytes an item if room is made.
+    // Nested arrays that each declare 2^25 items. Preallocating them would cost 8 bytes per item.
     const nested = Buffer.alloc(500, Buffer.from([0xdd, 0x02, 0, 0, 0]));
     const inputs = [nested, Buffer.from([0xdf, 0xff, 0xff, 0xff, 0xff]), Buffer.from([0xdc, 0, 9])];
     for (const input of inputs) expect(() => decodeFrame(input)).toThrow(/is truncated/);

@@ -20,7 +20,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-/** The clusters as a page is told them, until one list holds. */
+/** Follows the cluster list as the renderer does, and returns the first list that satisfies `holds`. */
 async function clustersWhere(
   url: URL,
   holds: (clusters: ClusterSummary[]) => boolean,
@@ -48,7 +48,7 @@ async function clustersWhere(
   }
 }
 
-/** Of the nodes below a data folder that have a process. */
+/** Returns the PIDs of the running nodes under a data folder. */
 async function nodePids(dataDir: string): Promise<number[]> {
   const names = await readdir(dataDir, { recursive: true });
   const files = names.filter((name) => name.endsWith('node.pid'));
@@ -70,7 +70,7 @@ describe('startBrowserHost', () => {
       const pids = await nodePids(dataDir);
       expect(pids).toHaveLength(3);
       await host.close();
-      // Not by their ports: another cluster may have taken them by now.
+      // Checks PIDs, because another cluster may have taken the ports by now.
       expect(await Promise.all(pids.map((pid) => processInfo(pid)))).toEqual([null, null, null]);
       await expect(fetch(host.url)).rejects.toThrow();
     },

@@ -31,7 +31,7 @@ interface Answer {
   body: string;
 }
 
-/** Not fetch: it would mend the paths and headers that are the point here. */
+/** Avoids fetch, which would normalize the paths and headers under test. */
 function get(path: string, headers: Record<string, string> = {}, method = 'GET'): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const options = { host: '127.0.0.1', port: url.port, path, method, headers };
@@ -112,7 +112,7 @@ describe('access', () => {
   it('has addresses to open that let this user in, once', async () => {
     const { search } = new URL(server.addressToOpen());
     const code = `fetch('${url.origin}/${search}').then(({ status }) => console.log(status))`;
-    // Only root can be somebody else.
+    // Only root can run a process as another user.
     const stranger = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : null;
     if (stranger !== null) {
       const { stdout } = await run(process.execPath, ['-e', code], { ...stranger, cwd: '/' });
@@ -233,7 +233,7 @@ function open(headers: Record<string, string> = {}, path = '/ws'): WebSocket {
   });
 }
 
-/** The status with which the upgrade is refused. */
+/** Returns the HTTP status that rejects the upgrade. */
 async function refusal(socket: WebSocket): Promise<number> {
   socket.on('error', () => {});
   const [, response] = (await once(socket, 'unexpected-response')) as [

@@ -77,7 +77,7 @@ describe('zoom', () => {
     expect(zoomStepOf(key('='), true)).toBeNull();
     expect(zoomStepOf(key('=', { control: false, meta: true }), true)).toBe('in');
     expect(zoomStepOf(key('=', { type: 'keyUp' }), false)).toBeNull();
-    // AltGr, which types "=" or "0" on some keyboards, is Ctrl and Alt.
+    // AltGr, which types "=" or "0" on some keyboards, is reported as Ctrl+Alt.
     expect(zoomStepOf(key('0', { alt: true }), false)).toBeNull();
   });
 

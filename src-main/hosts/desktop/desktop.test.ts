@@ -56,7 +56,7 @@ describe('the native menu', () => {
     const accelerators = items.flatMap((item) => item.accelerator ?? []);
     expect(accelerators.sort()).toEqual(Object.values(APP_SHORTCUTS).map(toAccelerator).sort());
     expect(accelerators).toContain('CmdOrCtrl+K');
-    // The page hears its keys itself.
+    // The renderer handles these shortcuts itself.
     for (const item of items) if (item.accelerator) expect(item.registerAccelerator).toBe(false);
     expect(items.filter((item) => item.role === 'quit')).toHaveLength(1);
     expect(items.some((item) => item.role === 'toggleDevTools')).toBe(false);

@@ -56,7 +56,7 @@ it('offers them in the jump list, without those that the user took out', () => {
   const removed = items.map(({ args }) => args);
   expect(jumpList({ ...options, removed: removed.slice(1) })[0]?.items).toHaveLength(1);
   expect(jumpList({ ...options, removed })).toEqual([]);
-  // What Windows then starts the app with.
+  // Windows launches the app with these arguments.
   expect(clusterIn([program, 'C:\\my app', '--cluster=b'], clusters)).toBe('b');
   expect(clusterIn([program, '--cluster=gone'], clusters)).toBeNull();
   expect(clusterIn([program], clusters)).toBeNull();

@@ -10,7 +10,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(home, { recursive: true, force: true }));
 
-/** With a real shell, whose start file is this. */
+/** Returns the PATH from a real shell that has this profile script. */
 async function pathWith(profile: string, timeoutMs?: number): Promise<string> {
   await writeFile(join(home, '.bash_profile'), profile);
   return fullPath({ HOME: home, SHELL: '/bin/bash', PATH: '/usr/bin:/bin' }, timeoutMs);

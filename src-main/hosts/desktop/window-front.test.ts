@@ -6,7 +6,7 @@ import { FakeClock } from '../../base/testing/fake-clock.ts';
 import { packageRoot } from '../../services/app/package-root.ts';
 import { type FrontWindow, GROUND, WindowFront } from './window-front.ts';
 
-/** Notes what it is asked for. */
+/** A fake window that records its calls. */
 class Window extends EventEmitter implements FrontWindow {
   readonly done: string[] = [];
   isMinimized = () => this.done.at(-1) === 'minimize';

@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-/** A stand-in for Electron's executable, which is not everywhere. */
+/** Writes a stub for the Electron executable, which is not always installed. */
 async function executable(script: string): Promise<string> {
   const path = join(dir, 'electron');
   await writeFile(path, `#!/bin/sh\n${script}\n`, { mode: 0o755 });

@@ -1,7 +1,7 @@
 /**
- * Electron's security checklist (https://www.electronjs.org/docs/latest/tutorial/security), item by
- * item. What is policy is tested as such in ../security; what only the wiring can do is checked in
- * the source, since Electron's binary is not everywhere.
+ * Covers each item of Electron's security checklist (https://www.electronjs.org/docs/latest/tutorial/security). The
+ * policies are tested in ../security. The wiring is checked in the source text, because the Electron binary is not
+ * always installed.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -35,7 +35,7 @@ function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');
 }
 
-/** Every file of the renderer that could hold markup or script. */
+/** Returns every renderer file that could contain markup or script. */
 function rendererSources(): string[] {
   const start = join(root, 'src-renderer');
   if (!existsSync(start)) return [];
@@ -70,7 +70,7 @@ describe('Electron’s security checklist', () => {
 
   it('4. Enable process sandboxing', () => {
     expect(WEB_PREFERENCES.sandbox).toBe(true);
-    // Whoever starts the app may take it away, where the system has none; the app itself never does.
+    // The user may disable the sandbox on a system that lacks support for it. The app never does.
     const on = "if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();";
     expect(source('main.ts')).toContain(on);
     expect(all.match(/no-sandbox/g)).toHaveLength(1);
@@ -143,7 +143,7 @@ describe('Electron’s security checklist', () => {
 
   it('15. Do not use shell.openExternal with untrusted content', () => {
     expect(all.match(/openExternal\(allowed\)/g)).toHaveLength(1);
-    // The one folder that is shown is the app's own, whoever asks.
+    // The app only ever opens its own data folder, regardless of the caller.
     expect(all.match(/shell\.\w+\(\w+\)/g)?.sort()).toEqual([
       'shell.openExternal(allowed)',
       'shell.openPath(dataDir)',
@@ -188,7 +188,7 @@ describe('Electron’s security checklist', () => {
     expect(preload.match(/exposeInMainWorld\([^)]*\)/g)).toEqual([
       "exposeInMainWorld('raftdeck', transport)",
     ]);
-    // The transport hands on frames, never an event, a channel's name or ipcRenderer itself.
+    // The transport exposes only frames, never an event, a channel name or ipcRenderer itself.
     expect(preload.match(/^ {2}\w+(?=\()/gm)?.map((name) => name.trim())).toEqual([
       'send',
       'onFrame',

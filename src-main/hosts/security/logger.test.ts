@@ -6,7 +6,7 @@ it('goes on when nobody reads the log any more', async () => {
   const closed = new Writable({ write: (_chunk, _encoding, done) => done(new Error('EPIPE')) });
   const isClosed = new Promise((resolve) => closed.on('close', resolve));
   const logger = streamLogger('warn', closed);
-  // Without a listener of the logger's own its errors would end the process.
+  // Without the logger's error listener, a stream error would crash the process.
   logger.warn('said to nobody');
   await isClosed;
   logger.error('said to nobody, either');

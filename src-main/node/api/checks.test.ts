@@ -45,7 +45,7 @@ const nested = (success: RequestOp[], failure: RequestOp[] = []): RequestOp => (
   request: { $case: 'requestTxn', value: txn(success, failure) },
 });
 
-/** The code of what `check` throws; undefined if it passes. */
+/** Returns the error code that `check` throws, or undefined if it passes. */
 function codeOf(check: () => void): unknown {
   try {
     check();

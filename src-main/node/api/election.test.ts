@@ -5,7 +5,7 @@ import { RpcStatus } from '../rpc/status.ts';
 import { TestCaller, type TestServerStream } from './testing/call.ts';
 import { LiveBackend } from './testing/live-backend.ts';
 
-/** Lets everything run that waits for nothing but its turn. */
+/** Runs all pending callbacks by waiting one event-loop tick. */
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 const bytes = (text: string): Buffer => Buffer.from(text);
@@ -121,7 +121,7 @@ describe('a leader', () => {
   });
 });
 
-/** "value@revision" of everything that was observed. */
+/** Returns every observed response as "value@revision". */
 const seen = ({ received }: TestServerStream<{ kv: unknown; header: unknown }>): string[] =>
   (received as { kv?: { value: Buffer }; header?: { revision: number } }[]).map(
     ({ kv, header }) => `${kv?.value}@${header?.revision}`,

@@ -4,7 +4,7 @@ import { NODE_ERROR_CODES } from '../errors.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { API_ERROR_CODES, apiError, toRpcError } from './errors.ts';
 
-/** etcd's own table has a code for these, but it gets lost on the way to the wire. */
+/** etcd's error table has a status code for these, but the code is lost before the response is sent. */
 const WITHOUT_CODE = new Set<string>(['TooManyRequests', 'MemberNotEnoughStarted']);
 
 describe('the table of errors', () => {

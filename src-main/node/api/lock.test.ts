@@ -5,7 +5,7 @@ import { RpcStatus } from '../rpc/status.ts';
 import { TestCaller } from './testing/call.ts';
 import { LiveBackend } from './testing/live-backend.ts';
 
-/** Lets everything run that waits for nothing but its turn. */
+/** Runs all pending callbacks by waiting one event-loop tick. */
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 function setUp(leases: bigint[] = []) {
@@ -13,7 +13,7 @@ function setUp(leases: bigint[] = []) {
   const stopping = new AbortController();
   const caller = new TestCaller(backend, { stopping: stopping.signal });
   for (const id of leases) backend.machine.grant(id);
-  /** Notes who got the lock, and answers the way to give it up. */
+  /** The leases that acquired the lock, in order. */
   const acquired: bigint[] = [];
   const lock = (lease: bigint, name = 'l', metadata = {}) => {
     const abort = new AbortController();
@@ -114,7 +114,7 @@ describe('a lock', () => {
     const { answer } = lock(2n);
     await settle();
     backend.machine.do('leaseRevoke', { ID: 2n });
-    // A lease of the same id does not bring the old place back.
+    // A new lease with the same ID does not restore the old position in the queue.
     backend.machine.grant(2n);
     backend.machine.put('l/2', '', { lease: 2n });
     await unlock('l/1');

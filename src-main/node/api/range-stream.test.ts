@@ -11,7 +11,7 @@ const KEYS = Array.from({ length: 100 }, (_, i) => `k${String(i).padStart(3, '0'
 const header = { clusterId: 1n, memberId: 2n, revision: 7, raftTerm: 3 };
 const asked: RangeRequest[] = [];
 
-/** 100 keys of 100 bytes. */
+/** Serves 100 keys of 100 bytes each. */
 async function range(request: RangeRequest): Promise<RangeResponse> {
   asked.push(request);
   const all = KEYS.filter((key) => key >= request.key.toString());

@@ -40,7 +40,7 @@ function ask(peer: string, bytes = LARGE_BYTES, state = { aborted: false, isCong
   return { answer: Promise.resolve(answer).catch(String), state };
 }
 
-/** A turn of the event loop. */
+/** Simulates one event-loop tick. */
 function nextTurn(): void {
   timers.shift()?.();
 }

@@ -1,4 +1,4 @@
-/** What a client has open ends when the right to it is taken away. */
+/** A client's open calls are closed when the permission that they need is revoked. */
 import { beforeEach, expect, it } from 'vitest';
 import { AuthService } from '../../proto/etcd/auth.ts';
 import { Permission_Type } from '../../proto/etcd/authpb.ts';
@@ -34,7 +34,7 @@ beforeEach(async () => {
 
 const takeAway = () => backend.machine.do('roleRevokePermission', editor);
 
-/** Until everything that was asked for is answered. */
+/** Waits until all pending requests have completed. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 function create(key: string, rangeEnd = ''): WatchRequest {
@@ -48,7 +48,7 @@ it('a watch ends before the next event', async () => {
   stream.send(create('a/', 'a0'));
   await settled();
   backend.machine.put('a/1');
-  // Other users and roles do not matter.
+  // Changes to other users and roles do not affect the watch.
   backend.machine.do('userAdd', { ...NO_PASSWORD, name: 'bob' });
   backend.machine.put('a/2');
   takeAway();

@@ -7,12 +7,12 @@ import { streamSnapshot } from './snapshot.ts';
 import { TestBackend } from './testing/backend.ts';
 import { TestCaller } from './testing/call.ts';
 
-/** A sink whose room the test controls, and a call that it can end. */
+/** A cancellable call whose backpressure the test controls. */
 class TestCall {
   readonly backend = new TestBackend();
   readonly received: SnapshotResponse[] = [];
   full = false;
-  /** Chunks that were asked for. */
+  /** The number of chunks requested. */
   read = 0;
   readonly abort = new AbortController();
   #drain = (): void => {};
@@ -120,7 +120,7 @@ describe('hashes', () => {
     const ask = (revision: number) =>
       caller.unary(MaintenanceService.hashKv, HashKVRequest.fromPartial({ revision }));
     const answer = { header: { revision: 10 }, hash: 77, hashRevision: 10 };
-    // etcd's word for "never".
+    // etcd reports -1 for "never compacted".
     expect(await ask(0)).toMatchObject({ ...answer, compactRevision: -1 });
     backend.kvHash = { ...backend.kvHash, compactRevision: 4 };
     expect(await ask(7)).toMatchObject({ ...answer, compactRevision: 4 });

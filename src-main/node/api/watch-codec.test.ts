@@ -57,7 +57,7 @@ test.each<[string, Partial<SharedWatchResponse>]>([
   const answer = { ...plain, ...part };
   const encoder = new WatchEncoder();
   expect(encoder.encode(answer)).toEqual(expectedOf(answer));
-  // Once more, from the bytes that are kept.
+  // The second call uses the cached bytes.
   expect(encoder.encode(answer)).toEqual(expectedOf(answer));
 });
 

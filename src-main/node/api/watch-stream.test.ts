@@ -164,7 +164,7 @@ describe('a slow client', () => {
       stream.send(create());
       watcher(index).onResume = () => {
         order.push(index);
-        // There is room for one batch after each drain.
+        // The stream accepts one batch after each drain.
         stream.full = true;
         watcher(index).deliver(20 + order.length, 'a');
       };
@@ -266,7 +266,7 @@ describe('progress', () => {
     expect(received.slice(2)).toMatchObject([{ watchId: 0, events: [], created: false }]);
     watcher(0).deliver(11, 'a');
     caller.clock.advance(INTERVAL_MS);
-    // It had an event in this interval, so nothing new is to be said.
+    // The watcher had an event in this interval, so it needs no progress notification.
     expect(received).toHaveLength(4);
     caller.clock.advance(INTERVAL_MS);
     expect(received).toHaveLength(5);

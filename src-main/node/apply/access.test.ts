@@ -25,7 +25,7 @@ const principal = (user: string, authRevision = machine.state.users.revision): P
   isMember: false,
 });
 
-/** What comes of a request: "ok", or why it is refused. */
+/** Applies a request and returns "ok" or the error code. */
 function outcome(who: Principal | undefined, request: InternalRequestBody): string {
   const result = machine.applyFor(who, request);
   return result.ok ? 'ok' : result.code;
@@ -48,7 +48,7 @@ function grant(role: string, permType: Permission_Type, key: string, rangeEnd = 
   machine.do('roleGrantPermission', { name: role, perm });
 }
 
-/** Root, and ann who may write a/ and read all of a and b. */
+/** Sets up root, and ann, who may write a/ and read the prefixes a and b. */
 function secure(): void {
   grant('editor', Permission_Type.READWRITE, 'a/', 'a0');
   grant('editor', Permission_Type.READ, 'a', 'c');
@@ -186,7 +186,7 @@ it('tells listeners who logs in and who must do it again', () => {
   const { token } = machine.do('login', login);
   expect(token).toBe(`x.${machine.state.appliedIndex}`);
   machine.do('userChangePassword', { name: 'ann', password: '', hashedPassword: '' });
-  // The password that was checked may be the old one.
+  // The login may have been verified against the old password.
   expect(machine.refused('login', login)).toBe('AuthOldRevision');
   machine.do('authDisable', {});
   expect(heard).toEqual([`ann ${token}`, 'out ann', 'out all']);

@@ -9,7 +9,7 @@ import { STORE_KINDS, type StoreHome } from './testing/stores.ts';
 import { WalkCheck } from './testing/walk-check.ts';
 import { RecordingSink, watchSpec } from './testing/watchers.ts';
 
-/** Keys that are starts of each other, with bytes that an escaping could get wrong. */
+/** Keys that are prefixes of each other, with bytes that are easy to escape incorrectly. */
 const KEYS = [
   'a',
   'a\0',
@@ -39,7 +39,7 @@ class Run {
   readonly walks = new WalkCheck();
   machine!: Machine;
   watched: Watched[] = [];
-  /** Of watchers of before a restart: what they must have seen by then was checked. */
+  /** The number of watchers that were canceled by a compaction. */
   compactedWatchers = 0;
   #value = 0;
 
@@ -202,7 +202,7 @@ class Run {
     gone?.watcher.cancel();
   }
 
-  /** Everybody gets what is left; then each must have seen all of its events, once and in order. */
+  /** Delivers the pending events, then checks that each watcher received all of its events once and in order. */
   settle(): void {
     for (const { sink, watcher } of this.watched) {
       sink.makeRoom();
@@ -244,10 +244,7 @@ class Run {
     expect(this.machine.state.leases()).toEqual(leases);
   }
 
-  /**
-   * What is left once everything is compacted: the live keys, and a tombstone only at the very
-   * revision.
-   */
+  /** Checks that a full compaction leaves only the live keys and any tombstone at the compaction revision. */
   checkCompacted(): void {
     const { model, machine } = this;
     machine.put('last');

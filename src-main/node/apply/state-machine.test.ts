@@ -206,7 +206,7 @@ for (const kind of STORE_KINDS) {
         await reopen();
         expect(machine.state.members().map(({ ID }) => ID)).toEqual([1n, 3n]);
         expect(machine.state.confState?.voters).toEqual([1n, 3n]);
-        // What was given out is a copy.
+        // members() returns a copy.
         machine.state.members()[0]?.peerURLs.push('http://evil');
         expect(machine.state.members()[0]?.peerURLs).toHaveLength(1);
       });

@@ -229,7 +229,7 @@ describe('checkWrites', () => {
     expect(code({ success: [a], failure: [a] })).toBeUndefined();
     expect(code({ success: [a, deleteOp({ key: 'a' })] })).toBe('DuplicateKey');
     expect(code({ success: [a, deleteOp({ key: '0', rangeEnd: 'b' })] })).toBe('DuplicateKey');
-    // etcd overlooks a delete to the end of the key space.
+    // etcd does not detect an overlap with a delete that extends to the end of the key space.
     expect(code({ success: [a, deleteOp({ key: 'a', rangeEnd: '\0' })] })).toBeUndefined();
     const deletes = [deleteOp({ key: 'a', rangeEnd: 'c' }), deleteOp({ key: 'b' })];
     expect(code({ success: deletes })).toBeUndefined();

@@ -37,7 +37,7 @@ it('knows a right password for a while, and no other', async () => {
   onTestFinished(() => {
     vi.useRealTimers();
   });
-  /** undefined: it has to be checked, and no thread answers before a turn of the event loop is over. */
+  /** Resolves to undefined on a cache miss, because a worker cannot respond within the same event-loop tick. */
   const known = (password: string, hash: Buffer) =>
     Promise.race([bcrypt.matches('bob', password, hash), Promise.resolve()]);
   const hash = await bcrypt.hash('secret');
@@ -57,7 +57,7 @@ it('matches nothing where there is no hash', async () => {
   }
 });
 
-/** Of all threads: others keep the machine busy, too. */
+/** Returns the CPU time of all threads. Wall time would depend on the load of the machine. */
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
@@ -94,7 +94,7 @@ it('leaves the event loop free while many log in', async () => {
   const logins = Array.from({ length: 12 }, (_, i) => strong.matches(`${i}`, 'secret', hash));
   expect(await Promise.all(logins)).toEqual(logins.map(() => true));
   clearInterval(timer);
-  // A loop that hashes has no short turns between; a busy machine makes some of them long.
+  // Hashing on the event loop would make every tick slow. A busy machine slows only some, hence the median.
   lags.sort((a, b) => a - b);
   expect(lags[Math.floor(lags.length / 2)]).toBeLessThan(50);
 });

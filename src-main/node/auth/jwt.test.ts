@@ -25,7 +25,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true }));
 
-/** As the flag has it, with files of the test's folder. */
+/** Builds the token provider from a flag value, with key files in the test folder. */
 async function tokens(text: string) {
   const options = authToken(text.replace(/-key=/g, `$&${dir}/`));
   if (options.type !== 'jwt') throw new Error('no jwt');

@@ -21,7 +21,7 @@ afterEach(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-/** "hex of the key: hex or text of the value" of one bucket, written to a file and read back. */
+/** Writes a file and reads one bucket back as "key: value" lines. Keys are hex; values are hex or text. */
 async function bucket(name: string, asText = false): Promise<string[]> {
   const path = join(dir, 'db');
   const view = await machine.store.openView();
@@ -34,7 +34,7 @@ async function bucket(name: string, asText = false): Promise<string[]> {
   return lines;
 }
 
-/** "main.sub" of the rows of the key bucket, with a t for a deletion. */
+/** Returns the rows of the key bucket as "main.sub", with the suffix t for a tombstone. */
 async function revisions(): Promise<string[]> {
   return (await bucket('key')).map((line) => {
     const key = line.split(':')[0] as string;

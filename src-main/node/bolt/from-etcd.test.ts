@@ -41,7 +41,7 @@ const rows = (store: StateStore, table: TableName) =>
     ({ key, value }) => `${key.toString('hex')} ${value.toString('hex')}`,
   );
 
-/** A life with everything in it: versions, deletions, several changes at a revision, leases. */
+/** Writes a history with versions, deletions, multi-key revisions and leases. */
 function live(): void {
   machine.grant(7n, 600);
   machine.grant(-8n, 60);
@@ -66,7 +66,7 @@ describe('restoring', () => {
     for (const table of ['leases', 'leaseKeys'] as const) {
       expect(rows(store, table)).toEqual(rows(machine.store, table));
     }
-    // All but what was written after the snapshot.
+    // The rows match, except for those written after the snapshot.
     const before = (table: TableName) => rows(store, table).length;
     expect(rows(store, 'revisions')).toEqual(
       rows(machine.store, 'revisions').slice(0, before('revisions')),
@@ -100,7 +100,7 @@ describe('restoring', () => {
     again.compactAll();
     expect(again.read('a', 'z')).toEqual([...machine.read('a', 'z'), 'new=']);
     const versions = rows(store, 'revisions').length;
-    // The four keys that are left, and what came after.
+    // The four remaining keys and the later write.
     expect(versions).toBe(5);
   });
 

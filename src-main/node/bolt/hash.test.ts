@@ -33,7 +33,7 @@ const KEYS = ['a', 'a\0', 'a\0\x01', 'ab', 'b', '\xff', 'k'.repeat(3000)];
 
 type Step = (machine: Machine) => void;
 
-/** One step of a history, to be done on every machine alike. */
+/** Returns a random operation to apply identically to every machine. */
 function randomStep(random: Random, at: Machine): Step {
   const key = () => KEYS[random.below(KEYS.length)] as string;
   const dice = random.below(100);
@@ -63,9 +63,9 @@ function randomStep(random: Random, at: Machine): Step {
   return () => {};
 }
 
-/** What etcd sums up, from a history of which nothing was ever removed. */
+/** Computes the hash that etcd would return, from an uncompacted history. */
 function expected(rows: Row[], compact: number, revision: number): number {
-  /** Whether the row is the newest of its key at a revision, and a put. */
+  /** Returns whether the row is a put and the latest version of its key at revision `at`. */
   const isLiveAt = (row: Row, at: number) => {
     const key = revisionUserKey(row.value);
     const until = rows.filter(({ key: main }) => revisionMain(main) <= at);

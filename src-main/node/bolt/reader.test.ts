@@ -25,7 +25,7 @@ afterEach(() => rm(dir, { recursive: true, force: true }));
 
 const invalid = { code: 'BoltInvalid' };
 
-/** 600 rows on three levels; answers the file's bytes. */
+/** Writes 600 rows in a three-level tree, and returns the file's bytes. */
 async function sample(): Promise<Buffer> {
   const rows = Array.from({ length: 600 }, (_, i) => ({
     key: Buffer.from(`key ${i}`.padStart(200)),
@@ -66,7 +66,7 @@ describe('reading a bbolt file', () => {
     both[30] = 1;
     both[PAGE_BYTES + 30] = 1;
     await expect(readAll(both)).rejects.toMatchObject(invalid);
-    // A newer meta whose root is a page that holds no tree.
+    // A newer meta page whose root is not a tree page.
     const newer = Buffer.from(bytes);
     const pages = bytes.length / PAGE_BYTES;
     const meta = { pageBytes: PAGE_BYTES, rootPage: 2, freelistPage: 2, pages, transaction: 7 };
@@ -77,7 +77,7 @@ describe('reading a bbolt file', () => {
   it('finds damage to the head of any page, and never reads beyond one', async () => {
     const bytes = await sample();
     const pages = bytes.length / PAGE_BYTES;
-    // Some leaves, and the branches, which come last.
+    // Selects some leaf pages, and the branch pages at the end of the file.
     const chosen = Array.from({ length: pages }, (_, i) => i).filter((page) => {
       const start = page * PAGE_BYTES;
       const isHead = bytes.readBigUInt64LE(start) === BigInt(page);
@@ -94,7 +94,7 @@ describe('reading a bbolt file', () => {
           (error: unknown) => error,
         );
         if (failure !== undefined) expect(failure).toMatchObject(invalid);
-        // Flags of an element may be anything; the rest would name bytes beyond the page.
+        // Any element flags are valid. Corrupting the other fields points beyond the page.
         if (at !== 16 && at !== 19) expect(failure, `page ${page}, byte ${at}`).toBeDefined();
       }
     }
@@ -162,7 +162,7 @@ describe('the digest behind a snapshot', () => {
   });
 
   it('refuses a few pages that stand for more than anybody could walk', async () => {
-    // Each page has two children, both the next one: 2^28 ways to the leaf, which has no rows.
+    // Both children of each page point to the next page, which gives 2^28 paths to the empty leaf.
     const levels = 28;
     const root = 2;
     const pages = root + levels + 1;

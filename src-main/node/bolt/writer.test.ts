@@ -28,7 +28,7 @@ const row = (key: string, value: string): BoltRow => ({
   value: Buffer.from(value),
 });
 
-/** Bytes of one block in README.md: two-digit hex numbers up to the first triple blank of each line. */
+/** Parses a hex block in README.md. On each line, the bytes end at the first three spaces. */
 function example(name: string): Buffer {
   const readme = readFileSync(fileURLToPath(new URL('./README.md', import.meta.url)), 'utf8');
   const block = readme.split(`\`\`\`hex ${name}\n`)[1]?.split('```')[0];
@@ -37,7 +37,7 @@ function example(name: string): Buffer {
   return Buffer.from(digits.join('').replace(/ /g, ''), 'hex');
 }
 
-/** Children of every branch page. */
+/** Returns the number of children of each branch page. */
 async function branchSizes(path: string): Promise<number[]> {
   const bytes = await readFile(path);
   const sizes: number[] = [];
@@ -124,7 +124,7 @@ describe('a bbolt file', () => {
 
   it('never has a branch of one child, whatever the number of leaves', async () => {
     const path = join(dir, 'branches.db');
-    // One row fills a leaf, and about 20 such keys a branch.
+    // One row fills a leaf, and about 20 of these keys fill a branch.
     const rowsOf = (leaves: number) =>
       Array.from({ length: leaves }, (_, i) => ({
         key: Buffer.from(`${i}`.padStart(180, '0')),

@@ -7,7 +7,7 @@ import type { DatabaseNode } from './node.ts';
 import { openNode, putKey, readRange } from './testing/nodes.ts';
 import { DatabaseProxy } from './testing/proxy.ts';
 
-/** They cover errors that are retried, conflicts, errors that a retry would repeat, and a code that nobody knows. */
+/** SQLSTATEs for retryable errors, conflicts, errors that a retry would repeat, and an unknown code. */
 const STATES = ['40003', 'XX000', '57014', '08007', '40001', '53100', '23505', '25P02', 'ZZ999'];
 /** After this many writes in a row, a node writes without taking the lock. */
 const WRITES_UNTIL_ALONE = 4;

@@ -25,7 +25,7 @@ describe.skipIf(!hasPostgres)('a write whose answer is lost is done once', inFul
       cable.close();
     });
     const versions = () => postgres.sql("SELECT version FROM live WHERE key = 'once'");
-    // Then it knows the key, and that it is alone: the write is its only statement.
+    // After these puts the node has cached the key and assumes it is the only writer, so a write is one statement.
     for (let i = 0; i < 4; i++) await put(a, 'once');
     cable.mute();
     const outcome = put(a, 'once').then(

@@ -8,7 +8,7 @@ import { MEMBER } from '../auth/types.ts';
 import type { DatabaseNode } from './node.ts';
 import { openNode, readRange } from './testing/nodes.ts';
 
-/** Enough for several blocks. */
+/** Enough keys to fill several blocks. */
 const KEYS = 4_000;
 const KEYS_PER_TXN = 100;
 const ROUNDS = 3;
@@ -44,7 +44,7 @@ describe.skipIf(!hasPostgres)('counts of keys', () => {
     const revisions: number[] = [node(0).state.revision];
     for (let round = 0; round < ROUNDS; round++) {
       const writes = Array.from({ length: WRITES }, (_, i) => write(node(i), [randomOp(random)]));
-      // Some are in the middle of what one statement has written.
+      // Some of these revisions fall in the middle of a batch written by one statement.
       revisions.push(...(await Promise.all(writes)));
       for (let i = 0; i < COUNTS; i++) await checkCount(random, node(i), revisions);
     }
@@ -72,7 +72,7 @@ describe.skipIf(!hasPostgres)('counts of keys', () => {
     expect(() => postgres.sql(asBefore)).toThrow(/null value in column "moved"/);
   });
 
-  /** Against the keys themselves. */
+  /** Checks a count against the keys that the range returns. */
   async function checkCount(
     random: Random,
     from: DatabaseNode,
@@ -89,7 +89,7 @@ describe.skipIf(!hasPostgres)('counts of keys', () => {
   }
 });
 
-/** In one revision, which it answers. */
+/** Applies the operations in one transaction and returns its revision. */
 async function write(node: DatabaseNode, success: RequestOp[]): Promise<number> {
   const value = txnRequest({ success });
   const { revision } = await node.propose<'txn'>({ $case: 'txn', value });
@@ -98,7 +98,7 @@ async function write(node: DatabaseNode, success: RequestOp[]): Promise<number> 
 
 const put = (i: number) => putOp({ key: nameOf(i) });
 
-/** Keys come at the end, where they make a block grow, and go anywhere. */
+/** Returns a put that may add a key at the end, which grows a block, or a delete at any position. */
 function randomOp(random: Random): RequestOp {
   if (random.below(3) > 0) return put(random.below(2 * KEYS));
   const start = random.below(KEYS);

@@ -9,7 +9,7 @@ import { openNode, readRange } from './testing/nodes.ts';
 const KEYS = 12;
 const CLIENTS = 8;
 const STEPS = 150;
-/** From small ones to those that are not kept, and that fill the log. */
+/** Value sizes, up to those that are too large to cache and that fill the log. */
 const SIZES = [0, 3, 3, 300, 300, 20_000, 70_000];
 
 interface Written {
@@ -19,7 +19,7 @@ interface Written {
 
 interface Seen extends Written {
   key: string;
-  /** Of a change that was answered before this was asked. */
+  /** The revision of a write that was acknowledged before this read started. */
   least: number;
 }
 
@@ -87,7 +87,7 @@ describe.skipIf(!hasPostgres)('keys that are known', () => {
           const node = nodes[random.below(2)] as DatabaseNode;
           const key = `k${random.below(KEYS)}`;
           const size = SIZES[random.below(SIZES.length)] ?? 0;
-          // Now and then nobody writes for a while, and then everybody does.
+          // Alternates between phases with few writes and phases in which every client writes.
           const isQuiet = step % 50 < 25;
           if (random.below(100) < (isQuiet ? 95 : 50)) await read(node, key);
           else {

@@ -73,7 +73,7 @@ test('once it is full it keeps few of the keys that pass, and one that comes aga
   expect(passing.filter((name) => known.has(Buffer.from(name)))).toHaveLength(10);
   for (let i = 0; i < 31; i++) learn('often');
   expect(endOf(known, 'often')).toBeDefined();
-  // What it has is never left as it was.
+  // A write always updates a cached key.
   expect(endOf(known, 'early99')).toBeDefined();
   known.wrote(3, 3, [put('early99', 3, 'e3')]);
   expect(endOf(known, 'early99')).toBe('e3');
@@ -86,6 +86,6 @@ test('keys are told as they will be after a batch, which changes nothing yet', (
   const ends = (keys: KeysAt) => ['a', 'b', 'c'].map((key) => endOf(keys, key));
   expect(ends(known.after(4, 6, events))).toEqual(['a5', null, 'c4']);
   expect(ends(known)).toEqual(['a2', 'b3', 'c4']);
-  // Others have written in between.
+  // Other nodes have written in between.
   expect(ends(known.after(5, 7, events))).toEqual(['a5', null, undefined]);
 });

@@ -95,7 +95,7 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
   test('verifies its last commit if only the next revision was compacted', async () => {
     const { late } = await disconnectAfter((node) => putKey(node, 'owner'));
     const revision = await compactAll(await writeAgain(1));
-    // This is what the node knows after a restart of the server.
+    // The node has this state after the server restarts.
     const previous = late.handover && { ...late.handover, instance: 'former' };
     const next = await nodeForTest('late', url, undefined, { previous });
     expect(next.state.revision).toBe(revision);

@@ -13,7 +13,7 @@ import type { DatabaseNode } from './node.ts';
 import { openNode, readRange } from './testing/nodes.ts';
 
 const NODES = 3;
-/** Transactions that each node has under way at a time, and how often. */
+/** The number of concurrent transactions per node, and the number of rounds. */
 const AT_ONCE = 15;
 const ROUNDS = 6;
 const KEYS = ['a', 'a\0', 'a\0\0b', 'a\x01', 'ab', 'b', 'b\xff', 'b\xff\xff', 'c', '\0', '\xff'];
@@ -35,7 +35,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
   beforeAll(async () => {
     postgres = await sharedPostgres();
     const url = postgres.database();
-    // All at once: each may be the first to make the tables.
+    // The nodes open concurrently, so they race to create the tables.
     const opened = Array.from({ length: NODES }, (_, i) => open(`n${i}`, url));
     nodes.push(...(await Promise.all(opened)));
   });
@@ -58,7 +58,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
       const requests = Array.from({ length: NODES * AT_ONCE }, () =>
         randomTxn(random, KEYS, ENDS, revision, () => `v${value++}`),
       );
-      // Either all nodes at once, or one alone, a few at a time.
+      // Rounds alternate between all nodes concurrently and one node with a few requests at a time.
       const isAlone = round % 2 > 0;
       const atOnce = isAlone ? 3 : requests.length;
       for (let from = 0; from < requests.length; from += atOnce) {
@@ -86,7 +86,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
     expect(losses).toEqual([]);
   });
 
-  /** A transaction that writes has a revision of its own. The others at that revision saw what it had done. */
+  /** Replays the transactions on a model. Each write has its own revision, and reads at that revision see the write. */
   function replay(done: Done[]): Model {
     const model = new Model();
     const writes = new Map<number, Done>();
@@ -148,7 +148,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
     expect(sink.events.map(({ compactRevision: _, ...event }) => event)).toEqual(wanted);
   }
 
-  /** The log has every revision once. */
+  /** Checks that the log contains each revision exactly once. */
   function checkTables(model: Model) {
     const rows = postgres.sql('SELECT first, last FROM log WHERE first <= last ORDER BY last');
     const spans = rows.map((row) => row.split('|').map(Number));
@@ -170,7 +170,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
       readRange(node(0), rangeRequest({ key: start, rangeEnd: 'page0', limit: 10, revision }));
     const first = await page('page/', 0);
     const revision = first.header?.revision ?? 0;
-    // What comes later does not count.
+    // Later writes do not affect the pages.
     await put(99);
     const pages = [first, await page(key(10), revision), await page(key(20), revision)];
     expect(pages.map(({ count, kvs, more }) => [count, kvs.length, more])).toEqual([
@@ -185,7 +185,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
     const sink = new RecordingSink(node(1).state);
     const roles: boolean[] = [];
     sink.onDeliver = () => roles.push(node(1).state.users.role('late') !== undefined);
-    // As api/ does: else the first event may be one of before.
+    // The API layer does this too. Otherwise the first event could predate the watch.
     await node(1).linearizableRead();
     const watcher = node(1).state.hub.watch(watchSpec(ALL), sink);
     await node(0).propose<'roleAdd'>({ $case: 'roleAdd', value: { name: 'late' } });
@@ -197,7 +197,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
   });
 
   test('name one leader, all of them', async () => {
-    // Each has seen the others once it has reported again.
+    // Each node sees the others after its next heartbeat.
     await until('that each knows all', () => {
       return nodes.every((one) => one.members().length === NODES) || undefined;
     });
@@ -208,7 +208,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
   test('tell how long a lease lives on after an outage', async () => {
     const lease = { TTL: 60, ID: 77n };
     await node(0).propose({ $case: 'leaseGrant', value: lease });
-    // As if the database had been away until now, for longer than the lease.
+    // Simulates a database outage that lasted longer than the lease and has just ended.
     postgres.sql("UPDATE lease SET expires = now() - interval '1 second' WHERE id = 77");
     postgres.sql('UPDATE sweep SET since = now()');
     const left = await node(1).leaseTimeToLive(77n);
@@ -235,7 +235,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
     for (const ask of asked) {
       const answers = Promise.all([ask(), ask()]);
       for (let i = 0; i < 3; i++) {
-        // Let it send something.
+        // Gives the node time to send a statement.
         await new Promise((resolve) => setTimeout(resolve, 5));
         endConnections();
       }
@@ -248,7 +248,7 @@ describe.skipIf(!hasPostgres)('nodes on one PostgreSQL', () => {
     const before = node(0).state.revision;
     let answered = 0;
     const puts = keys.map(async (key, i) => {
-      // A few at a time, so that many statements are under way when connections end.
+      // Limits concurrency, so that many statements are in flight whenever the connections are closed.
       await until('its turn', () => answered >= i - 60 || undefined);
       const value = putRequest({ key, value: String(i) });
       const { revision } = await node(i).propose<'put'>({ $case: 'put', value });

@@ -10,7 +10,7 @@ import { openNode } from './testing/nodes.ts';
 const ALL = { key: '\0', end: '\0', prevKv: true };
 const KEYS = 5;
 const WATCHES = 30;
-/** How far back they begin, and how much each of them sees. */
+/** How many revisions back the watches start, and how many events each receives. */
 const BACK = 20;
 const EVENTS = 40;
 

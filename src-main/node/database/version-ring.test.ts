@@ -60,7 +60,7 @@ test('keys with the same hash are kept apart', () => {
 test('it goes on after more than 4 GiB have passed through it', () => {
   const ring = new VersionRing(2 ** 20);
   const key = Buffer.from('key');
-  // Two do not fit, so each goes once round.
+  // Two versions do not fit, so each write wraps around the ring.
   const versions = [Buffer.alloc(2 ** 19, 'a'), Buffer.alloc(2 ** 19 + 1, 'b')];
   for (let i = 0; i < 4_200; i++) ring.set(key, versions[i % 2] as Buffer);
   expect(ring.get(key)?.equals(versions[1] as Buffer)).toBe(true);

@@ -11,7 +11,7 @@ import { openNode } from './testing/nodes.ts';
 const KEYS = 5;
 const PHASES = 12;
 const STEPS = 8;
-/** As many puts as it takes until a node knows that it is alone. */
+/** The number of puts after which a node assumes it is the only writer. */
 const ALONE = 4;
 
 interface Put {
@@ -46,7 +46,7 @@ describe.skipIf(!hasPostgres)('nodes that write alone for a while', () => {
     const { lostRaces } = a.database.stats;
     await put(b, 'k', 'b');
     expect(await put(a, 'k', 'a')).toMatchObject({ replaced: 'b', version: ALONE + 2 });
-    // It had sent its put without reading the key.
+    // Node a sent its put without reading the key first.
     expect(a.database.stats.lostRaces).toBe(lostRaces + 1);
   });
 
@@ -54,7 +54,7 @@ describe.skipIf(!hasPostgres)('nodes that write alone for a while', () => {
     const [a, b] = nodes;
     for (let i = 0; i < ALONE; i++) await put(a, 'k', `a${i}`);
     await put(b, 'k', 'b');
-    // By itself it is whether the version is 0.
+    // The default comparison is version == 0.
     const compare = [Compare.fromPartial({ key: Buffer.from('k') })];
     const request = { compare, success: [putOp({ key: 'k' })], failure: [rangeOp({ key: 'k' })] };
     const { response } = await a.propose<'txn'>({ $case: 'txn', value: request });
@@ -62,13 +62,13 @@ describe.skipIf(!hasPostgres)('nodes that write alone for a while', () => {
     expect(found?.$case === 'responseRange' && text(found.value.kvs[0]?.value as Buffer)).toBe('b');
   });
 
-  // Of many clients some wait while others are written: their batch is made ready ahead.
+  // With many clients, the next batch is prepared while the current one is being written.
   test.each([3, 60])('make one history, with %i clients each', async (clients) => {
     const random = seededRandom(1);
     const prefix = `${clients}/`;
     const puts: Put[] = [];
     for (let phase = 0; phase < PHASES; phase++) {
-      // One of them, or both.
+      // Either one node writes, or both do.
       const writers = [[0], [1], [0, 1]][phase % 3] as number[];
       await Promise.all(
         writers.flatMap((writer) =>

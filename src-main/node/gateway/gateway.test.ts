@@ -114,7 +114,7 @@ describe('pages in a browser', () => {
     expect(await answerTo({ origin: 'null' })).toBe(403);
     expect(await answerTo({ host: 'evil.example', origin: 'http://evil.example' })).toBe(403);
     expect(await answerTo({ origin: `http://${own()}` })).toBe(200);
-    // No browser.
+    // A request without an Origin header is not from a browser.
     expect(await answerTo({ host: 'member.example' })).toBe(200);
   });
 
@@ -211,7 +211,7 @@ describe('/version and /metrics', () => {
 
 it('packs its metrics for whoever asks for that', async () => {
   const plain = (await ask('/metrics')).body;
-  // What fetch unpacks by itself.
+  // fetch decompresses the body automatically.
   const { port } = server.address() as AddressInfo;
   const response = await fetch(`http://127.0.0.1:${port}/metrics`, {
     headers: { 'accept-encoding': 'gzip' },

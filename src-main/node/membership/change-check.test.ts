@@ -75,7 +75,7 @@ describe('new peer URLs', () => {
     [['ftp://a:1'], undefined],
   ])('%j are checked', (urls, checked) => {
     expect(checkPeerUrls(urls)).toEqual(checked);
-    // Every member reads them so when it learns of the change; what it cannot read would stop it.
+    // Every member parses these URLs when it applies the change, and a parse error would crash it.
     for (const url of checked ?? []) expect(parseUrl(url).port).toBeGreaterThan(0);
   });
 });

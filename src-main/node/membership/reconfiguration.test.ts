@@ -9,7 +9,7 @@ import {
 } from './reconfiguration.ts';
 
 interface Spec {
-  /** How long it has been connected; undefined if it is down. Member 1 is the one that asks. */
+  /** How long the member has been connected, or undefined if it is down. Member 1 is the local member. */
   connectedMs?: number;
   started?: boolean;
   learner?: boolean;
@@ -22,7 +22,7 @@ const FRESH: Spec = { connectedMs: healthIntervalMs(ELECTION_MS) - 1 };
 const UNSTARTED: Spec = { started: false };
 const LEARNER: Spec = { ...UP, learner: true, match: 100 };
 
-/** Members 1, 2, … as given; the leader's log ends at 100. */
+/** Builds a view of members 1, 2, … from the specs. The leader's last log index is 100. */
 function view(...specs: Spec[]): ReconfigurationView {
   const ids = specs.map((_, i) => BigInt(i + 1));
   return {
@@ -48,7 +48,7 @@ describe('adding a member', () => {
     expect(mayAddVoter(view(UP, UP, UP), false)).toBeUndefined();
     expect(mayAddVoter(view(UP, UP, FRESH), false)).toBe('Unhealthy');
     expect(mayAddVoter(view(UP, UP, DOWN), true)).toBe('Unhealthy');
-    // The one that asks is connected to itself.
+    // The local member always counts as connected.
     expect(mayAddVoter(view(DOWN), false)).toBeUndefined();
   });
 

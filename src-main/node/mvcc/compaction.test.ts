@@ -114,7 +114,7 @@ for (const kind of STORE_KINDS) {
       await machine.state.compactionFinished(62);
       expect(finished).toEqual([40, 62]);
       expect(machine.state.pendingCompaction).toBeUndefined();
-      // Six live keys, and the tombstone at the very revision.
+      // Six live keys and the tombstone at the compaction revision remain.
       expect(rows('revisions')).toBe(7);
       expect(rows('history')).toBe(0);
       expect(machine.state.compactSlice(7)).toBe(false);

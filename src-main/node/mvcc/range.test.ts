@@ -62,7 +62,7 @@ for (const kind of STORE_KINDS) {
       expect(sorted(Target.CREATE, Order.ASCEND)).toBe('acbd');
       expect(sorted(Target.VALUE, Order.ASCEND)).toBe('dabc');
       expect(sorted(Target.VERSION, Order.DESCEND)).toBe('abcd');
-      // etcd fetches before it sorts if no order is given: "d" is not looked at.
+      // Without a sort order, etcd applies the limit before sorting, so "d" is never fetched.
       expect(sorted(Target.VALUE, Order.NONE, 2)).toBe('ab');
       expect(sorted(Target.VALUE, Order.ASCEND, 2)).toBe('da');
     });
@@ -110,7 +110,7 @@ for (const kind of STORE_KINDS) {
 }
 
 describe('counts', () => {
-  /** Keys the store hands out: what a count costs. */
+  /** Counts the keys that the store yields, which measures the cost of a count. */
   class CountingStore extends MemoryStore {
     handedOut = 0;
 
@@ -147,10 +147,10 @@ describe('counts', () => {
     store.handedOut = 0;
     expect(machine.range('\0', '\0', { limit: 1 }).count).toBe(12_000);
     expect(store.handedOut).toBe(0);
-    // It waits for its first turn.
+    // The index build has not started yet.
     check(0, 24_000);
     expect(store.handedOut).toBe(12_000);
-    // It is being built: changes on both sides of where the builder stands.
+    // While the index is being built, keys change on both sides of the builder's position.
     machine.tasks.turn();
     for (let i = 1; i < 24_000; i += 501) put(i);
     drop(1_000, 1_100);
@@ -166,7 +166,7 @@ describe('counts', () => {
     expect(machine.range(name(5_000), '\0', { limit: 10 }).count).toBe(
       [...present].filter((i) => i >= 5_000).length,
     );
-    // Blocks that grow are split, those that become empty go.
+    // Blocks that grow are split, and empty blocks are removed.
     for (let i = 5_001; i < 9_000; i += 2) put(i);
     drop(10_000, 20_000);
     for (const [from, to] of [

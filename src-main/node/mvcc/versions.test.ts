@@ -17,10 +17,10 @@ import { versionAt, versionsAt } from './versions.ts';
 const KEYS = ['a', 'a\0', 'b', 'c', 'd'];
 const EVERYTHING = { key: Buffer.alloc(0), end: Buffer.of(0) };
 
-/** What each revision left behind: the key's value by its name. */
+/** The key-value map at each revision. */
 type Past = Map<string, string>[];
 
-/** Some keys that change hundreds of times, with deletions and a few large values among them. */
+/** Changes a few keys hundreds of times, including deletions and some large values. */
 function live(machine: Machine, seed: number, changes: number): Past {
   const random = seededRandom(seed);
   const past: Past = [new Map(), new Map()];
@@ -39,7 +39,7 @@ function live(machine: Machine, seed: number, changes: number): Past {
   return past;
 }
 
-/** The rows as format 1 had them: values in `current`, and each put in `history`. */
+/** Converts the rows to format 1, which kept values in `current` and every put in `history`. */
 function asFormat1(store: MemoryStore): void {
   const events = [...store.range('revisions', {})];
   for (const { key: at, value: event } of events) {

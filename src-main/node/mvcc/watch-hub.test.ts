@@ -63,7 +63,7 @@ describe('a synced watcher', () => {
     const first = watch(machine.state, ALL);
     const second = watch(machine.state, { key: 'a' });
     expect(machine.state.hub.watcherCount).toBe(2);
-    // Whoever comes first cancels the other.
+    // The watcher that is notified first cancels the other.
     first.sink.onDeliver = () => second.watcher.cancel();
     second.sink.onDeliver = () => first.watcher.cancel();
     machine.put('a');
@@ -191,7 +191,7 @@ describe('a slow sink', () => {
     slow.sink.makeRoom(1);
     slow.watcher.resume();
     machine.tasks.drain();
-    // One batch: what was missed comes together.
+    // The missed events arrive in one batch.
     expect(slow.sink.batches.map(({ events }) => events.length)).toEqual([1, 1, 8]);
     expect(slow.sink.shown).toEqual(quick.sink.shown);
     machine.put('a', 'held again');
@@ -274,7 +274,7 @@ describe('many watchers', () => {
     for (; !machine.tasks.idle; turns++) machine.tasks.turn();
     expect(turns).toBeLessThanOrEqual(3);
     for (const { sink } of all) expect(sink.events.length).toBe(100);
-    // The events are the same objects: they cost memory once.
+    // Watchers share the event objects, so each event is allocated once.
     expect(all[0]?.sink.batches[0]?.events[0]).toBe(all[400]?.sink.batches[0]?.events[0]);
   });
 });
@@ -312,7 +312,7 @@ describe('an imported snapshot', () => {
     expect(future.sink.events.map(({ revision }) => revision)).toEqual([7, 8, 9, 10]);
     expect(follower.range('\0', '\0', { countOnly: true }).count).toBe(1);
     while (follower.state.compactSlice(2)) {
-      // What the leader had not removed yet is removed here.
+      // The follower finishes the compaction that the leader had started.
     }
     expect([...follower.store.keys('revisions', {})].length).toBe(7);
   });

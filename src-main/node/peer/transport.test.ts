@@ -97,7 +97,7 @@ async function member(id: bigint, port: number, overrides: Partial<PeerHandler> 
 
 const port = () => freeBasePort(1);
 
-/** A member in its last moments: takes every connection and what comes there, answers nothing, closes nothing. */
+/** Simulates a dying member that accepts connections and data, but never responds or closes. */
 async function dying(id: bigint) {
   const address = { id, host: '127.0.0.1', port: await port() };
   const self = { ...STRANGER, ...address, memberId: id };
@@ -331,7 +331,7 @@ describe('membership', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     try {
       a.transport.setPeers([address]);
-      // Its next try, which never comes.
+      // Waits until the retry is scheduled. That timer never fires.
       while (vi.getTimerCount() === 0) await new Promise(setImmediate);
       const b = await member(2n, address.port);
       b.transport.setPeers([a.address]);

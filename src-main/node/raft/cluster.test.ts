@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Chaos, type ChaosOptions } from './testing/chaos.ts';
 
-/**
- * More seeds and steps for a long run: RAFT_SEEDS=5000 RAFT_STEPS=5000 RAFT_SEED=1 vitest run ...
- */
+/** For a long run, use more seeds and steps: RAFT_SEEDS=5000 RAFT_STEPS=5000 RAFT_SEED=1 vitest run ... */
 const SEEDS = Number(process.env.RAFT_SEEDS ?? 60);
 const STEPS = Number(process.env.RAFT_STEPS ?? 2000);
 const TIMEOUT_MS = 60_000 + SEEDS * STEPS;
@@ -15,7 +13,7 @@ interface Tally {
   reads: number;
 }
 
-/** What happened counts: a run in which nothing did proves nothing. */
+/** Runs all seeds and tallies their activity, because a run without activity proves nothing. */
 function runSeeds(options: Omit<ChaosOptions, 'seed' | 'steps'>): Tally {
   const tally = { committed: 0, installs: 0, reads: 0 };
   for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {

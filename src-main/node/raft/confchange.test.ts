@@ -151,7 +151,7 @@ function randomChanges(random: Random): Single[] {
   });
 }
 
-/** Whether some members decide by one configuration while all the others decide by the other. */
+/** Returns whether a quorum of one configuration can be disjoint from a quorum of the other. */
 function disjointQuorums(a: Configuration, b: Configuration): boolean {
   const decides = (c: Configuration, has: (id: bigint) => boolean) =>
     [c.incoming, c.outgoing].every((half) => {

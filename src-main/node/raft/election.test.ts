@@ -56,7 +56,7 @@ describe('elections', () => {
     };
     const vote = (from: bigint) => {
       node.act((raft) => raft.step(request(MessageType.VOTE, { from, term: 1 })));
-      // Not sent before it is durable.
+      // The vote is not sent until it is durable.
       if (answers.length === 0) expect(cluster.packets).toEqual([]);
       node.sync();
       cluster.settle();
@@ -141,7 +141,7 @@ describe('PreVote', () => {
     expect(cluster.raft(3).role).toBe('preCandidate');
     cluster.proposeAndSettle(1, 3);
     cluster.heal();
-    // Its log is behind, so that not even a pre-vote is for it.
+    // Node 3's log is behind, so it cannot even win a pre-vote.
     tick(cluster, 3, 30);
     cluster.run(() => cluster.node(3).app.applied === 4);
     expect(cluster.raft(1)).toMatchObject({ isLeader: true, term: 1 });
@@ -153,7 +153,7 @@ describe('PreVote', () => {
     cluster.isolate(3);
     tick(cluster, 3, 100);
     expect(cluster.raft(3).term).toBeGreaterThan(4);
-    // It comes back by making the leader step down, and the cluster finds a leader again.
+    // Node 3 forces the leader to step down when it rejoins, and the cluster elects a leader again.
     cluster.heal();
     cluster.run(() => (cluster.leader?.up.term ?? 0) >= cluster.raft(3).term);
     cluster.run(() => cluster.nodes.every((node) => node.up.leader === cluster.leader?.id));
@@ -254,7 +254,7 @@ describe('a leader whose process ended', () => {
     const cluster = new Cluster({ voters: 5 });
     cluster.elect(2);
     cluster.crash(2);
-    // The first in line is gone, too.
+    // The first successor has crashed too.
     cluster.crash(1);
     for (const { up } of cluster.running) up.processEnded(2n);
     let ticks = 0;

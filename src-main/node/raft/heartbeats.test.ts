@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { MessageType } from '../../proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';
 
-/** A leader and two followers; `beats` runs so many ticks and answers in which of them heartbeats went out. */
+/** Creates a leader and two followers. `beats` runs the given ticks and returns those that sent heartbeats. */
 function setup() {
   const cluster = new Cluster({
     config: { electionTicks: 20, heartbeatTicks: 2, idleHeartbeatTicks: 17 },
@@ -18,7 +18,7 @@ function setup() {
     }
     return seen;
   };
-  /** Until all members have answered a heartbeat: only then it is known which of them bear few. */
+  /** Runs until all members have responded to a heartbeat, which shows whether they support the idle interval. */
   const calmDown = () => beats(2);
   return { cluster, beats, calmDown };
 }

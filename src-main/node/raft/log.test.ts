@@ -7,7 +7,7 @@ function entry(index: number, term: number, size = 1): Entry {
   return { index, term, type: EntryType.NORMAL, data: Buffer.alloc(size, term) };
 }
 
-/** Entries with these terms, from `first` on. */
+/** Returns entries with these terms, starting at index `first`. */
 function entries(first: number, ...terms: number[]): Entry[] {
   return terms.map((term, i) => entry(first + i, term));
 }
@@ -22,7 +22,7 @@ function termsOf(log: RaftLog): (number | undefined)[] {
   return terms;
 }
 
-/** Hands everything out for writing and reports it durable. */
+/** Takes all unwritten entries and reports them as durable. */
 function sync(log: RaftLog): void {
   const last = log.takeUnwritten().at(-1);
   if (last !== undefined) log.persisted(last.index, last.term);
@@ -56,7 +56,7 @@ describe('RaftLog', () => {
     const log = logOf([1, 1, 2, 2], 1);
     expect(log.tryAppend(5, 2, [])).toBe(false);
     expect(log.tryAppend(2, 2, [])).toBe(false);
-    // A repeated, shorter append must not cut off what came after it.
+    // A repeated, shorter append must not truncate later entries.
     expect(log.tryAppend(1, 1, entries(2, 1))).toBe(true);
     expect(termsOf(log)).toEqual([1, 1, 2, 2]);
     expect(log.tryAppend(2, 1, entries(3, 3))).toBe(true);
@@ -129,7 +129,7 @@ describe('RaftLog', () => {
     log.takeUnwritten();
     log.tryAppend(1, 1, entries(2, 2));
     log.takeUnwritten();
-    // The first write is durable; the disk is about to hold term 3 and only then term 2 again.
+    // The first write is durable, but pending writes will replace it with term 3 and then with term 2 again.
     expect(log.persisted(2, 2)).toBe(false);
     expect(log.persisted(2, 3)).toBe(false);
     expect(log.stable).toBe(1);

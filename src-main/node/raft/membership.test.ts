@@ -21,7 +21,7 @@ describe('changes of members', () => {
     cluster.run(() => cluster.node(3).app.applied === cluster.node(1).app.applied, 10);
     expect(cluster.nodes.map((node) => node.installs)).toEqual([0, 1, 1]);
     for (const node of cluster.nodes) expect(node.up.confState.voters).toEqual([1n, 2n, 3n]);
-    // The new ones count: the old one alone commits nothing.
+    // The new voters count toward the quorum, so the original member cannot commit alone.
     cluster.isolate(1);
     cluster.propose(1);
     cluster.settle();
@@ -37,7 +37,7 @@ describe('changes of members', () => {
       const { votersOutgoing } = cluster.raft(4).confState;
       return votersOutgoing.length === 0 && (cluster.leader?.id ?? 0n) > 3n;
     });
-    // Into the joint configuration and out of it.
+    // One entry enters the joint configuration, and one leaves it.
     const { entries } = cluster.node(1).mirror;
     expect(entries.filter((entry) => entry.type === EntryType.CONF_CHANGE)).toHaveLength(2);
     const leader = cluster.leader;
@@ -54,7 +54,7 @@ describe('changes of members', () => {
     cluster.run(() => cluster.node(5).app.applied === cluster.node(1).app.applied, 20);
     expect(cluster.raft(1).confState).toMatchObject({ votersOutgoing: [1n, 2n, 3n] });
     const { commit } = cluster.raft(1);
-    // Three of five, but one of the old three only.
+    // The leader reaches three of five members, but only one of the three old voters.
     cluster.cut(1, 2);
     cluster.cut(1, 3);
     cluster.propose(1);
@@ -114,10 +114,10 @@ describe('changes of members', () => {
     expect(cluster.changeMembers(1, { changes: [remove(1)] })).toBe('ok');
     expect(cluster.raft(1).isLeader).toBe(true);
     cluster.settle();
-    // Without a single tick: it told the successor.
+    // No tick was needed, because the leader notified its successor.
     expect(cluster.raft(1).isLeader).toBe(false);
     expect([2n, 3n]).toContain(cluster.leader?.id);
-    // The removed member keeps still.
+    // The removed member does not campaign.
     const { term } = cluster.raft(1);
     for (let i = 0; i < 60; i++) cluster.node(1).act((raft) => raft.tick());
     expect(cluster.raft(1)).toMatchObject({ role: 'follower', term });
@@ -134,8 +134,8 @@ describe('changes of members', () => {
   });
 
   it('reach members that do not know the configuration is committed through votes', () => {
-    // Found by seed 14 of three members and two spares: 1 is removed and knows, 2 has the longest
-    // log and does not.
+    // Found by seed 14 with three members and two spares: node 1 knows that it was removed, while node 2 has the
+    // longest log and does not know.
     const cluster = new Cluster();
     cluster.elect(1);
     cluster.cut(1, 2);

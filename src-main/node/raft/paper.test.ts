@@ -25,14 +25,14 @@ describe('figure 7: a leader brings any log in line with its own', () => {
       return false;
     };
     cluster.elect(1);
-    // c and d: their logs end later.
+    // c and d refuse, because their logs are more up to date.
     expect(refused.sort()).toEqual([4n, 5n]);
     for (const node of cluster.nodes) {
       expect(node.terms).toEqual([...(FIGURE_7[0] ?? []), 8]);
       expect(node.app.applied).toBe(11);
     }
-    // a, b and e are short, f conflicts: hints by term find the place in one exchange each, e and f
-    // in at most two.
+    // a, b and e have short logs, and f conflicts. With term hints, a and b each need one rejection to find the match,
+    // and e and f at most two.
     expect(appendRefusals).toBeLessThanOrEqual(1 + 1 + 2 + 2);
     expect(appendRefusals).toBeGreaterThanOrEqual(4);
   });
@@ -40,7 +40,7 @@ describe('figure 7: a leader brings any log in line with its own', () => {
   it('replaces tails of followers that come back after others have committed', () => {
     const config = { preVote: false, maxBytesPerAppend: 1 };
     const cluster = new Cluster({ voters: 7, logs: FIGURE_7, term: 7, config });
-    // c, d and f have tails of their own that are longer than the first appends they get.
+    // c, d and f have divergent tails that are longer than the first appends they receive.
     for (const id of [4, 5, 7]) cluster.isolate(id);
     cluster.elect(1);
     cluster.proposeAndSettle(1, 3);
@@ -56,16 +56,14 @@ describe('figure 7: a leader brings any log in line with its own', () => {
   });
 });
 
-/** Figure 8 (c): S1 leads again, S5 has an entry of term 3 that nobody else has. */
+/** Figure 8 (c): S1 is leader again, and only S5 has an entry of term 3. */
 function figure8(): Cluster {
   const logs = [[1, 2], [1, 2], [1], [1], [1, 3]];
   const config = { preVote: false, checkQuorum: false, maxBytesPerAppend: 1 };
   return new Cluster({ voters: 5, logs, term: 3, config });
 }
 
-/**
- * S1 leads in term 4, elected by S2, S3 and S4, but its own first entry of that term gets nowhere.
- */
+/** Elects S1 in term 4 with the votes of S2, S3 and S4, but keeps its first entry of that term from replicating. */
 function electFirst(cluster: Cluster): void {
   cluster.isolate(5);
   cluster.filter = (message) => {
@@ -80,7 +78,7 @@ describe('figure 8: an entry of an earlier term is not committed by counting', (
   it('(d) leaves the entry of term 2 uncommitted, and it can be overwritten', () => {
     const cluster = figure8();
     electFirst(cluster);
-    // The entry of term 2 is on a majority, durable and known to be.
+    // The entry of term 2 is durable on a majority, and the leader knows it.
     expect(cluster.node(3).durable.entries.map((entry) => entry.term)).toEqual([1, 2]);
     expect(
       cluster
@@ -91,7 +89,7 @@ describe('figure 8: an entry of an earlier term is not committed by counting', (
     expect(cluster.raft(1).commit).toBe(0);
     cluster.crash(1);
     cluster.heal();
-    // S2 to S4 have (2, term 2) only: S5 with (2, term 3) may lead them.
+    // S2 to S4 only have (2, term 2), so S5 can win with (2, term 3).
     for (let i = 0; i < 3 && !cluster.raft(5).isLeader; i++) {
       cluster.node(5).act((raft) => raft.campaign());
       cluster.settle();

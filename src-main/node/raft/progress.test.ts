@@ -58,7 +58,7 @@ describe('Progress', () => {
     progress.acknowledge(11);
     progress.inflights.freeUpTo(11);
     expect(progress.paused).toBe(false);
-    // An append without entries takes no place.
+    // An empty append does not use an in-flight slot.
     progress.sent(12, 12);
     expect([progress.inflights.count, progress.sentCommit]).toEqual([1, 12]);
   });
@@ -67,7 +67,7 @@ describe('Progress', () => {
     const progress = probing();
     expect(progress.refuse(9, 4)).toBe(true);
     expect(progress.next).toBe(5);
-    // An answer to an earlier probe.
+    // A stale response to an earlier probe is ignored.
     expect(progress.refuse(9, 1)).toBe(false);
     expect(progress.next).toBe(5);
     progress.acknowledge(3);

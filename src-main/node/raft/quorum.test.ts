@@ -9,7 +9,7 @@ function randomSet(random: Random, max: number): Set<bigint> {
   return set;
 }
 
-/** By definition: the highest index that more than half have reached. */
+/** Computes the commit index from its definition: the highest index that a majority has reached. */
 function bruteForce(voters: ReadonlySet<bigint>, acked: Map<bigint, number>): number {
   if (voters.size === 0) return NO_LIMIT;
   for (let index = 20; index >= 0; index--) {

@@ -21,7 +21,7 @@ describe('ReadIndex', () => {
       if (message.type === MessageType.HEARTBEAT) heartbeats++;
       return false;
     };
-    // Several reads of one turn share the round.
+    // Reads in the same tick share one heartbeat round.
     const leader = cluster.node(1);
     for (let context = 1; context <= 3; context++) expect(leader.up.readIndex(context)).toBe(true);
     for (let context = 1; context <= 3; context++) leader.reads.set(context, 0);
@@ -68,7 +68,7 @@ describe('ReadIndex', () => {
     expect(cluster.node(1).confirmedReads).toEqual([]);
     cluster.heal();
     cluster.run(() => !cluster.raft(1).isLeader);
-    // It asked in vain, and is told so.
+    // The read cannot be confirmed, so it is rejected.
     expect(cluster.node(1)).toMatchObject({ refusedReads: 1, confirmedReads: [] });
   });
 
@@ -144,7 +144,7 @@ describe('ReadIndex', () => {
     cluster.filter = (message) => message.type === MessageType.READ_INDEX_RESPONSE;
     cluster.settle();
     cluster.filter = () => false;
-    // The answer is on its way while the follower restarts and asks again under the same context.
+    // The response is in flight while the follower restarts and sends a new request with the same context.
     cluster.node(2).read();
     const [question] = cluster.packets.map((packet) => packet.message);
     cluster.crash(2);

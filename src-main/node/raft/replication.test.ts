@@ -29,7 +29,7 @@ describe('proposals', () => {
     expect(leader.writes).toHaveLength(1);
     expect(appends(cluster, 2)).toHaveLength(1);
     expect(progress(cluster, 1, 1).match).toBe(1);
-    // One follower is down: the leader's own copy decides.
+    // With one follower down, the commit depends on the leader's own write.
     cluster.isolate(3);
     const { packets } = cluster;
     cluster.packets = [];
@@ -68,7 +68,7 @@ describe('proposals', () => {
       [2n, 5],
       [3n, 5],
     ]);
-    // By reference, all the way.
+    // The buffers are passed by reference and never copied.
     for (const [i, buffer] of data.entries()) {
       expect(ready.entries[i]?.data).toBe(buffer);
       expect(sent[0]?.entries[i]?.data).toBe(buffer);
@@ -88,7 +88,7 @@ describe('proposals', () => {
     const cluster = new Cluster({ config: { maxUncommittedBytes: 1000 } });
     const leader = cluster.elect(1);
     cluster.isolate(1);
-    // One that is too large passes when nothing else is under way.
+    // An oversized proposal is accepted if no other proposal is uncommitted.
     expect(cluster.propose(1, 2000)).toBe('ok');
     expect(cluster.propose(1, 8)).toBe('tooManyUncommitted');
     cluster.heal();
@@ -204,7 +204,7 @@ describe('flow control', () => {
     cluster.proposeAndSettle(1);
     expect([cluster.raft(2).commit, cluster.raft(3).commit]).toEqual([up.commit, up.commit]);
     watched = false;
-    // The leader hears of it with the answer to the first one.
+    // The leader advances its commit index on the response to the first append.
     cluster.proposeAndSettle(1, 2);
     expect([cluster.raft(2).commit, cluster.raft(3).commit]).toEqual([
       up.commit - 1,
@@ -230,7 +230,7 @@ describe('flow control', () => {
 
 describe('a follower', () => {
   it('commits no further than the entries that an append vouches for', () => {
-    // Everything after index 3 is its own and of another leader.
+    // The entries after index 3 come from another leader and exist only on this node.
     const cluster = new Cluster({ logs: [[1, 1, 1, 2, 2, 2]], term: 3 });
     const raft = cluster.raft(1);
     const append = { ...localMessage(MessageType.APPEND, 2n), to: 1n, term: 3, commit: 6 };
@@ -250,7 +250,7 @@ describe('a follower', () => {
 });
 
 describe('snapshots', () => {
-  /** Node 3 is down while the log goes on and is cut. */
+  /** Keeps node 3 down while the log grows and is compacted. */
   function behind(): Cluster {
     const cluster = new Cluster();
     cluster.elect(1);
@@ -288,7 +288,7 @@ describe('snapshots', () => {
     const cluster = behind();
     cluster.node(3).start();
     const snapshots: Message[] = [];
-    // Neither arrives nor is reported.
+    // The snapshot is never delivered, and no failure is reported.
     for (let i = 0; i < 20; i++) {
       cluster.tickAll();
       cluster.settleWithout(MessageType.SNAPSHOT, snapshots);
@@ -314,7 +314,7 @@ describe('snapshots', () => {
     cluster.propose(1);
     while (cluster.packets.length > 0) cluster.deliver(0);
     for (let i = 0; i < 30; i++) node.act((raft) => raft.tick());
-    // It does not campaign either.
+    // The node does not campaign either.
     expect(node.up.role).toBe('follower');
     expect(node.toApply.map((entry) => entry.index)).toEqual([1]);
     expect(node.writes.every((write) => write.entries.length === 0)).toBe(true);
@@ -404,7 +404,7 @@ describe('leader transfer', () => {
     expect(cluster.raft(1).status().lastIndex).toBe(2);
     cluster.heal();
     cluster.run(() => cluster.leader?.id === 3n, 9);
-    // The old leader's entry, the new one's first and the forwarded one.
+    // The log gains the old leader's entry, the new leader's first entry and the forwarded proposal.
     cluster.settle();
     expect(cluster.raft(3).status()).toMatchObject({ lastIndex: 4, commit: 4 });
     cluster.run(() => cluster.running.every((node) => node.up.appliedIndex === 4), 9);
@@ -424,7 +424,7 @@ describe('leader transfer', () => {
     cluster.elect(1);
     cluster.isolate(3);
     cluster.node(1).act((raft) => raft.transferLeader(3n));
-    // It falls due after the half of the transfer's time.
+    // The proposal arrives after half of the transfer timeout has elapsed.
     for (let i = 0; i < 6; i++) cluster.tickAll();
     cluster.propose(2);
     cluster.settle();
@@ -440,7 +440,7 @@ describe('leader transfer', () => {
     cluster.propose(2);
     cluster.settleWithout(MessageType.PROPOSE, forwarded);
     expect(forwarded).toHaveLength(1);
-    // Node 3 starts anew and knows of no leader.
+    // A fresh node 3 knows no leader.
     const alone = new Cluster();
     alone.node(3).act((raft) => raft.step({ ...(forwarded[0] as Message), to: 3n }));
     for (let i = 0; i <= SIM_CONFIG.electionTicks; i++) alone.node(3).act((raft) => raft.tick());

@@ -5,13 +5,13 @@ import { describeMessage } from './testing/describe.ts';
 import type { Entry } from './types.ts';
 
 /**
- * The rules of figure 2 of the paper (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
- * extended version), each at one member that is told things by hand. Where the product follows the thesis or etcd
- * instead, the test says so.
+ * Tests the rules in figure 2 of the Raft paper (Ongaro and Ousterhout, "In Search of an Understandable Consensus
+ * Algorithm", extended version) by sending hand-built messages to one member. A test notes where the implementation
+ * follows the thesis or etcd instead.
  */
 const options = { config: { preVote: false, checkQuorum: false } };
 
-/** Terms of the log that member 1 starts with; it has seen `term`. */
+/** Creates member 1 at `term`, with log entries of the given `terms`. */
 function member(terms: readonly number[], term: number) {
   const cluster = new Cluster({ ...options, logs: [terms], term });
   const node = cluster.node(1);
@@ -20,7 +20,7 @@ function member(terms: readonly number[], term: number) {
     cluster.packets = [];
     return texts;
   };
-  /** Steps a message to it, and lets its disk and its state machine do what they have to. */
+  /** Delivers a message, completes the resulting writes and applies, and returns the messages sent. */
   const tell = (message: Partial<Message>): string[] => {
     node.act((raft) => raft.step({ ...localMessage(MessageType.APPEND, 2n), to: 1n, ...message }));
     if (node.writes.length > 0) node.sync();
@@ -65,7 +65,7 @@ describe('AppendEntries, as the receiver', () => {
     const entries = [entry(2, 2), entry(3, 2), entry(4, 2)];
     tell({ ...append, term: 2, index: 1, logTerm: 1, entries });
     expect(node.terms).toEqual([1, 2, 2, 2]);
-    // A shorter one that comes late takes nothing away.
+    // A delayed, shorter append does not truncate the log.
     tell({ ...append, term: 2, index: 1, logTerm: 1, entries: entries.slice(0, 1) });
     expect(node.terms).toEqual([1, 2, 2, 2]);
   });
@@ -192,7 +192,7 @@ describe('followers and candidates', () => {
 });
 
 describe('leaders', () => {
-  /** Member 1 leads, 2 answers when it is let, and 3 is away. */
+  /** Elects member 1. Member 2 responds only when the test delivers messages, and member 3 is isolated. */
   function leader(logs: readonly (readonly number[])[], term: number) {
     const cluster = new Cluster({ ...options, logs, term });
     cluster.isolate(3);
@@ -201,7 +201,7 @@ describe('leaders', () => {
       const packets = cluster.packets.filter(({ message }) => message.from === BigInt(from));
       return packets.map(({ message }) => describeMessage(message));
     };
-    /** All that is under way arrives, and is written. */
+    /** Delivers all in-flight messages and syncs the writes. */
     const pass = () => {
       const arriving = cluster.packets;
       cluster.packets = [];
@@ -213,7 +213,7 @@ describe('leaders', () => {
     };
     node.act((raft) => raft.campaign());
     node.sync();
-    // The votes, and the answers to them.
+    // Delivers the vote requests, then the responses.
     pass();
     pass();
     return { node, raft: node.up, sent, pass };
@@ -268,7 +268,7 @@ describe('leaders', () => {
     const logs = [[1, 1], [1], [1]];
     const cluster = new Cluster({ config, logs, term: 1 });
     cluster.isolate(3);
-    // Entries of its own term are lost wherever they would be taken: those of term 1 are on two of three.
+    // Drops the term 2 entries that a follower would accept, so only those of term 1 reach two of three members.
     const takes = (index: number) => cluster.node(2).terms.length >= index;
     cluster.filter = ({ index, entries }) => entries.some(({ term }) => term === 2) && takes(index);
     cluster.node(1).act((raft) => raft.campaign());
@@ -292,7 +292,7 @@ describe('leaders', () => {
       index: 1,
       logTerm: 1,
     };
-    // Two leaders of one term cannot be: it stops rather than follow.
+    // A term cannot have two leaders, so the node throws instead of following.
     expect(() => node.act(() => raft.step({ ...other, entries: [entry(2, 2)] }))).toThrow();
     expect(node.terms).toEqual([1, 1, 2]);
   });

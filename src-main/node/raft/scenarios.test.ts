@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { runScript } from './testing/scenario.ts';
 import { formatScript, parseScript } from './testing/script.ts';
 
-/** UPDATE_SCENARIOS=1 writes what the commands print now into the scenarios: read the difference before you believe it. */
+/** UPDATE_SCENARIOS=1 writes the current output into the scenario files. Review the diff before accepting it. */
 const isUpdate = process.env.UPDATE_SCENARIOS === '1';
 const dir = join(import.meta.dirname, 'scenarios');
 

@@ -37,7 +37,7 @@ describe('ports', () => {
       return answer;
     };
     expect((await talk('GET / HTTP/1.1\r\nhost: x\r\n\r\n')).toString()).toMatch(/^HTTP\/1.1 200/);
-    // A SETTINGS frame (type 4) is what a server says first.
+    // A server's first frame is SETTINGS (type 4).
     const frame = await talk('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0');
     expect(frame[3]).toBe(4);
   });
@@ -92,7 +92,7 @@ describe('ports', () => {
     await probe.server.stop(0);
     const second = createH2Server({
       services: [],
-      // The first is free, and must be so again afterwards.
+      // The first port is free, and must be released after the failure.
       listen: [
         { host: '127.0.0.1', port: probe.port },
         { host: '127.0.0.1', port },

@@ -143,7 +143,7 @@ describe('streams', () => {
     const chunk = 'x'.repeat(64 * 1024);
     let written = 1;
     while (sink.write(chunk)) written++;
-    // As much as the client's window holds may have gone out meanwhile.
+    // Up to one client window may already have been sent.
     const queued = written * chunk.length;
     expect(queued).toBeGreaterThanOrEqual(limit);
     expect(queued).toBeLessThanOrEqual(limit + 64 * 1024);

@@ -105,7 +105,7 @@ describe('snapshots for clients', () => {
       await expect(opening).rejects.toThrow('gone');
       expect(await readdir(dir)).toEqual([]);
     }
-    // No view is held: the store would refuse after eight of them.
+    // No view has leaked: the store allows at most eight.
     for (let i = 0; i < 8; i++) await store.openView();
   });
 

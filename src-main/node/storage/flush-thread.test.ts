@@ -47,7 +47,7 @@ it('fails what waits for it when it ends', async () => {
   const thread = new FlushThread();
   expect(await thread.start()).toBe(true);
   const file = { path: join(dir, 'state.mdb'), options: {}, names: [] };
-  // From here on the thread does nothing any more, and nobody has heard yet that it ended.
+  // The thread stops working here, but its exit has not been reported yet.
   const ending = thread.end();
   await expect(thread.write(file, [])).rejects.toThrow('has exited');
   await ending;
@@ -78,7 +78,7 @@ it('ends after a while without work, and starts again with the next', async () =
   }
   await environment.write(layerOf({ a: '3' }).tables);
   clock.advance(10_000);
-  // In the midst of its end.
+  // This write arrives while the thread is exiting.
   await environment.write(layerOf({ a: '4' }).tables);
   expect([thread.isRunning, value()]).toEqual([true, '4']);
   await environment.close();

@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-/** The plain model: one sorted array per table. */
+/** The reference model: one sorted array per table. */
 class Model {
   readonly #rows = new Map<TableName, Row[]>();
 
@@ -51,7 +51,7 @@ class Model {
 const LENGTHS = [0, 1, 2, 3, 8, 1977, 1978, 1979, 1980, 6000].concat(
   [1, 2, 3].flatMap((chunks) => [-1, 0, 1].map((off) => chunks * CHUNK_BYTES + off)),
 );
-/** What the thread of large flushes writes; the package gets the others row by row. */
+/** Key lengths that the flush thread writes. Longer keys go through the LMDB package row by row. */
 const SHORT_LENGTHS = LENGTHS.filter((length) => length <= CHUNK_BYTES);
 let lengths = LENGTHS;
 const BYTES = [0x00, 0x01, 0x61, 0xfe, 0xff];
@@ -60,7 +60,7 @@ function pick<T>(random: Random, items: readonly T[]): T {
   return items[random.below(items.length)] as T;
 }
 
-/** Keys of few different bytes: they share long prefixes, and one is often the start of another. */
+/** Keys use few distinct bytes, so they share long prefixes and are often prefixes of each other. */
 function randomKey(random: Random): Buffer {
   const key = Buffer.alloc(pick(random, lengths), pick(random, BYTES));
   for (let changes = random.below(3); changes > 0 && key.length > 0; changes--) {
@@ -82,7 +82,7 @@ function randomBounds(random: Random): RangeBounds {
   return bounds;
 }
 
-/** Runs of one byte are told by their length. */
+/** Formats a key as run-length encoded hex. */
 function hex(key: Buffer): string {
   let text = '';
   for (let from = 0, at = 1; from < key.length; at++) {
@@ -103,7 +103,7 @@ function compare(store: LmdbStateStore, model: Model, random: Random): void {
   expect([...store.keys(table, bounds)].map(hex)).toEqual(
     model.range(table, bounds).map(({ key }) => hex(key)),
   );
-  // Copied as they come; a walk within the walk sees the same.
+  // Lent rows are copied immediately. A nested scan sees the same rows.
   const all = shown(model.range(table, {}));
   const lent: Row[] = [];
   for (const row of store.lend(table, bounds)) {
@@ -152,7 +152,7 @@ async function run(seed: number, steps: number, inThread: boolean): Promise<void
     }
   }
   for (let i = 0; i < 50; i++) compare(store, model, random);
-  // Everything deleted leaves nothing behind: the pointers of long keys go, too.
+  // Deleting all keys also removes the pointers of long keys.
   for (const table of TABLES) {
     for (const key of [...store.keys(table, {})]) store.delete(table, key);
   }

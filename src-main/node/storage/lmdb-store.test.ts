@@ -28,12 +28,11 @@ async function reopen(options: LmdbStoreOptions = {}): Promise<void> {
   await open(options);
 }
 
-/** What a crash now would leave: a copy of the folder, opened. */
+/** Simulates a crash by opening a copy of the folder. */
 async function afterCrash<T>(look: (copy: LmdbStateStore) => T): Promise<T> {
   const copyDir = await mkdtemp(join(tmpdir(), 'raftdeck-crash-'));
   try {
-    // In one turn: a flush that runs may commit meanwhile, but not two of them, which could reuse
-    // pages.
+    // Copies within one tick. A running flush may commit meanwhile, but a second one, which could reuse pages, cannot.
     for (const name of readdirSync(dir)) {
       if (name.endsWith('-lock') || name === 'LOCK') continue;
       writeFileSync(join(copyDir, name), readFileSync(join(dir, name)));
@@ -85,7 +84,7 @@ describe('flushing', () => {
     store.endBatch();
     put('half', 'x');
     await expect.poll(() => afterCrash((copy) => all(copy).length)).toBe(10);
-    // Ten more rows, but no end of a batch: nothing of them may reach the disk.
+    // The batch has not ended, so none of these ten rows may reach the disk.
     for (let i = 0; i < 10; i++) put(`b${i}`, 'x');
     await new Promise((resolve) => setImmediate(resolve));
     expect(await afterCrash((copy) => all(copy).length)).toBe(10);
@@ -97,7 +96,7 @@ describe('flushing', () => {
     await open({ clock: new FakeClock(), flushRows: 10 });
     for (let i = 0; i < 10; i++) put(`a${i}`, 'x');
     store.endBatch();
-    // The flush runs; this batch is due for the next one, and another one begins before that.
+    // While a flush is running, this batch becomes due for the next flush, and another batch begins.
     for (let i = 0; i < 10; i++) put(`b${i}`, 'x');
     store.endBatch();
     put('half', 'x');
@@ -277,7 +276,7 @@ describe('size and defragment', () => {
     ]);
   });
 
-  // The package's LMDB ended the process here: in a compacted copy no page is free.
+  // Regression: the package's LMDB crashed the process here, because a compacted copy has no free pages.
   it.each(['at once', 'after a restart'])('frees several large values %s', async (when) => {
     await open({ clock: new FakeClock() });
     for (let i = 0; i < 6; i++) {
@@ -323,13 +322,13 @@ describe('size and defragment', () => {
     await fill(100);
     await store.close();
     const old = await readFile(join(dir, 'state-000001.mdb'));
-    // Before the new file is in force.
+    // A crash before the switch to the new file.
     await writeFile(join(dir, 'state-000002.mdb'), old.subarray(0, 5000));
     await writeFile(join(dir, 'CURRENT.tmp'), 'state-0000');
     await open();
     expect(all()).toHaveLength(100);
     expect(await readdir(dir)).not.toContain('state-000002.mdb');
-    // After that, before the old one is removed.
+    // A crash after the switch, before the old file is removed.
     await store.defragment();
     await store.close();
     await writeFile(join(dir, 'state-000001.mdb'), 'old');
@@ -370,8 +369,7 @@ describe('opening', () => {
     const content = await readFile(path);
     for (const part of [0.1, 0.5, 0.9]) {
       await writeFile(path, content.subarray(0, Math.floor(content.length * part)));
-      // Where the damage shows depends on the page. It must be an error, never the end of the
-      // process.
+      // Which call fails depends on the damaged page. It must throw, and never crash the process.
       const read = async () => {
         await open({ clock: new FakeClock() });
         return all().length;
@@ -391,9 +389,7 @@ describe('opening', () => {
   });
 });
 
-/**
- * Sets the largest file this process may write; the kernel then fails writes as a full disk would.
- */
+/** Limits the file size for this process, so that the kernel fails writes as on a full disk. */
 function limitFileSize(limit: string): boolean {
   try {
     execFileSync('prlimit', [`--pid=${process.pid}`, `--fsize=${limit}:`]);

@@ -50,7 +50,7 @@ describe('the lock of a data folder', () => {
   });
 
   it.skipIf(!existsSync('/proc/self/stat'))('sees that a pid is another process now', () => {
-    // The parent lives, but did not start at that time.
+    // The parent is running, but has a different start time.
     writeLock({ pid: process.ppid, startTime: '1' });
     LockFile.acquire(dir).release();
     const lock = LockFile.acquire(dir);
@@ -59,12 +59,12 @@ describe('the lock of a data folder', () => {
     lock.release();
   });
 
-  // Linux opens the file whatever is asked for besides: as the only process to do so, on the others.
+  // Linux ignores the flags that request exclusive access on the other platforms, and opens the file anyway.
   it.each(['darwin', 'win32'] as const)('sees that without start times, too: %s', (platform) => {
     writeLock({ pid: process.ppid, startTime: '', alone: true });
     const held = join(dir, 'LOCK.held');
     mkdirSync(held);
-    // Somebody has it.
+    // Simulates another process holding the file.
     expect(() => LockFile.acquire(dir, platform)).toThrow(`in use by process ${process.ppid}`);
     rmdirSync(held);
     const lock = LockFile.acquire(dir, platform);
@@ -75,8 +75,8 @@ describe('the lock of a data folder', () => {
   it.runIf(process.platform === 'linux')(
     'takes over from a zombie, which nobody waited for',
     async () => {
-      // The shell starts a child and never waits: exec keeps its pid and forgets the child. The child
-      // must outlive the shell, or that would see it end.
+      // The shell starts a child and never reaps it, because exec replaces the shell under the same PID. The child must
+      // exit after the exec, or the shell would reap it.
       const script = 'cat <&3 & echo $!; exec sleep 1000';
       const parent = spawn('sh', ['-c', script], { stdio: ['ignore', 'pipe', 'ignore', 'pipe'] });
       const command = () => readFileSync(`/proc/${parent.pid}/comm`, 'utf8').trim();

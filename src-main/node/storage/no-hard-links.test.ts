@@ -1,11 +1,11 @@
-/** The lock of a data folder on a disk that knows no hard links, as FAT and exFAT. */
+/** Tests the data folder lock on file systems without hard links, such as FAT and exFAT. */
 import { existsSync, mkdirSync, type PathLike, writeFileSync } from 'node:fs';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-// Modules of its own, as the process serves other tests too.
+// Loads fresh modules, because other tests share this process.
 vi.resetModules();
 vi.doMock('node:fs', async (original) => ({
   ...(await original<typeof import('node:fs')>()),

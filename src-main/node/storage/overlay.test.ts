@@ -33,7 +33,7 @@ describe('the overlay', () => {
       dataBytes += key.length + (value === 'gone' ? 0 : value.length);
       expect(overlay.get(bytes(key))?.toString() ?? 'gone').toBe(value);
     }
-    // Keys that were written again count once as soon as all are in order.
+    // Overwritten keys count once after a scan has sorted the overlay.
     overlay.scan({});
     expect(overlay.size).toBe(model.size);
     expect(overlay.dataBytes).toBe(dataBytes);

@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(join(path, '..'), { recursive: true, force: true }));
 
-/** Two meta pages that name this last page. */
+/** Builds two meta pages with this last page number. */
 function stateFile(lastPage: bigint): Buffer {
   const bytes = Buffer.alloc(2 * PAGE_BYTES);
   for (const at of [0, PAGE_BYTES]) {

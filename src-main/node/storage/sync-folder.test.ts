@@ -7,7 +7,7 @@ import { syncFolder } from '../../base/fs/sync-folder.ts';
 it('tells of a file system that cannot sync a folder, and fails for a folder that is gone', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'sync-'));
   expect(await syncFolder(dir)).toBe(true);
-  // The kernel's own files answer as some network drives do.
+  // /proc rejects fsync, as some network drives do.
   if (process.platform === 'linux') expect(await syncFolder('/proc')).toBe(false);
   await rm(dir, { recursive: true });
   await expect(syncFolder(dir)).rejects.toThrow('ENOENT');

@@ -10,7 +10,7 @@ import { TOMBSTONE } from './row-memory.ts';
 const WRITES = 6_000;
 const KEYS = 1_500;
 
-/** Each key several times, in no order, a quarter of them deleted in between. */
+/** Writes each key several times in random order. A quarter of the writes are deletions. */
 function* writes(seed: number): Iterable<{ key: string; value: string | undefined }> {
   const random = seededRandom(seed);
   for (let i = 0; i < WRITES; i++) {
@@ -31,7 +31,7 @@ it('tells the newest of a key last when asked for everything in any order', () =
     told.set(String(key), value?.toString());
   });
   expect(told).toEqual(model);
-  // Each write is counted until somebody reads; then each key once.
+  // The size counts every write until the first scan, and each key once afterwards.
   expect(overlay.size).toBeGreaterThan(model.size);
   expect(overlay.scan({}).next()).toBeDefined();
   expect(overlay.size).toBe(model.size);
@@ -48,7 +48,7 @@ it('finds the newest of a key at any moment, in order or not', () => {
     const found = overlay.get(Buffer.from(other));
     expect(found === TOMBSTONE ? undefined : found?.toString()).toBe(model.get(other));
     expect(found === undefined).toBe(!model.has(other));
-    // Now and then somebody reads a range, which puts all in order.
+    // An occasional range read sorts the overlay.
     if (random.below(500) === 0) expect(overlay.scan({}).next()?.key.toString()).toMatch(/^k/);
   }
 });

@@ -52,7 +52,7 @@ function options(more: Partial<TlsOptions> = {}): TlsOptions {
   };
 }
 
-/** Answers with the common name that it is told, and keeps the reasons of refusals. */
+/** Starts a server that responds with the client's common name and records the reasons for rejections. */
 async function serve(tls: TlsOptions, more: Partial<SecureServerOptions> = {}) {
   const reasons: unknown[] = [];
   const log = (_message: string, fields?: Record<string, unknown>) =>
@@ -69,7 +69,7 @@ async function serve(tls: TlsOptions, more: Partial<SecureServerOptions> = {}) {
   return { port: (server.address() as AddressInfo).port, reasons };
 }
 
-/** What the server answers; undefined if it closes without a word, or the handshake fails. */
+/** Returns the server's response, or undefined if the handshake fails or the server closes without responding. */
 async function ask(port: number, who?: MadeCertificate, more: ConnectionOptions = {}) {
   const identity = who && { cert: who.certPem, key: who.keyPem };
   const socket = connect({ port, host: '127.0.0.1', ca: authority.certPem, ...identity, ...more });
@@ -140,7 +140,7 @@ test('names may be demanded, of which a common name is none', async () => {
   ]);
 
   const names = await serve(options({ trustedCa, allowedCommonNames: ['alice', 'bob'] }));
-  // Without --client-cert-auth the name is checked, and lent to nobody.
+  // Without --client-cert-auth, the name is checked but not used as an identity.
   expect(await ask(names.port, alice)).toBe('hello undefined');
   expect(await ask(names.port, issued())).toBeUndefined();
 });

@@ -7,10 +7,7 @@ import { describe, expect, it } from 'vitest';
 import type { WalBatch } from './types.ts';
 import { createWal, openWal } from './wal.ts';
 
-/**
- * The bytes of the example in README.md: two-digit hex numbers up to the first double blank of each
- * line.
- */
+/** Parses the hex example in README.md. On each line, the bytes end at the first two spaces. */
 function exampleBytes(): Buffer {
   const readme = readFileSync(fileURLToPath(new URL('./README.md', import.meta.url)), 'utf8');
   const block = /```hex\n([\s\S]*?)```/.exec(readme)?.[1] ?? '';

@@ -47,7 +47,7 @@ describe('nextRecord', () => {
     const before = process.cpuUsage();
     expect(nextRecord(content, 0, 1)).toBeUndefined();
     const { user, system } = process.cpuUsage(before);
-    // One by one it is 34 GB to sum up.
+    // Checking each offset separately would checksum 34 GB.
     expect((user + system) / 1e6).toBeLessThan(6);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SyncPolicy } from './sync-policy.ts';
 
-/** How many syncs ran on the node's own thread, on a disk that needs so long for each. */
+/** Returns how many syncs ran inline on the main thread, given the duration of each sync. */
 function syncsHere(place: SyncPolicy, syncs: number, msOf: (i: number) => number): number {
   let here = 0;
   for (let i = 0; i < syncs; i++) {

@@ -24,7 +24,7 @@ const recover = () => recoverLog(dir, { files: unsynced });
 const group = (id = 0) => recoverGroup(dir, id);
 const segments = () => listSegments(dir);
 
-/** Where thousands of logs are only read, syncing them would take all the time. */
+/** Skips syncs, which would dominate tests that only read thousands of logs. */
 const unsynced: WalFiles = {
   ...systemFiles,
   open: async (path) => ({ ...(await systemFiles.open(path)), datasync: async () => {} }),
@@ -83,13 +83,13 @@ describe('damage', () => {
   it('is not misled by records inside user data or copied from elsewhere', async () => {
     const { path, content, ends } = await smallLog();
     const record = content.subarray(ends[2], ends[3]);
-    // A torn tail that holds whole records of another place.
+    // A torn tail that contains intact records from another offset.
     const [before, after] = [Buffer.alloc(8, 1), Buffer.alloc(8, 2)];
     await writeFile(path, Buffer.concat([content, before, record, record, after]));
     const recovery = await recover();
     expect(recovery.tornBytes).toBe(16 + 2 * record.length);
     expect(recovery.groups.get(0)?.entries).toHaveLength(4);
-    // A segment under another's name.
+    // A segment copied under another segment's name.
     await copyFile(path, join(dir, '0000000000000002-0000000000000000.wal'));
     expect((await refusal(openWal(dir))).code).toBe('WalCorrupt');
   });
@@ -97,7 +97,7 @@ describe('damage', () => {
 
 type Operation = 'write' | 'datasync' | 'create' | 'rename' | 'syncFolder' | 'remove';
 
-/** The real files, of which the operation named in `broken` fails from then on. */
+/** Wraps the real file system. After `fail`, the named operation always fails. */
 function breakable(): { files: WalFiles; fail(operation: Operation): void; calls: Operation[] } {
   let broken: Operation | undefined;
   const calls: Operation[] = [];
@@ -112,7 +112,7 @@ function breakable(): { files: WalFiles; fail(operation: Operation): void; calls
       ...file,
       write: async (bytes: Uint8Array, position: number) => {
         await on('write');
-        // Half of it, as a full disk or a signal may do.
+        // Simulates a short write, which a full disk or a signal can cause.
         return file.write(bytes.subarray(0, Math.ceil(bytes.length / 2)), position);
       },
       datasync: async () => {
@@ -157,9 +157,9 @@ describe('a log that is opened', () => {
     await wal.close();
     const { files, calls } = breakable();
     const opened = await openWal(dir, { files });
-    // Also after a clean end: nobody can tell it from a kill between write and sync.
+    // Opening syncs even after a clean shutdown, which is indistinguishable from a kill between write and sync.
     expect(calls.filter((call) => call !== 'write')).toEqual(['datasync', 'syncFolder']);
-    // And written anew, or a sync that failed before would have left it out for good.
+    // The tail is rewritten first, because an earlier failed sync could have dropped it permanently.
     expect(calls[0]).toBe('write');
     await opened.wal.append([{ entries: run(4, 4, 1) }]);
     await opened.wal.close();

@@ -11,7 +11,7 @@ const DIR = '/wal';
 
 interface Log {
   files: MemoryFiles;
-  /** The segment that was written last, and where its last record begins. */
+  /** The last segment, and the offset of its last record. */
   name: string;
   content: Buffer;
   start: number;
@@ -30,7 +30,7 @@ const MIXED: WalBatch[] = [
   { group: 7, hardState: { term: 1, vote: 3n, commit: 0 }, snapshot: mark(1, 1) },
 ];
 
-/** What a record may hold, as the last one of a log that begins with FIRST. */
+/** Possible contents of the last record of a log that begins with FIRST. */
 const LAST: Record<string, WalBatch[]> = {
   'an entry': [{ entries: run(5, 5, 1) }],
   'several entries, of which some replace others': [{ entries: run(3, 6, 2) }],
@@ -47,7 +47,7 @@ async function recover(files: MemoryFiles): Promise<WalRecovery> {
   return recovery;
 }
 
-/** Comparing thousands of recoveries by their texts takes a tenth of the time. */
+/** Serializes a recovery, which makes thousands of comparisons ten times faster. */
 function textOf({ metadata: owner, groups, tornBytes }: WalRecovery): string {
   const plain = [...groups].map(([group, { hardState, snapshot, entries }]) => ({
     group,
@@ -60,7 +60,7 @@ function textOf({ metadata: owner, groups, tornBytes }: WalRecovery): string {
   );
 }
 
-/** `rollsOver`: a segment begins before the last append, with a record that repeats the state. */
+/** If `rollsOver` is set, a new segment starts before the last append, with a record that repeats the state. */
 async function logEndingWith(last: WalBatch[], rollsOver: boolean): Promise<Log> {
   const files = new MemoryFiles();
   const options = { files, segmentBytes: rollsOver ? 1 : 1e6, preallocateBytes: 0 };
@@ -79,8 +79,8 @@ async function logEndingWith(last: WalBatch[], rollsOver: boolean): Promise<Log>
 }
 
 /**
- * What is found with other bytes in the last segment, as text; undefined if that is refused, with
- * the file and the offset and nothing changed.
+ * Recovers with `content` as the last segment and returns the result as text. Returns undefined if recovery fails,
+ * after checking that the error names the file and offset and that no file changed.
  */
 async function recoverWith(
   log: Pick<Log, 'files' | 'name'>,
@@ -102,7 +102,7 @@ async function recoverWith(
   return textOf(recovery);
 }
 
-/** Zeros at the end may be room for records to come: they are not counted as torn. */
+/** Counts the torn bytes. Trailing zeros are excluded, because they may be preallocated space. */
 function tornIn(content: Buffer, start: number): number {
   const last = content.subarray(start).findLastIndex((byte) => byte !== 0);
   return last + 1;
@@ -114,7 +114,7 @@ function flipped(content: Buffer, bit: number): Buffer {
   return copy;
 }
 
-/** What was found once is found from then on, and the log goes on behind it. */
+/** Checks that repeated recovery gives the same result, and that the log accepts further appends. */
 async function goesOnAfter(log: Log, content: Buffer, index: number): Promise<void> {
   const files = log.files.copy();
   files.put(DIR, log.name, content);
@@ -142,7 +142,7 @@ describe.each(Object.entries(LAST))('a last record of %s', inFull, (_, last) => 
 
     it('is torn as a whole whichever of its bytes is damaged', async () => {
       const log = await logEndingWith(last, rollsOver);
-      // Every bit of the record that holds all there is, and one of each byte of the others.
+      // Flips every bit of the mixed record, and at least one bit per byte of the other records.
       const step = last === MIXED ? 1 : 7;
       for (let bit = log.start * 8; bit < log.content.length * 8; bit += step) {
         const content = flipped(log.content, bit);
@@ -193,7 +193,7 @@ describe('the first record of a segment, with nothing behind it', () => {
       if (text === undefined) refused++;
       else expect(text).toBe(groups);
     }
-    // A header with another bit was no crash's doing.
+    // A crash cannot flip a bit in the header.
     expect(refused).toBeGreaterThan(0);
   });
 

@@ -19,7 +19,7 @@ async function begin(options: WalOptions = {}) {
   return { files, wal, last };
 }
 
-/** What somebody finds who opens the log as it is on the disk now. */
+/** Recovers a copy of the log as it is on disk now. */
 async function found(files: MemoryFiles) {
   const { wal, recovery } = await openWal(DIR, {
     files: files.copy(),
@@ -29,7 +29,7 @@ async function found(files: MemoryFiles) {
   return { torn: recovery.tornBytes, entries: recovery.groups.get(0)?.entries ?? [] };
 }
 
-/** The same disk, which takes the first zeros of a room and then has no space for the others. */
+/** Wraps the disk so that it runs out of space partway through a preallocation. */
 function withoutRoom(files: MemoryFiles): WalFiles {
   const wrap = (file: WalFile): WalFile => ({
     ...file,

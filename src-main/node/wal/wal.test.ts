@@ -232,7 +232,7 @@ describe('segments', () => {
     expect((await refusal(openWal(dir))).code).toBe('WalCorrupt');
     await rm(join(dir, names[0] as string));
     await rm(join(dir, names[1] as string));
-    // The oldest ones may be gone only if a mark covers what they held.
+    // The oldest segments may be missing only if a snapshot mark covers their entries.
     const error = await refusal(openWal(dir));
     expect(error.code).toBe('WalCorrupt');
     expect(error.message).toContain('entries of group 0 are missing');

@@ -10,7 +10,7 @@ import { commandToShow, loginOf, nodeFiles } from './etcd-credentials.ts';
 import { etcdClusters, podSchema } from './etcd-pods.ts';
 import { podAt } from './member-pods.ts';
 
-/** As the API server gives it once it runs. */
+/** Adds the status that the API server reports for a running pod. */
 const running = (pod: object, podIP: string) =>
   podSchema.parse({
     ...pod,

@@ -15,7 +15,7 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const server = 'https://127.0.0.1:6443';
 
-/** Gives its path. */
+/** Writes a kubeconfig and returns its path. */
 function write(name: string, config: object): string {
   const path = join(dir, name);
   writeFileSync(path, stringify(config));

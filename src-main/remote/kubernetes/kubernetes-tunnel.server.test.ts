@@ -42,7 +42,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     await Promise.all([kubernetes?.dispose(), etcd?.dispose()]);
   });
 
-  /** As vcluster names them. The client's are of this authority. */
+  /** Returns certificates under vcluster's file names. `authority` signs the client certificate. */
   async function certificates(authority: Authority): Promise<Record<string, string>> {
     const client = await authority.sign('healthcheck', 'DNS:client');
     const files = {
@@ -63,7 +63,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     return found;
   }
 
-  /** Calls until the end of the test. */
+  /** Opens a connection that lasts until the end of the test. */
   function connect(
     { namespace, labels, endpoints }: KubeEtcd,
     tls: (way: KubernetesTunnel) => Omit<TlsSettings, 'skipVerify'>,
@@ -169,7 +169,7 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     expect(found.key?.name).toBe('dev-certs');
   });
 
-  /** As `kubectl apply` does. */
+  /** Applies the manifest as `kubectl apply` does. */
   async function apply(refusal: KubeRefusal | null): Promise<void> {
     for (const document of parseAllDocuments(refusal?.manifest ?? '')) {
       const object = document.toJS() as Manifest & { kind: string };

@@ -50,7 +50,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
     };
     const ssh = answering({ 'yes/no': 'yes', passphrase: 'word' });
     expect(await read('locked', ssh)).toBeGreaterThan(0);
-    // The next one goes on with that login.
+    // The next connection reuses the login.
     expect(await read('locked', ssh)).toBeGreaterThan(0);
     expect(seen.map(({ host, isSecret }) => [host, isSecret])).toEqual([
       ['locked', false],

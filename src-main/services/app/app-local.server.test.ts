@@ -1,4 +1,4 @@
-/** The whole app below its transports, over local nodes. */
+/** Tests the app without its transports, against local nodes. */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -113,7 +113,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     const { revision } = page;
     const seen = page.rows.map((row) => text(row.key));
     while (page.next !== null) {
-      // Keys come and go behind and before the page.
+      // Keys are added before the cursor and deleted after it.
       await client.call('keys.put', { clusterId, key: bytes('page/000a'), value: bytes('new') });
       await client.call('keys.delete', { clusterId, keys: [bytes(name(29))] });
       page = await client.call('keys.list', {
@@ -123,7 +123,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
         after: new Uint8Array(page.next),
         revision,
       });
-      // Counted once, with the first page.
+      // Only the first page has a count.
       expect(page).toMatchObject({ count: null, revision });
       seen.push(...page.rows.map((row) => text(row.key)));
     }
@@ -289,7 +289,7 @@ describe.skipIf(!hasEtcd)('the app over a local cluster', () => {
     expect(overview.cluster.health).toBe('noQuorum');
     const put = client.call('keys.put', { clusterId, key: bytes('q'), value: bytes('v') });
     await expect(put).rejects.toMatchObject({ code: 'NoLeader' });
-    // The keys can be looked at all the same, as the last one has them.
+    // The keys can still be read from the last running member.
     const prefix = bytes('w/');
     const { rows, count } = await client.call('keys.list', { clusterId, prefix, limit: 10 });
     expect([rows.length, count]).toEqual([2, 2]);

@@ -1,4 +1,4 @@
-/** The whole app below its transports, over a remote etcd. */
+/** Tests the app without its transports, against a remote etcd. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       await client.call('clusters.remove', { clusterId: id, deleteData: false });
       return tookMs;
     };
-    // Each try connects anew. A busy machine adds to some of them, a round trip too many to all.
+    // Each attempt reconnects. A busy machine slows some attempts, but an extra round trip slows all of them.
     await expect.poll(firstKeysMs).toBeLessThan(2_000);
     link.close();
   });
@@ -92,7 +92,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     const clusterId = cluster?.id ?? '';
     const storage = client.open('storage.follow', { clusterId });
     const value = new Uint8Array(1024 * 1024);
-    // etcd learns its size as it commits, ten times a second: on a fast disk long after the quota.
+    // etcd updates its size on commit, ten times a second, so a fast disk can far exceed the quota.
     const fill = async () => {
       for (let i = 0; i < 1000; i++) {
         await client.call('keys.put', { clusterId, key: bytes('big'), value });
@@ -149,7 +149,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     const hashes = await client.call('storage.hashes', { clusterId });
     expect(hashes).toMatchObject({ revision, verdict: 'unknown', members: [{ error: null }] });
     expect(hashes.members[0]?.hash).toBeTypeOf('number');
-    // It is looked at every two seconds, and what came before took less on a fast machine.
+    // The revision is polled every two seconds, and a fast machine gets here sooner.
     await until('the timeline knows the revision', async () => {
       const times = await client.call('storage.timeline', { clusterId });
       return times.find((at) => at.revision === revision);
@@ -211,7 +211,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       expect(stream.items[0]).toMatchObject({ reset: true, total, removed: [] });
       expect(stream.items[0]?.added.split(' ')).toHaveLength(total);
       expect(Math.max(...stream.items.map((item) => item.rows.length))).toBeLessThanOrEqual(500);
-      // Nobody looked: the keys of so many were not read.
+      // With this many leases and none in view, their keys are not read.
       expect(list.every((row) => row.keyCount === null)).toBe(true);
       list.sort((a, b) => a.ttl - b.ttl);
       const [soonest, other] = list as [LeaseRow, LeaseRow];
@@ -219,7 +219,7 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
       expect(count.items.at(-1)).toEqual({ total });
       count.close();
 
-      // What is looked at has its keys read; a check does it for all, and counts.
+      // Keys are read for the leases in view. A check reads and counts them for all leases.
       await client.call('keys.put', {
         clusterId,
         key: bytes('a'),

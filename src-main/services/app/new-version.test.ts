@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { findNewer, releasesOf } from './new-version.ts';
 
-/** Answers as GitHub does, from this machine. */
+/** Starts a local server that responds like GitHub. */
 async function repositoryWith(newest: string | null): Promise<string> {
   const server = createServer((request, response) => {
     const location = newest === null ? '/releases' : `/releases/tag/${newest}`;

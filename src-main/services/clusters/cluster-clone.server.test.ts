@@ -1,4 +1,4 @@
-/** Clones of local clusters, on etcd's own binary. */
+/** Tests clones of local clusters that run the etcd binary. */
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ describe.skipIf(!hasEtcd)('a clone', () => {
     await client.call('keys.put', { clusterId: id, key: bytes('k'), value: bytes('twin') });
     expect(text((await get('dev'))?.value)).toBe('dev');
 
-    // The file that it began with is gone, and nobody asks for it any more.
+    // The initial snapshot file is deleted, and the definition no longer refers to it.
     const forgot = async () => (await definitionOf(id)).restoreFrom === undefined || undefined;
     await until('the snapshot is forgotten', forgot);
     const [dev, twin] = [await definitionOf('dev'), await definitionOf(id)];

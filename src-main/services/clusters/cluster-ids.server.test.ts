@@ -1,4 +1,4 @@
-/** A connection belongs to one cluster: the whole app over real etcd servers. */
+/** A connection is bound to one cluster. Tests the app against real etcd servers. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `raftdeck keys` on a real etcd that the app does not know. */
+/** Tests `raftdeck keys` against a real etcd that has no saved connection. */
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ function keys(verb: string, ...args: string[]): Promise<Said> {
   return said(['keys', verb, ...place, ...args]);
 }
 
-/** What it prints where it succeeds and has nothing to complain about. */
+/** Runs the command, expects success with an empty stderr, and returns stdout. */
 async function result(verb: string, ...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await keys(verb, ...args);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -52,7 +52,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(listed).toEqual([expect.objectContaining({ key: '/r/b', version: 1 })]);
     expect(await result('search', 'TWO', '/r/', '--values', '-i')).toBe('/r/b: two\\n\n');
     expect(await keys('search', 'three', '/r/')).toMatchObject({ code: 1, stdout: '' });
-    // Nothing is left of the apps that these commands were.
+    // The temporary app instances of these commands left no files behind.
     expect(await readdir(dir)).toEqual([]);
   });
 
@@ -127,7 +127,7 @@ describe.runIf(hasEtcd)('one key after the other', () => {
 });
 
 describe.runIf(hasEtcd)('bulk operations', () => {
-  /** Keys below a folder, with their values. */
+  /** Returns the keys under a prefix, with their values. */
   async function below(prefix: string): Promise<Record<string, unknown>> {
     const entries = jsonLines(await result('export', '--prefix', prefix));
     return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
@@ -153,7 +153,7 @@ describe.runIf(hasEtcd)('bulk operations', () => {
     expect((await keys('copy', '/m/a', '/m/c', '--from', '/m/', '--to', '/n/')).code).toBe(0);
     expect(await below('/n/')).toEqual({ '/n/a': '1', '/n/c': '3' });
 
-    // Two are in the way, and stay.
+    // Two keys already exist at the destination, so they are not moved.
     const moved = await keys('move', '--prefix', '/m/', '--to', '/n/', '--json');
     expect(moved.code).toBe(1);
     expect(moved.stderr).toContain('Skipped 2 keys whose destination exists');

@@ -79,7 +79,7 @@ describe('a request', () => {
     expect(PutRequest.decode(bytes).key.toString('latin1')).toBe(expected);
   });
 
-  // A part of them was stored, and the rest lost.
+  // Regression: these values were partly stored, and the rest was lost.
   test.each(['hello', 'a', '!!!!', 'YQ===', 'YQ=', 'YQ==YQ=='])(
     'that has %j for bytes is refused',
     (key) => {

@@ -1,4 +1,4 @@
-/** What is not in etcd's comparison (test/compat/v2-keys.test.ts): users, and members that are removed. */
+/** Covers what the comparison with etcd (test/compat/v2-keys.test.ts) does not: users and removed members. */
 import { once } from 'node:events';
 import { createServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -18,7 +18,7 @@ async function put(path: string, value: string): Promise<number> {
   return (await store.change(change as V2Change)).index;
 }
 
-/** What somebody hears who waits for a directory. */
+/** Watches a directory recursively and collects the notifications. */
 function listen(history: V2History, waitIndex: number, path = '/'): string[] {
   const heard: string[] = [];
   const waiter: Waiter = {

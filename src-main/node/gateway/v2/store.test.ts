@@ -24,7 +24,7 @@ async function read(path: string, form = 'recursive=true') {
   return (await store.read(request.read)).event.node;
 }
 
-/** Does something right before the next change is applied. */
+/** Runs `act` just before the next change is applied. */
 function beforeNext(act: () => void): void {
   backend.beforeApply = () => {
     backend.beforeApply = () => {};

@@ -25,7 +25,7 @@ test('new connections wait while others are thrown out again and again, and no l
   expect(throttle.waitMs).toBe(0);
 });
 
-/** An echo that has thrown out many clients, and one client from before that. */
+/** Starts an echo server that has disconnected many misbehaving clients, with one client that connected earlier. */
 async function restless() {
   const { port, server } = await serve([unary(Say, (text) => Promise.resolve(text))]);
   const early = await RawClient.connect(port);
@@ -45,7 +45,7 @@ test('a client that comes after many were thrown out waits a moment, and is answ
   const client = await RawClient.connect(port);
   client.request(1, 'good evening');
   expect((await client.response(1)).body).toEqual(grpcMessage('good evening'));
-  // Some have faded meanwhile.
+  // Some of the penalty has decayed by now.
   expect(performance.now() - startedMs).toBeGreaterThan(ACCEPT_DELAY_MS_PER_OFFENCE * 4);
   for (const { socket } of [client, early]) socket.destroy();
 });
@@ -56,7 +56,7 @@ test('a server that stops does not keep a client that still waits', async () => 
   early.request(1, 'the newcomer was seen by now');
   await early.response(1);
   early.socket.destroy();
-  // Longer than this test may take.
+  // The grace period is longer than the test timeout.
   await server.stop(600_000);
   await client.closed;
 });

@@ -28,7 +28,7 @@ async function echo(options: Parameters<typeof serve>[1] = {}) {
   return open(port);
 }
 
-/** Waits for the GOAWAY and for the end, and answers the code. */
+/** Waits for GOAWAY and for the connection to close, and returns the error code. */
 async function goAway(client: RawClient): Promise<number> {
   const frame = await client.ofType(FrameType.GOAWAY);
   await client.closed;
@@ -158,7 +158,7 @@ describe('requests', () => {
     }
     innocent.send(FrameType.DATA, Flag.END_STREAM, 1, message.subarray(10_000));
     expect((await innocent.response(1)).body).toEqual(grpcMessage('20000'));
-    // What was held is given back with each request that is whole.
+    // Each completed request releases its buffered bytes.
     for (const id of [3, 5, 7, 9]) {
       half(innocent, id, message.subarray(0, 15_000));
       innocent.send(FrameType.DATA, Flag.END_STREAM, id, message.subarray(15_000));
@@ -176,7 +176,7 @@ describe('requests', () => {
       'grpc-message': 'grpc: received message larger than max (1001 vs. 1000)',
     });
     expect(await resetCode(client, 1)).toBe(ErrorCode.NO_ERROR);
-    // What crosses the reset does no harm.
+    // Data that crosses the reset in flight is harmless.
     client.send(FrameType.DATA, Flag.END_STREAM, 1, Buffer.alloc(1001));
     client.request(3, 'next');
     expect((await client.response(3)).body).toEqual(grpcMessage('next'));
@@ -196,7 +196,7 @@ describe('flow control', () => {
       await ofStream();
       const data = client.frames.filter(({ type }) => type === FrameType.DATA);
       const total = data.reduce((sum, { payload }) => sum + payload.length, 0);
-      // Never more than was allowed.
+      // The server never exceeds the window.
       expect(total).toBeLessThanOrEqual(1000 + bytes);
       const increment = total - bytes;
       bytes = total;
@@ -252,7 +252,7 @@ describe('flow control', () => {
       client.send(FrameType.DATA, 0, 1, message);
     }
     expect(await goAway(client)).toBe(ErrorCode.FLOW_CONTROL_ERROR);
-    // Nothing was taken, so the stream got no credit.
+    // The handler consumed nothing, so the stream received no flow-control credit.
     expect(client.frames.some(({ id, type }) => id === 1 && type === FrameType.WINDOW_UPDATE)).toBe(
       false,
     );
@@ -309,7 +309,7 @@ describe('errors of the connection', () => {
     expect(await goAway(client)).toBe(code);
   });
 
-  /** The first one opens a stream and closes it. */
+  /** The first call opens a stream and resets it. */
   const onClosed = (type: number, word: number) => (c: RawClient, i: number) => {
     if (i === 0) {
       c.headers(1, GRPC_REQUEST);
@@ -411,7 +411,7 @@ describe('errors of the connection', () => {
     expect((await client.response(last - 2)).body).toEqual(grpcMessage('x'));
   });
 
-  /** Answers the port of a server that serves nothing. */
+  /** Starts a server without handlers and returns its port. */
   async function bare(
     times: Partial<ConnectionOptions>,
     onAccept: (socket: Socket) => void = () => {},

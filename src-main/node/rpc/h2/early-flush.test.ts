@@ -11,7 +11,7 @@ test('what is streamed in one turn does not wait for its end', async () => {
   const sent = signalled<{ little: number; much: number }>();
   const piece = Buffer.alloc(1024);
   const listener = createServer((socket) => {
-    // The client goes without a word.
+    // The client disconnects abruptly.
     socket.on('error', () => {});
     const onRequest: ConstructorParameters<typeof H2Connection>[1]['onRequest'] = (stream) => {
       const before = socket.bytesWritten;

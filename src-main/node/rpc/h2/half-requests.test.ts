@@ -21,7 +21,7 @@ test('beyond the limit the requests of the connection that holds most fail, and 
   expect(failed).toEqual([]);
   half.hold(innocent, 41);
   expect(failed).toEqual(['a', 'a']);
-  // What they held is free again.
+  // The bytes that the failed calls held have been released.
   half.hold(innocent, 100);
   half.hold(innocent, 0);
   half.hold(call('c'), 100);

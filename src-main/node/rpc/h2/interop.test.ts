@@ -92,11 +92,11 @@ describe('clients that we did not write', () => {
     try {
       await writeFile(join(dir, 'body'), grpcMessage('padded'));
       const headers = ['content-type: application/grpc', 'te: trailers'].flatMap((h) => ['-H', h]);
-      // More than one frame of headers, padded, with a tree of priorities around it.
+      // Sends padded headers that span several frames, with a priority tree.
       const args = ['-v', '-b', '100', '--weight=99', '--continuation', '-d', join(dir, 'body')];
       const url = `http://127.0.0.1:${port}${Say.path}`;
       const { stdout } = await run('nghttp', [...args, ...headers, url]);
-      // It tells the block as a whole: what is above a frame's size went out in CONTINUATION.
+      // nghttp logs the size of the entire block. The bytes beyond one frame were sent in CONTINUATION frames.
       const sent = Number(/send HEADERS frame <length=(\d+)/.exec(stdout)?.[1]);
       expect(sent).toBeGreaterThan(MAX_FRAME_BYTES);
       expect(stdout).toContain('PRIORITY');

@@ -12,7 +12,7 @@ const host = {
   unsent: new Unsent(),
 };
 
-/** Takes `bytes` off the queue and answers them. */
+/** Dequeues `bytes` bytes and returns them. */
 function take(stream: H2Stream, bytes: number): string {
   let taken = '';
   stream.take(bytes, (chunk, start, end) => {
@@ -44,14 +44,14 @@ test('a stream that is never quite empty keeps nothing of what it has sent', asy
     stream.write(chunk);
   };
   queue();
-  // Every taking ends within a chunk.
+  // Every take ends in the middle of a chunk.
   take(stream, 5_000);
   for (let i = 0; i < 100; i++) {
     queue();
     take(stream, 10_000);
   }
   expect(stream.queuedBytes).toBe(5_000);
-  // A weak reference holds what it points to until its own turn ends.
+  // A WeakRef keeps its target alive until the end of the tick that created it.
   await new Promise((resolve) => setImmediate(resolve));
   collect();
   expect(refs.filter((ref) => ref.deref() !== undefined).length).toBeLessThan(3);

@@ -11,7 +11,7 @@ afterEach(async () => {
   await stopAll();
 });
 
-/** A stream whose client opens it with this window, and has its headers; the serializer writes over its bytes. */
+/** Opens a stream with this window and waits for its headers. The serializer reuses one buffer. */
 async function open(windowBytes = 65_535) {
   const sinks: ResponseSink<string>[] = [];
   const opened = signalled<void>();
@@ -75,7 +75,7 @@ test('what a window does not hold waits, with the bytes that it had and in its p
   const texts = ['one', 'two', 'three', 'four', 'five'];
   for (const text of texts) first.write(text);
   const expected = joined(texts);
-  // The empty message that opened the stream took five.
+  // The empty message that opened the stream used five bytes of the window.
   const before = await client.next(isData);
   expect(before.payload.length).toBeLessThanOrEqual(25);
   let got = before.payload;

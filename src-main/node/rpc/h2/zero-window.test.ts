@@ -19,7 +19,7 @@ test('a client that opens no window waits alone, and gets its answers once it do
   const text = 'x'.repeat(10_000);
   const ids = Array.from({ length: 50 }, (_, i) => 2 * i + 1);
   for (const id of ids) stalled.request(id, text);
-  // The answer to a PING comes after whatever the requests before it could bring at once.
+  // The PING response follows any immediate output of the earlier requests.
   stalled.send(FrameType.PING, 0, 0, Buffer.alloc(8));
   await stalled.ofType(FrameType.PING);
 

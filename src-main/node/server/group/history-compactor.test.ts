@@ -3,7 +3,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { StateMachine } from '../../apply/types.ts';
 import { HistoryCompactor } from './history-compactor.ts';
 
-/** A state with so many rows to remove; each row takes a tenth of a millisecond of `clock`. */
+/** Creates a state with `rows` rows to remove. Each row advances `clock` by 0.1 ms. */
 function setup(rows: number, pace = { sliceRows: 50, pauseMs: 0 }) {
   let left = rows;
   let now = 0;

@@ -17,7 +17,7 @@ describe('a snapshot that comes in', () => {
     for (const dir of folders.splice(0)) await rm(dir, { recursive: true });
   });
 
-  /** Raft takes what is of its term and newer than index 9; `install` is the driver's part. */
+  /** The fake Raft accepts snapshots of its term that are newer than index 9. `install` stands in for the driver. */
   async function receiving() {
     const dir = await mkdtemp(join(tmpdir(), 'snapshots-'));
     folders.push(dir);
@@ -60,7 +60,7 @@ describe('a snapshot that comes in', () => {
   async function* whole(text: string) {
     yield Buffer.from(text);
   }
-  /** As from a host that went dark: nothing more comes, not even the end. */
+  /** Simulates an unreachable host: the stream stalls and never closes. */
   async function* stalled() {
     yield Buffer.from('begins');
     await new Promise(() => {});

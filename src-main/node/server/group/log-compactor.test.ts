@@ -4,7 +4,7 @@ import { Cluster } from '../../raft/testing/cluster.ts';
 import { LogCompactor } from './log-compactor.ts';
 import type { Persist } from './wal-writer.ts';
 
-/** One member that has applied all of its log, and what its compactor had written. */
+/** Creates one member that has applied its entire log, and records the compactor's writes. */
 function setup(limits: { snapshotCount: number; maxLogBytes: number }) {
   const cluster = new Cluster({ voters: 1 });
   cluster.elect(1);

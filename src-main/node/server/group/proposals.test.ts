@@ -81,7 +81,7 @@ test('what one leader of one term may propose is handed to nobody else', async (
   for (const promise of [anybody, inTerm3, again]) promise.catch(() => {});
   const taken = proposals.takeOutbox(3);
   expect(taken).toHaveLength(3);
-  // Refused by Raft; meanwhile another one leads, or this one in a later term.
+  // Raft rejected the proposals. Meanwhile another member became leader, or this one did in a later term.
   proposals.putBack(taken.slice(0, 2));
   expect(proposals.takeOutbox(undefined)).toHaveLength(1);
   proposals.putBack(taken.slice(2));

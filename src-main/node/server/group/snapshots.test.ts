@@ -26,11 +26,11 @@ interface Setup {
   snapshots: Snapshots;
   told: Message[];
   events: RaftEvents;
-  /** Raft asks for a snapshot for another member. */
+  /** Simulates Raft requesting a snapshot for another member. */
   ask(way: SnapshotSender): void;
 }
 
-/** `pendingSnapshot`: the index of what Raft is said to have taken. */
+/** `pendingSnapshot` is the index of the snapshot that Raft reports as accepted. */
 function setup(pendingSnapshot?: number): Setup {
   const cluster = new Cluster({ voters: 1 });
   cluster.elect(1);
@@ -83,7 +83,7 @@ test('while clients hold every view a member that lags waits, and nothing fails'
   const failed = { type: MessageType.SNAPSHOT_STATUS, from: 2n, reject: true };
   expect(told.splice(0)).toMatchObject([failed]);
   for (const view of views) view.end();
-  // As Raft does with its next heartbeat.
+  // Retries, as Raft does on its next heartbeat.
   await expect
     .poll(() => {
       ask(send);
@@ -99,7 +99,7 @@ test('nobody reads the new state before all know that it is replaced', async () 
   const key = Buffer.from('k');
   source.put('meta', key, Buffer.from('new'));
   store.put('meta', key, Buffer.from('old'));
-  // Enough that closing and removing the old file takes its time.
+  // Writes enough data that closing and removing the old file is slow.
   for (let i = 0; i < 2_000; i++) store.put('meta', Buffer.from(`fill${i}`), Buffer.alloc(1_000));
   await Promise.all([source.flush(), store.flush()]);
   const meta = { index: 9, term: 2, confState: undefined };

@@ -3,7 +3,7 @@ import { Ticker } from './ticker.ts';
 
 const TICK_MS = 50;
 
-/** A Raft that does something every `every` ticks, and a clock whose timers come as late as a test wants. */
+/** Creates a fake Raft that acts every `every` ticks, and a clock whose timers the test can delay. */
 function setup({ every = 10, isLeader = false } = {}) {
   const seen: number[] = [];
   const state = { nowMs: 0, sinceEffect: 0, needsEveryTick: false, lateTimers: 0 };
@@ -39,7 +39,7 @@ function setup({ every = 10, isLeader = false } = {}) {
     tick,
   });
   ticker.plan();
-  /** Runs the next timer, so late. */
+  /** Fires the next timer `lateMs` late. */
   const fire = (lateMs = 0) => {
     const due = timer;
     timer = undefined;

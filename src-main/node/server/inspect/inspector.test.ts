@@ -15,7 +15,7 @@ test('events have the time of day, however long the node took to start', () => {
     startMs: 9_000,
     unixMs: () => unixMs,
   });
-  // The machine slept meanwhile, and the clock of the process with it.
+  // The machine was suspended, which also paused the monotonic clock.
   unixMs = 70_000;
   inspector.leadership(2n, 'follower', 3);
   expect(inspector.events.after(0).events).toMatchObject([

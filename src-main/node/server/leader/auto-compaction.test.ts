@@ -39,7 +39,7 @@ test('revision: every five minutes, all but the last so many', () => {
   expect(compacted).toEqual([]);
   clock.advance(MINUTE);
   expect(compacted).toEqual([4_000]);
-  // Nothing new: nothing to do.
+  // Without new revisions, nothing is compacted.
   clock.advance(20 * MINUTE);
   expect(compacted).toEqual([4_000]);
   state.revision = 5_100;
@@ -53,7 +53,7 @@ test('periodic: what is older than the retention, never younger', () => {
     retention: 60 * MINUTE,
   });
   compactor.start();
-  // One revision a minute: the revision is the minute.
+  // With one revision per minute, the revision equals the minute.
   for (let minute = 1; minute <= 180; minute++) {
     state.revision = minute;
     clock.advance(MINUTE);

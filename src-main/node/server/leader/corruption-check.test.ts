@@ -5,7 +5,7 @@ import type { StateMachine } from '../../apply/types.ts';
 import { PeerCalls, replyTo } from '../peers/peer-calls.ts';
 import { CorruptionChecker } from './corruption-check.ts';
 
-/** A leader at revision 5 and one peer that answers with `peer`; `reads` are what its ReadIndex rounds do. */
+/** Runs the check on a leader at revision 5 whose only peer returns `peer`. `reads` implement its ReadIndex rounds. */
 async function check(peer: { revision: number; hash: number }, reads: (() => Promise<void>)[]) {
   const alarms: bigint[] = [];
   let revision = 5;

@@ -39,12 +39,12 @@ function setup(before: Member[]) {
   const turn = () => new Promise((resolve) => setImmediate(resolve));
   return {
     ...{ memberChanges, members, proposed, turn },
-    /** Time goes by without an answer. */
+    /** Advances by one election timeout without a result. */
     async again() {
       clock.advance(ELECTION_MS);
       await turn();
     },
-    /** What the log says of the change. */
+    /** Settles the proposal as if its log entry had been applied. */
     answer(code?: NodeErrorCode) {
       const { id } = wanted();
       if (code === undefined) proposals.settle(id, { ok: true, response: {}, revision: 1 });

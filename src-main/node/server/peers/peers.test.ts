@@ -12,7 +12,7 @@ import { systemFiles } from '../../wal/files.ts';
 import { systemDisk, systemIo } from '../start/system-io.ts';
 import { Peers, type PeersDeps } from './peers.ts';
 
-/** Of a member that is alone so far. */
+/** Creates the Peers of a member that has no peers yet. */
 function peersOf(
   given: Partial<PeersDeps> & Pick<PeersDeps, 'state'>,
   flags: string[] = [],
@@ -62,7 +62,7 @@ test('a member that cannot note its removal stops with that failure, and not by 
   });
   handler?.removed();
   await new Promise((resolve) => setImmediate(resolve));
-  // An election timeout, in which the others may still need it.
+  // The member keeps running for one election timeout, because the others may still need it.
   clock.advance(10_000);
   expect(await fatal).toBe(full);
   process.off('unhandledRejection', onUnhandled);

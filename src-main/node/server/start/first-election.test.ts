@@ -5,7 +5,7 @@ import { FirstElection } from './first-election.ts';
 const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1_000;
 
-/** A member among voters 1, 2 and 3 of a cluster without a past, which reaches nobody yet. */
+/** Creates one of the voters 1, 2 and 3 of a new cluster. It has no connections yet. */
 function member(id: bigint, voters = [1n, 2n, 3n]) {
   const clock = new FakeClock();
   const confState = {

@@ -10,7 +10,7 @@ const url = (name: string) => `http://${name}:2380`;
 const member = (name: string, ID: bigint, at = name) =>
   Member.fromPartial({ ID, name, peerURLs: [url(at)] });
 
-/** What each member says when it is asked, call by call; the last answer stays. */
+/** Each member's responses, in call order. The last response repeats. */
 type Answers = Record<string, (Member[] | 'silent')[]>;
 
 async function join(answers: Answers) {

@@ -52,10 +52,7 @@ import {
   leaseKeyUserKey,
 } from './small-tables.ts';
 
-/**
- * The bytes of one block in README.md: two-digit hex numbers up to the first double blank of each
- * line.
- */
+/** Parses a hex block in README.md. On each line, the bytes end at the first two spaces. */
 function example(name: string): string {
   const readme = readFileSync(fileURLToPath(new URL('./README.md', import.meta.url)), 'utf8');
   const block = readme.split(`\`\`\`hex ${name}\n`)[1]?.split('```')[0];
@@ -166,7 +163,7 @@ describe('escaped keys', () => {
       expect(hex(unescapeKey(historyRowPrefix(rowA)))).toBe(hex(a));
       expect([historyMain(rowA), historySub(rowA)]).toEqual([mainA, 4]);
       expect(hex(historyRowPrefix(rowA))).toBe(hex(historyPrefix(a)));
-      // A bound of one key lies before all rows of that key and behind all rows of smaller ones.
+      // A key's prefix sorts before all rows of that key and after all rows of smaller keys.
       expect(compareBytes(historyPrefix(a), rowA)).toBeLessThan(0);
       if (compareBytes(a, b) < 0) {
         expect(compareBytes(historyKey(a, 2 ** 50, 9), historyPrefix(b))).toBeLessThan(0);
@@ -191,12 +188,12 @@ describe('corrupt rows', () => {
         else expect(() => decode(Buffer.alloc(bytes))).toThrow(refused);
       }
     }
-    // Numbers that were never written: they would be rounded, and taken for others.
+    // Numbers this large are never written. They would be rounded and mistaken for other numbers.
     const applied = encodeApplied({ index: 9, term: 2, revision: 7, keyCount: 0 });
     applied.writeUInt8(0xff, 9);
     expect(() => decodeApplied(applied)).toThrow(refused);
     expect(() => decodeCompaction(Buffer.alloc(36, 0x80))).toThrow(refused);
-    // A field that reaches beyond the row.
+    // A field that extends beyond the row.
     const torn = Buffer.from([0x0a, 0xff, 0xff, 0x03, 1]);
     for (const decode of [decodeConfState, decodeLease, decodeMember]) {
       expect(() => decode(torn)).toThrow(refused);

@@ -8,7 +8,7 @@ import type { HeaderField } from './static-table.ts';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(/\s/g, ''), 'hex');
 
-/** ["name: value"] */
+/** Decodes a header block into "name: value" strings. */
 function decode(decoder: HpackDecoder, block: Buffer): string[] {
   const { fields } = decoder.decode(block, 0, block.length);
   return fields.map(({ name, value }) => `${name}: ${value}`);
@@ -151,7 +151,7 @@ describe('decoder', () => {
     const first = encoder.encodeConstant({ fields });
     const { fields: seen, truncated } = decoder.decode(first, 0, first.length);
     expect({ seen, truncated }).toEqual({ seen: fields.slice(0, 2), truncated: true });
-    // The third is in the table nevertheless: 62 is the newest.
+    // The third field was still added to the table. Index 62 is the newest entry.
     expect(decode(decoder, hex('be'))).toEqual(['c: vvvvvvvvvv']);
   });
 

@@ -44,7 +44,7 @@ const plugins = () => [svelte({ configFile: 'src-renderer/svelte.config.js' }), 
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
-    // The suites come one after the other, and have most of the sources in common.
+    // The suites run one after another and share most of their sources.
     experimental: { fsModuleCache: true },
     tags: inFull.tags.map((name) => ({ name, description: 'left to `npm run test:all`' })),
     projects: [

@@ -1,4 +1,4 @@
-// A node on a machine so busy that those who look for it are refused several times before it serves.
+// Simulates a node on a busy machine: it starts so late that clients are refused several times first.
 import { setTimeout } from 'node:timers/promises';
 import { runNode } from '../../dist/main/node/node.js';
 

@@ -11,7 +11,7 @@ import { appEnv, NODE_MAIN } from '../support/cluster.ts';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 export const BIN = join(ROOT, 'bin', 'raftdeck');
 
-/** These tests run what users run: the built program. */
+/** Throws if there is no build. These tests run the built program, as users do. */
 export function requireBuild(): void {
   if (existsSync(join(ROOT, 'dist', 'main', 'cli', 'cli.js'))) return;
   throw new Error('dist/main is missing: run "npm run build" first');
@@ -26,12 +26,12 @@ export async function tempDir(): Promise<string> {
   return dir;
 }
 
-/** An app that was killed leaves nodes behind, some before it could write down who they are. */
+/** Kills the nodes that a killed app left behind, including those whose pids it had not yet recorded. */
 async function killNodesIn(dir: string): Promise<void> {
   for (const pid of await nodePids(dir)) process.kill(pid, 'SIGKILL');
 }
 
-/** Of nodes whose data is in the folder. */
+/** Returns the pids of the nodes whose data is in the folder. */
 export async function nodePids(dir: string): Promise<number[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const lines = pids.map((pid) => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => ''));
@@ -51,17 +51,15 @@ export interface Exit {
 
 export interface Raftdeck {
   process: ChildProcess;
-  /** Ends with the process. */
+  /** Resolves when the process exits. */
   exit: Promise<Exit>;
   stdout(): string;
   stderr(): string;
-  /** The first whole line on stdout; fails if the process ends without one. */
+  /** Returns the first complete line on stdout. Rejects if the process exits without one. */
   firstLine(): Promise<string>;
 }
 
-/**
- * Starts bin/raftdeck, with `input` to read. It is killed at the end of the test if it still runs.
- */
+/** Starts bin/raftdeck with `input` on stdin. The process is killed if it still runs at the end of the test. */
 export function raftdeck(
   args: string[],
   env: NodeJS.ProcessEnv = {},
@@ -71,7 +69,7 @@ export function raftdeck(
     stdio: 'pipe',
     env: { ...appEnv(), DISPLAY: '', WAYLAND_DISPLAY: '', ...env },
   });
-  // One that reads nothing may end before it is written.
+  // A command that does not read stdin may exit before the input is written.
   child.stdin.on('error', () => {}).end(input);
   let stdout = '';
   let stderr = '';
@@ -104,7 +102,7 @@ export function raftdeck(
   };
 }
 
-/** For the app's source: the nodes are those of the build. */
+/** Launches the built nodes for an app that runs from source. */
 export const builtNodes: Launcher = {
   launch: (spec) => {
     const isOurs = spec.program.kind === 'entry';

@@ -1,10 +1,10 @@
 import type { Scene } from './scene.ts';
 import type { WayName } from './ways.ts';
 
-/** Something that must be true of the app whatever cluster it looks at. */
+/** A behavior that the app must have with any cluster. */
 export interface Check {
   title: string;
-  /** Absent: in every way. */
+  /** The setups to run in. Default: all. */
   only?: readonly WayName[];
   except?: readonly WayName[];
   run(scene: Scene): Promise<void>;

@@ -1,4 +1,4 @@
-/** What is said of a cluster and its members, and what is done to them. */
+/** Checks of cluster and member status, and of maintenance operations. */
 import { expect } from 'vitest';
 import { idToHex } from '../../src-main/base/bytes.ts';
 import { until } from '../../src-main/base/testing/wait.ts';
@@ -12,15 +12,15 @@ import type { Check } from './checks.ts';
 import { below, ROOT, type Scene } from './scene.ts';
 import { copyData, restoreData } from './ways.ts';
 
-/** Looks that must all say the same, so that a view that flickers is found. */
+/** The number of consecutive polls that must agree, to detect a flickering view. */
 const LOOKS = 3;
 const MIB = 1024 * 1024;
-/** Longer than a write waits, and than the app avoids whoever has failed. */
+/** Longer than both the write timeout and the time for which the app avoids a failed member. */
 const HANGING_MS = 12_000;
 
 function overviewOf(scene: Scene): Promise<ClusterOverview> {
   const { health } = scene.way;
-  // Some releases tell their status, and with it the leader, to root alone.
+  // Some releases report their status, which includes the leader, only to root.
   const isRight = ({ cluster, leader, nodes }: ClusterOverview) =>
     cluster.health === health && (leader !== null || nodes.every((n) => n.reach === 'refuses'));
   return scene.client.overviewWhere(scene.clusterId, isRight, `it is ${health} and has a leader`);
@@ -35,7 +35,7 @@ const reachesOf = ({ nodes }: ClusterOverview) =>
 async function tellsHealth(scene: Scene): Promise<void> {
   const { health, reach, spare } = scene.way;
   await overviewOf(scene);
-  // It may be healthy before each of them was asked.
+  // The cluster may be reported healthy before every member has been polled.
   const isAsked = (overview: ClusterOverview) => reach.test(reachesOf(overview));
   await scene.client.overviewWhere(scene.clusterId, isAsked, `its members are ${reach}`);
   const stream = scene.open('cluster.overview', {});
@@ -53,7 +53,7 @@ async function tellsHealth(scene: Scene): Promise<void> {
   expect(alarming).toHaveLength(scene.wayName === 'paused' ? 1 : 0);
 }
 
-/** The leader is told by its id even where nothing leads to it. */
+/** The leader's ID is reported even if the leader is unreachable. */
 async function listsMembers(scene: Scene): Promise<void> {
   await overviewOf(scene);
   const { members, leaderId } = await scene.call('members.list', {});
@@ -61,7 +61,7 @@ async function listsMembers(scene: Scene): Promise<void> {
   const ids = actual.flatMap((status) => (status ? [idToHex(status.header?.memberId ?? 0n)] : []));
   const listed = members.map(({ id }) => id);
   if (scene.wayName === 'proxy') {
-    // It names no members: only those are known that have answered.
+    // A proxy lists no members, so only those that have responded are known.
     expect(ids).toEqual(expect.arrayContaining(listed));
     return;
   }
@@ -73,11 +73,11 @@ async function listsMembers(scene: Scene): Promise<void> {
   expect(learners).toHaveLength(scene.wayName === 'learner' ? 1 : 0);
 }
 
-/** Learners tell no hash, and root alone is told of one. */
+/** Learners report no hash, and only root may request one. */
 async function comparesHashes(scene: Scene): Promise<void> {
   await overviewOf(scene);
   const { members, verdict } = await scene.call('storage.hashes', {});
-  // Behind a proxy members become known one after the other.
+  // Behind a proxy, members are discovered one at a time.
   if (scene.wayName !== 'proxy') expect(members).toHaveLength(scene.members.length);
   const overview = await overviewOf(scene);
   const nodes = overview.nodes.filter(({ name }) => members.some((one) => one.name === name));
@@ -90,7 +90,7 @@ async function comparesHashes(scene: Scene): Promise<void> {
   expect(verdict).toBe(known.length > 1 ? 'equal' : 'unknown');
 }
 
-/** Whichever member the app names is the one that it is done to. */
+/** Defragmentation must reach the member that the app names. */
 async function freesSpace(scene: Scene): Promise<void> {
   const big = { key: bytes(`${ROOT}big`), value: new Uint8Array(MIB) };
   for (let i = 0; i < 6; i++) await scene.call('keys.put', big);
@@ -106,11 +106,11 @@ async function freesSpace(scene: Scene): Promise<void> {
     const refusal = refusalOf(scene, node);
     if (refusal !== null) {
       const said = () => defragment().then(String, ({ message }: Error) => message);
-      // What stands between may still be looking for the member that was restarted.
+      // A proxy or gateway may still be reconnecting to the restarted member.
       await until('it is refused', async () => refusal.test(await said()) || undefined);
       continue;
     }
-    // The compaction is through at the member that was asked; another one may still be at it.
+    // Compaction has finished on the member that got the request, but may still be running on the others.
     await until(`${node.name} is small`, async () => {
       await defragment();
       return ((await statusById(scene, node))?.dbSize ?? 4 * MIB) < 4 * MIB || undefined;
@@ -118,7 +118,7 @@ async function freesSpace(scene: Scene): Promise<void> {
   }
 }
 
-/** What etcd itself cannot do. */
+/** Returns the expected error where etcd itself cannot defragment the member, or null. */
 function refusalOf({ wayName }: Scene, { role }: NodeView): RegExp | null {
   if (wayName === 'proxy') return /sends each request to a different member/;
   return role === 'learner' ? /is a learner/ : null;
@@ -133,7 +133,7 @@ const seenBy = ({ items }: Watch) =>
     item.kind === 'events' ? item.events.map(({ value }) => text(value)) : [],
   );
 
-/** Each watch is at another member where the app has several. */
+/** If the app can reach several members, each watch uses a different one. */
 async function watchesOverRestart(scene: Scene): Promise<void> {
   const watches = scene.members.map(() => scene.open('watch.open', below('watched/')));
   await until('they are open', () => watches.every(isOpen));
@@ -168,7 +168,7 @@ async function noticesRestore(scene: Scene): Promise<void> {
   const isTold = () => watch.items.some(({ kind }) => kind === 'replaced') || undefined;
   await until('the watch tells that the store is an older one', isTold);
   expect(text((await scene.get('life/a'))?.value)).toBe('first');
-  // The same revision again, of another value: an edit that was begun before must not replace it.
+  // The same revision now holds a different value. An edit started before the restore must not overwrite it.
   expect(await scene.put('life/a', 'anew')).toBe(begunAt);
   const edit = { expectModRevision: begunAt, expectValue: bytes('lost') };
   const late = scene.call('keys.put', { key: bytes(`${ROOT}life/a`), value: bytes(''), ...edit });
@@ -178,7 +178,7 @@ async function noticesRestore(scene: Scene): Promise<void> {
   watch.close();
 }
 
-/** After a restart the first calls may fail. */
+/** Retries a put, because the first calls after a restart may fail. */
 function putAgain(scene: Scene, key: string, value: string): Promise<number> {
   return until('it writes again', () => scene.put(key, value).catch(() => undefined));
 }
@@ -194,7 +194,7 @@ async function tellsWhatIsRefused(scene: Scene): Promise<void> {
     await expect(scene.call('keys.trash', { prefix: key })).rejects.toMatchObject(refused);
     return performance.now() - startedAtMs;
   };
-  // A busy machine adds to one try, a wait for a time-out to both.
+  // A busy machine may slow one attempt, but waiting for a timeout would slow both.
   expect(Math.min(await refusalsMs(), await refusalsMs())).toBeLessThan(5_000);
   const { members } = await scene.call('storage.hashes', {});
   expect(members).toMatchObject([
@@ -202,7 +202,7 @@ async function tellsWhatIsRefused(scene: Scene): Promise<void> {
   ]);
 }
 
-/** It may take one write to find out that a member hangs, and no more. */
+/** At most one write may fail before the app detects that a member hangs. */
 async function writesPastHanging(scene: Scene): Promise<void> {
   const endpoints = scene.members.map(({ clientUrl }) => clientUrl);
   const { id } = await scene.client.call('clusters.addRemote', { name: 'all', endpoints });
@@ -239,7 +239,7 @@ export const CLUSTER_CHECKS: readonly Check[] = [
   {
     title: 'compacts, and defragments the member it names',
     run: freesSpace,
-    // Only root may do either.
+    // Only root may compact or defragment.
     except: ['prefixUser'],
   },
   { title: 'notices that the cluster was restored', run: noticesRestore, only: ['restored'] },

@@ -1,4 +1,4 @@
-/** What people do with keys and leases. */
+/** Checks of key and lease operations. */
 import { expect } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { bytes, text } from '../../src-main/services/testing/client.ts';
@@ -8,9 +8,9 @@ import { below, ROOT, type Scene } from './scene.ts';
 const key = (name: string) => bytes(ROOT + name);
 const prefix = key;
 const scope = (name: string) => ({ kind: 'prefix' as const, prefix: prefix(name) });
-/** More than there are members: whoever refuses is asked once at least. */
+/** More than the number of members, so that a member that rejects requests is tried at least once. */
 const ROUNDS = 6;
-/** Enough for a server to be busy with while the check is closed. */
+/** Enough data that the server is still reading when the import check is closed. */
 const LARGE_KEYS = 48;
 const LARGE_BYTES = 300_000;
 const CLOSED_AFTER_MS = 80;
@@ -67,7 +67,7 @@ async function keepsLeases(scene: Scene): Promise<void> {
   const { id } = await scene.call('leases.grant', { ttl: 600 });
   await scene.put('lease/a', '1', id);
   expect(await scene.get('lease/a')).toMatchObject({ lease: id });
-  // A list may leave out what it does not know, but not say that there is none.
+  // A list may omit a lease that it does not know, but must not report that the key has none.
   const { rows } = await scene.call('keys.list', { prefix: prefix('lease/'), limit: 9 });
   expect(rows[0]?.lease).not.toBeNull();
   const past = await scene.call('keys.history', { key: key('lease/a'), limit: 9 });
@@ -76,7 +76,7 @@ async function keepsLeases(scene: Scene): Promise<void> {
   expect(held.keys.map(text)).toEqual([`${ROOT}lease/a`]);
   expect((await scene.call('leases.renew', { id })).ttl).toBe(600);
   expect(await scene.call('leases.keepAlive', { id, on: true })).toEqual({ on: true });
-  // A later write keeps it.
+  // A later write keeps the lease.
   await scene.put('lease/a', '2');
   expect(await scene.get('lease/a')).toMatchObject({ lease: id });
   expect(await scene.call('leases.revoke', { ids: [id] })).toEqual({ revoked: 1 });
@@ -131,7 +131,7 @@ async function importsAndUndoes(scene: Scene): Promise<void> {
   expect(await scene.contents('file/')).toEqual({});
 }
 
-/** While others write: no member has just what another one has. */
+/** Scans all keys during concurrent writes, so that the members are at different revisions. */
 async function looksThroughAll(scene: Scene): Promise<void> {
   const count = 40;
   const names = Array.from({ length: count }, (_, i) => `all/${i}`);
@@ -170,7 +170,7 @@ async function looksBack(scene: Scene): Promise<void> {
   expect(page.end).toBe('created');
   const { revision } = await scene.call('keys.delete', { keys: [key('past/a')] });
   const deletions = await scene.call('keys.deletions', { key: key('past/a') });
-  // Through a proxy nobody can tell whether that is all.
+  // Through a proxy, the app cannot know whether the history is complete.
   const isComplete = scene.wayName !== 'proxy';
   expect(deletions).toMatchObject({ revisions: [revision], isComplete });
   const trash = await scene.call('keys.trash', { prefix: prefix('past/') });
@@ -181,7 +181,7 @@ async function looksBack(scene: Scene): Promise<void> {
   expect(bounds.newest).toBeGreaterThanOrEqual(revision);
 }
 
-/** A check that is closed gives up the reads that it has under way, which ended some servers. */
+/** Closing an import check cancels its in-flight reads, which crashed some etcd versions. */
 async function mayBeClosed(scene: Scene): Promise<void> {
   const value = 'x'.repeat(LARGE_BYTES);
   const names = Array.from({ length: LARGE_KEYS }, (_, i) => `large/${i}`);

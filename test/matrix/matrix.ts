@@ -1,4 +1,4 @@
-/** Versions × ways of being seen × checks, each combination on one cluster. */
+/** Runs versions × connection setups × checks, with one cluster for each version and setup. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { inFull } from '../support/full.ts';
 import { type Check, isFor } from './checks.ts';
@@ -10,10 +10,10 @@ import { WAYS, type WayName } from './ways.ts';
 
 const CHECKS: readonly Check[] = [...KEY_CHECKS, ...CLUSTER_CHECKS];
 
-/** For the newest etcd. Older versions need only the ways in which src-main/remote/etcd-facts.ts says they differ. */
+/** For the newest etcd. Older versions need only the setups in which src-main/remote/etcd-facts.ts says they differ. */
 export const EVERY_WAY = Object.keys(WAYS) as WayName[];
 
-/** The ways in which the server's behavior matters, rather than the network's. */
+/** The setups that depend on the server's behavior rather than the network's. */
 export const WAYS_OF_SERVERS: readonly WayName[] = [
   'direct',
   'proxy',
@@ -23,10 +23,10 @@ export const WAYS_OF_SERVERS: readonly WayName[] = [
   'restored',
 ];
 
-/** Built since the last `npm test`, which has seen nothing of them. */
+/** Versions built since the last `npm test`, which therefore did not test them. */
 const NEW_ETCDS = process.env.NEW_ETCDS?.split(',') ?? [];
 
-/** `short` are the ways that every `npm test` looks at; the `others` are left to `npm run test:all`. */
+/** `npm test` runs the `short` setups, and `npm run test:all` runs the `others`. */
 export function matrixOf(
   name: string,
   short: readonly WayName[],

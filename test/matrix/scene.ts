@@ -1,4 +1,4 @@
-/** The app and one cluster, seen in one way: what all checks of a combination share. */
+/** The fixture shared by the checks of one combination: the app and one cluster in one connection setup. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { type Opened, WAYS, type Way, type WayName } from './ways.ts';
 
 type Of<Input> = Omit<Input, 'clusterId'>;
 
-/** All keys of a check are below here, where the user with the fewest rights may work, too. */
+/** The prefix of all test keys. The least privileged user has access to it too. */
 export const ROOT = '/app/';
 
 interface Parts {
@@ -67,7 +67,7 @@ export class Scene {
     return this.#parts.clusterId;
   }
 
-  /** What the person typed. */
+  /** The connection details that the user entered. */
   get access() {
     return accessOf(this.#parts.opened);
   }
@@ -88,7 +88,7 @@ export class Scene {
     return this.client.open(name, { ...input, clusterId: this.clusterId } as StreamInput<N>);
   }
 
-  /** Everything that a stream brings until it ends; throws what it failed with. */
+  /** Collects a stream's items until it ends. Throws the stream's error if it fails. */
   async gather<N extends StreamName>(name: N, input: Of<StreamInput<N>>): Promise<StreamItem<N>[]> {
     const stream = this.open(name, input);
     await until(`${name} ends`, () => stream.ends.length > 0, 30_000);
@@ -110,7 +110,7 @@ export class Scene {
     return this.call('keys.get', { key: bytes(ROOT + key) });
   }
 
-  /** Names and values below a prefix. */
+  /** Returns the keys and values under a prefix. */
   async contents(prefix: string): Promise<Record<string, string>> {
     const { rows } = await this.call('keys.list', { prefix: bytes(ROOT + prefix), limit: 1_000 });
     const all = rows.map(async ({ key }): Promise<[string, string]> => {

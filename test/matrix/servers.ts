@@ -1,17 +1,17 @@
-/** What a matrix is run against: our own node and every etcd that this machine has. */
+/** The servers that the matrix runs against: the Raftdeck node and every etcd version on this machine. */
 import type { Command } from '../../src-main/remote/testing/server.ts';
 import { NODE_MAIN } from '../support/cluster.ts';
 import { builtEtcd, installedEtcd } from '../support/etcd-versions.mjs';
 
 export interface Server {
-  /** As it is named in the tables of the matrix. */
+  /** The name shown in the matrix tables. */
   name: string;
   command: Command;
-  /** Of the same version where there is one: what stands between a client and a cluster. */
+  /** The etcd that acts as proxy or gateway, in the same version where possible. */
   front: Command;
 }
 
-/** "raftdeck", "installed" for the etcd on PATH, or a version that was built. */
+/** `name` is "raftdeck", "installed" for the etcd on PATH, or a built version. */
 export function findServer(name: string): Server | undefined {
   const installed = installedEtcd()?.path;
   if (name === 'raftdeck') {

@@ -1,4 +1,4 @@
-/** The ways in which people see a cluster, each with what the app must say of it. */
+/** The setups through which users connect to a cluster, each with the status that the app must report. */
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePorts } from '../../src-main/base/testing/free-ports.ts';
@@ -20,25 +20,25 @@ export interface User {
 
 export interface Opened {
   members: TestMember[];
-  /** What the person types. */
+  /** The endpoints that the user enters. */
   endpoints: string[];
   user?: User;
-  /** What happens once the app has seen all members. */
+  /** Runs once the app has discovered all members. */
   onceSeen?: () => void;
-  /** Ends what is no member. */
+  /** Stops everything other than the members, such as proxies. */
   close?: () => Promise<unknown> | unknown;
 }
 
 export interface Way {
   open(server: Server): Promise<Opened>;
   health: 'healthy' | 'degraded';
-  /** What is told of the members, in alphabetical order. */
+  /** Matches the members' reachability states, sorted alphabetically. */
   reach: RegExp;
-  /** Voters that may still fail; null where nobody tells who votes. */
+  /** The number of voter failures that the cluster tolerates; null if the voters are unknown. */
   spare: number | null;
 }
 
-/** Slower than any answer of the leader, and well within a heartbeat's patience. */
+/** Longer than any response from the leader, and well within the heartbeat timeout. */
 const LAG_MS = 30;
 
 async function start(server: Server, count: number, options: ClusterOptions = {}) {
@@ -47,7 +47,7 @@ async function start(server: Server, count: number, options: ClusterOptions = {}
   return (await TestCluster.start({ engine, count, command, ...options })).members;
 }
 const urls = (members: readonly TestMember[]) => members.map(({ clientUrl }) => clientUrl);
-/** Members that say that they are where nobody listens. */
+/** Starts members that advertise addresses where nothing listens. */
 async function startHidden(server: Server): Promise<TestMember[]> {
   const nowhere = await freePorts(3);
   return start(server, 3, { advertise: (i) => `http://127.0.0.1:${nowhere[i]}` });
@@ -58,13 +58,13 @@ async function direct(server: Server): Promise<Opened> {
   return { members, endpoints: urls(members) };
 }
 
-/** As through a forwarded port: one member is reached, and none says where. */
+/** Simulates a forwarded port: one member is reachable, at an address that no member advertises. */
 async function oneAddress(server: Server): Promise<Opened> {
   const members = await startHidden(server);
   return { members, endpoints: urls(members.slice(0, 1)) };
 }
 
-/** As etcd does by default: each member says that it is at localhost, where one of them is. */
+/** Simulates etcd's default: all members advertise the same localhost address, which reaches only one of them. */
 async function sameAddress(server: Server): Promise<Opened> {
   const members = await start(server, 3, { advertise: (_, all) => all[0] as string });
   return { members, endpoints: urls(members.slice(0, 1)) };
@@ -96,7 +96,7 @@ async function learner(server: Server): Promise<Opened> {
   return { members, endpoints: urls(members) };
 }
 
-/** A follower hangs, which is none of those that the person has named. */
+/** Pauses a follower that is not among the user's endpoints. */
 async function paused(server: Server): Promise<Opened> {
   const { members } = await direct(server);
   const leads = await Promise.all(members.map((member) => member.leads()));
@@ -109,7 +109,7 @@ async function paused(server: Server): Promise<Opened> {
   };
 }
 
-/** Members far apart: what one has written the others have a moment later. */
+/** Simulates distant members: a write reaches the other members after a delay. */
 async function lagging(server: Server): Promise<Opened> {
   const links: PeerProxy[] = [];
   const advertisePeer = async (peerUrl: string) => {
@@ -125,7 +125,7 @@ async function lagging(server: Server): Promise<Opened> {
   return { members, endpoints: urls(members), close };
 }
 
-/** A member takes the name that it is started with; without one it is "default". */
+/** Restarts the members without a name, so that all are named "default". */
 async function sameName(server: Server): Promise<Opened> {
   const opened = await direct(server);
   const { members } = opened;
@@ -143,7 +143,7 @@ async function single(server: Server): Promise<Opened> {
   return { members, endpoints: urls(members) };
 }
 
-/** What a member had, to go back to. */
+/** Copies a member's data for a later `restoreData`. */
 export async function copyData(member: TestMember): Promise<void> {
   await member.kill('SIGTERM');
   await cp(member.dataDir, join(member.dir, 'copy'), { recursive: true });
@@ -165,9 +165,9 @@ export const WAYS = {
   direct: { open: direct, ...all },
   oneAddress: { open: oneAddress, ...few },
   sameAddress: { open: sameAddress, ...few },
-  /** It leads to one member now and to another then. */
+  /** A gateway routes to different members over time. */
   gateway: { open: gateway, ...all, reach: /^answers( answers| unseen){2}$/ },
-  /** It names no members: only those are known that have answered. */
+  /** A proxy lists no members, so only those that have responded are known. */
   proxy: { open: proxy, ...all, reach: /^answers( answers){0,2}$/, spare: null },
   root: { open: asUser({ name: 'root', password: 'secret' }), ...one },
   prefixUser: {

@@ -4,5 +4,5 @@ const fromBuilder = createRequire(
   createRequire(import.meta.url).resolve('electron-builder/package.json'),
 );
 
-/** Loads what electron-builder itself would load, wherever npm has put it. */
+/** Resolves modules as electron-builder does, wherever npm installed them. */
 export const fromLib = createRequire(fromBuilder.resolve('app-builder-lib/package.json'));

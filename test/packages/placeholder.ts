@@ -1,6 +1,6 @@
 /**
- * Folders like those of a downloaded Electron, as far as electron-builder looks at them: its own checks, renames, fuses and
- * resources run on them as they would on the real one.
+ * Creates fake Electron distributions with only the files that electron-builder uses, so that its checks, renames,
+ * fuses and resource edits run as they would on a real download.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { fromLib } from './from-builder.ts';
 
 export type System = 'linux' | 'mac' | 'win';
 
-/** Where @electron/fuses finds the switches in a binary: a mark, the version, how many there are, and their states. */
+/** The block that @electron/fuses looks for in a binary: sentinel, version, fuse count and fuse states. */
 const FUSES = Buffer.from(`dL7pKGdnNz796PbbjQWNKmHXBZaB9tsX\u0001\u0008${'1'.repeat(8)}`, 'latin1');
 const LANGUAGES = ['de', 'en-US', 'fr', 'zh-CN'];
 
@@ -26,7 +26,7 @@ export function makeElectron(system: System, folder: string): void {
   for (const language of LANGUAGES) write(`locales/${language}.pak`);
   if (system === 'win') write('electron.exe', windowsProgram());
   else {
-    // With the fuse on, Electron is Node where the environment says so.
+    // With the RunAsNode fuse enabled, ELECTRON_RUN_AS_NODE makes Electron run as Node.
     const script = `#!/bin/sh\n[ "$ELECTRON_RUN_AS_NODE" = 1 ] && exec "${process.execPath}" "$@"\nexit 3\n`;
     write('electron', Buffer.concat([Buffer.from(script), FUSES]), 0o755);
     write('chrome-sandbox', '', 0o755);
@@ -52,7 +52,7 @@ function makeBundle(write: (path: string, content?: string | Buffer, mode?: numb
   }
 }
 
-/** A program for Windows of nothing but resources, made by the library that electron-builder changes them with. */
+/** Returns a Windows executable with only resources, built with the library that electron-builder edits them with. */
 function windowsProgram(): Buffer {
   const { NtExecutable, NtExecutableResource, Resource } = fromLib('resedit');
   const program = NtExecutable.createEmpty(false, false);
@@ -65,7 +65,7 @@ function windowsProgram(): Buffer {
   return Buffer.from(program.generate());
 }
 
-/** Instead of electron-builder's icon tool, which it would download: wraps the picture as ICNS and ICO want it. */
+/** Replaces the icon tool that electron-builder would download. It wraps the image in an ICNS or ICO header. */
 const ICON_TOOL = `
 const { readFileSync, writeFileSync } = require('node:fs');
 const [input, format, out] = process.argv.slice(2).map((flag) => flag.split('=')[1]);

@@ -1,4 +1,4 @@
-/** Before the tests of a file: an app that runs in the test's own process gets ports as one of its own process does. */
+/** Runs before each test file, so that an in-process app gets its own ports, as a spawned app does. */
 import { appEnv } from './tools.ts';
 
 process.env.RAFTDECK_BASE_PORT = appEnv().RAFTDECK_BASE_PORT;

@@ -1,6 +1,6 @@
-/** The path of an executable on PATH. */
+/** Returns the path of an executable on PATH. */
 export function onPath(name: string): string | undefined;
-/** The path of an installed Chromium. Throws if CHROMIUM_PATH names none. */
+/** Returns the path of an installed Chromium. Throws if CHROMIUM_PATH is not an executable. */
 export function findChromium(): Promise<string | undefined>;
-/** Finds one or downloads one. Throws with what was tried. */
+/** Finds or downloads Chromium. On failure, the error lists what was tried. */
 export function ensureChromium(): Promise<string>;

@@ -1,4 +1,4 @@
-// Finds a Chromium for the e2e tests: the one without windows first, which takes half as long for a page.
+// Finds Chromium for the e2e tests. Prefers the headless shell, which opens a page in half the time.
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -29,7 +29,7 @@ async function playwrights() {
   return path !== '' && existsSync(path) ? path : undefined;
 }
 
-/** The path of an installed Chromium, or undefined. */
+/** Returns the path of an installed Chromium, or undefined. */
 export async function findChromium() {
   const named = process.env.CHROMIUM_PATH;
   if (named !== undefined && named !== '') {
@@ -43,7 +43,7 @@ export async function findChromium() {
   return playwrights();
 }
 
-/** Finds a Chromium or downloads one. Throws with what was tried if there is none to be had. */
+/** Finds or downloads Chromium. On failure, the error lists what was tried. */
 export async function ensureChromium() {
   const found = await findChromium();
   if (found !== undefined) return found;

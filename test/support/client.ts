@@ -35,10 +35,10 @@ import {
   WatchClient,
 } from '../../src-main/remote/clients.ts';
 
-/** On a busy machine. Whoever expects no answer says how long that takes. */
+/** Long enough for a busy machine. A test that expects no response passes its own timeout. */
 const PATIENCE_MS = 30_000;
 
-/** A plain client of one member, for tests: no retries, no fail-over, so that what a member answers is what is seen. */
+/** A test client for one member. It has no retries or failover, so tests see the member's own responses. */
 export class TestClient {
   readonly kv: KVClient;
   readonly lease: LeaseClient;
@@ -51,7 +51,7 @@ export class TestClient {
 
   constructor(url: string) {
     const address = url.replace(/^http:\/\//, '');
-    // A member that is down must be tried again soon: the default backs off up to two minutes.
+    // Reconnect quickly to a member that was down. The default backoff grows to two minutes.
     const options = {
       'grpc.initial_reconnect_backoff_ms': 50,
       'grpc.max_reconnect_backoff_ms': 200,
@@ -84,14 +84,14 @@ export class TestClient {
     );
   }
 
-  /** What etcd's status does not tell. */
+  /** Returns the Raft state that etcd's Status call does not report. */
   inspect(afterEvent = 0, timeoutMs = PATIENCE_MS): Promise<RaftResponse> {
     return call((done) =>
       this.inspector.raft({ afterEvent }, new Metadata(), within(timeoutMs), done),
     );
   }
 
-  /** Replaces the faults of that member; none heals it. */
+  /** Replaces the member's injected faults. An empty set clears them. */
   setFaults(faults: Parameters<typeof FaultSet.fromPartial>[0], timeoutMs = PATIENCE_MS) {
     const request = FaultSet.fromPartial(faults);
     return call<FaultSet>((done) =>
@@ -99,15 +99,15 @@ export class TestClient {
     );
   }
 
-  /** As the key was at a revision. */
+  /** Reads a key at a past revision. */
   at(key: string, revision: number): Promise<RangeResponse> {
     const request = RangeRequest.fromPartial({ key: Buffer.from(key), revision });
     return call((done) => this.kv.range(request, new Metadata(), within(PATIENCE_MS), done));
   }
 
-  /** Every key that begins so, with its value, from this member's own state. */
+  /** Returns the keys and values with this prefix, read from the member's local state. */
   async local(prefix: string, timeoutMs = PATIENCE_MS): Promise<Map<string, string>> {
-    // Zero bytes stand for the first key and for no end.
+    // A zero byte means "first key" as the start and "unbounded" as the end.
     const key = Buffer.from(prefix === '' ? '\0' : prefix);
     const rangeEnd = Buffer.from(prefix === '' ? '\0' : prefix);
     if (prefix !== '') rangeEnd[rangeEnd.length - 1] = (rangeEnd.at(-1) as number) + 1;
@@ -128,7 +128,7 @@ export class TestClient {
     return call((done) => this.kv.txn(whole, new Metadata(), within(PATIENCE_MS), done));
   }
 
-  /** Resolves once the history is gone from the state, unless `physical` is false. */
+  /** Resolves once the history is physically removed, unless `physical` is false. */
   async compact(revision: number, physical = true): Promise<void> {
     const request = CompactionRequest.fromPartial({ revision, physical });
     await call((done) => this.kv.compact(request, new Metadata(), within(2 * PATIENCE_MS), done));
@@ -147,7 +147,7 @@ export class TestClient {
     return alarms;
   }
 
-  /** All that there are, as etcdctl does. */
+  /** Disarms all alarms, as etcdctl does. */
   async disarm(): Promise<void> {
     for (const { memberID, alarm } of await this.alarms()) {
       const action = AlarmRequest_AlarmAction.DEACTIVATE;
@@ -172,7 +172,7 @@ export class TestClient {
   ): ClientDuplexStream<WatchRequest, WatchResponse> {
     const stream = this.watcher.watch(new Metadata());
     stream.on('data', onResponse);
-    // Cancelling ends in an error; a test that expects responses notices that there are none.
+    // Cancelling emits an error. A real failure still shows, because the expected responses are missing.
     stream.on('error', () => {});
     const createRequest = { ...create, key: Buffer.from(create.key) };
     stream.write(

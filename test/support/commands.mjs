@@ -1,5 +1,5 @@
-// Starts npm and the tools of installed packages alike on every system: on Windows npm and npx are batch files, which
-// Node starts through a shell only.
+// Starts npm and the tools of installed packages portably. On Windows, npm and npx are batch files, which Node can only
+// start through a shell.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 
@@ -12,7 +12,7 @@ const TOOLS = {
   vitest: 'vitest/vitest.mjs',
 };
 
-/** What `npx NAME` runs: a file for Node. */
+/** Returns the script that `npx NAME` runs. */
 export const toolPath = (name) => join(root, 'node_modules', TOOLS[name]);
 
 export function spawnFile(path, options, ...args) {

@@ -1,6 +1,6 @@
-/** The path of a program that was installed before into a folder of this name, or undefined. */
+/** Returns the path of a program already installed in this folder, or undefined. */
 export function condaProgram(folder: string, program: string): string | undefined;
-/** The same; installs the package first where it is missing and micromamba is there. */
+/** Like `condaProgram`, but first installs a missing package if micromamba is available. */
 export function ensureCondaProgram(
   folder: string,
   program: string,

@@ -1,4 +1,4 @@
-// Programs from conda-forge, once for all checkouts.
+// Installs programs from conda-forge into a cache that all checkouts share.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -7,17 +7,17 @@ import { onPath } from './chromium.mjs';
 
 const INSTALL_TIMEOUT_MS = 300_000;
 
-/** An absolute path stands for itself. */
+/** Resolves a folder inside the cache. An absolute path is used as is. */
 const prefixOf = (folder) =>
   resolve(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'raftdeck', folder);
 
-/** The path of a program that was installed before into a folder of this name, or undefined. */
+/** Returns the path of a program already installed in this folder, or undefined. */
 export function condaProgram(folder, program) {
   const path = join(prefixOf(folder), 'bin', program);
   return existsSync(path) ? path : undefined;
 }
 
-/** The same; installs the package first where it is missing and micromamba is there. */
+/** Like `condaProgram`, but first installs a missing package if micromamba is available. */
 export function ensureCondaProgram(folder, program, packageName) {
   if (condaProgram(folder, program) === undefined && onPath('micromamba') !== undefined) {
     const args = ['create', '-y', '-q', '-p', prefixOf(folder), '-c', 'conda-forge', packageName];

@@ -3,11 +3,11 @@ export interface EtcdVersion {
   path: string;
 }
 export const BUILT_VERSIONS: string[];
-/** The path of one that was built before, or undefined. */
+/** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version: string): string | undefined;
-/** The etcd on PATH, or undefined. */
+/** Returns the etcd on PATH, or undefined. */
 export function installedEtcd(): EtcdVersion | undefined;
-/** All that are there, the oldest first; builds nothing. */
+/** Returns all available versions, oldest first. Builds nothing. */
 export function etcdVersions(): EtcdVersion[];
-/** Builds what is missing. Without Go it is left out, and said so. */
+/** Builds the missing versions. Without Go, skips them and prints a notice. */
 export function ensureEtcdVersions(): Promise<void>;

@@ -1,5 +1,5 @@
-// Real etcds of several versions: Debian's, and others that Go builds from etcd's own module, once for all checkouts.
-// As a command it builds those that are missing, and says what there is.
+// Provides several etcd versions: Debian's, and others built from etcd's Go module into a cache that all checkouts
+// share. Run as a command, it builds the missing versions and lists the available ones.
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
@@ -9,12 +9,12 @@ import { promisify } from 'node:util';
 import { onPath } from './chromium.mjs';
 
 /**
- * The latest of each line, one whose server ends when a read-only transaction is cancelled, and one that tells its
- * status to root alone.
+ * The latest release of each series, one that crashes when a read-only transaction is cancelled, and one that reports
+ * its status only to root.
  */
 export const BUILT_VERSIONS = ['3.5.4', '3.5.37', '3.6.11', '3.6.17', '3.7.4'];
 
-/** Only against one that hangs: at a low priority a build waits for the tests that run beside it. */
+/** Only catches a hung build. Builds run at low priority, so concurrent tests slow them down. */
 const BUILD_TIMEOUT_MS = 1_800_000;
 const MAIN = `package main
 
@@ -36,12 +36,12 @@ function cacheDir() {
 
 const pathOf = (version) => join(cacheDir(), version, exe);
 
-/** The path of one that was built before, or undefined. */
+/** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version) {
   return existsSync(pathOf(version)) ? pathOf(version) : undefined;
 }
 
-/** The etcd on PATH, which is Debian's 3.4 where the tests installed it, or undefined. */
+/** Returns the etcd on PATH (Debian's 3.4 if the tests installed it), or undefined. */
 export function installedEtcd() {
   const path = process.env.ETCD_PATH || onPath('etcd');
   if (path === undefined) return undefined;
@@ -50,7 +50,7 @@ export function installedEtcd() {
   return version === undefined ? undefined : { version, path };
 }
 
-/** All that are there, the oldest first; builds nothing. */
+/** Returns all available versions, oldest first. Builds nothing. */
 export function etcdVersions() {
   const built = BUILT_VERSIONS.map((version) => ({ version, path: builtEtcd(version) }));
   const installed = installedEtcd();
@@ -58,20 +58,20 @@ export function etcdVersions() {
   return installed === undefined ? others : [installed, ...others];
 }
 
-/** Builds aside and moves the whole file in place: whoever looks meanwhile sees none or all of it. */
+/** Builds in a temporary folder and renames the result, so that no reader sees a partial file. */
 async function build(version) {
   const target = join(cacheDir(), version);
   await mkdir(target, { recursive: true });
   const dir = await mkdtemp(join(cacheDir(), '.build-'));
-  // Without C, as etcd's own releases are built.
+  // Disable cgo, as etcd's own releases do.
   const env = { ...process.env, CGO_ENABLED: '0' };
   const go = (...args) => run('go', args, { cwd: dir, env, timeout: BUILD_TIMEOUT_MS });
   try {
     await writeFile(join(dir, 'main.go'), MAIN);
     await go('mod', 'init', 'etcdbuild');
-    // The package, not the module: what its tests need stays away.
+    // Fetching the package instead of the module skips the module's test dependencies.
     await go('get', `go.etcd.io/etcd/server/v3/etcdmain@v${version}`);
-    // What a debugger wants to know takes a seventh of the time.
+    // Skip the debug information, which takes a seventh of the build time.
     await go('build', '-trimpath', '-gcflags=all=-dwarf=false', '-ldflags=-s -w', '-o', exe, '.');
     await rename(join(dir, exe), pathOf(version));
   } finally {
@@ -79,7 +79,7 @@ async function build(version) {
   }
 }
 
-/** Builds what is missing. Without Go it is left out, and said so; a build that fails is an error. */
+/** Builds the missing versions. Without Go, skips them and prints a notice. Throws if a build fails. */
 export async function ensureEtcdVersions() {
   const hasGo = onPath('go') !== undefined;
   for (const version of BUILT_VERSIONS) {

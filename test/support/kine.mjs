@@ -1,4 +1,5 @@
-// kine, which serves a part of etcd's API from a SQL database: what our nodes on a database are measured beside.
+// Builds kine, which serves part of etcd's API from a SQL database. It is the baseline for benchmarks of our
+// database-backed nodes.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -14,13 +15,13 @@ const FOLDER = join(
   `kine-${KINE_VERSION}`,
 );
 
-/** Its path. Go builds it, once for all checkouts; undefined without Go. */
+/** Returns kine's path, building it once for all checkouts. Returns undefined if it is missing and Go is too. */
 export function ensureKine() {
   const path = join(FOLDER, 'kine');
   if (existsSync(path)) return path;
   if (onPath('go') === undefined) return undefined;
   mkdirSync(FOLDER, { recursive: true });
-  // Without C its SQLite is left out.
+  // Disabling cgo leaves out SQLite.
   const env = { ...process.env, GOBIN: FOLDER, CGO_ENABLED: '0' };
   const args = ['install', '-trimpath', `github.com/k3s-io/kine@v${KINE_VERSION}`];
   const { status, stderr } = spawnSync('go', args, {

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { PeerHello } from '../../src-main/proto/raftdeck/raft.ts';
 
-/** Frames between members: a 32-bit big-endian length and that many bytes. The first one is a hello. */
+/** A peer frame is a 32-bit big-endian length followed by that many bytes. The first frame is a hello. */
 const LENGTH_BYTES = 4;
 
 interface Connection {
@@ -11,9 +11,9 @@ interface Connection {
 }
 
 /**
- * The network before one member's peer port. Every member sends over connections of its own making, so holding those
- * of one sender cuts one direction between two members and nothing else. As with a real network nothing is refused or
- * closed: what was sent while it was cut arrives late, when it is healed.
+ * A proxy in front of one member's peer port. Each member sends only on connections that it opened, so holding one
+ * sender's connections cuts exactly one direction between two members. As on a real network, nothing is refused or
+ * closed: data sent during the partition arrives after it heals.
  */
 export class PeerLink {
   readonly #targetPort: number;
@@ -41,7 +41,7 @@ export class PeerLink {
     return address.port;
   }
 
-  /** Nothing more gets through from that member. */
+  /** Holds back all further traffic from that member. */
   hold(from: bigint): void {
     this.#held.add(from);
     for (const connection of this.#connections) {
@@ -87,7 +87,7 @@ export class PeerLink {
     };
     incoming.on('data', pass);
     if (this.#held.has(from)) {
-      // The hello waits, too: it goes with the first bytes after the hold, or with the resumption.
+      // The hello is held too, and is forwarded when the connection resumes.
       incoming.pause();
       incoming.once('resume', () => pass());
     } else pass();

@@ -1,5 +1,5 @@
-// `npm run test:near`: the linter on what differs from the last commit, and the unit tests that depend on it. Needs no
-// build. `-- REV` compares with another commit.
+// `npm run test:near` lints the files changed since the last commit and runs the unit tests that depend on them. It
+// needs no build. `-- REV` compares with another commit.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { toolPath } from './commands.mjs';
 

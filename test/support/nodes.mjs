@@ -1,8 +1,8 @@
-// Other versions of Node, from conda-forge.
+// Installs other Node versions from conda-forge.
 import { dirname } from 'node:path';
 import { ensureCondaProgram } from './conda.mjs';
 
-/** The folder with `node` and `npm` of a major version, or undefined where there is none to be had. */
+/** Returns the folder with `node` and `npm` for a major version, or undefined if it is unavailable. */
 export function nodeFolder(major) {
   if (process.versions.node.startsWith(`${major}.`)) return dirname(process.execPath);
   const npm = ensureCondaProgram(`node-${major}`, 'npm', `nodejs=${major}`);

@@ -1,13 +1,13 @@
-// Where PostgreSQL's programs are: Debian's, or those of conda-forge.
+// Locates the PostgreSQL binaries, from Debian or conda-forge.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { condaProgram, ensureCondaProgram } from './conda.mjs';
 
 const DEBIAN = '/usr/lib/postgresql';
-/** It refuses to run as root, whose own cache nobody else may read. */
+/** PostgreSQL refuses to run as root, and other users cannot read root's cache folder. */
 const CONDA_FOLDER = process.getuid?.() === 0 ? '/var/cache/raftdeck/postgresql' : 'postgresql';
 
-/** The folder with `initdb` and `postgres`, or undefined. */
+/** Returns the folder with `initdb` and `postgres`, or undefined. */
 export function postgresFolder() {
   const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN).sort((a, b) => b - a) : [];
   const found = versions
@@ -16,7 +16,7 @@ export function postgresFolder() {
   return found ?? condaProgram(CONDA_FOLDER, 'initdb')?.replace(/\/initdb$/, '');
 }
 
-/** The same; installs them first where they are missing and micromamba is there. */
+/** Like `postgresFolder`, but first installs a missing PostgreSQL if micromamba is available. */
 export function ensurePostgres() {
   if (postgresFolder() === undefined) {
     ensureCondaProgram(CONDA_FOLDER, 'initdb', 'postgresql');

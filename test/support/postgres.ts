@@ -13,14 +13,14 @@ import { removeDir, tempDir } from './tools.ts';
 const NOBODY = 65_534;
 const USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
 
-/** The one user who needs a password. */
+/** The only user that needs a password. */
 const GUARDED = 'guarded';
 
 const BIN = postgresFolder();
 export const hasPostgres: boolean = BIN !== undefined;
 if (!hasPostgres) console.warn('SKIPPED: tests of nodes on PostgreSQL, which is not installed.');
 
-/** One for all test files of a worker, which share its process. It ends with that, however that ends. */
+/** Returns the server shared by a worker's test files. It stops when the worker exits, even on a crash. */
 export function sharedPostgres(): Promise<TestPostgres> {
   const worker = globalThis as { raftdeckPostgres?: Promise<TestPostgres> };
   worker.raftdeckPostgres ??= TestPostgres.start().then((postgres) => {
@@ -30,7 +30,7 @@ export function sharedPostgres(): Promise<TestPostgres> {
   return worker.raftdeckPostgres;
 }
 
-/** A real PostgreSQL with a folder and a port of its own. Each `database` is empty. */
+/** A real PostgreSQL server with its own folder and port. Each `database()` call creates an empty database. */
 export class TestPostgres {
   readonly port: number;
   readonly #dir: string;
@@ -48,7 +48,7 @@ export class TestPostgres {
     return this.#server?.pid;
   }
 
-  /** `settings` as "name=value". */
+  /** Each setting has the form "name=value". */
   static async start(settings: readonly string[] = []): Promise<TestPostgres> {
     const postgres = await TestPostgres.#create(settings);
     const data = join(postgres.#dir, 'data');
@@ -88,14 +88,14 @@ export class TestPostgres {
     await until('PostgreSQL', () => this.#isReady() || undefined);
   }
 
-  /** A new one, for one cluster. */
+  /** Creates a database for one cluster and returns its URL. */
   database(): string {
     const name = `cluster${++this.#databases}`;
     this.sql(`CREATE DATABASE ${name}`, 'postgres');
     return this.url(name);
   }
 
-  /** Likewise, for a user who needs this password. */
+  /** Like `database`, but for a user that needs this password. */
   guardedDatabase(password: string): string {
     const url = this.database();
     const name = `cluster${this.#databases}`;
@@ -105,7 +105,7 @@ export class TestPostgres {
     return url.replace('test@', `${GUARDED}:${encodeURIComponent(password)}@`);
   }
 
-  /** From now on it also takes connections with TLS. Answers the file with whom to trust. */
+  /** Enables TLS alongside plain connections. Returns the path of the certificate to trust. */
   useTls(): string {
     const { certPem, keyPem } = makeCertificate({ hosts: ['127.0.0.1'], days: 2 });
     const file = (name: string) => join(this.#dir, 'data', name);
@@ -121,7 +121,7 @@ export class TestPostgres {
     return `postgres://test@127.0.0.1:${this.port}/${name}`;
   }
 
-  /** Runs a statement and answers its rows, columns apart by "|". */
+  /** Runs a statement and returns its rows, with columns separated by "|". */
   sql(text: string, database = `cluster${this.#databases}`): string[] {
     const args = ['-d', this.url(database), '-XAtq', '-v', 'ON_ERROR_STOP=1', '-c', text];
     const out = this.#run('psql', args);
@@ -134,12 +134,15 @@ export class TestPostgres {
     return this.#run('pg_dump', args).replace(/^(?:--.*|\\.*)?\n/gm, '');
   }
 
-  /** At once, as in a crash. */
+  /** Stops the server immediately, as in a crash. */
   async kill(): Promise<void> {
     await this.#server?.kill('SIGQUIT');
   }
 
-  /** Vitest kills its workers, so nothing that they are to do at their end is done: the end of a pipe is seen by another. */
+  /**
+   * Stops the server when this process exits. Vitest kills its workers, so exit handlers never run; a separate process
+   * waits for a pipe to close instead.
+   */
   endWithThisProcess(): void {
     const script = 'cat; kill -QUIT "$1"; rm -rf "$2"';
     const args = ['-c', script, 'sh', String(this.#server?.pid), this.#dir];

@@ -1,6 +1,6 @@
-// Makes sure that what the tests drive is there. --chromium is a must; --etcd and --shells are wanted: without them
-// the comparisons with the real etcd, and the runs of copied commands, are left out, and say so. So are the tests of
-// Kubernetes without --kubernetes, which wants micromamba.
+// Installs the programs that the tests drive. --chromium is required. --etcd and --shells are optional: without them,
+// the comparisons with etcd and the runs of copied commands are skipped with a notice. So are the Kubernetes tests
+// without --kubernetes, which needs micromamba.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { ensureChromium, HEADLESS, onPath } from './chromium.mjs';
@@ -9,7 +9,7 @@ import { installPackages } from './debian.mjs';
 import { ensurePostgres } from './postgres-programs.mjs';
 import { ensureShells } from './shells.mjs';
 
-/** Clients for Python, which the system's own one has, even if another comes first on PATH. */
+/** Python clients. They are installed for the system Python, which may not be the first on PATH. */
 const PYTHON_CLIENTS = ['etcd3', 'etcd3gw', 'etcd'];
 const hasPythonClient = (name) =>
   ['python3', '/usr/bin/python3'].some(
@@ -24,7 +24,7 @@ const PROGRAMS = {
   h2load: 'nghttp2-client',
 };
 
-/** Debian's packages of what is wanted and not there. */
+/** Returns the Debian packages that are requested but not installed. */
 function missingPackages({ chromium, etcd, shells }) {
   const isMissing = (program) => onPath(program) === undefined;
   const missing = [];

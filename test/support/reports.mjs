@@ -45,7 +45,7 @@ export function countsOfPlaywright({ stats, suites }) {
   };
 }
 
-/** Every spec of a suite and of those within. */
+/** Returns the specs of a suite and its nested suites. */
 const specsOf = (suite) => [...(suite.specs ?? []), ...(suite.suites ?? []).flatMap(specsOf)];
 
 function failuresOfSpec({ ok, file, title, tests }) {

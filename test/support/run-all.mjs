@@ -1,9 +1,9 @@
-// Every check and every test, one heavy suite at a time; lint, types and the builds of etcd in the time that these
-// spend on waiting. Ends with one line of counts.
+// Runs all checks and tests, one heavy suite at a time. Lint, type checks and etcd builds run alongside them at low
+// priority. The output ends with one line of counts.
 // Prints one line per step and the failures. Each step's full output is in test-output/reports.
 //   npm test             everything except the tests that full.ts marks
 //   npm run test:all     the tests that `npm test` leaves out, one cluster at a time
-//   npm run test:matrix  the app over every version of etcd, in every way of reaching it
+//   npm run test:matrix  the app against every etcd version, in every connection setup
 import '../../bin/needs-node.js';
 import { once } from 'node:events';
 import { mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -21,13 +21,13 @@ const reports = join(root, 'test-output', 'reports');
 const unhandled = join(reports, 'unhandled-errors.json');
 process.env.UNHANDLED_ERRORS = unhandled;
 const around = surroundings();
-/** `failures` are told again at the end: a long output is often kept only by its tail. */
+/** `failures` are repeated at the end, because often only the tail of a long output is kept. */
 const found = { passed: 0, failed: 0, skipped: 0, failures: [] };
 
 const logOf = (title) => join(reports, `${title.replaceAll(' ', '-')}.log`);
 const outputOf = (title) => readFileSync(logOf(title), 'utf8').trim();
 
-/** @param start starts the step with these options of `spawn` */
+/** @param start spawns the step with the given `spawn` options */
 async function run(title, start) {
   const started = Date.now();
   const log = openSync(logOf(title), 'w');
@@ -44,14 +44,14 @@ async function run(title, start) {
 
 const script = (name) => (options) => spawnScript(name, options);
 
-/** With what other steps leave of the processors. */
+/** Runs a step at low CPU priority. */
 const inSpareTime = (start) => (options) => {
   const child = start(options);
   setPriority(child.pid, constants.priority.PRIORITY_LOW);
   return child;
 };
 
-/** A step that is no test suite counts as one check. */
+/** Runs a step that is not a test suite. It counts as one check. */
 async function check(title, start) {
   const ok = await run(title, start);
   if (!ok) found.failures.push(`${title}\n${shortened(outputOf(title))}`);
@@ -59,14 +59,14 @@ async function check(title, start) {
   return ok;
 }
 
-/** A runner that fails without a failed test has crashed, or run nothing. */
+/** Records a runner that failed with no failed test, which means that it crashed or ran nothing. */
 function crashed(title, reason) {
   found.failed++;
   const tail = outputOf(title).split('\n').slice(-CRASH_LINES).join('\n');
   found.failures.push(`${title}: ${reason}\n${tail}`);
 }
 
-/** @param {'full' | '!full' | undefined} tags which tests: see full.ts */
+/** @param {'full' | '!full' | undefined} tags selects the test tier; see full.ts */
 async function suite(title, report, args, tags, countsOf) {
   writeFileSync(report, '');
   writeFileSync(unhandled, '[]');
@@ -86,7 +86,10 @@ async function suite(title, report, args, tags, countsOf) {
   }
 }
 
-/** Vitest would load all others, too, only to leave out each of their tests. The matrix marks the tests of its files. */
+/**
+ * Lists the files with second-tier tests, so that Vitest does not load the others only to skip them. The matrix tags
+ * its tests indirectly, so all its files are included.
+ */
 function filesWithMarks() {
   const files = ['src-main', 'src-renderer', 'test'].flatMap((dir) =>
     readdirSync(join(root, dir), { recursive: true }).map((name) => join(dir, name)),
@@ -96,7 +99,7 @@ function filesWithMarks() {
   return ['test/matrix/', ...files.filter((file) => file.endsWith('.test.ts')).filter(isMarked)];
 }
 
-/** All that start servers, at once: what one project waits for at its end would leave the processors idle. */
+/** The projects that start servers run together, so that the CPUs are not idle while one finishes. */
 const ON_SERVERS = ['integration', 'matrix'];
 
 async function vitest(projects, tags) {
@@ -114,7 +117,7 @@ async function vitest(projects, tags) {
 const PLAYWRIGHT = ['playwright', 'test', '-c', 'test/e2e/playwright.config.ts'];
 
 const ONLY_FULL = ['--grep', '@full', '--no-deps', '--pass-with-no-tests'];
-/** What measures the page: it comes after all others, which Playwright would else start again for it. */
+/** The renderer load tests run last and separately. Otherwise Playwright would rerun the others as dependencies. */
 const LOADS = 'load.spec';
 
 async function playwright(title, tags, filter) {
@@ -125,7 +128,7 @@ async function playwright(title, tags, filter) {
   await suite(title, report, args, tags, countsOfPlaywright);
 }
 
-/** What must be there first; a test run without it tells little, but tells it. */
+/** Runs a setup step. A failure is recorded, but the tests still run. */
 async function prepared(work) {
   try {
     await work();

@@ -1,5 +1,5 @@
 export type FoundShell = 'bash' | 'zsh' | 'powershell';
-/** The path of each, or undefined where it is missing. */
+/** Returns the path of each shell, or undefined for a missing shell. */
 export function findShells(): Record<FoundShell, string | undefined>;
-/** Installs what is missing, where that can be done, and says what there is. */
+/** Installs the missing shells where possible, and prints which are available. */
 export function ensureShells(): void;

@@ -1,14 +1,14 @@
-// The shells that copied commands are pasted into: zsh from Debian, PowerShell from conda-forge.
+// Finds the shells that run copied commands: zsh from Debian, PowerShell from conda-forge.
 import { onPath } from './chromium.mjs';
 import { condaProgram, ensureCondaProgram } from './conda.mjs';
 
-/** The path of each, or undefined where it is missing. */
+/** Returns the path of each shell, or undefined for a missing shell. */
 export function findShells() {
   const powershell = onPath('pwsh') ?? condaProgram('powershell', 'pwsh');
   return { bash: onPath('bash'), zsh: onPath('zsh'), powershell };
 }
 
-/** Installs what is missing, where that can be done, and says what there is. */
+/** Installs the missing shells where possible, and prints which are available. */
 export function ensureShells() {
   if (onPath('pwsh') === undefined) ensureCondaProgram('powershell', 'pwsh', 'powershell');
   for (const [name, path] of Object.entries(findShells())) {

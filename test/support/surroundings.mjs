@@ -3,13 +3,13 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Its temporary folder ends with this process, with all that killed workers have left there. */
+/** Returns the suites' environment. Its TMPDIR, including files left by killed workers, is removed on exit. */
 export function surroundings() {
   const TMPDIR = mkdtempSync(join(tmpdir(), 'rd-'));
   // PostgreSQL runs as another user.
   chmodSync(TMPDIR, 0o1777);
   process.once('exit', () => rmSync(TMPDIR, { recursive: true, force: true }));
-  // Each of a thousand Nodes would read these at its start, for longer than it takes otherwise. Only npm needs them.
+  // Loading these certificates would more than double the startup time of each Node process. Only npm needs them.
   const { NODE_EXTRA_CA_CERTS: REGISTRY_CA_CERTS } = process.env;
   // Dozens of etcds share two cores: their spare threads would only spin and collect garbage.
   const go = { GOMAXPROCS: '1', GOGC: '400' };

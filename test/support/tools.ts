@@ -7,11 +7,11 @@ import { ownPorts } from '../../src-main/base/testing/free-ports.ts';
 import { withTimeToLogIn } from '../../src-main/remote/testing/etcdctl.ts';
 import { onPath as pathOf } from './chromium.mjs';
 
-/** Apart from what `freeBasePort` and `raftdeck up` give, and below the ports of outgoing connections. */
+/** Outside the ranges of `freeBasePort` and `raftdeck up`, and below the ephemeral ports. */
 const APP_PORTS = [24_100, 32_100] as const;
-/** Raftdeck looks for free ports in steps of as many. */
+/** Raftdeck searches for free ports in steps of this size. */
 const APP_PORTS_STEP = 10;
-/** As many as one has in a test. */
+/** The most clusters that one app has in a test. */
 const CLUSTERS_PER_APP = 4;
 
 export { freeBasePort } from '../../src-main/base/testing/free-ports.ts';
@@ -33,7 +33,7 @@ export interface UpNode {
 export interface Up {
   endpoints: string[];
   nodes: UpNode[];
-  /** From the start of the command to the line that says that there is a leader. */
+  /** The time from starting the command until it reports a leader. */
   leaderMs: number;
   process: ChildProcess;
   stop(signal?: NodeJS.Signals): Promise<number | null>;
@@ -47,7 +47,7 @@ export function removeDir(dir: string): void {
   rmSync(dir, { recursive: true, force: true });
 }
 
-/** Runs `raftdeck up --json` and waits for its line. Rejects with what it said if it ends before. */
+/** Runs `raftdeck up --json` and waits for its JSON line. Rejects with its error output if it exits first. */
 export async function up(dataDir: string, args: string[] = []): Promise<Up> {
   const started = performance.now();
   const child = spawn(
@@ -89,7 +89,7 @@ export interface Ran {
   stderr: string;
 }
 
-/** Runs etcdctl against the endpoints, to its end. */
+/** Runs etcdctl against the endpoints and waits for it to exit. */
 export function etcdctl(endpoints: string[], ...args: string[]): Ran {
   const all = [`--endpoints=${endpoints.join(',')}`, ...withTimeToLogIn(args)];
   const result = spawnSync('etcdctl', all, {
@@ -100,20 +100,20 @@ export function etcdctl(endpoints: string[], ...args: string[]): Ran {
   return { code: result.status, stdout: result.stdout, stderr: result.stderr };
 }
 
-/** For what fetches packages: see surroundings.mjs. */
+/** The environment for commands that download packages; see surroundings.mjs. */
 export const FOR_NPM = {
   NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? process.env.REGISTRY_CA_CERTS,
-  // `npm ci` has just fetched most of it.
+  // `npm ci` has just cached most of the packages.
   npm_config_prefer_offline: 'true',
 };
 
 let appsStarted = 0;
-/** At random: several suites may run at once. */
+/** Random, because several suites may run concurrently. */
 const firstStep = Math.random();
 
 /**
- * For an app under test: its clusters get ports of their own, so that none takes those of a cluster that another test has
- * stopped for a moment. Apps that run at once are told different ones.
+ * Returns the environment for an app under test. Each app gets its own ports, so that its clusters do not take the
+ * ports of a cluster that another test has briefly stopped.
  */
 export function appEnv(): NodeJS.ProcessEnv {
   const [from, to] = ownPorts(...APP_PORTS);

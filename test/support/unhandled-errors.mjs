@@ -1,11 +1,11 @@
-// A reporter for Vitest: what failed outside of every test, in a hook or on its own. It fails the run and stands in no
+// A Vitest reporter for errors outside any test, such as in a hook or unhandled. They fail the run but appear in no
 // other report.
 import { subscribe } from 'node:diagnostics_channel';
 import { writeFileSync } from 'node:fs';
 
 const told = (where, { message, stack }) => `${where}\n${message}\n${stack ?? ''}`;
 
-/** Of a worker that dies Vitest says neither how, nor in which file. */
+/** When a worker dies, Vitest reports neither the cause nor the file. */
 const deaths = [];
 subscribe('child_process', ({ process: child }) => {
   child.once('exit', (code, signal) => {

@@ -28,10 +28,10 @@ const whenReady = new Promise<void>((resolve) => {
 export const app = emitting('app', EVENTS, {
   commandLine: commandLine as App['commandLine'],
   isPackaged: false,
-  // docs/api/app.md, "app.getLocale()": to be called after `ready`.
+  // docs/api/app.md, "app.getLocale()": must be called after `ready`.
   getLocale: () => (life.isReady ? Intl.DateTimeFormat().resolvedOptions().locale : ''),
   getPreferredSystemLanguages: () => ['en-US'],
-  // docs/api/app.md, "app.dock": macOS alone has one.
+  // docs/api/app.md, "app.dock": macOS only.
   dock: undefined,
   setBadgeCount: (count) => {
     shown.badge = count ?? 0;
@@ -40,7 +40,7 @@ export const app = emitting('app', EVENTS, {
   whenReady: () => whenReady,
   enableSandbox() {
     if (life.isReady) throw new Error('app.enableSandbox() can only be called before app is ready');
-    // docs/api/app.md, "app.enableSandbox()": regardless of what was asked for
+    // docs/api/app.md, "app.enableSandbox()": overrides the command line.
     commandLine.removeSwitch('no-sandbox');
   },
   getPath: pathOf,
@@ -53,7 +53,7 @@ export const app = emitting('app', EVENTS, {
   exit,
 } satisfies Members<App>) as unknown as App;
 
-/** No test writes among the files of whoever runs it. */
+/** Has no default paths, so that a test never writes to the user's own folders. */
 function pathOf(name: string): string {
   const path = paths.get(name);
   if (path === undefined) throw new Error(`test/electron has no ${name}: set it by app.setPath()`);
@@ -61,7 +61,7 @@ function pathOf(name: string): string {
   return path;
 }
 
-/** The app's own script has run to its end: docs/tutorial/esm.md, "You must use await generously before ready". */
+/** Runs after the app's entry script finishes: docs/tutorial/esm.md, "You must use await generously before ready". */
 export async function becomeReady(): Promise<void> {
   if (isQuitting) exitProcess();
   const folder = pathOf('userData');
@@ -76,18 +76,18 @@ export async function becomeReady(): Promise<void> {
   );
 }
 
-/** docs/api/app.md, "app.quit()": each window may refuse. */
+/** docs/api/app.md, "app.quit()": any window can cancel the quit. */
 function quit(): void {
   if (isQuitting) return;
   isQuitting = ask(app, 'before-quit');
   if (!isQuitting) return;
   if (life.windows.size === 0) shutDown();
   for (const window of life.windows) window.close();
-  // The last one that closes goes on from here.
+  // Closing the last window continues the quit; see `onAllClosed`.
   isQuitting = life.windows.size === 0;
 }
 
-/** docs/api/app.md, "app.exit([exitCode])": nobody is asked. */
+/** docs/api/app.md, "app.exit([exitCode])": cannot be cancelled. */
 function exit(code = 0): void {
   if (!life.isReady) exitProcess(code);
   isExiting = true;
@@ -109,7 +109,7 @@ function shutDown(): void {
 
 async function end(code: number): Promise<void> {
   app.emit('quit', {}, code);
-  // Before that, the app's own script goes on to its end.
+  // Before `ready`, the app's entry script runs to completion first.
   if (!life.isReady) return;
   await life.chromium?.close();
   exitProcess(code);

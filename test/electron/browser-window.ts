@@ -27,7 +27,7 @@ function open(options: BrowserWindowConstructorOptions = {}): Window {
   const bounds = { x: options.x ?? 0, y: options.y ?? 0, width: size.width, height: size.height };
   const contents = new Contents(life.chromium, {
     ...{ width: size.width, height: size.height, preload: options.webPreferences?.preload },
-    // docs/api/browser-window.md, "Event: 'ready-to-show'": once it was rendered, shown or not.
+    // docs/api/browser-window.md, "Event: 'ready-to-show'": fires after the first paint, even if hidden.
     onPainted: () => window.emit('ready-to-show'),
     onClose: () => destroy(),
   });
@@ -65,7 +65,7 @@ function open(options: BrowserWindowConstructorOptions = {}): Window {
     isDestroyed: () => !life.windows.has(window),
     setBackgroundColor() {},
     getNormalBounds: () => bounds,
-    // docs/api/browser-window.md, "Event: 'close'": it may be called off, unlike destroy().
+    // docs/api/browser-window.md, "Event: 'close'": can be cancelled, unlike destroy().
     close: () => {
       if (ask(window, 'close')) destroy();
     },
@@ -75,7 +75,7 @@ function open(options: BrowserWindowConstructorOptions = {}): Window {
   return window;
 }
 
-/** For `new`, which takes what a function returns. */
+/** Works with `new`, because a constructor's return value replaces the instance. */
 export const BrowserWindow = strict(
   'BrowserWindow',
   Object.assign(open, {

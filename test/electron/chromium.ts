@@ -1,11 +1,11 @@
-/** The Chromium that stands for the one within Electron, over a pipe that ends it with this process. */
+/** Runs Chromium in place of Electron's embedded copy. It is controlled over a pipe, so it exits with this process. */
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 import type { CDPSession } from 'playwright';
 import { findChromium } from '../support/chromium.mjs';
 
-/** A page's side of DevTools, or the browser's. */
+/** A DevTools session for a page or for the browser. */
 export type DevTools = Pick<CDPSession, 'on' | 'send'>;
 
 interface Message {
@@ -26,11 +26,11 @@ const SWITCHES = [
   '--disable-extensions',
   '--disable-component-update',
   '--disable-sync',
-  // Pages of the browser's own, which are loaded in advance.
+  // Chromium would preload these internal pages.
   '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup',
-  // Popups are what the app's window decides on.
+  // The app's window decides whether popups open.
   '--block-new-web-contents',
-  // Whatever a page asks for comes to this process, and nothing leaves the machine.
+  // This process handles all page requests, so nothing leaves the machine.
   '--host-resolver-rules=MAP * ~NOTFOUND',
 ];
 
@@ -55,7 +55,7 @@ export class Chromium {
     input.on('error', () => {});
   }
 
-  /** `switches` are the app's own. What Chromium has to say comes on stderr, as with Electron. */
+  /** `switches` come from the app. Chromium logs to stderr, as it does in Electron. */
   static async launch(profile: string, switches: readonly string[]): Promise<Chromium> {
     const executable = await findChromium();
     if (executable === undefined) throw new Error('no Chromium: see docs/testing.md');
@@ -74,7 +74,7 @@ export class Chromium {
   }
 
   async close(): Promise<void> {
-    // It may be gone before it has answered.
+    // Chromium may exit before it responds.
     void this.browser.send('Browser.close').catch(() => {});
     await this.#exit;
   }

@@ -1,14 +1,14 @@
 /**
- * Values as text between the main process and the page, for DevTools carry nothing else. What arrives is what the
- * structured clone algorithm makes of them (docs/api/ipc-renderer.md, "ipcRenderer.send(channel, ...args)").
+ * Serializes IPC values as text, which is all that DevTools can carry. The result matches the structured clone
+ * algorithm (docs/api/ipc-renderer.md, "ipcRenderer.send(channel, ...args)").
  */
 
-/** What JSON cannot say is an object with this key. */
+/** Values that JSON cannot represent become objects with this key. */
 const KIND = '$';
 
 type Packed = null | string | number | boolean | Packed[] | { [key: string]: Packed };
 
-/** Throws a DataCloneError for functions, symbols, promises and their like. */
+/** Throws a DataCloneError for values such as functions, symbols and promises. */
 export function encode(value: unknown): string {
   return JSON.stringify(pack(structuredClone(value)));
 }
@@ -23,7 +23,7 @@ function pack(value: unknown): Packed {
   if (typeof value !== 'object') return { [KIND]: typeof value, is: String(value) };
   if (Array.isArray(value)) return value.map(pack);
   if (value instanceof Uint8Array) {
-    // A view takes the whole of its buffer along.
+    // Cloning a view copies its entire buffer.
     const { buffer, byteOffset, length } = value;
     return { [KIND]: 'bytes', is: toBase64(new Uint8Array(buffer)), byteOffset, length };
   }
@@ -58,7 +58,7 @@ function unpackKind(packed: { [key: string]: Packed }): unknown {
   }
 }
 
-/** As many arguments as a call takes everywhere. */
+/** An argument count that every engine accepts in one call. */
 const CHUNK = 32_768;
 
 function toBase64(bytes: Uint8Array): string {

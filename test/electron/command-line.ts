@@ -1,10 +1,10 @@
-/** What the app was started with: `electron [SWITCH]… APP [ARGUMENT]…`, of which the script `electron` hands all on. */
+/** Parses `electron [SWITCH]… APP [ARGUMENT]…`. The `electron` script forwards all its arguments. */
 import { resolve } from 'node:path';
 import type { CommandLine } from 'electron';
 import { type Members, strict } from './strict.ts';
 
 export const [, , executable = '', ...args] = process.argv;
-/** The app's package. */
+/** The app's package folder. */
 export const folder = resolve(args.find((arg) => !arg.startsWith('-')) ?? '.');
 
 const switches = new Map(
@@ -13,10 +13,10 @@ const switches = new Map(
     string | undefined,
   ][],
 );
-// Node has taken this one.
+// Node has already handled this switch.
 switches.delete('inspect');
 
-/** Those that Chromium gets once the app is ready. */
+/** Returns the switches passed to Chromium when the app becomes ready. */
 export const chromiumSwitches = () =>
   [...switches].map(([name, value]) => (value === undefined ? `--${name}` : `--${name}=${value}`));
 

@@ -17,7 +17,7 @@ const EVENTS = [
   // In the order in which they fire (docs/api/web-contents.md, "Document Navigations").
   ...['will-frame-navigate', 'will-navigate'],
   ...['context-menu', 'before-input-event', 'zoom-changed'],
-  // No protocol of the app redirects, and no page has a webview.
+  // These never fire: the app's protocols do not redirect, and no page has a webview.
   ...['will-redirect', 'will-attach-webview'],
 ];
 
@@ -26,7 +26,7 @@ export interface ContentsOptions {
   height: number;
   preload: string | undefined;
   onPainted(): void;
-  /** The page is to go without a question. */
+  /** Closes the page without confirmation. */
   onClose(): void;
 }
 
@@ -38,7 +38,7 @@ export const webContents = strict('webContents', {
   fromDevToolsTargetId: (targetId) => byTarget.get(targetId),
 } satisfies Members<typeof Electron.WebContents>);
 
-/** A page as the app has it: at once, while Chromium still opens it. */
+/** A page's WebContents. The app can use it immediately, while Chromium is still opening the page. */
 export class Contents {
   readonly api: WebContents;
   readonly #options: ContentsOptions;
@@ -83,7 +83,7 @@ export class Contents {
     return {
       id: lastId,
       mainFrame,
-      // Chromium's own has no switch in DevTools: only the app sees it.
+      // DevTools cannot set Chromium's zoom level, so only the app sees this value.
       zoomLevel: 0,
       getURL: () => this.#url,
       isDestroyed: () => this.#isDestroyed,

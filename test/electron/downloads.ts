@@ -6,7 +6,7 @@ import { ask, emitting } from './events.ts';
 import { toApp } from './schemes.ts';
 import type { Members } from './strict.ts';
 
-/** docs/api/session.md, "Event: 'will-download'": called off by `event.preventDefault()`. Nobody is asked where to. */
+/** docs/api/session.md, "Event: 'will-download'": `event.preventDefault()` cancels. No save dialog is shown. */
 export async function followDownloads(
   browser: DevTools,
   session: Session,

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { strict } from './strict.ts';
 
-/** A strict object that emits these events, and takes no listener for others. */
+/** Returns a strict object that emits these events and rejects listeners for any others. */
 export function emitting<T extends object>(
   name: string,
   events: readonly string[],
@@ -16,7 +16,7 @@ export function emitting<T extends object>(
   return strict(name, Object.defineProperties(emitter, descriptors) as T & EventEmitter);
 }
 
-/** Emits what a listener may call off by `event.preventDefault()`. True if none did. */
+/** Emits a cancellable event. Returns true if no listener called `event.preventDefault()`. */
 export function ask(emitter: EventEmitter, name: string, details = {}, ...args: unknown[]) {
   const event = {
     ...details,

@@ -1,4 +1,4 @@
-/** One instance of an app for each folder of its data; a second one tells the first that it was started. */
+/** The single-instance lock, one per data folder. A second instance notifies the first. */
 import {
   mkdirSync,
   readdirSync,
@@ -26,7 +26,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Whether this process is the first one. If not, the first one hears of it. */
+/** Returns true if this process is the first instance. Otherwise notifies the first instance. */
 export function takeLock(folder: string, instance: Instance): boolean {
   mkdirSync(folder, { recursive: true });
   const lock = join(folder, 'lock');

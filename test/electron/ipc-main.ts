@@ -3,7 +3,7 @@ import type { IpcMainEvent, WebContents } from 'electron';
 import type { Message } from './messages.ts';
 import { type Members, strict } from './strict.ts';
 
-/** Every channel is an event, so that none is unknown. */
+/** Accepts listeners for any event, because every IPC channel is an event name. */
 export const ipcMain = strict('ipcMain', new EventEmitter());
 
 export function receive(sender: WebContents, { channel, args }: Message): void {

@@ -1,17 +1,17 @@
-/** What the modules know of each other: how far the app is, and its windows. */
+/** State shared between the modules: the app's lifecycle and its windows. */
 import type { BrowserWindow } from 'electron';
 import type { Chromium } from './chromium.ts';
 
 export const life = {
   isReady: false,
-  /** There once the app is ready. */
+  /** Set once the app is ready. */
   chromium: undefined as Chromium | undefined,
   windows: new Set<BrowserWindow>(),
-  /** The last window is gone: `app` decides what follows. */
+  /** Called when the last window closes. `app` decides what happens next. */
   onAllClosed: () => {},
 };
 
-/** Many calls fail before the app is ready, in Electron's own words. */
+/** Throws if the app is not ready, as many Electron calls do. `message` is Electron's own error text. */
 export function needsReady(message: string): void {
   if (!life.isReady) throw new Error(message);
 }

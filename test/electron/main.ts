@@ -1,4 +1,4 @@
-/** Stands for Electron's main process, and runs the app in it. */
+/** Emulates Electron's main process and runs the app in it. */
 import { readFileSync } from 'node:fs';
 import { createRequire, register } from 'node:module';
 import { join, resolve } from 'node:path';
@@ -14,7 +14,7 @@ Object.defineProperty(process.versions, 'electron', { value: version, enumerable
 Object.assign(process, { type: 'browser', execPath: resolve(executable) });
 process.argv = [process.argv0, ...args];
 
-/** `import` has names and nothing else: one that the stand-in lacks ends the app as it is loaded. */
+/** ES module exports are static, so importing a name that the stand-in lacks crashes the app at load time. */
 const names = Object.keys(electron).join(', ');
 Object.assign(globalThis, { electronStandIn: { electron, shown } });
 const facade = `export const { ${names} } = globalThis.electronStandIn.electron;`;
@@ -24,11 +24,11 @@ register(
     ? { url: ${JSON.stringify(asUrl(facade))}, shortCircuit: true }
     : next(name, context);`),
 );
-// Playwright asks for it by `require`.
+// Playwright loads the module with `require`.
 const path = require.resolve('electron');
 require.cache[path] = { exports: electron, loaded: true } as unknown as NodeJS.Module;
 
-// docs/api/app.md does not say it, and Electron does it: the first signal asks, the second one ends.
+// Electron does this although docs/api/app.md omits it: the first signal requests a quit, the second kills.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => app.quit());
 process.on('uncaughtException', (error) => {
   if (process.listenerCount('uncaughtException') > 1) return;

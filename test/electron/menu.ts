@@ -6,7 +6,7 @@ import { type Members, strict } from './strict.ts';
 
 let applicationMenu: MenuType | null = null;
 
-/** What a click on an item of a role does, as far as tests click. */
+/** Click handlers for the menu roles that the tests use. */
 const ROLES: Readonly<Record<string, (() => void) | undefined>> = {
   quit: () => app.quit(),
   close: () => focused()?.close(),
@@ -25,7 +25,7 @@ function item(options: MenuItemConstructorOptions | MenuItem): MenuItem {
     );
   }
   const made = strict('item', {
-    // Asked of every item, whether it has them or not.
+    // These are read on every item, so they must exist even when unset.
     ...({ role: undefined, submenu: undefined } as object),
     label,
     enabled: options.enabled ?? true,

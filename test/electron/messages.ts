@@ -1,19 +1,19 @@
-/** Between the main process and the preload script's world of a page. */
+/** A message between the main process and a page's preload world. */
 export interface Message {
   channel: string;
   args: unknown[];
-  /** Of the frame that sends. */
+  /** The URL of the sending frame. */
   url: string;
-  /** No IPC, but what the user did. */
+  /** Marks user input rather than an IPC message. */
   isOfUser?: true;
 }
 
-/** What that world has besides the page's globals; messages come and go as clone.ts writes them. */
+/** The extra globals of the preload world. Messages are encoded by clone.ts. */
 export interface PreloadWorld {
   electronSend(text: string): void;
   electronReceive(text: string): void;
   electronRequire(name: string): unknown;
 }
 
-/** What DevTools call it, as with Electron. */
+/** The preload world's name in DevTools, the same as in Electron. */
 export const ISOLATED_WORLD = 'Electron Isolated Context';

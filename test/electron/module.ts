@@ -18,7 +18,7 @@ import {
 } from './system.ts';
 import { Tray } from './tray.ts';
 
-/** What `import … from 'electron'` gives the app. */
+/** The module that the app gets from `import … from 'electron'`. */
 export const electron = strict('electron', {
   app,
   BrowserWindow,

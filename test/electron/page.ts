@@ -6,7 +6,7 @@ import { ISOLATED_WORLD, type Message } from './messages.ts';
 import { answerRequest, type PausedRequest } from './requests.ts';
 import { toApp, toChromium } from './schemes.ts';
 
-/** What a page tells its window. */
+/** The events that a page reports to its window. */
 export interface PageListener {
   onMessage(message: Message): void;
   onNavigated(url: string, isInPage: boolean): void;
@@ -14,7 +14,7 @@ export interface PageListener {
   onPainted(): void;
   onCrashed(): void;
   onWindowOpen(url: string, frameName: string): void;
-  /** Asked of what the user or the page starts. */
+  /** Called for navigations started by the user or the page. */
   mayNavigate(url: string, isMainFrame: boolean): boolean;
 }
 
@@ -24,15 +24,15 @@ interface PageOptions {
   preload: string | undefined;
 }
 
-/** One of Chromium's pages, with the preload script in a world of its own. */
+/** A Chromium page whose preload script runs in an isolated world. */
 export class Page {
   readonly targetId: string;
   readonly #devTools: DevTools;
   readonly #browser: DevTools;
   readonly #listener: PageListener;
-  /** The preload script's; undefined while there is none. */
+  /** The preload script's execution context, or undefined if there is none. */
   #world: number | undefined;
-  /** The next document is one that the app asked for. */
+  /** True if the app started the pending navigation. */
   #isOurs = false;
 
   static async open(chromium: Chromium, options: PageOptions, to: PageListener): Promise<Page> {
@@ -80,7 +80,7 @@ export class Page {
     this.#send('Page.reload', {});
   }
 
-  /** To the preload script. A page that has none yet, or no more, hears nothing. */
+  /** Sends a message to the preload script. The message is dropped if no preload script is running. */
   post(message: Omit<Message, 'url'>): void {
     const text = JSON.stringify(encode(message));
     if (this.#world === undefined) return;
@@ -88,7 +88,7 @@ export class Page {
     this.#send('Runtime.evaluate', { expression, contextId: this.#world });
   }
 
-  /** In the page's own world. */
+  /** Evaluates an expression in the page's main world. */
   async evaluate(expression: string): Promise<unknown> {
     const options = { expression, awaitPromise: true, returnByValue: true };
     const { result, exceptionDetails } = await this.#devTools.send('Runtime.evaluate', options);
@@ -100,7 +100,7 @@ export class Page {
     void this.#browser.send('Target.closeTarget', { targetId: this.targetId }).catch(() => {});
   }
 
-  /** For what may meet a page that is just gone. */
+  /** Sends a command and ignores errors, because the page may have just closed. */
   #send(...call: Parameters<DevTools['send']>): void {
     void this.#devTools.send(...call).catch(() => {});
   }
@@ -122,7 +122,7 @@ export class Page {
     const devTools = this.#devTools;
     const ours = readFileSync(join(import.meta.dirname, 'page.js'), 'utf8');
     const script = preload === undefined ? '' : readFileSync(preload, 'utf8');
-    // docs/tutorial/sandbox.md, "Preload scripts": CommonJS, with a `require` of few modules.
+    // docs/tutorial/sandbox.md, "Preload scripts": CommonJS, with a `require` limited to a few modules.
     const wrapped = `((require, module, exports) => {${script}\n})(electronRequire, {}, {});`;
     const add = 'Page.addScriptToEvaluateOnNewDocument';
     const inFrame = `if (window.top === window) ${wrapped}`;

@@ -7,7 +7,7 @@ type Request = Parameters<Session['setPermissionRequestHandler']>[0];
 
 export const permissionHandlers = { check: null as Check, request: null as Request };
 
-/** Electron's names, and Chromium's. */
+/** Maps Electron's permission names to Chromium's. */
 const PERMISSIONS = [
   ['notifications', { name: 'notifications' }],
   ['clipboard-read', { name: 'clipboard-read' }],
@@ -16,8 +16,9 @@ const PERMISSIONS = [
 ] as const;
 
 /**
- * docs/api/session.md, "ses.setPermissionRequestHandler(handler)": most web APIs check, and request what the check denies.
- * DevTools take settings alone, so both handlers are asked as a page arrives, and Chromium holds it to the answers.
+ * docs/api/session.md, "ses.setPermissionRequestHandler(handler)": most web APIs check a permission, then request it if
+ * the check fails. DevTools only accepts fixed settings, so both handlers are called when a page loads and Chromium
+ * enforces the results.
  */
 export async function decidePermissions(
   browser: DevTools,

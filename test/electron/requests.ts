@@ -1,4 +1,4 @@
-/** What a page asks for: answered by the app's own protocols, or not at all. */
+/** Serves page requests from the app's own protocol handlers and fails all others. */
 import type {
   CallbackResponse,
   OnBeforeRequestListenerDetails,
@@ -15,7 +15,7 @@ type Listener = (
   callback: (response: CallbackResponse) => void,
 ) => void;
 
-/** The part of DevTools' event that is needed here. */
+/** The fields of the DevTools event that are used here. */
 export interface PausedRequest {
   requestId: string;
   request: { url: string; method: string; headers: Record<string, string> };

@@ -1,6 +1,6 @@
 /**
- * Chromium takes schemes of an app's own only from the program that it is built into. The page has an address of https
- * here instead, whose requests never leave this process; the app sees only its own addresses.
+ * Only an embedder can register custom schemes in Chromium. The page therefore gets an https URL whose requests never
+ * leave this process, while the app sees only its own URLs.
  */
 import type { CustomScheme } from 'electron';
 
@@ -10,7 +10,7 @@ export function addSchemes(added: readonly CustomScheme[]): void {
   for (const scheme of added) schemes.set(scheme.scheme, scheme);
 }
 
-/** "app://raftdeck/x" becomes "https://raftdeck.app.invalid/x", or http if the scheme is not a secure one. */
+/** "app://raftdeck/x" becomes "https://raftdeck.app.invalid/x", or http if the scheme is not secure. */
 export function toChromium(url: string): string {
   const [, name = '', host = '', rest = ''] = /^([\w+.-]+):\/\/([^/?#]*)(.*)$/.exec(url) ?? [];
   const scheme = schemes.get(name);
@@ -20,7 +20,7 @@ export function toChromium(url: string): string {
   return `${scheme.privileges.secure ? 'https' : 'http'}://${host}.${name}.invalid${rest}`;
 }
 
-/** The way back; also within a blob's address. */
+/** Reverses `toChromium`, including inside blob URLs. */
 export function toApp(url: string): string {
   return url.replace(/^(blob:)?https?:\/\/([^/?#]*)\.([^./?#]+)\.invalid(?=[/?#]|$)/, '$1$3://$2');
 }

@@ -14,7 +14,7 @@ export const defaultSession = emitting('session', ['will-download'], {
   setPermissionRequestHandler(handler) {
     permissionHandlers.request = handler;
   },
-  // No test has a device to offer.
+  // No test uses a device.
   setDevicePermissionHandler() {},
 } satisfies Members<Session>) as unknown as Session;
 

@@ -1,6 +1,6 @@
 import type { Menu, Tray } from 'electron';
 
-/** What the desktop shows and Electron does not tell: a test looks at it as the user does. */
+/** Desktop state that users see but Electron's API does not expose, recorded for tests. */
 export const shown = {
   badge: 0,
   popup: null as Menu | null,

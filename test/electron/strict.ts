@@ -1,13 +1,14 @@
 import type { EventEmitter } from 'node:events';
 
-/** What a stand-in has of one of Electron's types, held against it with `satisfies`. */
+/** The subset of an Electron type that a stand-in implements, checked with `satisfies`. */
 export type Members<T> = Partial<Omit<T, keyof EventEmitter>>;
 
-/** What languages and tools look for in any object. */
+/** Properties that the runtime and tools probe on any object. */
 const PROBED = new Set(['then', 'toJSON', 'asymmetricMatch', 'nodeType', '$$typeof']);
 
 /**
- * The same object, but what it lacks throws where Electron may well have it: nobody is to test against `undefined`.
+ * Wraps an object so that accessing a missing member throws. Electron may have that member, so a test must not pass
+ * because it is `undefined`.
  */
 export function strict<T extends object>(name: string, members: T): T {
   const has = (key: string | symbol) => typeof key === 'symbol' || key in members;

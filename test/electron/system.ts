@@ -1,4 +1,4 @@
-/** The desktop around the app: one screen, and nobody who clicks. */
+/** A simulated desktop with one screen and no user. */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ const display = strict('display', {
   workArea: screenArea,
 } satisfies Members<Display>) as Display;
 
-/** docs/api/screen.md: not before the app is ready. */
+/** docs/api/screen.md: unavailable until the app is ready. */
 export const screen = strict('screen', {
   getPrimaryDisplay: () => allDisplays()[0] as Display,
   getAllDisplays: () => allDisplays(),
@@ -36,7 +36,7 @@ function allDisplays(): Display[] {
   return [display];
 }
 
-/** Nothing sleeps here: a test emits what the system would cause. */
+/** The simulated system never suspends, so tests emit these events themselves. */
 export const powerMonitor = emitting(
   'powerMonitor',
   ['suspend', 'resume'],
@@ -82,7 +82,7 @@ export const safeStorage = strict('safeStorage', {
   },
 } satisfies Members<SafeStorage>);
 
-/** The desktop is a light one. */
+/** The simulated desktop has a light theme. */
 let themeSource: NativeTheme['themeSource'] = 'system';
 
 export const nativeTheme = emitting('nativeTheme', ['updated'], {
@@ -99,17 +99,17 @@ export const nativeTheme = emitting('nativeTheme', ['updated'], {
   },
 } satisfies Members<NativeTheme>);
 
-/** A test that expects one of these puts a function of its own in its place, which it can do in Electron, too. */
+/** A test that expects a dialog replaces the method, which also works in real Electron. */
 export const dialog = strict('dialog', {
-  // docs/api/dialog.md, "dialog.showErrorBox(title, content)": on stderr if nobody can see a window.
+  // docs/api/dialog.md, "dialog.showErrorBox(title, content)": writes to stderr if no window can be shown.
   showErrorBox: (title, content) => void process.stderr.write(`${title}\n${content}\n`),
-  // Nobody answers.
+  // The dialog is never answered.
   showMessageBox: () => new Promise<never>(() => {}),
 } satisfies Members<Dialog>);
 
 let copied = '';
 
-/** The app's own: Chromium's is for its pages. */
+/** The main process's clipboard, separate from the Chromium clipboard that pages use. */
 export const clipboard = strict('clipboard', {
   readText: async () => copied,
   writeText: async (text) => {
@@ -119,7 +119,7 @@ export const clipboard = strict('clipboard', {
 
 export const shell = strict('shell', {
   openExternal: async () => {},
-  // docs/api/shell.md, "shell.openPath(path)": with the error, if there was one.
+  // docs/api/shell.md, "shell.openPath(path)": resolves with the error message, or '' on success.
   openPath: async () => '',
 } satisfies Members<Shell>);
 
@@ -128,7 +128,7 @@ export const nativeImage = strict('nativeImage', {
   createFromPath: (path) => image(!existsSync(path)),
 } satisfies Members<typeof Electron.NativeImage>);
 
-/** docs/api/native-image.md, "nativeImage.createFromPath(path)": an empty one if there is no such file. */
+/** docs/api/native-image.md, "nativeImage.createFromPath(path)": the image is empty if the file is missing. */
 function image(isEmpty: boolean): NativeImage {
   return strict('image', {
     isEmpty: () => isEmpty,

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite';
 
-/** The stand-in for Electron: the main process's side, and what it puts into a page before its scripts. */
+/** Builds the Electron stand-in: its main process, and the script that it injects before a page's own. */
 export default defineConfig({
   publicDir: false,
   builder: {},

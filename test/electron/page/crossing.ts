@@ -1,6 +1,6 @@
 /**
- * Calls between the two worlds of a page, the page's own and that of the preload script. They share the document and no
- * object. What an event carries is cloned from one into the other; functions go as numbers, and are called from there
+ * Implements calls between a page's main world and its preload world, which share the document but no objects.
+ * Arguments are cloned as event details. Functions are passed as IDs and called in the world that owns them
  * (docs/api/context-bridge.md, "API Functions").
  */
 export const MAIN_WORLD = 'electron:main-world';
@@ -9,7 +9,7 @@ export const PRELOAD_WORLD = 'electron:preload-world';
 interface Call {
   id: number;
   args: unknown[];
-  /** Of the caller, who waits for it: events are heard before dispatchEvent returns. */
+  /** The event type for the response. Calls are synchronous, because listeners run before dispatchEvent returns. */
   answer: string;
 }
 
@@ -20,7 +20,7 @@ export class Crossing {
   readonly #there: string;
   readonly #functions: ((...args: never[]) => unknown)[] = [];
 
-  /** `first` is what the other world can call before it was given anything. */
+  /** `first` is the entry point, which the other world can call before it has received any function. */
   constructor(here: string, there: string, first?: (...args: never[]) => unknown) {
     this.#here = here;
     this.#there = there;
@@ -43,7 +43,7 @@ export class Crossing {
   }
 
   #onCall(call: Call | null): void {
-    // Null: what cannot be cloned. The caller finds no answer.
+    // The detail is null if it could not be cloned. The caller then gets no response.
     if (call === null) return;
     let detail: { value: unknown; error: string | null };
     try {
@@ -69,7 +69,7 @@ export class Crossing {
   }
 }
 
-/** Copies plain objects and arrays, and leaves all else to the clone. */
+/** Maps the values of plain objects and arrays. Other values are left to structured cloning. */
 function mapParts(value: unknown, change: (part: unknown) => unknown): unknown {
   if (Array.isArray(value)) return value.map(change);
   if (Object.prototype.toString.call(value) !== '[object Object]') return value;

@@ -1,6 +1,6 @@
 import { Crossing, MAIN_WORLD, PRELOAD_WORLD } from './crossing.ts';
 
-/** What the preload script exposes comes here. */
+/** Receives the APIs that the preload script exposes. */
 export function startMainWorld(): void {
   new Crossing(MAIN_WORLD, PRELOAD_WORLD, (key: string, api: unknown) => {
     if (key in window) throw new Error(`Cannot bind an API on top of window.${key}`);
@@ -8,7 +8,7 @@ export function startMainWorld(): void {
   });
 }
 
-/** docs/api/context-bridge.md, "API": all but functions are copied and frozen. */
+/** docs/api/context-bridge.md, "API": all values except functions are copied and frozen. */
 function freeze(value: unknown): unknown {
   if (typeof value === 'object' && value !== null) Object.values(value).forEach(freeze);
   return Object.freeze(value);

@@ -7,7 +7,7 @@ import { followUser } from './user.ts';
 
 type Listener = Parameters<IpcRenderer['on']>[1];
 
-/** What a sandboxed preload script may `require`. */
+/** Provides the modules that a sandboxed preload script can `require`. */
 export function startPreloadWorld(): void {
   const world = globalThis as unknown as PreloadWorld;
   const crossing = new Crossing(PRELOAD_WORLD, MAIN_WORLD);
@@ -36,7 +36,7 @@ export function startPreloadWorld(): void {
     for (const listener of listeners.get(channel) ?? []) listener(event, ...args);
   };
   world.electronRequire = (name) => {
-    // docs/tutorial/sandbox.md, "Preload scripts": there are a few more, which the app does not use.
+    // docs/tutorial/sandbox.md, "Preload scripts": Electron offers a few more modules, which the app does not use.
     if (name === 'electron') return electron;
     throw new Error(`module not found: ${name}`);
   };

@@ -1,4 +1,4 @@
-/** What the user does to the page, of which Electron tells the app. */
+/** Captures the user input that Electron reports to the app. */
 import type { ContextMenuParams, Input } from 'electron';
 
 export type TellUser = (channel: 'context-menu' | 'before-input-event', details: object) => void;

@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
 
-/** What a screen reader, a keyboard or weak eyes would stumble over in what is shown now; empty if nothing. */
+/** Returns the accessibility violations that axe finds in the current page. */
 export async function stumbles(page: Page, part = ':root'): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   return page.evaluate(async (part) => {
@@ -13,18 +13,18 @@ export async function stumbles(page: Page, part = ':root'): Promise<string[]> {
   }, part);
 }
 
-/** Of a dialog that is open, or about to be. test/support/dialogs.test.ts sees to it that none is left out. */
+/** Checks a dialog that is open or opening. test/support/dialogs.test.ts ensures that every dialog is checked. */
 export async function expectAccessible(page: Page, dialog: string): Promise<void> {
   const part = `dialog[open][data-testid=${dialog}]`;
   await expect(page.locator(part)).toBeVisible();
-  // Half faded in, its texts have too little contrast.
+  // Wait for the fade-in, during which the text has too little contrast.
   await page
     .locator(part)
     .evaluate((box) => Promise.all(box.getAnimations().map((one) => one.finished)));
   expect(await stumbles(page, part), dialog).toEqual([]);
 }
 
-/** Controls in the page, or in the dialog over it, that no scrolling brings to where a click meets them. */
+/** Returns the controls in the page or the open dialog that cannot be scrolled to a clickable position. */
 export function outOfReach(page: Page): Promise<string[]> {
   return page.evaluate(() => {
     const controls = (document.querySelector('dialog[open]') ?? document).querySelectorAll(
@@ -33,7 +33,7 @@ export function outOfReach(page: Page): Promise<string[]> {
     const isMet = (control: Element) => {
       control.scrollIntoView({ block: 'nearest', inline: 'nearest' });
       const { left, top, width, height } = control.getBoundingClientRect();
-      // At its ends as well: half of a button is covered before its middle is.
+      // Check near the edges too, because a button can be partly covered while its center is not.
       return [0.1, 0.5, 0.9].every((share) => {
         const hit = document.elementFromPoint(left + width * share, top + height / 2);
         return hit !== null && (control.contains(hit) || hit.closest('label')?.contains(control));
@@ -47,7 +47,7 @@ export function outOfReach(page: Page): Promise<string[]> {
   });
 }
 
-/** Parts of a view that scroll sideways, and heads, sentences and buttons that are not shown whole. */
+/** Returns the parts of a view that scroll horizontally, and any truncated headers, sentences and buttons. */
 export function cutOff(page: Page): Promise<string[]> {
   return page.evaluate(() => {
     const isWide = (element: Element) =>
@@ -66,17 +66,17 @@ export function cutOff(page: Page): Promise<string[]> {
 }
 
 export interface Stop {
-  /** What has the focus. */
+  /** The name of the focused element. */
   name: string;
-  /** It shows that it has. */
+  /** True if it has a visible focus indicator. */
   isMarked: boolean;
   region: string;
 }
 
-/** So many are pressed before anybody looks where they led. */
+/** The number of Tab presses between checks of the result. */
 const TABS_AT_ONCE = 20;
 
-/** Presses Tab from the top of the page until it comes round, and tells where it stopped. */
+/** Presses Tab from the top of the page until the focus wraps around, and returns the tab stops. */
 export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
   await page.evaluate(() => {
     const walk = { stops: [] as Stop[], isRound: false };
@@ -88,7 +88,7 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
       const isClear = /, 0\)$|transparent/.test(outlineColor);
       return outlineStyle !== 'none' && Number.parseFloat(outlineWidth) >= 1 && !isClear;
     };
-    // Where a click was is where Tab begins: at the top it begins from an element of its own there.
+    // Tabbing starts from the last click, so focus a temporary element to start from the top.
     const top = document.createElement('button');
     document.body.prepend(top);
     top.focus();

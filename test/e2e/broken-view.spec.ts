@@ -1,7 +1,7 @@
 import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
 
-/** The chunk of the leases view, as it was built, with a defect planted: its first run throws. */
+/** The test injects a bug into the built chunk of the leases view, so that its first run throws. */
 const CHUNK = /\/assets\/.*\.js$/;
 const MARK = 'leases-grant';
 
@@ -30,7 +30,7 @@ test(
     expect(planted).toBe(1);
     await screenshots(page, 'view-broke');
 
-    // The rest goes on.
+    // The rest of the app keeps working.
     await goTo(page, 'overview');
     await healthy(page);
     await expect(page.getByTestId('nodes')).toBeVisible();

@@ -10,12 +10,12 @@ test('the first run brings up three nodes and shows them', ownApp, async ({ page
   }
   await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
   await expect(page.locator('[data-testid^="node-"][data-role="follower"]')).toHaveCount(2);
-  // What the app saw before the view was opened is in its plots already.
+  // The charts include data collected before the view was opened.
   await expect(page.getByTestId('activity').getByRole('img').first()).toBeVisible();
   await expect(page.getByTestId('activity')).toContainText('Measured since');
   await screenshots(page, 'overview');
 
-  // What a new user can do is offered until that is closed.
+  // The getting-started suggestions are shown until they are dismissed.
   await page.getByTestId('first-samples').click();
   await expect(page.getByTestId('key-row').first()).toContainText('/config/eu/checkout/currency');
   await goTo(page, 'overview');
@@ -53,11 +53,11 @@ test('a killed leader is replaced within seconds while the app stays usable, and
   await expect(page.getByTestId(`node-${before}`)).toHaveAttribute('data-role', 'follower');
   await healthy(page);
 
-  // One that is paused is resumed, wherever that is offered.
+  // Every start button of a paused node offers to resume it.
   await withNode(page, before, 'pause');
   await expect(page.getByTestId('primary-start-node')).toHaveText(`Resume ${before}`);
   await expect(page.getByTestId(`start-${before}`)).toHaveText('Resume');
-  // A question that stands meanwhile stays true.
+  // An open confirmation stays up to date when the cluster changes.
   await withNode(page, before === 'n1' ? 'n2' : 'n1', 'stop');
   await expect(page.getByTestId('confirm')).toContainText('will lose quorum: 1 of 3');
   await page.getByTestId('primary-start-node').click();
@@ -73,14 +73,14 @@ test(
     await goTo(page, 'overview');
     for (const name of ['n1', 'n2']) {
       await withNode(page, name, 'kill');
-      // Losing the quorum asks first.
+      // An action that loses quorum needs confirmation.
       if (name === 'n2') await page.getByTestId('confirm-do').click();
       await expect(page.getByTestId(`node-${name}`)).toHaveAttribute('data-role', 'down');
     }
     await expect(page.getByTestId('cluster-health')).toHaveAttribute('data-health', 'noQuorum');
     await expect(page.getByTestId('quorum-help')).toBeVisible();
     await screenshots(page, 'no-quorum');
-    // Its keys can be read, as the last node has them, and not be written.
+    // Keys can be read from the last node's local state, but not written.
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-stale')).toBeVisible();
     await page.getByTestId('key-row').click();
@@ -90,7 +90,7 @@ test(
     await page.getByTestId('keys-stale').getByRole('button').click();
     await page.getByTestId('primary-start-node').click();
     await expect(page.locator('[data-testid^="node-"][data-role="leader"]')).toHaveCount(1);
-    // The time without a leader is still to be seen, and who led when stands with Raft.
+    // The outage is still shown, and the Raft view has the leadership history.
     await expect(page.getByTestId('service-note')).toContainText(/with (one|\d+) outage/);
     await page.getByTestId('service').getByRole('button').click();
     await expect(page.getByTestId('raft-timeline')).toBeVisible();

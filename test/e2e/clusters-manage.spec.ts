@@ -33,7 +33,7 @@ test(
     await page.getByTestId('clone-do').click();
     await expect(page.getByTestId('rail-dev-copy')).toHaveAttribute('aria-current', 'page');
     await healthy(page);
-    // An open question does not pass on to the cluster that the page goes to.
+    // An open confirmation does not carry over to the next cluster.
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-remove').click();
     await expect(page.getByTestId('remove-cluster')).toContainText('Remove dev-copy');
@@ -50,7 +50,7 @@ test(
     expect((await client.get('/shared')).kvs[0]?.value.toString()).toBe('from dev');
     other.close();
 
-    // Past its neighbour, and there after a reload.
+    // The cluster moves past its neighbor, and the order survives a reload.
     const rail = page.locator('.rail [data-testid^="rail-"]');
     await expect(rail.first()).toHaveAttribute('data-testid', 'rail-dev');
     await page.getByTestId('cluster-menu').click();

@@ -10,7 +10,7 @@ import { endpoints, expect, goTo, healthy, screenshots, test } from './fixtures.
 
 if (!hasEtcd) console.warn('SKIPPED: a local cluster of etcd. It is not on PATH.');
 
-/** Runs the command that the page shows, and ends it; answers what it said and its first endpoint. */
+/** Runs the displayed command and stops it. Returns its first endpoint and its exit code. */
 async function runShown(command: string): Promise<{ endpoint: string; code: number | null }> {
   const [, ...args] = command.split(' ');
   const child = spawn(process.execPath, [RAFTDECK, ...args, '--json'], {
@@ -40,7 +40,7 @@ test(
     await page.getByTestId('local-nodes').getByText('1', { exact: true }).click();
     await page.getByTestId('local-port').fill(String(port));
     await page.getByTestId('local-more').click();
-    // What stands under the choice is about the chosen one.
+    // The options below the selector describe the selected engine.
     const options = page.getByTestId('local-options');
     const found = page.getByRole('radio', { name: /^etcd 3/ });
     await expect(found).toBeVisible();
@@ -80,7 +80,7 @@ test(
     await goTo(page, 'logs');
     await expect(page.getByTestId('view-logs')).toContainText(/ready to serve|serving/);
 
-    // Stopping says what it does first.
+    // Stopping first explains its effect.
     await page.getByTestId('cluster-menu').click();
     await page.getByTestId('menu-stop').click();
     await expect(page.getByTestId('remove-cluster')).toContainText(
@@ -136,7 +136,7 @@ test('a binary that is not etcd is rejected with the reason', inFull, async ({ p
   await page.getByTestId('local-engine-path').fill(process.execPath);
   await page.getByTestId('local-engine-check').click();
   await expect(page.getByTestId('local-options')).toContainText('is not etcd');
-  // Whoever starts without a check is told the same, and nothing is made.
+  // Starting without a check shows the same error and creates nothing.
   await page.getByTestId('local-name').fill('wrong');
   await page.getByTestId('local-start').click();
   await expect(page.getByTestId('add-screen')).toContainText('is not etcd');

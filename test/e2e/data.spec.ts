@@ -6,7 +6,7 @@ import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 
 const hasEtcdctl = onPath('etcdctl');
 
-/** Puts with a client that is not ours where there is one. */
+/** Writes a key, with etcdctl if it is installed. */
 async function put(endpoint: string, key: string, value: string): Promise<void> {
   if (hasEtcdctl) {
     expect(etcdctl([endpoint], 'put', key, value)).toMatchObject({ code: 0, stdout: 'OK\n' });
@@ -74,7 +74,7 @@ test('keys: create, find by prefix, edit, delete; every node has what was writte
   await expect(page.getByTestId('key-row').filter({ hasText: '/config/0' })).toBeVisible();
   await screenshots(page, 'keys');
   await page.getByTestId('keys-search').fill('/app/');
-  // Not the first row: until the search has answered that is another key's.
+  // Match by name, because the first row shows another key until the search returns.
   await page.getByTestId('key-row').filter({ hasText: 'settings.json' }).click();
   await expect(page.getByTestId('key-name')).toContainText('settings.json');
   await page.getByTestId('key-delete').click();

@@ -27,7 +27,7 @@ test.describe('nodes on a database', () => {
       await expect(page.getByTestId(`nav-${view}`)).toHaveCount(0);
     }
 
-    // The sixth view; of other clusters that is Raft.
+    // Database is the sixth view, where other clusters have Raft.
     await page.keyboard.press('Control+6');
     const sentence = page.getByTestId('database-sentence');
     await expect(sentence).toContainText('No recent writes.');
@@ -47,7 +47,7 @@ test.describe('nodes on a database', () => {
     isWriting = false;
     await written;
 
-    // An address from before, or of another cluster.
+    // Simulate an old URL, or one from another cluster.
     await page.evaluate("location.hash = location.hash.replace('/database', '/members')");
     await expect(page.getByTestId('view-database')).toBeVisible();
     await goTo(page, 'storage');

@@ -1,5 +1,5 @@
-// What the specs evaluate runs in a page. The build of main does not include this folder, so that
-// code without a page does not come to count on one.
+// The specs evaluate code in a page and need the DOM types. The main build excludes this folder, so that
+// main-process code cannot come to depend on the DOM.
 /// <reference lib="dom" />
 /// <reference lib="dom.iterable" />
 /// <reference lib="dom.asynciterable" />

@@ -1,5 +1,5 @@
 import { defineConfig } from '@playwright/test';
 import config, { onHost } from './playwright.config.ts';
 
-/** The whole suite in Electron's window. */
+/** Runs the whole suite in Electron. */
 export default defineConfig({ ...config, projects: onHost('electron') });

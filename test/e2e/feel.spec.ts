@@ -32,7 +32,7 @@ test('the palette: everything from the keyboard', async ({ page }) => {
   await page.keyboard.press('Escape');
   await expect(palette).toBeHidden();
 
-  // Keys by their prefix, also without the slash before it; clusters; actions of the view.
+  // The palette finds keys by prefix (the leading slash is optional), clusters and the view's actions.
   const client = new TestClient(`http://${(await endpoints(page))[0]}`);
   await client.put('/config/limits', '3');
   client.close();
@@ -42,7 +42,7 @@ test('the palette: everything from the keyboard', async ({ page }) => {
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
   await expect(page.getByTestId('key-name')).toContainText('limits');
-  // A name is soon mistyped: what takes a node away asks first, and the question has the focus.
+  // Names are easy to mistype, so stopping a node opens a confirmation, which takes the focus.
   await goTo(page, 'overview');
   await page.keyboard.press('Control+k');
   await page.keyboard.type('stop n3');
@@ -79,7 +79,7 @@ test(
     await expect(page.getByTestId('leases-view')).toBeVisible();
     await expect(main).toBeFocused();
     expect(await main.evaluate(isMarked)).toBe(true);
-    // In the palette Tab goes on in the list, and what stands behind it is left alone.
+    // In the palette, Tab moves through the list and does not reach the page behind it.
     await page.keyboard.press('Control+k');
     const chosen = page.getByTestId('palette').getByRole('option', { selected: true });
     const first = await chosen.innerText();
@@ -92,7 +92,7 @@ test(
     await page.keyboard.press('Escape');
     await expect(page.getByTestId('palette')).toBeHidden();
     await expect(page.getByTestId('leases-view')).toBeVisible();
-    // There the arrow keys walk the list at once.
+    // In the keys view, the arrow keys work in the list immediately.
     await page.keyboard.press('Control+2');
     await expect(page.getByTestId('key-row')).toHaveCount(1);
     await page.keyboard.press('ArrowDown');
@@ -106,7 +106,7 @@ test(
     const pane = page.getByTestId('watch-pane');
     await expect(pane).toBeFocused();
     expect(await pane.evaluate(isMarked)).toBe(true);
-    // The button goes with its watch: the part that it stood in has the focus, and not the next button.
+    // The button disappears with its watch. The focus moves to its container, not to the next button.
     await page.keyboard.press('w');
     await page.keyboard.type('/b/');
     await page.keyboard.press('Enter');
@@ -139,7 +139,7 @@ test(
     await expect(sheet).toBeHidden();
     await expect(page.getByRole('form', { name: 'New watch' })).toBeHidden();
     await expect(page.getByTestId('watch-session')).toHaveCount(1);
-    // The focus is where it was: Space still pauses.
+    // The focus has not moved, so Space still pauses.
     await page.keyboard.press('Space');
     await expect(page.getByTestId('watch-status')).toHaveText('Paused');
   },
@@ -174,7 +174,7 @@ test(
         view,
       ).toEqual([]);
       const regions = new Set(stops.map((stop) => stop.region));
-      // Notes and logs may have nothing to press; the parts around them always have.
+      // Notes and logs may have no controls, but the surrounding regions always do.
       for (const region of ['title', 'rail', 'nav']) expect(regions).toContain(region);
     }
     await goTo(page, 'watch');
@@ -183,7 +183,7 @@ test(
     await expect(page.locator('main :focus')).toBeVisible();
     await page.keyboard.press('Shift+F6');
     await expect(page.getByTestId('nav-watch')).toBeFocused();
-    // After a change of view the keyboard is in it, not at the page's top.
+    // After switching views, the focus is in the new view, not at the top of the page.
     await page.keyboard.press('F6');
     await page.keyboard.press('Control+2');
     await expect(page.locator('.view h1')).toHaveText('Keys');
@@ -261,7 +261,7 @@ test(
     await page.getByTestId('lease-row').first().click();
     await expect(page.getByTestId('lease-drawer')).toBeVisible();
     await check('a lease');
-    // Two watches, one above the other, and an event of one of them.
+    // Open two stacked watches and an event in one of them.
     await goTo(page, 'watch');
     await page.getByTestId('watch-key').press('Enter');
     await page.getByTestId('watch-new').click();
@@ -287,7 +287,7 @@ test(
       await check(testid);
       await page.keyboard.press('Escape');
     }
-    // A dialog that scrolls begins in its first field all the same.
+    // A dialog that scrolls still focuses its first field.
     await page.setViewportSize({ width: 640, height: 400 });
     await page.getByTestId('keys-new').click();
     await expect(page.getByTestId('create-key')).toBeFocused();
@@ -333,7 +333,7 @@ test(
     await expect(page.getByTestId('keys-list')).toBeFocused();
     await expect(page.getByTestId('key-name')).toContainText('/large/name');
 
-    // An edit that changed nothing ends with Esc, and the arrow keys stay with the list.
+    // Esc closes an unchanged edit, and the arrow keys still control the list.
     await page.keyboard.press('e');
     await expect(editor).toBeFocused();
     await page.keyboard.press('Escape');
@@ -342,7 +342,7 @@ test(
     expect(await textAt('/large/text')).toBeUndefined();
     expect(await textAt('/large/name')).toBe('after');
 
-    // The last key that is listed takes the list with it: one goes on with another prefix.
+    // Deleting the last listed key removes the list, so the focus moves to the prefix field.
     await page.keyboard.press('Delete');
     await page.getByRole('button', { name: 'Delete key' }).press('Enter');
     await expect(page.getByTestId('keys-search')).toBeFocused();
@@ -367,7 +367,7 @@ test('while Japanese is typed, Esc belongs to the conversion', inFull, async ({ 
       selectionStart: 2,
       selectionEnd: 2,
     });
-    // As an input method passes it on: without doing anything itself.
+    // Send Escape as an input method forwards it, with key code 229 and no action of its own.
     const press = { type: 'rawKeyDown', key: 'Escape', windowsVirtualKeyCode: 229 } as const;
     await input.send('Input.dispatchKeyEvent', press);
     await input.send('Input.insertText', { text: '鍵' });
@@ -411,7 +411,7 @@ test(
           value: number;
           sources: { node: Node | null }[];
         })[]) {
-          // A notice or a detail that someone asked for may move things; nothing else may.
+          // Only a notice or a detail that the user requested may shift the layout.
           if (entry.hadRecentInput || entry.value < 0.001) continue;
           const nodes = entry.sources.map(({ node }) => node?.parentElement?.className).join(', ');
           shifts.push(`${entry.value.toFixed(4)} ${nodes}`);
@@ -431,7 +431,7 @@ test(
   },
 );
 
-/** Names of the field and of our own that stay as they are in every language. */
+/** Technical terms and our own names that are never translated. */
 const KEPT =
   /^(?:etcd|etcdctl|Raft|Raftdeck|PUT|DEL|JSON|TypeScript|Esc|Enter|Ctrl|Space|Shift|Tab|Home|End|PageUp|PageDown|MiB|KiB|GiB|B|ms|n\d|dev|De|zh|English|ID|TTL|API|F6|K|W|endpoints|prefix|prev|kv|watch|put|hello|example|leader|learner|follower|shell|bash|zsh|PowerShell|cmd)$/i;
 
@@ -444,7 +444,7 @@ test('English and Chinese are switched live, wherever one is', inFull, async ({ 
   await page.keyboard.type('简体');
   await page.keyboard.press('Enter');
   await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
-  // The stream was not opened anew by it.
+  // Switching the language did not reopen the stream.
   await expect(page.getByTestId('watch-status')).toHaveText('实时');
   await expect(page.getByTestId('nav-watch')).toContainText('监听');
   const english = () =>

@@ -13,17 +13,17 @@ import { createDev, SharedApp } from './shared-app.ts';
 
 export { expect };
 
-/** What may be said on the console without being a defect. */
+/** Console errors that do not indicate a bug. */
 const HARMLESS = [/favicon/, /net::ERR_CONNECTION_REFUSED/, /WebSocket connection to .* failed/];
 
 type Where = 'a local cluster' | 'a remote etcd';
 
-/** A cluster to work on, and who writes to it from outside of the app. */
+/** The cluster under test, with a client that writes to it from outside the app. */
 interface Target {
-  /** Its client addresses, as etcdctl takes them. */
+  /** The client addresses, in etcdctl's format. */
   nodes: string[];
   client: TestClient;
-  /** Where it is a remote one. */
+  /** Set if the target is a remote etcd. */
   etcd?: TestMember;
 }
 
@@ -35,15 +35,15 @@ interface Fixtures {
   /** For `ownApp` tests: the app creates `dev` itself, with the election timeout that users get. */
   firstRun: boolean;
   target: Target;
-  /** Writes to the target, and is not ours. */
+  /** A third-party client connected to the target. */
   etcd3: Etcd3;
 }
 
-/** For a test that ends the app, changes `dev` for good, or counts revisions from the first: its second argument. */
+/** Pass as the second argument of a test that stops the app, changes `dev` permanently or needs revisions from 1. */
 export const ownApp = { tag: '@own-app' };
 
 /**
- * A test names what it needs, and has it when it begins:
+ /**
  *
  *     test('a key is listed', async ({ page, target: { client } }) => {
  *       await client.put('/a', '1');
@@ -107,8 +107,8 @@ export const test = base.extend<Fixtures, { shared: SharedApp }>({
 });
 
 /**
- * The same tests with a `target` of either kind, for what the page does with an etcd of others in another way than with
- * its own nodes. That both answer the app alike is for the matrix to show.
+ * Defines the same tests for a local and a remote `target`. Use it where the UI treats a remote etcd differently from
+ * its own nodes; the matrix checks that both respond alike.
  */
 export function onEachKind(title: string, define: () => void): void {
   for (const where of ['a local cluster', 'a remote etcd'] as const) {
@@ -122,7 +122,7 @@ export function onEachKind(title: string, define: () => void): void {
 
 type Health = 'healthy' | 'degraded';
 
-/** Waits until the cluster on show serves; `degraded`: with an alarm, or a member down. */
+/** Waits until the displayed cluster has this health. `degraded` means an alarm or a member that is down. */
 export async function healthy(page: Page, health: Health = 'healthy'): Promise<void> {
   await expect(page.getByTestId('cluster-health')).toHaveAttribute('data-health', health, {
     timeout: 60_000,
@@ -144,18 +144,18 @@ export async function addRemote(
   await healthy(page, health);
 }
 
-/** Until its code is loaded a view has no shortcuts. */
+/** Opens a view and waits for its code to load, because its shortcuts do not work before that. */
 export async function goTo(page: Page, view: string): Promise<void> {
   await page.getByTestId(`nav-${view}`).click();
   const isThere = `:has([data-testid=nav-${view}][aria-current]):not(:has(.view[aria-busy=true]))`;
   await page.locator(`body${isThere}`).waitFor();
 }
 
-/** etcd takes 128 in one transaction. */
+/** etcd allows 128 operations per transaction. */
 const PUTS_PER_TXN = 125;
 const WRITERS = 16;
 
-/** Writes many keys at once; `pairOf` tells the key and the value of each. */
+/** Writes many keys concurrently. `pairOf` returns each key and value. */
 export async function putMany(
   client: TestClient,
   count: number,
@@ -171,14 +171,14 @@ export async function putMany(
         const put = { key: Buffer.from(key), value: Buffer.from(value) };
         return { request: { $case: 'requestPut' as const, value: put } };
       });
-      // While a leader is chosen it is refused.
+      // Writes are rejected during an election.
       await expect(async () => client.txn({ success })).toPass();
     }
   };
   await Promise.all(Array.from({ length: WRITERS }, write));
 }
 
-/** What the menu of a node in the overview offers. */
+/** Runs an action from a node's menu in the overview. */
 export async function withNode(
   page: Page,
   node: string,
@@ -195,13 +195,13 @@ export async function endpoints(page: Page): Promise<string[]> {
   return [...text.matchAll(/127\.0\.0\.1:\d+/g)].map(([address]) => address);
 }
 
-/** What a copied command prints, to whom `raftdeck` is on PATH. Throws what it complains about. */
+/** Runs a copied command with `raftdeck` on PATH and returns its output. Throws with its stderr if it fails. */
 export function inShell(line: string, cwd: string = ROOT): string {
   const env = { ...process.env, PATH: `${join(ROOT, 'bin')}:${process.env.PATH}` };
   return execFileSync('bash', ['-c', line], { encoding: 'utf8', cwd, env });
 }
 
-/** What a copied program prints. It stands in the project, or it would not find its packages. */
+/** Runs a copied program and returns its output. The file is inside the project so that its imports resolve. */
 export function asProgram(source: string, name: string, cwd: string = ROOT): string {
   const folder = join(ROOT, 'test-output');
   mkdirSync(folder, { recursive: true });
@@ -217,14 +217,14 @@ export function asProgram(source: string, name: string, cwd: string = ROOT): str
 
 export type Language = 'etcdctl' | 'raftdeck' | 'TypeScript';
 
-/** What the page has copied, with no other permission than what the app gives it: only to look is the test's own. */
+/** Returns the clipboard text. The test grants permissions only for reading it, after the page has copied. */
 export async function copied(page: Page): Promise<string> {
   const origin = await page.evaluate<string>('location.origin');
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write'], { origin });
   return page.evaluate('navigator.clipboard.readText()');
 }
 
-/** Copies what stands beside an action as code, and runs it in a folder. */
+/** Copies the code snippet shown beside an action and runs it in `cwd`. */
 export async function runCode(
   page: Page,
   testid: string,
@@ -232,7 +232,7 @@ export async function runCode(
   cwd?: string,
 ): Promise<string> {
   const code = page.getByTestId(testid);
-  // To count does not wait.
+  // `count()` does not wait.
   await expect(code).toBeVisible();
   const choice = code.getByRole('radio', { name: language });
   if ((await choice.count()) > 0) await choice.click();
@@ -243,7 +243,7 @@ export async function runCode(
 
 const SCREENS = join(ROOT, 'test-output', 'screens');
 
-/** Keeps pictures of the page in both themes and at both sizes, for people to look at. `npm test` takes none. */
+/** Saves screenshots in both themes and both sizes for manual review. `npm test` takes none. */
 export async function screenshots(page: Page, name: string): Promise<void> {
   if (process.env.SCREENSHOTS === 'off') return;
   for (const theme of ['light', 'dark'] as const) {
@@ -260,6 +260,6 @@ export async function screenshots(page: Page, name: string): Promise<void> {
   await page.setViewportSize({ width: 1280, height: 800 });
 }
 
-/** A number as the page may write it: the apps that tests share get past revision 1,000. */
+/** Matches a number with optional thousands separators, because shared apps get past revision 1,000. */
 export const numberText = (n: number): RegExp =>
   new RegExp(`(?<!\\d)${String(n).replace(/\B(?=(\d{3})+$)/g, ',?')}(?!\\d)`);

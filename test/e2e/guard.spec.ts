@@ -9,12 +9,12 @@ test('a guarded cluster requires its name for destructive actions only', async (
   await page.getByTestId('cluster-menu').click();
   await page.getByTestId('menu-guard').click();
   await expect(page.getByTestId('guarded')).toBeVisible();
-  // It outlives the page.
+  // The setting survives a reload.
   await page.reload();
   await healthy(page);
   await expect(page.getByTestId('guarded')).toBeVisible();
 
-  // Writing a key asks for nothing.
+  // Writing a key needs no confirmation.
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();
   await page.getByTestId('create-key').fill('/more');
@@ -22,7 +22,7 @@ test('a guarded cluster requires its name for destructive actions only', async (
   await page.getByTestId('create-submit').click();
   await expect(page.getByTestId('create-dialog')).toBeHidden();
 
-  // Killing a node does, and is not done without.
+  // Killing a node needs confirmation.
   await goTo(page, 'overview');
   await withNode(page, 'n1', 'kill');
   const dialog = page.getByTestId('guard-dialog');
@@ -43,7 +43,7 @@ test('a guarded cluster requires its name for destructive actions only', async (
   await page.keyboard.press('Enter');
   await expect(page.getByTestId('node-n1')).toHaveAttribute('data-role', 'down');
 
-  // Taking the guard off wants the name, too.
+  // Disabling confirmation also requires typing the name.
   await page.getByTestId('cluster-menu').click();
   await page.getByTestId('menu-unguard').click();
   await expect(dialog).toContainText('will no longer require confirmation');

@@ -15,7 +15,7 @@ import { appEnv, RAFTDECK, ROOT } from '../support/cluster.ts';
 
 const STAND_IN = join(ROOT, 'test', 'electron', 'electron');
 
-/** Electron's executable where it was downloaded, else what stands for it. Never downloads it. */
+/** Returns Electron's executable if it is installed, otherwise the stand-in. Never downloads Electron. */
 export function electronBinary(): string {
   const root = dirname(createRequire(import.meta.url).resolve('electron/package.json'));
   const pathFile = join(root, 'path.txt');
@@ -33,7 +33,7 @@ export default function buildStandIn(): void {
 
 export interface RunningApp {
   page: Page;
-  /** Where it runs in Electron. */
+  /** Set if the app runs in Electron. */
   electron?: ElectronApplication;
   close(): Promise<void>;
 }
@@ -50,7 +50,7 @@ const CHROMIUM_ARGS = [
   '--disable-quic',
 ];
 
-/** Chromium without a window never hides a page. */
+/** Simulates a visibility change, because headless Chromium never hides a page. */
 export async function hide(page: Page, hidden: boolean): Promise<void> {
   await page.evaluate(`
     Object.defineProperty(document, 'hidden', { value: ${hidden}, configurable: true });
@@ -66,7 +66,7 @@ export async function launchApp(project: string, dataDir: string): Promise<Runni
 
 const windows = new WeakMap<Page, ElectronApplication>();
 
-/** The Electron that shows a page; undefined for a browser's. */
+/** Returns the Electron app that shows a page, or undefined for a browser page. */
 export const electronOf = (page: Page): ElectronApplication | undefined => windows.get(page);
 
 async function launchElectron(dataDir: string): Promise<RunningApp> {
@@ -88,7 +88,7 @@ async function launchElectron(dataDir: string): Promise<RunningApp> {
     electron,
     async close() {
       await electron.close();
-      // The app may go on without what the stand-in lacks.
+      // The app may swallow the error about an API that the stand-in lacks.
       if (said.includes('test/electron ')) throw new Error(said);
     },
   };
@@ -143,13 +143,13 @@ export async function closeChromium(): Promise<void> {
   await browser?.close();
 }
 
-/** The app's page, with a profile of its own. */
+/** Opens the app's page in a new browser profile. */
 export async function openInBrowser(served: Served): Promise<RunningApp> {
   const context = await (await openChromium()).newContext({
     viewport: VIEWPORT,
-    // Pictures between two states cost a tenth of the time. Electron's window has them.
+    // Animations take a tenth of the test time. The Electron tests keep them.
     reducedMotion: 'reduce',
-    // A browser with a window lets a page copy whatever its user asks it to.
+    // A headed browser lets a page write to the clipboard on a user action.
     permissions: ['clipboard-write'],
   });
   const page = await context.newPage();

@@ -18,12 +18,12 @@ test.describe('bulk operations', () => {
     await expect(page.getByTestId('keys-say')).toContainText(`${KEYS}`);
     const form = page.getByTestId('bulk-form');
 
-    // Everything below the prefix is moved, except what is in the way.
+    // All keys under the prefix are moved, except those whose destination exists.
     await page.getByTestId('keys-more').click();
     await page.getByTestId('menu-bulk-move').click();
     await expect(page.getByTestId('bulk-from')).toHaveValue('/old/');
     await expect(page.getByTestId('bulk-to')).toBeFocused();
-    // Nothing is wrong before anything was typed.
+    // No error is shown before the user types.
     await expect(form.getByRole('alert')).toHaveCount(0);
     await page.getByTestId('bulk-to').fill('/new/');
     await page.getByTestId('bulk-to').press('Enter');
@@ -42,7 +42,7 @@ test.describe('bulk operations', () => {
     expect([count('/old/'), count('/new/')]).toEqual([KEYS, 1]);
     await page.getByTestId('bulk-close').click();
 
-    // A deletion leaves alone what has changed since it was checked.
+    // A deletion skips keys that changed after the preview.
     await page.getByTestId('keys-more').click();
     await page.getByTestId('menu-bulk-delete').click();
     await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS} keys will be deleted`);
@@ -58,7 +58,7 @@ test.describe('bulk operations', () => {
     await page.keyboard.press('Escape');
     await expect(form).toHaveCount(0);
 
-    // Marked keys are put on a lease.
+    // Attach the selected keys to a lease.
     const granted = etcdctl(nodes, 'lease', 'grant', '600').stdout;
     const lease = /lease ([0-9a-f]+) granted/.exec(granted)?.[1] as string;
     const rows = page.getByTestId('key-row');
@@ -81,7 +81,7 @@ test.describe('bulk operations', () => {
     expect(count('/old/')).toBe(KEYS);
     await page.getByTestId('bulk-close').click();
 
-    // A lease that is not there: said, and nothing is done.
+    // An unknown lease is reported, and nothing changes.
     await rows.nth(2).getByRole('checkbox').check();
     await page.getByTestId('keys-marked-more').click();
     await page.getByTestId('menu-bulk-lease').click();
@@ -93,7 +93,7 @@ test.describe('bulk operations', () => {
     await expect(outcome).toContainText('No keys were changed');
     await page.getByTestId('bulk-close').click();
 
-    // Folders of the tree are marked whole, beside single keys.
+    // Entire folders can be selected in the tree, along with single keys.
     for (const name of ['a/1', 'a/2', 'b/1', 'b/2', 'c/1', 'one', 'two'])
       await client.put(`/tree/${name}`, name);
     await page.getByTestId('keys-search').fill('/tree/');
@@ -101,7 +101,7 @@ test.describe('bulk operations', () => {
     const line = (text: string) => page.getByTestId('tree-row').filter({ hasText: text });
     for (const name of ['a/', 'b/', 'one']) await line(name).getByRole('checkbox').check();
     await expect(page.getByTestId('keys-marked')).toContainText('2 folders, 1 key');
-    // One key is taken out of its folder, which is marked in part then.
+    // Deselecting one key leaves its folder partly selected.
     await line('a/').click();
     await page.getByRole('checkbox', { name: '/tree/a/1' }).uncheck();
     await expect(line('a/').getByRole('checkbox')).toBeChecked({ indeterminate: true });

@@ -32,7 +32,7 @@ async function write(page: Page, testid: string, text: string): Promise<void> {
   await page.keyboard.insertText(text);
 }
 
-/** Runs a line as someone who pastes it into a terminal. */
+/** Returns the key's mod revision, or 0 if the key does not exist. */
 async function revisionOf(client: Etcd3, key: string): Promise<number> {
   const { kvs } = await client.get(key).exec();
   return Number(kvs[0]?.mod_revision ?? 0);
@@ -159,7 +159,7 @@ test.describe('the detail of a key', () => {
     await page.getByTestId('key-edit').click();
     await write(page, 'draft-input', 'a:   1\nb: [1\n');
     await expect(page.getByTestId('draft-issue')).toBeVisible();
-    // Who saves is told so, too.
+    // The save review shows the problem too.
     await page.getByTestId('draft-save').click();
     await expect(page.getByTestId('review-diff')).toBeVisible();
     await expect(page.getByTestId('draft-issue')).toBeVisible();
@@ -173,7 +173,7 @@ test.describe('the detail of a key', () => {
     await expect(page.getByTestId('value-pane')).toBeVisible();
     expect(await client.get('/e/app.yaml')).toBe('a: 1\nb:\n- y\n');
 
-    // No review any more, and what was on one line stays on one line.
+    // The review is now skipped, and a single-line value stays on one line.
     await show(page, '/e/one-line.json');
     await page.getByTestId('key-edit').click();
     await expect(input).toContainText('"maxAttempts": 3,');
@@ -200,7 +200,7 @@ test.describe('the detail of a key', () => {
       await expect(page.getByTestId('key-row').filter({ hasText: 'kept' })).toContainText(
         /edited|已编辑/,
       );
-      // Someone else writes: the edit knows that it is behind.
+      // Another client writes, and the editor reports that the draft is outdated.
       await client.put('/d/kept').value('two');
       await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
       await expect(page.getByTestId('draft-newer')).toBeVisible();
@@ -235,12 +235,12 @@ test.describe('the detail of a key', () => {
       await expect(page.getByTestId('key-conflict')).toBeVisible();
       await expect(page.getByTestId('merge-block')).toHaveCount(3);
       await expect(page.getByTestId('merge-save')).toHaveAttribute('aria-disabled', 'true');
-      // What does not clash is in the result already.
+      // Changes that do not conflict are already merged.
       const result = page.getByTestId('merge-result');
       await expect(result).toContainText('"deadlineMs": 9000');
       await expect(result).toContainText('mine@example.com');
       await screenshots(page, 'detail-merge');
-      // Whoever comes to the buttons of a change sees its texts.
+      // When a change's buttons are in view, its texts are too.
       for (const size of [
         { width: 1000, height: 700 },
         { width: 640, height: 400 },
@@ -260,7 +260,7 @@ test.describe('the detail of a key', () => {
       await conflict.getByRole('radio').first().click();
       await expect(result).toContainText('"maxAttempts": 4,');
       await expect(page.getByTestId('merge-save')).not.toHaveAttribute('aria-disabled', 'true');
-      // Tab passes through the result, and writes nothing.
+      // Tab moves through the result without inserting anything.
       const merged = await result.innerText();
       await result.click();
       await page.keyboard.press('Tab');
@@ -273,7 +273,7 @@ test.describe('the detail of a key', () => {
       await page.keyboard.press('Backspace');
       await expect(page.getByTestId('merge-issue')).toBeHidden();
       await screenshots(page, 'detail-merge-decided');
-      // A third one writes before it is saved: that opens a merge again, in which nothing clashes.
+      // A third write before the save opens another merge, which has no conflicts.
       await client.put(key).value(pretty({ ...CHECKOUT, maxAttempts: 4, deadlineMs: 9500 }));
       await page.getByTestId('merge-save').click();
       await expect(page.getByTestId('merge-block').filter({ hasText: '9500' })).toBeVisible();
@@ -306,12 +306,12 @@ test.describe('the detail of a key', () => {
       await expect(rows.first()).toContainText(/39/);
       await expect(page.getByTestId('history-diff')).toContainText('"maxAttempts": 40,');
       await screenshots(page, 'detail-history');
-      // In a small window the difference has the width of the pane.
+      // In a small window, the diff takes the full width of the pane.
       await page.setViewportSize({ width: 1000, height: 700 });
       const room = async () => (await page.getByTestId('history-diff').boundingBox())?.width;
       await expect.poll(room).toBeGreaterThan(300);
       await page.setViewportSize({ width: 1280, height: 800 });
-      // Down to the creation, and behind it.
+      // Go to the key's creation and beyond it.
       await page.getByTestId('history-list').focus();
       await page.keyboard.press('End');
       await page.keyboard.press('End');
@@ -323,7 +323,7 @@ test.describe('the detail of a key', () => {
       await page.keyboard.press('End');
       await expect(page.locator('[data-testid=history-row][data-kind=delete]')).toHaveCount(1);
       await expect(page.getByTestId('history-compared')).toContainText(numberText(kept));
-      // Any two: the oldest that is left against the newest.
+      // Any two versions can be compared, here the oldest remaining and the newest.
       await page.keyboard.press('Space');
       await page.keyboard.press('Home');
       await expect(page.getByTestId('history-diff')).toContainText('"maxAttempts": 1,');
@@ -332,7 +332,7 @@ test.describe('the detail of a key', () => {
       await page.keyboard.press('End');
       await page.getByTestId('history-restore').click();
       await screenshots(page, 'detail-restore');
-      // What was asked has the keyboard, and Esc takes it back.
+      // The confirmation has the focus, and Esc cancels it.
       await expect(page.getByTestId('restore-confirm')).toBeFocused();
       await page.keyboard.press('Escape');
       await page.getByTestId('history-restore').press('Enter');
@@ -349,7 +349,7 @@ test.describe('the detail of a key', () => {
       await page.getByTestId('restore-confirm').click();
       await expect(page.getByTestId('key-version')).toHaveText('1');
       expect(await client.get(key)).toBe(value(1));
-      // It is read anew for who comes back to the window, and may be typing elsewhere by then.
+      // The history reloads when the user returns to the window, and must not take the focus from another field.
       await client.put(key).value(value(41));
       await page.getByTestId('keys-search').focus();
       await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
@@ -364,7 +364,7 @@ test.describe('the detail of a key', () => {
     async ({ page, etcd3: client }) => {
       await client.put('/c/it').value("it's");
       await show(page, '/c/it');
-      // The page has no permission for the clipboard here; as text, for these are the page's names.
+      // The page has no clipboard permission here. The script is a string because it uses the page's globals.
       await page.evaluate(
         'navigator.clipboard.writeText = async (text) => { globalThis.copied = text; }',
       );
@@ -383,7 +383,7 @@ test.describe('the detail of a key', () => {
       await page.getByTestId('menu-save-etcdctl').click();
       await expect.poll(copied).toMatch(/etcdctl .*txn/s);
       if (onPath('etcdctl')) {
-        // It does what a save does: once, and not over what has moved on since.
+        // Like a save, the command succeeds once and does not overwrite a newer value.
         const line = await copied();
         expect(inShell(line)).toContain('SUCCESS');
         expect(await client.get('/c/it')).toBe('a "new" one');
@@ -401,8 +401,8 @@ test(
   async ({ page, etcd3: client }) => {
     await client.put('/late/a.json').value('{"retries": 3}');
     await show(page, '/late/a.json');
-    // A slow page hears of a selection later than the text arrives, this one never. The fixture fails on what the
-    // page's policy has to refuse.
+    // On a slow page, selectionchange arrives after the text; here it never arrives. The fixture fails the test on any
+    // Content Security Policy violation.
     await page.evaluate(() =>
       addEventListener('selectionchange', (event) => event.stopImmediatePropagation(), true),
     );
@@ -415,7 +415,7 @@ test(
   },
 );
 
-/** A protobuf message of [field, value] pairs. */
+/** Encodes [field, value] pairs as a protobuf message. */
 function message(...fields: [number, string | number | Buffer][]): Buffer {
   return Buffer.concat(
     fields.map(([field, value]) => {

@@ -7,7 +7,7 @@ import { expect, goTo, healthy, onEachKind, putMany, screenshots, test } from '.
 const LONG_KEY = `/long/${'segment-of-a-name/'.repeat(22)}end`;
 const MEGABYTE = 1_000_000;
 
-/** Nothing is wider than the window: text that is too long ends in an ellipsis. */
+/** Checks that nothing is wider than the window. Long text must end in an ellipsis. */
 async function expectNoOverflow(page: Page): Promise<void> {
   const [content, window] = await page.evaluate<[number, number]>(
     '[document.documentElement.scrollWidth, innerWidth]',
@@ -46,7 +46,7 @@ onEachKind('odd keys of', () => {
     await expectNoOverflow(page);
     await screenshots(page, 'edge-big-value');
 
-    // What was read stays in sight, and one is told that it may be old.
+    // The loaded keys stay visible, with a warning that they may be stale.
     if (etcd === undefined) {
       await page.getByTestId('cluster-menu').click();
       await page.getByTestId('menu-stop').click();
@@ -71,7 +71,7 @@ onEachKind('odd keys of', () => {
   });
 });
 
-/** Holds the answers to calls and streams back until the returned function is called. */
+/** Delays the responses to these calls and streams until the returned function is called. */
 async function holdBack(page: Page, ...names: string[]): Promise<() => void> {
   test.skip(test.info().project.name.startsWith('electron'), 'answers are held back on a socket');
   const waiting = new Set<number>();
@@ -120,7 +120,7 @@ test(
     await enter('/a/');
     await expect(page.getByTestId('key-pane')).toContainText('former');
 
-    // So it does in the tree, and among the keys that a search finds.
+    // The same holds in the tree and in search results.
     await page.keyboard.press('t');
     await enter('/b/');
     await expect(page.getByTestId('key-pane')).toContainText('wanted');
@@ -135,7 +135,7 @@ test(
     await expect(page.getByTestId('key-pane')).toContainText('former');
     await expect(page.getByTestId('find-list')).toBeFocused();
 
-    // Who types on before the keys are there keeps the field.
+    // The field keeps the focus if the user continues typing before the keys load.
     const release = await holdBack(page, 'keys.list');
     await page.reload();
     await healthy(page);
@@ -178,14 +178,14 @@ test(
   async ({ page, target: { client } }) => {
     const name = (i: number) => `/many/${String(i).padStart(4, '0')}`;
     await putMany(client, 1_200, (i) => [name(i), '']);
-    // The first listing tells where its first page ends: the next one need not wait for a count.
+    // The first listing reports where its first page ends, so the next page need not wait for a count.
     const rows = page.getByTestId('key-row');
     await goTo(page, 'keys');
     await expect(rows.first()).toContainText(name(0));
     const counted = await holdBack(page, 'keys.count');
     await page.reload();
     await expect(rows.first()).toContainText(name(0));
-    // So far the list ends with the first page; its heads are a row, too.
+    // So far the list has only the first page. The header counts as a row.
     const list = page.getByTestId('keys-list');
     await expect(list).toHaveAttribute('aria-rowcount', '501');
     await list.focus();

@@ -11,7 +11,7 @@ import {
   test,
 } from './fixtures.ts';
 
-/** More entries than one page of a level has. */
+/** More entries than fit in one page of a folder. */
 const MANY = 450;
 
 async function fill(client: Etcd3): Promise<void> {
@@ -37,7 +37,7 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   await expect(row('plain')).toBeVisible();
   await expect(tree.getByText('/', { exact: true })).toBeVisible();
 
-  // By keyboard alone: into a folder of a folder, and to a value.
+  // Use only the keyboard to open a nested folder and a value.
   await tree.focus();
   await page.keyboard.press('Home');
   await page.keyboard.press('ArrowRight');
@@ -52,17 +52,17 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   await expect(page.getByTestId('key-name')).toContainText('/svc/checkout/owner');
   await screenshots(page, 'keys-tree');
 
-  // Folders tell how many keys they have.
+  // Folders show their key counts.
   await expect(row('checkout/').getByTestId('folder-count')).toHaveText('2');
   await expect(row('many/').getByTestId('folder-count')).toHaveText(String(MANY));
 
-  // A refresh keeps what is open, and shows what is new.
+  // A refresh keeps folders open and shows new keys.
   await client.put('/svc/checkout/added').value('1');
   await page.getByTestId('keys-refresh').click();
   await expect(row('added')).toBeVisible();
   await expect(row('owner')).toBeVisible();
 
-  // A large folder is read on as its end comes into view.
+  // A large folder loads more keys when its end scrolls into view.
   await row('many/').click();
   await expect(row('0000')).toBeVisible();
   await tree.focus();
@@ -79,7 +79,7 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   await page.getByTestId('keys-search').fill('');
   await expect(tree).toBeVisible();
 
-  // Another separator makes other folders; the choice outlives the page.
+  // Another separator gives different folders, and the choice survives a reload.
   await page.getByTestId('keys-separator').fill('y');
   await page.getByTestId('keys-separator').press('Enter');
   await expect(row('/many')).toBeVisible();
@@ -92,7 +92,7 @@ async function browseAsTree(page: Page, client: Etcd3): Promise<void> {
   await expect(row('plain')).toBeVisible();
 }
 
-/** Ranges, marks by the keyboard and the mouse, and what can be done with a row. */
+/** Tests ranges, selection by keyboard and mouse, and row actions. */
 async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   const rows = page.getByTestId('key-row');
   const marked = page.getByTestId('keys-marked');
@@ -105,7 +105,7 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await expect(rows).toHaveText([/cart.ttl/, /checkout.owner/]);
   await search.fill('plain ..');
   await expect(rows).toHaveText([/plain/]);
-  // Escape ends what an input method makes of the keys, and does not empty the field.
+  // Escape ends IME composition without clearing the field.
   const input = await page.context().newCDPSession(page);
   const typed = { text: 'かな', selectionStart: 2, selectionEnd: 2 };
   await input.send('Input.imeSetComposition', typed);
@@ -114,7 +114,7 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await input.send('Input.insertText', { text: '仮名' });
   await input.detach();
 
-  // Who goes on into the list before it is read is there when it comes.
+  // If the user moves into the list before it loads, the list has the focus once it appears.
   await search.fill('/many/');
   await search.press('ArrowDown');
   await expect(rows.first()).toContainText('0000');
@@ -131,7 +131,7 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await page.keyboard.press('Escape');
   await expect(marked).toBeHidden();
 
-  // The menu of a row, by mouse and by keyboard; what is copied does the same.
+  // The row menu opens by mouse and by keyboard, and its copied command has the same effect.
   await rows.filter({ hasText: '0003' }).click({ button: 'right' });
   await page.getByTestId('menu-row-etcdctl').click();
   expect(inShell(await copied(page))).toContain('of /many/0003');
@@ -144,7 +144,7 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await page.getByTestId('menu-row-typescript').click();
   expect(asProgram(await copied(page), 'folder')).toContain('/svc/cart/ttl');
 
-  // A folder is copied with all below it; the same as a command.
+  // Copy a folder recursively, both in the UI and with the equivalent command.
   await folder.click({ button: 'right' });
   await page.getByTestId('menu-row-copy').click();
   await page.getByTestId('bulk-to').fill('/copy/');

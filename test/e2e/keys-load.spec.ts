@@ -5,7 +5,7 @@ import { inFull } from '../support/full.ts';
 import { expect, ownApp, putMany, test } from './fixtures.ts';
 import { FREEZE_MS, type Task, tell, traceTasks } from './page-tasks.ts';
 
-/** The whole: `RAFTDECK_LOAD_KEYS=1000000 npx playwright test … keys-load`. */
+/** For the full size: `RAFTDECK_LOAD_KEYS=1000000 npx playwright test … keys-load`. */
 const KEYS = Number(process.env.RAFTDECK_LOAD_KEYS ?? 100_000);
 const KEYS_PER_FOLDER = KEYS / 200;
 
@@ -14,7 +14,7 @@ const nameOf = (i: number) => {
   return `/load/${folder}/user-${String(i % KEYS_PER_FOLDER).padStart(6, '0')}`;
 };
 
-/** From an act to the frame in which it is done, by the page's own clock. */
+/** Returns the time from an action to the frame that shows its result, measured in the page. */
 async function timed(page: Page, act: string, isDone: string): Promise<number> {
   return page.evaluate(`new Promise((resolve, reject) => {
     const one = (id) => document.querySelector('[data-testid=' + id + ']');
@@ -44,7 +44,7 @@ const text = (id: string, part: string) =>
   `rows('${id}').some((row) => row.textContent.includes('${part}'))`;
 
 test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
-  // It takes them in half the time that three nodes of ours need; the page shows them alike.
+  // One etcd stores the keys in half the time that three Raftdeck nodes need, and the UI is the same.
   test.use({ where: 'a remote etcd' });
   test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
 
@@ -62,14 +62,14 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
     };
     try {
       await putMany(client, KEYS, (i) => [nameOf(i), `of ${i}`]);
-      // As soon as the app has counted them it knows where they begin.
+      // Once the app has counted the keys, it knows where each page starts.
       await expect(page.getByTestId('nav-keys')).toContainText(KEYS.toLocaleString('en'), {
         timeout: 60_000,
       });
       const last = nameOf(KEYS - 1).slice(-11);
       await measure('first page', `one('nav-keys').click()`, text('key-row', nameOf(0)));
       await measure('End', `press('keys-list', 'End')`, text('key-row', last));
-      // Whole, not half behind the edge.
+      // The row must be fully visible.
       const row = page.getByTestId('key-row').filter({ hasText: nameOf(KEYS - 1) });
       const box = await row.boundingBox();
       const list = await page.getByTestId('keys-list').boundingBox();
@@ -112,7 +112,7 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
   });
 });
 
-/** The wheel, for two seconds: rows that are not there yet are drawn as such. */
+/** Scrolls with the wheel for two seconds. Rows that have not loaded are drawn as placeholders. */
 async function scroll(page: Page, told: string[], slow: Task[]): Promise<void> {
   await page.getByTestId('keys-list').hover();
   const tasks = await traceTasks(page, async () => {

@@ -7,10 +7,10 @@ import { endpoints, expect, goTo, healthy, putMany, screenshots, test } from './
 import { openInBrowser, serve } from './hosts.ts';
 
 const KEYS = 3_000;
-/** So long does each transaction take: there is time to end the page or the app meanwhile. */
+/** Delays each transaction, which leaves time to close the page or kill the app during the operation. */
 const SYNC_MS = 40;
 
-/** Makes the disks of all nodes slow, or heals them. */
+/** Injects a disk sync delay on all nodes. A delay of 0 removes it. */
 async function slowDown(nodes: readonly string[], syncDelayMs: number): Promise<void> {
   for (const node of nodes) {
     const client = new TestClient(`http://${node}`);
@@ -19,7 +19,7 @@ async function slowDown(nodes: readonly string[], syncDelayMs: number): Promise<
   }
 }
 
-/** Begins to move all keys below /old/, and waits until some have moved. */
+/** Starts moving all keys under /old/ and waits until some have moved. */
 async function beginToMove(page: Page): Promise<void> {
   await goTo(page, 'keys');
   await page.getByTestId('keys-search').fill('/old/');
@@ -31,7 +31,7 @@ async function beginToMove(page: Page): Promise<void> {
   await expect(page.getByTestId('bulk-form')).toContainText(/Changed so far: [1-9]/);
 }
 
-/** Keys at the old and at the new place. */
+/** Returns the key counts under the old and the new prefix. */
 async function counts(client: TestClient): Promise<number[]> {
   return [(await client.local('/old/')).size, (await client.local('/new/')).size];
 }
@@ -81,7 +81,7 @@ test('a move can be resumed after the app was killed', inFull, async () => {
   await slowDown(nodes, SYNC_MS);
   await beginToMove(page);
   killed.process.kill('SIGKILL');
-  // The page says of nothing any more that it is well, and its clocks stand.
+  // The UI no longer shows anything as healthy, and its timers stop.
   await expect(page.getByTestId('connection-lost')).toBeVisible();
   await expect(page.getByTestId('cluster-health')).toHaveText('');
   await expect(page.getByTestId('status-leader')).toHaveText('status unknown');

@@ -4,7 +4,7 @@ import { inFull } from '../support/full.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, runCode, screenshots, test } from './fixtures.ts';
 
-/** As the page writes numbers. */
+/** Formats a revision as the UI does. */
 const shown = (revision: number) => revision.toLocaleString('en-US');
 
 test.describe('looking back', () => {
@@ -41,7 +41,7 @@ test.describe('looking back', () => {
       await expect(page.getByTestId('key-edit')).toHaveCount(0);
       await screenshots(page, 'past');
 
-      // In the tree and in a search it is the past as well.
+      // The tree and the search also show the past revision.
       await page.getByTestId('keys-kind').getByRole('radio').nth(1).click();
       await expect(page.getByTestId('keys-tree')).toBeVisible();
       await page.getByTestId('keys-kind').getByRole('radio').nth(0).click();
@@ -51,7 +51,7 @@ test.describe('looking back', () => {
       await expect(page.getByTestId('find-hit')).toHaveCount(1);
       await page.getByTestId('find-close').click();
 
-      // One value is restored; what changed under the eyes is not written over.
+      // Restore one value. A concurrent change is not overwritten.
       await rows.filter({ hasText: '/past/a' }).click();
       await page.getByTestId('past-restore').click();
       await expect(page.getByTestId('past-diff')).toContainText('second a');
@@ -74,7 +74,7 @@ test.describe('looking back', () => {
       await expect(page.getByTestId('past-restore-dialog')).toHaveCount(0);
       expect(lastOf('/past/b')).toBe('first b');
 
-      // What is compacted meanwhile says so, and the oldest readable is offered.
+      // If the revision is compacted meanwhile, the UI reports that and offers the oldest readable revision.
       const newest = revisionNow();
       expect(etcdctl(nodes, 'compaction', String(newest)).code).toBe(0);
       await page.getByTestId('keys-refresh').click();
@@ -83,7 +83,7 @@ test.describe('looking back', () => {
       await page.getByTestId('past-earliest').click();
       await expect(page.getByTestId('keys-say')).toContainText(`as of revision ${shown(newest)}`);
       await expect(rows).toHaveCount(4);
-      // The focus is on nothing in particular.
+      // Move the focus away from any control.
       await page.getByTestId('keys-say').click();
       await page.keyboard.press('Escape');
       await expect(bar).toHaveCount(0);

@@ -19,7 +19,7 @@ test.describe('key search', () => {
     const status = page.getByTestId('find-status');
     const hits = page.getByTestId('find-hit');
 
-    // A text, with the case ignored and not.
+    // Search for text, ignoring case and then matching it.
     await text.fill('USERS/0000');
     await page.keyboard.press('Enter');
     await expect(status).toHaveAttribute('data-state', 'done');
@@ -29,7 +29,7 @@ test.describe('key search', () => {
     await page.getByTestId('find-run').click();
     await expect(page.getByTestId('find-none')).toContainText(`${KEYS.toLocaleString('en')} keys`);
 
-    // A pattern, opened by the keyboard.
+    // Search for a pattern and open the result by keyboard.
     await page.getByTestId('find-mode').getByRole('radio', { name: 'Regex' }).click();
     await text.fill('/0123[0-4]$');
     await text.press('Enter');
@@ -45,13 +45,13 @@ test.describe('key search', () => {
     await expect(page.getByTestId('find-list')).toBeFocused();
     await screenshots(page, 'find-regex');
 
-    // Below the prefix of the list only.
+    // The search is limited to the list's prefix.
     await page.getByTestId('keys-search').fill('/app/orders/');
     await expect(hits).toHaveCount(2);
     await page.getByTestId('keys-search').fill('');
     await expect(hits).toHaveCount(5);
 
-    // What is no pattern is said, and what takes for ever is ended.
+    // An invalid pattern is reported, and a runaway pattern is aborted.
     await text.fill('(unclosed');
     await text.press('Enter');
     await expect(page.getByTestId('find-failed')).toContainText('Invalid regular expression');
@@ -60,7 +60,7 @@ test.describe('key search', () => {
     await text.press('Enter');
     await expect(page.getByTestId('find-failed')).toContainText('The pattern timed out');
 
-    // Values too, when asked.
+    // Values are searched on request.
     await page.getByTestId('find-mode').getByRole('radio', { name: 'Text' }).click();
     await text.fill('Needle');
     await text.press('Enter');
@@ -73,7 +73,7 @@ test.describe('key search', () => {
     await expect(page.getByRole('gridcell', { name: /^…note":"a Needle/ })).toBeVisible();
     await screenshots(page, 'find-values');
 
-    // Escape ends a search that still runs; of one that has ended it goes back to the list.
+    // Escape cancels a running search. After a finished search, it returns to the list.
     await expect(status).toHaveAttribute('data-state', 'done');
     await text.press('Escape');
     await expect(page.getByTestId('keys-list')).toContainText('/app/Users/00001');
@@ -94,7 +94,7 @@ test.describe('key search', () => {
       await page.keyboard.press('ArrowDown');
       await page.keyboard.press('Delete');
       await page.getByRole('button', { name: 'Delete key' }).press('Enter');
-      // The next one that was found, not the next of all keys.
+      // The next search result is selected, not the next key overall.
       await expect(page.getByTestId('key-name')).toHaveText('/2/old');
       await page.keyboard.press('F2');
       await expect(page.getByTestId('bulk-to')).toHaveValue('/2/old');
@@ -102,7 +102,7 @@ test.describe('key search', () => {
       await expect(page.getByTestId('find-list')).toBeFocused();
       await page.keyboard.press('Shift+ArrowDown');
       await expect(page.getByTestId('keys-marked')).toContainText('2 selected');
-      // The menu of a selected row is that of all.
+      // The menu of a selected row applies to the whole selection.
       await page.keyboard.press('ContextMenu');
       await page.getByTestId('menu-row-delete').click();
       await page.getByTestId('bulk-run').click();
@@ -118,12 +118,12 @@ test.describe('key search', () => {
       await client.put('/shop/config/payments/limits', '3');
       await goTo(page, 'overview');
       const hits = page.getByTestId('find-hit');
-      // Until then Esc would only cancel it.
+      // Until the search finishes, Esc would only cancel it.
       const isDone = () =>
         expect(page.getByTestId('find-status')).toHaveAttribute('data-state', 'done');
       await page.keyboard.press('Control+k');
       await page.keyboard.type('ments/lim');
-      // Alone: there is no prefix to show.
+      // The search is the only option, because no prefix matches.
       await expect(page.getByTestId('palette').getByRole('option')).toHaveCount(1);
       await page.keyboard.press('Enter');
       await expect(hits).toHaveText(/payments\/limits/);
@@ -131,7 +131,7 @@ test.describe('key search', () => {
       await page.keyboard.press('Escape');
       await expect(page.getByTestId('keys-list')).toBeFocused();
 
-      // A prefix that nothing has is no dead end.
+      // A prefix with no keys offers a search instead.
       await page.keyboard.press('/');
       await page.keyboard.type('ments/lim');
       await page.getByTestId('keys-none').getByTestId('find-anywhere').press('Enter');
@@ -140,7 +140,7 @@ test.describe('key search', () => {
       await isDone();
       await page.keyboard.press('Escape');
 
-      // Esc leaves the field, and the next letter is a shortcut again. The other list has the keyboard at once.
+      // Esc leaves the field, so letters are shortcuts again. The other list gets the focus immediately.
       await expect(page.getByTestId('keys-list')).toBeFocused();
       await page.keyboard.press('/');
       await expect(page.getByTestId('keys-search')).toBeFocused();
@@ -150,7 +150,7 @@ test.describe('key search', () => {
       await page.keyboard.press('t');
       await expect(page.getByTestId('keys-list')).toBeFocused();
 
-      // The search stays as it is while the list is read for another prefix, and leaves the keyboard where it is.
+      // The search keeps its state and the focus while the list loads another prefix.
       await page.keyboard.press('f');
       await expect(page.getByTestId('find-text')).toBeFocused();
       const field = await page.getByTestId('find-text').elementHandle();
@@ -164,7 +164,7 @@ test.describe('key search', () => {
       await page.getByTestId('keys-search').press('ArrowDown');
       await expect(page.getByTestId('find-list')).toBeFocused();
 
-      // So it does where the list cannot be read: the next letters would be shortcuts.
+      // The same holds if the list fails to load. Otherwise the next letters would trigger shortcuts.
       await page.getByTestId('cluster-menu').click();
       await page.getByTestId('menu-stop').click();
       await page.getByTestId('stop-dialog-do').click();

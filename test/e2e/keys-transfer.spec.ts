@@ -25,7 +25,7 @@ async function importFrom(page: Page, path: string): Promise<void> {
   await expect(page.getByTestId('import-form')).toHaveAttribute('data-phase', 'checked');
 }
 
-/** Onto the view, without a dialog before. */
+/** Drops a file onto the view without opening a dialog first. */
 async function drop(page: Page, path: string): Promise<void> {
   const dataTransfer = await page.evaluateHandle(
     ([name, text]) => {
@@ -65,7 +65,7 @@ test.describe('keys in files', () => {
       if (format === 'YAML') await screenshots(page, 'export');
       const named = info.outputPath(format === 'YAML' ? 'keys.yaml' : 'keys.jsonl');
       await writeFile(named, await readFile(path));
-      // What is copied writes a file that can be imported as well.
+      // The copied command also writes an importable file.
       if (format === 'YAML') {
         await rm(named);
         await runCode(page, 'export-code', 'raftdeck', dirname(named));
@@ -84,7 +84,7 @@ test.describe('keys in files', () => {
       expect(values()).toEqual(before);
     }
 
-    // What exists is left alone unless it is asked for, and the import can be taken back.
+    // Existing keys are skipped unless overwriting is requested, and the import can be undone.
     const path = info.outputPath('some.jsonl');
     const lines = ['1', '2', 'new'].map((name) =>
       JSON.stringify({ key: `/f/${name}`, value: 'from file' }),
@@ -97,7 +97,7 @@ test.describe('keys in files', () => {
     await page.getByTestId('import-overwrite').check();
     await expect(page.getByTestId('import-changes')).toContainText('2 keys');
 
-    // For each that exists one can choose: what was chosen is in the code as well.
+    // The user can decide for each existing key, and the generated code reflects the choices.
     const imported = () => ['1', '2', 'new'].map((name) => lastOf(`/f/${name}`));
     const keepSecond = async () => {
       const second = page.getByTestId('import-choice').filter({ hasText: '/f/2' });
@@ -129,7 +129,7 @@ test.describe('keys in files', () => {
       expect(values()).toEqual(before);
     }
 
-    // A file with faults is refused by line.
+    // An invalid file is rejected, with errors listed by line.
     await writeFile(path, '{"key":"/f/x","value":"1"}\nnot json\n{"key":"/f/x","value":"2"}\n');
     await importFrom(page, path);
     await expect(page.getByTestId('import-faults')).toContainText('2 errors');
@@ -141,7 +141,7 @@ test.describe('keys in files', () => {
     await page.keyboard.press('Escape');
     expect(values()).toEqual(before);
 
-    // What etcdctl writes is read as such; with less of it there is a choice.
+    // etcdctl's output format is detected. With less of that output, the user can choose the format.
     const dump = etcdctl(nodes, 'get', '/f/1', '-w', 'json').stdout;
     await writeFile(path, dump);
     await importFrom(page, path);

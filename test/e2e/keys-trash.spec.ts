@@ -33,7 +33,7 @@ test.describe('deleted keys', () => {
       await expect(rows).toHaveCount(1);
       expect(etcdctl(nodes, 'get', '--print-value-only', '/t/a').stdout.trim()).toBe('last of a');
 
-      // What somebody made again meanwhile is left alone.
+      // A key that was recreated meanwhile is skipped.
       await rows.first().click();
       await expect(page.getByTestId('trash-value')).toHaveText('last of b');
       await client.put('/t/b', 'made anew');
@@ -43,7 +43,7 @@ test.describe('deleted keys', () => {
       );
       expect(etcdctl(nodes, 'get', '--print-value-only', '/t/b').stdout.trim()).toBe('made anew');
 
-      // The same by a copied command.
+      // A copied command does the same.
       await page.getByTestId('trash-prefix').fill('/other');
       await page.getByTestId('trash-prefix').press('Enter');
       await rows.filter({ hasText: '/other' }).click();
@@ -53,7 +53,7 @@ test.describe('deleted keys', () => {
       expect(etcdctl(nodes, 'get', '--print-value-only', '/other').stdout.trim()).toBe('x');
       expect(etcdctl(nodes, 'del', '/other').code).toBe(0);
 
-      // What is compacted is gone, and that is said.
+      // Compacted keys cannot be restored, and the UI reports that.
       const revision = Number(
         JSON.parse(etcdctl(nodes, 'get', 'x', '-w', 'json').stdout).header.revision,
       );

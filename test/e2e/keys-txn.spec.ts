@@ -10,7 +10,7 @@ test.describe('transactions', () => {
     await expect(page.getByTestId('txn-compare-key')).toBeFocused();
     await screenshots(page, 'txn-new');
 
-    // The key is not there yet: the first branch.
+    // The key does not exist yet, so the success branch runs.
     await page.getByTestId('txn-compare-key').fill('/lock');
     const put = page.getByTestId('txn-success').first();
     await put.getByTestId('txn-key').fill('/lock');
@@ -23,7 +23,7 @@ test.describe('transactions', () => {
     await expect(result.getByTestId('txn-outcome')).toContainText('written');
     expect(await client.get('/lock')).toBe('me "1"');
 
-    // Now it is: the other one, which tells who has it. By keyboard.
+    // Now the key exists, so the failure branch reads its owner. Run it by keyboard.
     await client.put('/lock').value('somebody else');
     await page.keyboard.press('Control+Enter');
     await expect(result).toContainText('A comparison failed');
@@ -31,7 +31,7 @@ test.describe('transactions', () => {
     expect(await client.get('/lock')).toBe('somebody else');
     await screenshots(page, 'txn-else');
 
-    // The same command and the same program do the same.
+    // The generated command and program have the same effect.
     const code = (await page.getByTestId('txn-code').locator('code').textContent()) ?? '';
     if (onPath('etcdctl')) {
       expect(inShell(code)).toContain('FAILURE');
@@ -49,7 +49,7 @@ test.describe('transactions', () => {
     expect(asProgram(program, 'txn').trim()).toBe('false');
     expect(await client.get('/lock')).toBe('me "1"');
 
-    // What was run is there to be run again, also after a reload.
+    // Past transactions can be run again, even after a reload.
     await page.getByTestId('txn-clear').click();
     await expect(page.getByTestId('txn-run')).toBeDisabled();
     await page.reload();
@@ -116,7 +116,7 @@ test.describe('transactions', () => {
       await row.getByTestId('txn-lease').fill('1234');
       await page.getByTestId('txn-run').click();
       await expect(page.getByTestId('txn-error')).toContainText(/nothing was changed.*lease/i);
-      // The same key twice is refused by the cluster itself.
+      // The cluster itself rejects a duplicate key.
       await row.getByTestId('txn-lease').fill('');
       await page.getByTestId('txn-add-success-put').click();
       await page.getByTestId('txn-success').last().getByTestId('txn-key').fill('/a');

@@ -6,9 +6,9 @@ import { expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
 const LEASES = 10_000;
 const AT_ONCE = 200;
 const SCROLLS = 10;
-/** Only where the figures are wanted: nothing is judged by them. */
+/** Only used when FIGURES is set, because no assertion depends on these measurements. */
 const WATCHED_MS = process.env.FIGURES === undefined ? 0 : 8_000;
-/** Rows that may be in the page, whatever the number of leases. */
+/** The most rows allowed in the DOM, regardless of the number of leases. */
 const MAX_ROWS = 100;
 
 async function grant(client: TestClient): Promise<void> {
@@ -17,7 +17,7 @@ async function grant(client: TestClient): Promise<void> {
   }
 }
 
-/** Long tasks of the page from here on. */
+/** Starts recording the page's long tasks. */
 async function observe(page: Page): Promise<() => Promise<number[]>> {
   await page.evaluate(() => {
     const blocks: number[] = [];
@@ -43,7 +43,7 @@ async function tenThousand(page: Page): Promise<void> {
     expect(await page.getByTestId('lease-row').count()).toBeLessThan(MAX_ROWS);
   }
   const scrolled = (await blocksSoFar()).slice(whileLoading.length);
-  // Not a wait for something: the page is watched for as long as several readings take.
+  // This is a measurement period, not a wait for a condition. It spans several polls.
   await page.evaluate((ms) => new Promise((done) => setTimeout(done, ms)), WATCHED_MS);
   const atRest = (await blocksSoFar()).slice(whileLoading.length + scrolled.length);
   console.log(
@@ -52,7 +52,7 @@ async function tenThousand(page: Page): Promise<void> {
   );
   await screenshots(page, 'leases-many');
 
-  // One of them: found by its id, kept alive, let go, revoked.
+  // Find one lease by ID, keep it alive, stop the keep-alive and revoke it.
   const row = page.getByTestId('lease-row').first();
   const id = (await row.getAttribute('data-id')) as string;
   await page.getByTestId('leases-search').fill(id);
@@ -72,7 +72,7 @@ async function tenThousand(page: Page): Promise<void> {
   await orphans(page);
 }
 
-/** All are checked for keys; none has one. */
+/** Checks all leases for attached keys. None has any. */
 async function orphans(page: Page): Promise<void> {
   const view = page.getByTestId('leases-view');
   await view.getByRole('radio', { name: /^No keys/ }).click();
@@ -98,7 +98,7 @@ test(
     await page.getByTestId('grant-ttl').fill('8');
     await page.getByTestId('grant-submit').click();
     await expect(rows).toHaveCount(3);
-    // What ends first stands first, and its seconds run.
+    // The lease that expires first is listed first, and its TTL counts down.
     await expect(rows.first()).toContainText(/[5678] s/);
     await expect(rows.first()).toContainText(/[1234] s/);
     await expect(rows.first()).toHaveClass(/gone/);
@@ -109,12 +109,12 @@ test(
     const first = await granted();
     await page.getByRole('button', { name: 'TTL', exact: true }).click();
     await expect.poll(granted).toEqual(first.toReversed());
-    // One that was made here is open, so that its id can be copied.
+    // A newly granted lease opens, so that its ID can be copied.
     await page.getByTestId('leases-grant').click();
     await page.getByTestId('grant-ttl').fill('600');
     await page.getByTestId('grant-submit').click();
     await expect(page.getByTestId('lease-drawer')).toContainText('left of 10 min');
-    // The last ones take the list with them, and the keyboard goes on in the search.
+    // Revoking the last leases removes the list, so the focus moves to the search field.
     await page.getByTestId('leases-list').getByRole('checkbox').first().check();
     await page.getByTestId('leases-list').press('Delete');
     await page.getByTestId('revoke-submit').press('Enter');
@@ -141,18 +141,18 @@ test('a lease is labelled by its keys, and its drawer attaches more', async ({
   await expect(page.getByTestId('key-pane')).toContainText('of 10 min left');
   await goTo(page, 'leases');
   await expect(page.getByTestId('lease-row')).toContainText('/made');
-  // One that exists keeps its value.
+  // An existing key keeps its value.
   await add('/there');
   await page.getByTestId('create-attach').click();
   await expect(page.getByTestId('value-pane')).toContainText('as it was');
   await goTo(page, 'leases');
   await expect(page.getByTestId('lease-row')).toContainText('/made +1');
-  // It is found by any of them, and shown with that one.
+  // A search for any attached key finds the lease and shows that key.
   await client.grant(600);
   await expect(page.getByTestId('lease-row')).toHaveCount(2);
   await page.getByTestId('leases-search').fill('/ther');
   await expect(page.getByTestId('lease-row')).toHaveText([/\/there \+1/]);
-  // Any other lease is named by its id.
+  // Any other lease can be entered by ID.
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();
   await page.getByTestId('create-lease-choice').selectOption({ label: 'Enter a lease ID…' });

@@ -15,7 +15,7 @@ async function act(page: Page, name: string, item: RegExp): Promise<void> {
   await page.getByTestId('member-menu-items').getByRole('menuitem', { name: item }).click();
 }
 
-/** The dialog waits by itself for what the cluster is not ready for; an error in it ends the test. */
+/** Submits the dialog, which waits until the cluster is ready. An error in the dialog fails the test. */
 async function submit(page: Page): Promise<void> {
   await page.getByTestId('member-submit').click();
   const problem = page.getByTestId('member-error');
@@ -27,7 +27,7 @@ async function submit(page: Page): Promise<void> {
   expect(await outcome()).toBe('closed');
 }
 
-/** As etcdctl tells it: name -> is a learner. */
+/** Lists the members with etcdctl, as a map from name to whether the member is a learner. */
 function members(endpoint: string): Record<string, boolean> {
   const { stdout } = etcdctl([endpoint], 'member', 'list', '-w', 'json');
   const list = JSON.parse(stdout) as { members: { name?: string; isLearner?: boolean }[] };
@@ -56,7 +56,7 @@ test(
     await expect(page.getByTestId('members-sentence')).toContainText('3 voters, quorum is 2');
     await page.getByTestId('member-add').click();
     await expectAccessible(page, 'member-dialog');
-    // Nobody has to wait for it. Both at once, or it might be done in between.
+    // The user need not wait. Click both buttons in one task, or the operation might finish in between.
     await page.getByTestId('member-dialog').evaluate((dialog) => {
       for (const id of ['member-submit', 'member-cancel']) {
         dialog.querySelector<HTMLElement>(`[data-testid="${id}"]`)?.click();

@@ -26,7 +26,7 @@ test(
     expect(await stumbles(page)).toEqual([]);
     await screenshots(page, 'notes');
 
-    // Questions lead to one of them, and a reason to its row.
+    // The questions lead to a recommended system, and each reason links to its row.
     await page.getByTestId('notes-fit').click();
     for (const answer of ['needs.no', 'job.state', 'changes.yes']) {
       await page.getByTestId(`fit-${answer}`).click();
@@ -38,7 +38,7 @@ test(
     await expect(title(page)).toHaveText('Can a change be missed?');
     await page.getByTestId('notes-fit').click();
 
-    // Messages, a topic, a system; what is left is said.
+    // Filter by text, topic and system. The number of remaining rows is shown.
     await page.keyboard.press('/');
     await page.keyboard.type('jute');
     await expect(page.getByTestId('notes-say')).toContainText(`of ${total}`);
@@ -59,7 +59,7 @@ test(
     await page.getByTestId('notes-none').getByRole('button').click();
     await expect(rows(page)).toHaveCount(total);
 
-    // From the row to its details and back, by keys alone.
+    // Go from the row to its details and back with only the keyboard.
     await page.getByTestId('notes-topic').selectOption('watch');
     await page.getByTestId('notes-search').press('ArrowDown');
     await page.keyboard.press('Home');
@@ -73,7 +73,7 @@ test(
     await page.keyboard.press('Escape');
     await expect(row(page, 'watch-missed').getByRole('button')).toBeFocused();
 
-    // Every claim names its sources; they open outside, and know nothing of us.
+    // Every claim lists its sources, which open externally without a referrer or opener.
     for (const system of ['etcd', 'zookeeper', 'consul']) {
       const links = page.getByTestId(`claim-${system}`).getByRole('link');
       for (const link of await links.all()) {
@@ -84,7 +84,7 @@ test(
       expect(await links.count()).toBeGreaterThan(0);
     }
 
-    // The language changes under an open row.
+    // Switch the language while a row is open.
     await command(page, '>中文');
     await expect(page.locator('html')).toHaveAttribute('lang', 'zh-CN');
     await expect(title(page)).toHaveText('会错过变更吗？');
@@ -109,7 +109,7 @@ test(
     await expect(page.getByTestId('own-state')).toHaveText('Saved');
     await expect(row(page, 'watch-missed').getByTestId('has-own')).toBeVisible();
 
-    // Another row has a note of its own; what is not saved yet is not lost by going away.
+    // Each row has its own note, and navigating away does not lose unsaved text.
     await row(page, 'limits-value').click();
     await expect(page.getByTestId('own-note')).toHaveValue('');
     await page.getByTestId('own-note').fill('1 MiB is enough');
@@ -137,7 +137,7 @@ test(
   },
 );
 
-/** Runs the experiment beside a claim. What each of them shows is tested in test/app/notes-experiments.test.ts. */
+/** Runs the experiment beside a claim. test/app/notes-experiments.test.ts tests the results of each experiment. */
 async function tryOut(page: Page, key: string): Promise<void> {
   await goTo(page, 'notes');
   await row(page, key).click();
@@ -169,14 +169,14 @@ test(
   inFull,
   async ({ page }) => {
     await tryOut(page, 'watch-missed');
-    // A run is still there after another row was looked at; its words follow the language.
+    // The result survives opening another row, and its text follows the UI language.
     await row(page, 'watch-missed').click();
     await expect(page.getByTestId('experiment-verdict')).toContainText('Confirmed: 2 of 2');
     await command(page, '>中文');
     await expect(page.getByTestId('experiment-verdict')).toContainText('已验证');
     await page.getByTestId('experiment').scrollIntoViewIfNeeded();
     await screenshots(page, 'notes-try-zh');
-    // Nothing of them is left in the cluster.
+    // The experiments leave no keys in the cluster.
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-empty')).toBeVisible();
   },
@@ -202,7 +202,7 @@ test(
     await page.getByTestId('experiment-stop').click();
     await expect(page.getByTestId('experiment-stopped')).toBeVisible();
     await expect(page.getByTestId('experiment-verdict')).toBeHidden();
-    // What it made is removed all the same.
+    // The experiment's keys are still removed.
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-empty')).toBeVisible();
     await goTo(page, 'notes');

@@ -1,19 +1,19 @@
 import type { Page } from '@playwright/test';
 
-/** The longest that the page should not answer: printed, for it depends on the machine. */
+/** The longest that the page should block. Only reported, because it depends on the machine. */
 export const MAX_BLOCK_MS = 50;
-/** CPU time of one task that no slow machine explains: something was done for all rows at once. */
+/** A task with this much CPU time is too slow for any machine, and suggests work on all rows at once. */
 export const FREEZE_MS = 250;
 
-/** Tasks of the page's main thread: time on the clock, and time on a processor. */
+/** A task on the page's main thread, with its wall time and CPU time. */
 export interface Task {
   wallMs: number;
   cpuMs: number;
 }
 
 /**
- * On a machine that is busy with other things a task waits for a processor in the midst of its
- * work. The browser's trace has the processor's time as well, which is the page's own.
+ * Traces the page's tasks. On a busy machine wall time includes waiting for a CPU, so the trace's CPU time is a better
+ * measure of the page's own work.
  */
 export async function traceTasks(page: Page, run: () => Promise<void>): Promise<Task[]> {
   const browser = page.context().browser();
@@ -43,7 +43,7 @@ interface TraceEvent {
   args?: { name?: string };
 }
 
-/** "3 of 50 ms and more, at most 71 ms; 99% within 12 ms". */
+/** Summarizes durations, as in "3 of 50 ms and more, at most 71.0; 99% within 12.0 ms". */
 export function tell(values: readonly number[]): string {
   const sorted = [...values].sort((a, b) => a - b);
   const at = (part: number) => (sorted[Math.floor(part * (sorted.length - 1))] ?? 0).toFixed(1);

@@ -25,7 +25,7 @@ test(
     await expect(pane.getByTestId('pane-cluster')).toHaveValue('second');
     await screenshots(page, 'panes-overview');
 
-    // Each goes its own way.
+    // Each pane navigates independently.
     await pane.getByTestId('pane-nav-keys').click();
     await expect(pane.locator('.view')).toContainText('only');
     const main = page.getByRole('main');
@@ -39,7 +39,7 @@ test(
     await expect(pane.locator('.view')).toContainText('only');
     await expect(main.locator('.view')).toContainText('app');
 
-    // By keyboard: the shortcut concerns the side that has the focus.
+    // A shortcut applies to the pane that has the focus.
     await pane.getByTestId('pane-nav-keys').focus();
     await page.keyboard.press('Control+5');
     await expect(pane.getByTestId('pane-nav-storage')).toHaveAttribute('aria-current', 'page');
@@ -48,7 +48,7 @@ test(
       await main.getByTestId(`pane-nav-${view}`).click();
       await pane.getByTestId(`pane-nav-${view}`).click();
       await expect(pane.locator('.view h1')).toBeVisible();
-      // The widest table of them.
+      // The Raft view has the widest table.
       if (view === 'raft') await screenshots(page, 'panes-raft');
     }
 

@@ -1,12 +1,12 @@
 import { defineConfig } from '@playwright/test';
 import { isSecondTier } from '../support/full.ts';
 
-/** What measures the page has the machine to itself: it runs when all others are through. */
+/** The load tests run after all others, so that they have the machine to themselves. */
 const LOADS = ['watch-load.spec.ts', 'keys-load.spec.ts'];
-/** What only Electron's window has. */
+/** Tests of features that only the Electron window has. */
 const WINDOW = 'window.spec.ts';
 
-/** Written once, run per host. */
+/** Returns the projects that run the shared specs on one host. */
 export function onHost(host: 'browser' | 'electron') {
   const isBrowser = host === 'browser';
   return [
@@ -24,13 +24,14 @@ export default defineConfig({
   workers: isSecondTier ? 1 : 3,
   fullyParallel: false,
   retries: 0,
-  // The longest take half a minute; a busy machine may need several times that.
+  // The longest tests take half a minute, and several times that on a busy machine.
   timeout: 240_000,
   expect: { timeout: 20_000 },
   forbidOnly: true,
   reporter: 'list',
   projects: [
-    // electron.config.ts runs all others there, too. One worker: they share one window. First, or it would run alone at the end.
+    // electron.config.ts runs the other specs in Electron too. These share one window, so they need one worker. They
+    // start first, or they would run alone at the end.
     { name: 'electron', testMatch: [WINDOW, 'guard.spec.ts'], workers: 1 },
     ...onHost('browser'),
   ],

@@ -68,7 +68,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
     inFull,
     async ({ page, dataDir }) => {
       await page.getByTestId('add-cluster').click();
-      // Nobody said that it is TLS: that is found out.
+      // TLS is detected without being specified.
       await page.getByTestId('remote-address').fill(etcd.address);
       await page.getByTestId('remote-address').press('Enter');
       const fill = (field: string, text: string) => page.getByTestId(`connect-${field}`).fill(text);
@@ -99,14 +99,14 @@ test.describe('a remote cluster behind TLS and a password', () => {
       await fill('password', 'word');
       await fill('name', 'safe');
       await page.getByTestId('connect-save').click();
-      // The former cluster is healthy, too, and its menu closes with it.
+      // The previous cluster is healthy too, and its menu would close on the switch, so wait for the new name.
       await expect(page.getByTestId('cluster-menu')).toContainText('safe');
       await healthy(page);
       const secrets = join(dataDir, 'secrets.json');
       expect(statSync(secrets).mode & 0o777).toBe(0o600);
       expect(readFileSync(join(dataDir, 'remotes.json'), 'utf8')).not.toMatch(/word|PRIVATE KEY/);
 
-      // Nobody is denied what only root may see, until root signs in.
+      // Root-only information is denied until root signs in.
       await page.getByTestId('cluster-menu').click();
       await page.getByRole('menuitem', { name: 'Edit connection…' }).click();
       await expect(page.getByTestId('connect-user')).toHaveValue('somebody');
@@ -122,7 +122,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
       await goTo(page, 'keys');
       await expect(page.getByTestId('key-row').filter({ hasText: '/app/key' })).toHaveCount(1);
 
-      // A token of before the restart is worth nothing; nobody needs to sign in again by hand.
+      // A restart invalidates the token, and the app signs in again automatically.
       await goTo(page, 'watch');
       await page.getByTestId('watch-key').fill('/app/');
       await page.getByTestId('watch-start').click();

@@ -29,7 +29,7 @@ test('Raft shows each member, how the leader sees the others, and what happened'
   await expect(page.getByTestId('raft-sentence')).toContainText(`${leader} is leader`);
   const followers = page.getByTestId('raft-followers');
   await expect(followers.getByText('replicate', { exact: true })).toHaveCount(2);
-  // Heartbeats are answered, so that a round trip is known.
+  // Heartbeat responses provide the round-trip time.
   await expect(followers.getByText(/\d+(\.\d+)? ms/)).toHaveCount(2);
   await expect(page.getByTestId('raft-events')).toContainText('won the election of term');
   await screenshots(page, 'raft');
@@ -101,7 +101,7 @@ test('a stopped leader: the stop precedes the election, and both views report th
   const won = events.filter({ hasText: /after [\d.]+ m?s without a leader/ });
   await expect(won).toHaveCount(1);
   const kinds = () => events.evaluateAll((all) => all.map((one) => one.getAttribute('data-kind')));
-  // The newest first: what followed from it stands above it.
+  // Events are listed newest first, so the election appears above the stop that caused it.
   await expect
     .poll(async () => (await kinds()).indexOf('stopped') - (await kinds()).indexOf('leader'))
     .toBeGreaterThan(0);
@@ -111,7 +111,7 @@ test('a stopped leader: the stop precedes the election, and both views report th
   await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
     'Not running',
   );
-  // Its next process knows nothing of that.
+  // The restarted process has no record of those events.
   await goTo(page, 'overview');
   await page.getByTestId(`start-${leader}`).click();
   await goTo(page, 'raft');
@@ -142,7 +142,7 @@ test('link and disk faults can be healed individually', {
     await expect(active).toContainText(text);
   }
   await screenshots(page, 'raft-faults');
-  // One goes, the others stay.
+  // Removing one fault leaves the others active.
   for (const [i, [, text]] of faults.entries()) {
     await active.getByRole('listitem').filter({ hasText: text }).getByRole('button').click();
     await expect(active).not.toContainText(text);
@@ -179,13 +179,13 @@ test(
     await choose(page, 'brokenDisk', leader);
     await expect(page.getByTestId('fault-consequence')).toContainText('the node crashes');
     await page.getByTestId('fault-inject').click();
-    // The next write is an election's, or a lease's: one is made by hand.
+    // Trigger the next write by granting a lease, instead of waiting for an election.
     await goTo(page, 'leases');
     await page.getByTestId('leases-grant').click();
     await page.getByTestId('grant-ttl').fill('60');
     await page.getByTestId('grant-submit').click();
-    // The leader ends on that write: the grant is carried over to the next one, or refused in the
-    // dialog, which then stays for another try.
+    // The leader crashes on that write. The grant is either retried on the next leader or fails in the dialog, which
+    // stays open for another attempt.
     const dialog = page.getByTestId('grant-dialog');
     await expect(async () => {
       const refused = await page.getByTestId('grant-error').isVisible();
@@ -214,7 +214,7 @@ test('a scenario runs, reports its observations and heals the cluster', {
   const steps = page.getByTestId('scenario-step');
   await expect(steps.first()).toHaveAttribute('data-state', 'seen', { timeout: 60_000 });
   await expect(steps.nth(1)).toContainText(`All links of ${leader} are cut`);
-  // It goes on while another view is looked at.
+  // The scenario continues while another view is open.
   await goTo(page, 'overview');
   await goTo(page, 'raft');
   await expect(page.getByTestId('scenario-status')).toHaveAttribute('data-state', 'done', {
@@ -284,7 +284,7 @@ test.describe('a remote etcd of three members', inFull, () => {
     await expect(page.getByTestId('open-lab')).toHaveCount(0);
     const leader = await leaderOf(page);
     const metrics = page.getByTestId(`metrics-${leader}`);
-    // Its log is synced, and it measures the way to both others.
+    // The leader reports its log sync time and the round-trip time to both peers.
     await expect(metrics).toContainText(/\d ms/);
     for (const name of ['m0', 'm1', 'm2'].filter((one) => one !== leader)) {
       await expect(metrics).toContainText(new RegExp(`${name} [\\d.]+ m?s`), { timeout: 60_000 });
@@ -297,7 +297,7 @@ test.describe('a remote etcd of three members', inFull, () => {
     const events = page.getByTestId('raft-events');
     await expect(events).toContainText(`${leader} became unreachable`);
     await expect(events).toContainText(`${next} won the election of term`);
-    // From here a killed member looks the same as one behind a cut connection.
+    // To the app, a killed remote member is indistinguishable from a partitioned one.
     const lane = page.getByTestId(`lane-${leader}`);
     await expect(lane.locator('.unknown')).not.toHaveCount(0);
     await expect(lane.locator('.down')).toHaveCount(0);

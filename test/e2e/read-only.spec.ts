@@ -11,7 +11,7 @@ test.describe('a change to a cluster', () => {
     await page.getByTestId('menu-read-only').click();
     await expect(page.getByTestId('read-only')).toBeVisible();
 
-    // The view says why, and main refuses whoever asks all the same.
+    // The view explains why writes are disabled, and the main process rejects them too.
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-new')).toBeDisabled();
     await expect(page.getByTestId('keys-new')).toHaveAttribute('title', /read-only/);
@@ -24,7 +24,7 @@ test.describe('a change to a cluster', () => {
     await page.keyboard.press('Escape');
     expect((await client.get('kept')).kvs[0]?.value.toString()).toBe('as it is');
 
-    // It outlives the page, and is taken back by asking.
+    // The setting survives a reload, and disabling it needs confirmation.
     await page.reload();
     await healthy(page);
     await expect(page.getByTestId('read-only')).toBeVisible();

@@ -14,13 +14,13 @@ test.describe('a remote etcd', () => {
   test('is tested, added, read, watched; refused endpoints are explained', async ({ page }) => {
     await page.getByTestId('add-cluster').click();
     await screenshots(page, 'add-cluster');
-    // One of the tests' own ports, at which nobody listens. It is tried at once, and not saved.
+    // Use a test port where nothing listens. The connection is tested immediately and not saved.
     await page.getByTestId('remote-address').fill(`127.0.0.1:${await freeBasePort(1)}`);
     await page.getByTestId('remote-address').press('Enter');
     const result = page.getByTestId('try-result');
     await expect(result).toHaveAttribute('data-problem', 'refused');
     await screenshots(page, 'connect-refused');
-    // Enlarged twice, the reason stands below the fields.
+    // At the equivalent of 200% zoom, the error appears below the fields.
     await page.setViewportSize({ width: 640, height: 400 });
     await page.getByTestId('connect-paste').press('Enter');
     await expect(result.getByRole('heading')).toBeInViewport({ ratio: 1 });
@@ -45,7 +45,7 @@ test.describe('a remote etcd', () => {
     await expect(page.getByTestId('storage-quota')).toBeVisible();
     await goTo(page, 'leases');
     await expect(page.getByTestId('leases-empty')).toBeVisible();
-    // What etcd's Status does not tell is said, not left out.
+    // The view explains what etcd's Status call does not report, instead of omitting it silently.
     await goTo(page, 'raft');
     await expect(page.getByTestId('raft-m0')).toHaveAttribute('data-source', 'status');
     await expect(page.getByTestId('raft-status-only')).toBeVisible();

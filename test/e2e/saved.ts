@@ -3,11 +3,11 @@ import { electronOf } from './hosts.ts';
 
 interface Saved {
   path: string;
-  /** As the page proposes it. */
+  /** The file name that the page suggests. */
   name: string;
 }
 
-/** The file that the page saves when this is done to it. */
+/** Runs `work` and returns the file that the page saves. */
 export async function savedBy(page: Page, work: () => Promise<void>): Promise<Saved> {
   const electron = electronOf(page);
   if (electron === undefined) {
@@ -16,7 +16,7 @@ export async function savedBy(page: Page, work: () => Promise<void>): Promise<Sa
     const download = await arrives;
     return { path: await download.path(), name: download.suggestedFilename() };
   }
-  // There Playwright hears of no download, and Electron would ask the user where to.
+  // In Electron, Playwright gets no download event, and Electron would show a save dialog.
   const next = await electron.evaluateHandle(({ app, session }) => ({
     saved: new Promise<Saved>((resolve) =>
       session.defaultSession.once('will-download', (_event, item) => {

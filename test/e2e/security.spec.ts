@@ -18,7 +18,7 @@ test(
     const killed = () => events.getByText('Killed').count();
     await goTo(page, 'overview');
     await expect(events).toContainText('Running');
-    // By another test of this cluster.
+    // Another test may have killed nodes of this shared cluster.
     const killedBefore = await killed();
     await menu('menu-secure');
     await expectAccessible(page, 'secure-cluster');
@@ -33,17 +33,17 @@ test(
     await healthy(page);
     expect(etcdctl(nodes, 'get', 'a').stderr).toContain('DeadlineExceeded');
 
-    // All views write their commands alike.
+    // The commands in other views include the same TLS flags.
     await goTo(page, 'keys');
     const put = page.getByTestId('keys-empty').locator('code');
     expect(run(await put.textContent())).toBe('OK\n');
 
-    // It was a restart, and as long as the events tell; nobody was killed.
+    // The events show a graceful restart, with no node killed.
     await goTo(page, 'overview');
     await expect(events).toContainText('Stopped');
     expect(await killed()).toBeLessThanOrEqual(killedBefore);
 
-    // A user without a password comes with a certificate.
+    // A user without a password authenticates with a certificate.
     await goTo(page, 'users');
     await page.getByTestId('user-new').click();
     await page.getByTestId('user-name').fill('ci');

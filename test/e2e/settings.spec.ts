@@ -39,7 +39,7 @@ test(
     await page.keyboard.press('Escape');
     await expect(page.getByTestId('settings')).toBeHidden();
 
-    // The next start finds them, and starts no cluster.
+    // The next launch loads the settings and starts no cluster.
     await app.close();
     const again = await launchApp(testInfo.project.name, dataDir);
     try {
@@ -101,6 +101,6 @@ test('the page can be installed as an app', async ({ page }, testInfo) => {
   expect(JSON.parse(data ?? '')).toMatchObject({ name: 'Raftdeck' });
   const { installabilityErrors } = await devtools.send('Page.getInstallabilityErrors');
   const ids = installabilityErrors.map(({ errorId }) => errorId);
-  // As all pages of tests are.
+  // All test pages are incognito.
   expect(ids.filter((id) => id !== 'in-incognito')).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { freeBasePort, removeDir, tempDir } from '../support/cluster.ts';
 import { closeChromium, launchApp, openInBrowser, type RunningApp, serve } from './hosts.ts';
 
 const dev = { clusterId: 'dev' };
-/** As a range from here to here: all keys. */
+/** As both the start and the end of a range, this selects all keys. */
 const ZERO = new Uint8Array(1);
 
 /** Long enough that a node starved of CPU does not start an election, and short enough to wait for a failover. */
@@ -54,7 +54,7 @@ async function inWindow(dataDir: string): Promise<Running> {
   let isUsed = false;
   return {
     async open() {
-      // Only now: the app has been tidied up since, and the page is to find its settings so.
+      // Reload only now, after the cleanup, so that the page loads the reset settings.
       if (isUsed) await app.page.reload();
       isUsed = true;
       return app;
@@ -67,8 +67,8 @@ async function inWindow(dataDir: string): Promise<Running> {
 }
 
 /**
- * The app that most tests of a worker share, for its processes take seconds to start. Playwright ends a worker when a
- * test fails: what a failed one leaves behind troubles no other.
+ * The app that most tests of a worker share, because its processes take seconds to start. Playwright replaces the
+ * worker after a failure, so a failed test's state cannot affect other tests.
  */
 export class SharedApp {
   readonly dataDir: string = tempDir();
@@ -82,7 +82,7 @@ export class SharedApp {
     };
   }
 
-  /** A page of a user who was never here. It is closed, and the app tidied up, by `leave`. */
+  /** Opens a page as a first-time user. `leave` closes the page and resets the app. */
   async open(): Promise<RunningApp> {
     this.#running ??= this.#start();
     return (await this.#running).open();
@@ -93,7 +93,7 @@ export class SharedApp {
     await this.#tidy();
   }
 
-  /** Back to what the first run shows, but for the revision. */
+  /** Resets the app to its first-run state, except for the revision. */
   async #tidy(): Promise<void> {
     const app = await connectToApp(this.dataDir);
     if (app === null) throw new Error('the app that tests share is gone');
@@ -110,7 +110,7 @@ export class SharedApp {
       }
       await app.call('clusters.start', dev);
       await app.follow('cluster.overview', dev, ({ cluster }) => cluster.health === 'healthy');
-      // The overview has connections of its own: the others may take a moment longer after a start.
+      // The overview has its own connections. The other connections may take longer to be ready after a start.
       await expect(() => app.call('keys.count', { ...dev, key: ZERO })).toPass();
       await app.follow('leases.follow', dev, async ({ added }) => {
         const ids = added.split(' ').filter(Boolean);
@@ -121,7 +121,7 @@ export class SharedApp {
         for (const { id } of all) await app.call('keys.putAway', { ...dev, id });
         return true;
       });
-      // One more deletion, or the last revision might be compacted already.
+      // Create a new revision to compact to, because the latest one may already be compacted.
       await app.call('keys.put', { ...dev, key: ZERO, value: ZERO });
       const { revision } = await app.call('keys.deleteRange', {
         ...dev,

@@ -1,4 +1,4 @@
-/** Whoever is far away: 200 ms there and back, and 1 Mbit/s. The figures are in docs/remote-clusters.md. */
+/** Simulates a distant user: a 200 ms round trip at 1 Mbit/s. The results are in docs/remote-clusters.md. */
 import { setTimeout as after } from 'node:timers/promises';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { SlowLink } from '../../src-main/remote/testing/slow-link.ts';
@@ -9,7 +9,7 @@ import { addRemote, expect, goTo, ownApp, putMany, test } from './fixtures.ts';
 import { hide } from './hosts.ts';
 
 const LINK = { roundTripMs: 200, bitsPerSecond: 1_000_000 };
-/** Their requests are counted for the manual alone, on demand: a few seconds each. */
+/** These views' requests are counted only on demand, for the manual, because each takes a few seconds. */
 const VIEWS =
   process.env.FIGURES === undefined
     ? []
@@ -17,7 +17,7 @@ const VIEWS =
 const STARTED = /^grpc_server_started_total\{.*\} (\S+)$/gm;
 const MINUTE_MS = 60_000;
 
-/** As the members count them. */
+/** Returns the request rate as counted by the members. */
 async function requestsPerMinute(
   members: readonly TestMember[],
   withinMs: number,

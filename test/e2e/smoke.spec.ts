@@ -1,4 +1,4 @@
-/** Needs no other program than the app, so that it runs on Linux, macOS and Windows. */
+/** Needs only the app itself, so that it runs on Linux, macOS and Windows. */
 import { join } from 'node:path';
 import { freeBasePort } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';

@@ -20,7 +20,7 @@ import { savedBy } from './saved.ts';
 
 const FOLDERS = ['/registry/pods/', '/registry/events/', '/config/', '/config/deep/'];
 
-/** The same for any cluster: what is written is what the view has to find again. */
+/** Writes the same data to any cluster, for the view to report. */
 async function fill(client: TestClient): Promise<void> {
   for (const [i, folder] of FOLDERS.entries()) {
     for (let k = 0; k < 10; k++) await client.put(`${folder}${k}`, 'v'.repeat(100 * (4 - i)));
@@ -28,7 +28,7 @@ async function fill(client: TestClient): Promise<void> {
   for (let i = 0; i < 20; i++) await client.put('/config/0', `v${i}`);
 }
 
-/** Everything the view measures, counts, compares and saves, on the cluster on show. */
+/** Uses the view's tools to measure, count, compare and save the displayed cluster. */
 async function useTools(page: Page, members: number, file: string): Promise<void> {
   await goTo(page, 'storage');
   await expect(page.getByTestId('storage-revision')).toContainText('61');
@@ -53,7 +53,7 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   );
   await expect(page.getByTestId('hashes-row')).toHaveCount(members);
 
-  // From the palette, wherever the view is scrolled to: what becomes of it is in sight.
+  // When the action starts from the palette, its result is visible regardless of the scroll position.
   await page.getByTestId('storage-revision').scrollIntoViewIfNeeded();
   const saved = await savedBy(page, async () => {
     await page.keyboard.press('Control+k');
@@ -70,7 +70,7 @@ async function useTools(page: Page, members: number, file: string): Promise<void
     expect(JSON.parse(stdout)).toMatchObject({ revision: 61 });
   }
   await screenshots(page, 'storage-tools');
-  // In a low window the result comes below the edge.
+  // In a short window, the result would appear below the fold.
   await page.setViewportSize({ width: 640, height: 400 });
   await page.getByTestId('snapshot-start').press('Enter');
   await expect(page.getByTestId('snapshot-sum')).toBeInViewport({ ratio: 1 });
@@ -79,7 +79,7 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   await screenshots(page, 'storage-upkeep');
 }
 
-/** What would go is counted before, and gone after. */
+/** Checks that the revisions to remove are counted before compaction and gone after it. */
 async function compactTo(page: Page, nodes: string[]): Promise<void> {
   await page.getByRole('button', { name: /^Compact/ }).click();
   await page.getByRole('radio', { name: 'To a time' }).click();
@@ -100,7 +100,7 @@ async function compactTo(page: Page, nodes: string[]): Promise<void> {
   }
 }
 
-/** A damaged file is refused; a sound one becomes a cluster that has all of it. */
+/** Checks that a corrupt snapshot is rejected, and that an intact one restores to a cluster with all its data. */
 async function restore(page: Page, file: string): Promise<void> {
   const damaged = `${file}.damaged`;
   const bytes = readFileSync(file);
@@ -168,7 +168,7 @@ async function fillUp(client: TestClient): Promise<void> {
   await expect(puts()).rejects.toThrow(/space exceeded/);
 }
 
-/** The way out of NOSPACE, as the view leads it. */
+/** Recovers from NOSPACE by following the view's steps. */
 async function leadOut(page: Page): Promise<void> {
   await goTo(page, 'storage');
   await expect(page.getByTestId('alarm-nospace')).toBeVisible();
@@ -232,7 +232,7 @@ test('auto-compaction: set on a running cluster, node by node, and kept', {
   await page.getByTestId('auto-retention').fill('5000');
   await expect(page.getByTestId('auto-nodes')).toContainText('the leader last');
   await screenshots(page, 'storage-auto');
-  // All three may be through between two looks of `expect`.
+  // All three nodes may finish between two polls of `expect`.
   const told = await page.getByTestId('auto-dialog').evaluateHandle((dialog) => {
     const texts: string[] = [];
     const note = () => texts.push(dialog.textContent ?? '');
@@ -248,7 +248,7 @@ test('auto-compaction: set on a running cluster, node by node, and kept', {
   const texts = await told.jsonValue();
   const named = texts.flatMap((text) => /(?<=Restarting )n\d/.exec(text) ?? []);
   expect([...new Set(named)].sort()).toEqual(['n1', 'n2', 'n3']);
-  // Leaving the dialog cancels nothing by then.
+  // By then, closing the dialog cancels nothing.
   expect(texts.find((text) => text.includes('node 2 of 3'))).toMatch(/of 3\.\s*Close/);
   await expect(shown).toContainText('keeps 5000 revisions');
   const file = join(dataDir, 'clusters', 'dev', 'cluster.json');

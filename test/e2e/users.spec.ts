@@ -26,7 +26,7 @@ test(
     await page.getByRole('button', { name: 'Add permission' }).click();
     const second = page.getByTestId('role-permission').nth(1);
     await second.getByTestId('role-key').fill('/config/limits');
-    // Without its end a range would be one key.
+    // A range without an end would be a single key.
     await second.getByTestId('role-reach').selectOption('range');
     await page.getByTestId('users-do').click();
     await expect(second).toContainText('The end must sort after the start key.');
@@ -38,7 +38,7 @@ test(
     await page.getByTestId('user-name').fill('billing');
     await page.getByTestId('user-password').fill('word');
     await page.getByTestId('role-invoices').check();
-    // Somebody else may be given everything, too, though no such role is listed yet.
+    // The root role can be granted to other users, although it is not listed as a role yet.
     await expect(page.getByTestId('role-root')).not.toBeChecked();
     await save();
     await expect(page.getByTestId('permissions')).toContainText('keys with prefix /billing/');
@@ -67,7 +67,7 @@ test(
     await expect(page.getByTestId('key-space')).toContainText('/zzz/');
     await screenshots(page, 'users');
 
-    // The app goes on as somebody else, who sees less.
+    // Switch to a user with fewer permissions.
     await page.getByTestId('users-login').click();
     await page.getByTestId('login-name').fill('billing');
     await page.getByTestId('login-name').press('Enter');
@@ -83,7 +83,7 @@ test(
     await expect(page.getByTestId('user-new')).toHaveCount(0);
     await expect(page.getByTestId('nav-keys')).toHaveText(/^\s*Keys\s*$/);
     await goTo(page, 'keys');
-    // One single key is opened, though not all that begin with it may be read.
+    // A single readable key opens, although the user cannot read all keys with that prefix.
     const readable = page.getByTestId('keys-readable');
     await readable.getByRole('button', { name: '/config/limits' }).click();
     await expect(page.getByTestId('key-row')).toHaveText(/\/config\/limits/);

@@ -76,7 +76,7 @@ test.describe('watches', () => {
     await page.getByRole('radio', { name: 'Side by side' }).click();
     await screenshots(page, 'watch-panes');
 
-    // They run on while another view is shown, and its name tells how many there are.
+    // Watches keep running while another view is open, and the navigation shows their count.
     await goTo(page, 'keys');
     await expect(page.getByTestId('nav-watch')).toContainText('3');
     await client.put('/app/meanwhile', 'x');
@@ -104,7 +104,7 @@ test.describe('watches', () => {
         ).toBeInViewport();
         await expect(pane.getByTestId('watch-status')).toHaveText('Live');
       }
-      // The keys begin at the newest event, and hold the list as the wheel does.
+      // The arrow keys start at the newest event and freeze the list, as scrolling does.
       await page.keyboard.press('ArrowUp');
       await page.keyboard.press('ArrowUp');
       await expect(pane.getByTestId('watch-status')).toHaveText('Frozen');
@@ -186,7 +186,8 @@ test.describe('watches', () => {
 
   test('rules notify on the desktop', inFull, async ({ page, target: { client } }) => {
     await goTo(page, 'watch');
-    // As text: this side knows no window. A browser without windows grants none.
+    // Stub Notification, because a headless browser never grants the permission. The script is a string because it uses
+    // the page's globals.
     await page.evaluate(`{
       const shown = [];
       const Real = Notification;
@@ -213,7 +214,7 @@ test.describe('watches', () => {
     await expect(dialog.getByTestId('watch-rule')).toHaveCount(2);
     await screenshots(page, 'watch-rules');
     await page.keyboard.press('Escape');
-    // Also while another view is shown.
+    // Rules also fire while another view is open.
     await goTo(page, 'keys');
     for (const key of ['/alarm/1', '/alarm/2', '/quiet', '/gone/1', '/alarm/3']) {
       await client.put(key, 'x');
@@ -225,7 +226,7 @@ test.describe('watches', () => {
       .toEqual(['3 events within 10 s: PUT /alarm/3', '1 event matched a rule: DEL /gone/1']);
     await goTo(page, 'watch');
     await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
-    // Rules stay over a reload, and so do watches, from where they were.
+    // Rules survive a reload, and watches resume where they stopped.
     await page.reload();
     await expect(pane.getByTestId('watch-count')).toHaveText('6 events');
     await page.getByTestId('watch-rules-open').click();
@@ -244,7 +245,7 @@ onEachKind('a watch on', () => {
     await expect(pane.getByTestId('watch-event')).toHaveCount(5);
     let place = -1;
     if (etcd === undefined) {
-      // Its member is killed; the others go on.
+      // Kill the member that serves the watch. The others keep running.
       const served = await pane.getByTestId('watch-status').getAttribute('title');
       place = Number(/n(\d+)$/.exec(served ?? '')?.[1]) - 1;
       await goTo(page, 'overview');
@@ -257,7 +258,7 @@ onEachKind('a watch on', () => {
       await etcd.start();
     }
     const other = new TestClient(`http://${nodes.find((_, i) => i !== place)}`);
-    // It may have led: a put to a dead leader fails, and nobody knows whether it took place.
+    // The member may have been the leader. A put to a dead leader fails with an unknown outcome.
     await until('somebody leads', () => other.get('/n/0').catch(() => undefined));
     for (let i = 5; i < 9; i++) await other.put(`/n/${i}`, 'x', 30_000);
     await expect(pane.getByTestId('watch-count')).toHaveText('9 events');

@@ -1,4 +1,4 @@
-/** What only Electron's window has (docs/desktop-app.md). */
+/** Tests the features that only the Electron window has (docs/desktop-app.md). */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ const clickMenu = (electron: ElectronApplication, label: string) =>
     items?.find((item) => item.label === wanted)?.click();
   }, label);
 
-/** What the desktop shows and Electron does not tell. */
+/** Returns the desktop state that Electron's API does not expose. */
 const shownBy = (electron: ElectronApplication) =>
   electron.evaluateHandle(() => (globalThis as unknown as StandIn).electronStandIn.shown);
 
@@ -37,7 +37,7 @@ async function useMenus(electron: ElectronApplication, page: Page): Promise<void
   await page.keyboard.press('Escape');
 }
 
-/** The app alone decides what the page may do: this test grants nothing. */
+/** The test grants no permissions, so only the app decides what the page may do. */
 async function copyAndPaste(page: Page): Promise<void> {
   await goTo(page, 'overview');
   await page.getByTestId('node-n1').getByRole('button', { name: /^Copy/ }).click();
@@ -65,7 +65,7 @@ async function followLinks(electron: ElectronApplication, page: Page): Promise<v
   expect(page.url()).toBe(before);
 }
 
-/** Started again, the app comes to the front instead, and shows what it was started for. */
+/** A second launch brings the running app to the front and shows what the launch requested. */
 async function startAgain(
   electron: ElectronApplication,
   page: Page,
@@ -76,7 +76,7 @@ async function startAgain(
     electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible());
   await electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.hide());
   expect(await isVisible()).toBe(false);
-  // As a clicked notification does.
+  // Clicking a notification makes the same call.
   const control = await connectToApp(dataDir);
   await control?.call('app.showWindow', {});
   control?.close();
@@ -92,7 +92,7 @@ async function startAgain(
   await expect(page).toHaveURL(/#\/c\/dev/);
 }
 
-/** Only here there is a keychain. */
+/** Only the Electron host has a keychain. */
 async function keepPassword(dataDir: string, endpoint: string): Promise<void> {
   const control = await connectToApp(dataDir);
   const user = { name: 'root', password: 'pässword' };
@@ -108,7 +108,7 @@ async function keepPassword(dataDir: string, endpoint: string): Promise<void> {
   control?.close();
 }
 
-/** Playwright gives a crashed page up; Electron loads it again. */
+/** Crashes the renderer. Playwright abandons a crashed page, but Electron reloads it. */
 async function crash(electron: ElectronApplication, page: Page): Promise<void> {
   const crashed = page.waitForEvent('crash');
   const session = await page.context().newCDPSession(page);
@@ -121,7 +121,7 @@ async function crash(electron: ElectronApplication, page: Page): Promise<void> {
           `document.querySelector('[data-testid=cluster-health]')?.dataset.health`,
         ),
       )
-      // Asked before it was loaded again.
+      // The query fails until the page has reloaded.
       .catch(() => 'crashed');
   await expect.poll(health).toBe('healthy');
 }
@@ -146,13 +146,13 @@ async function quit(electron: ElectronApplication, dataDir: string): Promise<voi
   expect(pids.filter(isAlive)).toHaveLength(3);
   const exited = once(electron.process(), 'exit');
   await clickMenu(electron, 'Quit Raftdeck');
-  // Node tells Playwright's debugger of the end, and waits for it to leave.
+  // On exit, Node waits for Playwright's debugger to disconnect.
   await electron.close();
   expect(await exited).toEqual([0, null]);
   expect(pids.filter(isAlive)).toEqual([]);
 }
 
-/** The menu of the tray: a way without the window. */
+/** Uses the tray menu, which works without the window. */
 async function useTray(electron: ElectronApplication, page: Page): Promise<void> {
   const shown = await shownBy(electron);
   const click = (path: string[]) =>
@@ -205,7 +205,7 @@ async function zoom(electron: ElectronApplication, page: Page): Promise<void> {
   await expect.poll(level).toBe(0);
 }
 
-/** After a sleep, connections may be dead without a word: new ones are made at once. */
+/** Connections may be silently dead after a suspend, so the app reconnects immediately. */
 async function sleep(electron: ElectronApplication, page: Page, address: string): Promise<void> {
   const [host = '', port] = address.split(':');
   let connections = 0;

@@ -1,20 +1,20 @@
 const USAGE = `usage: npm run fuzz -- [--minutes M] [--target T,T] [--seed S]
        npm run fuzz -- --target T --input FILE
-  --minutes M    how long, all targets together (1)
-  --target T,T   only these
-  --seed S       the first seed; each round takes the next one (1)
-  --input FILE   feeds in one saved input, as hex, and tells what it does`;
+  --minutes M    total duration for all targets (default 1)
+  --target T,T   run only these targets
+  --seed S       first seed; each round uses the next one (default 1)
+  --input FILE   replay one saved input (hex) and report the result`;
 
 export interface Arguments {
   minutes: number;
   /** At least one. */
   targets: string[];
   seed: number;
-  /** A file with an input to repeat, for the one target. */
+  /** A file with an input to replay. Requires exactly one target. */
   input: string | undefined;
 }
 
-/** Throws if they make no sense. `known` are the names of all targets. */
+/** Throws if the arguments are invalid. `known` lists all target names. */
 export function parseArguments(args: readonly string[], known: readonly string[]): Arguments {
   const values = new Map<string, string>();
   for (let i = 0; i < args.length; i += 2) {

@@ -2,10 +2,10 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:f
 import { dirname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
-/** An input that keeps the thread for longer is taken for one that never ends. */
+/** An input that blocks the thread for longer than this counts as a hang. */
 const HANG_MS = 30_000;
 
-/** A thread of its own ends the process when the count in the shared memory stands still from one look to the next. */
+/** A separate thread kills the process if the shared counter does not change between two checks. */
 const WATCHDOG = `
   const { workerData } = require('node:worker_threads');
   const count = new Int32Array(workerData.shared);
@@ -18,8 +18,7 @@ const WATCHDOG = `
   }`;
 
 /**
- * Keeps the input under way in a file: what ends the process, or never ends, cannot be told of
- * afterwards.
+ * Keeps the current input in a file, because an input that crashes or hangs the process cannot be reported afterwards.
  */
 export class LastInput {
   readonly path: string;
@@ -43,7 +42,7 @@ export class LastInput {
     this.beat();
   }
 
-  /** Something came to its end. */
+  /** Signals progress to the watchdog. */
   beat(): void {
     Atomics.add(this.#count, 0, 1);
   }

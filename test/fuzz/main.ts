@@ -8,7 +8,7 @@ import type { MakeTarget } from './target.ts';
 import { TARGETS } from './targets/index.ts';
 
 const OUTPUT = 'test-output/fuzz';
-/** Rounds in which the time is spent: every target has a turn with several seeds. */
+/** The time is split into rounds, so that every target runs with several seeds. */
 const ROUNDS = 4;
 
 function makerOf(name: string): MakeTarget {
@@ -24,7 +24,7 @@ async function repeat(name: string, file: string): Promise<number> {
   return error === undefined ? 0 : 1;
 }
 
-/** Saves the input and prints what happened, with the command that repeats it. */
+/** Saves the input and prints the failure, with the command that reproduces it. */
 async function tell(name: string, failure: Failure): Promise<void> {
   const path = join(OUTPUT, `${name}-${failure.seed}-${failure.execution}.hex`);
   await writeFile(path, `${failure.input.toString('hex')}\n`);
@@ -44,7 +44,7 @@ async function main(): Promise<number> {
   for (let round = 0; round < ROUNDS; round++) {
     for (const [name, total] of totals) {
       const untilMs = Date.now() + turnMs;
-      // A failure ends the run of its seed: the next one has the rest of the time.
+      // A failure ends the run for its seed. The next seed gets the remaining time.
       for (let next = seed + round; total.failures < 5 && Date.now() < untilMs; next += ROUNDS) {
         const { executions, failure } = await runTarget(makerOf(name), {
           seed: next,

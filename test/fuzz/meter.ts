@@ -1,20 +1,20 @@
 import { getHeapStatistics } from 'node:v8';
 import { Finding } from './target.ts';
 
-/** What one input may cost, whatever it says. */
+/** Resource limits for one input, regardless of its content. */
 const MAX_CPU_MS = 3_000;
-/** Of waiting: for a promise that never settles. */
+/** Catches a promise that never settles. */
 const MAX_WALL_MS = 10_000;
 const MAX_BUFFER_BYTES = 64 * 1024 * 1024;
 const MAX_HEAP_GROWTH_BYTES = 128 * 1024 * 1024;
-/** Bytes that may be made of one byte of input, beyond those. */
+/** Additional bytes allowed per byte of input. */
 const MAX_FACTOR = 1024;
 
 const KINDS = ['alloc', 'allocUnsafe', 'allocUnsafeSlow'] as const;
 
 /**
- * Watches what a run costs. Buffers are counted where they are made: one that is never written to
- * would not show otherwise.
+ * Measures the resources that a run uses. Buffers are counted at allocation, because a buffer that is never written to
+ * would otherwise go unnoticed.
  */
 export class Meter {
   readonly #originals = KINDS.map((kind) => Buffer[kind]);
@@ -31,7 +31,7 @@ export class Meter {
     }
   }
 
-  /** Throws a Finding if the run costs too much, and whatever it throws. */
+  /** Throws a Finding if the run exceeds a limit. Errors from the run propagate. */
   async measure(input: Buffer, run: () => void | Promise<void>): Promise<void> {
     this.#bufferBytes = 0;
     const heap = heapBytes();
@@ -49,7 +49,7 @@ export class Meter {
       throw new Finding(`the heap grows by ${growth}`);
   }
 
-  /** Gives Buffer its own functions back. */
+  /** Restores Buffer's original functions. */
   close(): void {
     for (const [i, kind] of KINDS.entries()) Object.assign(Buffer, { [kind]: this.#originals[i] });
   }

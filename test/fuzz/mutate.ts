@@ -1,6 +1,6 @@
 import type { Random } from '../../src-main/base/prng.ts';
 
-/** Numbers that parsers stumble over: as lengths, counts, indexes and ids. */
+/** Boundary values that break parsers when used as lengths, counts, indexes or ids. */
 export const ODD_NUMBERS: readonly bigint[] = [
   ...[0n, 1n, 2n, 7n, 8n, 0x7fn, 0x80n, 0xffn, 0x7fffn, 0xffffn, 0x10000n, 0xffffffn],
   ...[0x7fffffffn, 0x80000000n, 0xfffffff0n, 0xffffffffn, 1n << 53n, (1n << 63n) - 1n],
@@ -8,7 +8,7 @@ export const ODD_NUMBERS: readonly bigint[] = [
 ];
 const MAX_MUTATIONS = 6;
 const MAX_BLOCK_BYTES = 512;
-/** Lengths at which blocks are likely to begin: of items, of records, of pages. */
+/** Likely alignments of items, records and pages. */
 const ALIGNMENTS = [1, 1, 1, 8, 16, 512, 4096];
 
 export function randomBytes(random: Random, maxBytes: number): Buffer {
@@ -22,7 +22,7 @@ export function oneOf<T>(random: Random, items: readonly T[]): T {
   return items[random.below(items.length)] as T;
 }
 
-/** A few changes to one of the seeds, or into which another one is mixed. */
+/** Applies a few mutations to a random seed, possibly splicing in another seed. */
 export function mutated(random: Random, seeds: readonly Buffer[], maxBytes: number): Buffer {
   let bytes = Buffer.from(oneOf(random, seeds));
   const mutations = 1 + random.below(MAX_MUTATIONS);
@@ -56,7 +56,7 @@ function insert(bytes: Buffer, at: number, source: Buffer): Buffer<ArrayBuffer> 
   return Buffer.concat([bytes.subarray(0, at), source, bytes.subarray(at)]);
 }
 
-/** A number in one of the ways in which formats write it. */
+/** Encodes a boundary value in one of several common integer formats. */
 function oddNumber(random: Random): Buffer {
   const number = oneOf(random, ODD_NUMBERS);
   const bytes = Buffer.alloc(8);
@@ -90,51 +90,51 @@ export function varint(number: bigint): Buffer {
 }
 
 const MUTATIONS: readonly Mutation[] = [
-  // One bit.
+  // Flip one bit.
   (random, bytes) => {
     const copy = Buffer.from(bytes);
     const at = random.below(copy.length || 1);
     if (at < copy.length) copy[at] = (copy[at] as number) ^ (1 << random.below(8));
     return copy;
   },
-  // One byte.
+  // Replace one byte.
   (random, bytes) => overwrite(bytes, place(random, bytes), Buffer.from([random.below(256)])),
-  // A number that is odd, over another or between.
+  // Overwrite with a boundary value, or insert one.
   (random, bytes) => overwrite(bytes, place(random, bytes), oddNumber(random)),
   (random, bytes) => insert(bytes, place(random, bytes), oddNumber(random)),
-  // Cut short.
+  // Truncate.
   (random, bytes) => Buffer.from(bytes.subarray(0, place(random, bytes))),
-  // A block that is gone.
+  // Delete a block.
   (random, bytes) => {
     const { start, end } = block(random, bytes);
     return Buffer.concat([bytes.subarray(0, start), bytes.subarray(end)]);
   },
-  // A block that comes twice, in a row or elsewhere.
+  // Duplicate a block, in place or elsewhere.
   (random, bytes) => {
     const { start, end } = block(random, bytes);
     const at = random.below(2) === 0 ? end : place(random, bytes);
     return insert(bytes, at, bytes.subarray(start, end));
   },
-  // Two blocks in each other's place.
+  // Swap two blocks.
   (random, bytes) => {
     const [a, b] = [block(random, bytes), block(random, bytes)];
     const second = Buffer.from(bytes.subarray(b.start, b.end));
     const swapped = overwrite(bytes, b.start, bytes.subarray(a.start, a.end));
     return overwrite(swapped, a.start, second);
   },
-  // A block that was never written, or is noise.
+  // Blank a block as if it was never written, or insert noise.
   (random, bytes) => {
     const { start, end } = block(random, bytes);
     return overwrite(bytes, start, Buffer.alloc(end - start, oneOf(random, [0, 0, 0xff])));
   },
   (random, bytes) => insert(bytes, place(random, bytes), randomBytes(random, 40)),
-  // The head of one and the tail of another.
+  // Join the head of one input to the tail of another.
   (random, bytes, other) => {
     const at = place(random, bytes);
     const from = random.below(2) === 0 ? at : place(random, other);
     return Buffer.concat([bytes.subarray(0, at), other.subarray(from)]);
   },
-  // A piece that comes very often.
+  // Repeat a block many times.
   (random, bytes) => {
     const { start, end } = block(random, bytes);
     const piece = bytes.subarray(start, end);

@@ -1,11 +1,11 @@
 import type { Random } from '../../src-main/base/prng.ts';
 import { ODD_NUMBERS, oneOf, randomBytes, varint } from './mutate.ts';
 
-/** One field of an encoded message: its number, wire type, and what stands behind the tag. */
+/** One field of an encoded message: its number, wire type and payload. */
 interface Field {
   number: number;
   wire: number;
-  /** Of a length-delimited field without its length. */
+  /** Excludes the length prefix of a length-delimited field. */
   body: Buffer;
 }
 
@@ -16,7 +16,7 @@ const FIXED_32 = 5;
 const WIRES = [VARINT, FIXED_64, DELIMITED, 3, 4, FIXED_32, 6, 7];
 const MAX_DEPTH = 12;
 
-/** Changes one field, perhaps of a message within; all lengths around it stay right. */
+/** Mutates one field, possibly in a nested message, and keeps all enclosing lengths valid. */
 export function mutatedMessage(random: Random, message: Buffer, depth = 0): Buffer {
   const fields = fieldsOf(message);
   if (fields === undefined) return message;
@@ -47,7 +47,7 @@ export function mutatedMessage(random: Random, message: Buffer, depth = 0): Buff
   return encode(fields);
 }
 
-/** undefined for what is no message of protobuf. */
+/** Returns undefined if the bytes are not a protobuf message. */
 function fieldsOf(message: Buffer): Field[] | undefined {
   const fields: Field[] = [];
   for (let at = 0; at < message.length; ) {

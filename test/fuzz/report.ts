@@ -1,6 +1,6 @@
 import type { Failure } from './runner.ts';
 
-/** Digits of an input that are printed; the file has all of them. */
+/** The number of hex digits to print. The saved file has the complete input. */
 const MAX_SHOWN_DIGITS = 2_000;
 
 export function describeFailure(target: string, failure: Failure): string {

@@ -4,21 +4,21 @@ import { Meter } from './meter.ts';
 import { mutated, randomBytes } from './mutate.ts';
 import { MAX_INPUT_BYTES, type MakeTarget, type Target } from './target.ts';
 
-/** Of all inputs so many in a hundred are noise, and so many the target's own. */
+/** The percentages of inputs that are random noise and that the target generates. */
 const NOISE_PERCENT = 4;
 const GENERATED_PERCENT = 40;
 const MAX_NOISE_BYTES = 300;
-/** Inputs between two looks at what shows beside a run. */
+/** The number of inputs between calls to the target's `check`. */
 const CHECK_EVERY = 50;
-/** Runs that shrinking an input may take. */
+/** The maximum number of runs spent shrinking an input. */
 const MAX_SHRINK_RUNS = 400;
 const MAX_SHRINK_MS = 60_000;
 
 export interface Failure {
   seed: number;
-  /** Which input of the seed it was. */
+  /** The index of the failing input for this seed. */
   execution: number;
-  /** As small as it could be made. */
+  /** The input after shrinking. */
   input: Buffer;
   reason: string;
   error: unknown;
@@ -26,11 +26,11 @@ export interface Failure {
 
 export interface RunOptions {
   seed: number;
-  /** Inputs to try at most. */
+  /** The maximum number of inputs to try. */
   executions: number;
-  /** By Date.now(). */
+  /** The deadline, on the Date.now() clock. */
   untilMs?: number;
-  /** Told each input before it is fed in, those that a failure is shrunk with, too. */
+  /** Called before each input runs, including the inputs tried while shrinking. */
   onInput?: (input: Buffer) => void;
 }
 
@@ -39,7 +39,7 @@ export interface RunResult {
   failure: Failure | undefined;
 }
 
-/** Feeds inputs to a target until one fails. The same seed makes the same inputs. */
+/** Feeds inputs to a target until one fails. The same seed produces the same inputs. */
 export async function runTarget(make: MakeTarget, options: RunOptions): Promise<RunResult> {
   const random = seededRandom(options.seed);
   const target = await make(random);
@@ -84,7 +84,7 @@ export async function runTarget(make: MakeTarget, options: RunOptions): Promise<
   }
 }
 
-/** The seed repeats it, the input beside it does not. */
+/** A round-trip failure is reproduced by the seed, not by the input reported with it. */
 async function roundTrip(target: Target, random: Random): Promise<unknown> {
   try {
     await target.roundTrip?.(random);
@@ -94,7 +94,7 @@ async function roundTrip(target: Target, random: Random): Promise<unknown> {
   }
 }
 
-/** What one input does, for a repetition by hand; undefined if nothing is wrong. */
+/** Replays one input. Returns its error, or undefined if it passes. */
 export async function runInput(make: MakeTarget, input: Buffer): Promise<unknown> {
   const target = await make(seededRandom(1));
   const watched = new Watched(target);
@@ -106,7 +106,7 @@ export async function runInput(make: MakeTarget, input: Buffer): Promise<unknown
   }
 }
 
-/** A target together with all that can go wrong around it. */
+/** Runs a target while monitoring resource limits, uncaught exceptions and unhandled rejections. */
 class Watched {
   readonly #target: Target;
   readonly #meter = new Meter();
@@ -148,7 +148,7 @@ function makeInput(target: Target, random: Random): Buffer {
   return generated?.subarray(0, maxBytes) ?? mutated(random, target.seeds, maxBytes);
 }
 
-/** Leaves out ever smaller pieces as long as the input fails in the same way. */
+/** Removes progressively smaller pieces as long as the input still fails in the same way. */
 async function shrink(
   input: Buffer,
   failureOf: (input: Buffer) => Promise<unknown>,
@@ -171,7 +171,7 @@ async function shrink(
   return smallest;
 }
 
-/** Numbers in a message may change while an input shrinks. */
+/** Classifies an error, ignoring numbers in its message because they may change during shrinking. */
 function kindOf(error: unknown): string {
   const name = error instanceof Error ? error.name : typeof error;
   return `${name} ${errorMessage(error).replace(/\d+/g, '#').slice(0, 40)}`;

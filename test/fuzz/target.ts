@@ -1,36 +1,36 @@
 import type { Random } from '../../src-main/base/prng.ts';
 
-/** One way into the product: what takes bytes that somebody else has made. */
+/** An entry point of the product that accepts untrusted bytes. */
 export interface Target {
-  /** Sound inputs: what mutations start from. At least one. */
+  /** Valid inputs from which mutations start. At least one is required. */
   seeds: readonly Buffer[];
-  /** Makes an input other than by mutation; undefined for a mutated seed after all. */
+  /** Generates an input without mutation. Returns undefined to fall back to a mutated seed. */
   generate?: (random: Random) => Buffer | undefined;
-  /** Inputs are cut to this. Default: MAX_INPUT_BYTES. */
+  /** Inputs are truncated to this length. Default: MAX_INPUT_BYTES. */
   maxInputBytes?: number;
-  /** Makes a sound value and throws unless it comes back as it was. Done beside the inputs. */
+  /** Generates a valid value and throws unless it survives a round trip. Runs alongside the inputs. */
   roundTrip?(random: Random): void | Promise<void>;
   /**
-   * Feeds the input in. Resolves if the product takes it or refuses it as documented. Throws
-   * whatever else comes out, and for an answer that is wrong.
+   * Runs one input. Resolves if the product accepts it or rejects it as documented. Throws on any other error and on an
+   * incorrect response.
    */
   run(input: Buffer): void | Promise<void>;
-  /** What only shows beside a run: an error in the log, a connection that stays. Throws for it. */
+  /** Throws on side effects that a run does not reveal, such as a logged error or a leaked connection. */
   check?(): void | Promise<void>;
   close?(): Promise<void>;
 }
 
 export const MAX_INPUT_BYTES: number = 64 * 1024;
 
-/** `random` is for making seeds. */
+/** `random` is used to generate the seeds. */
 export type MakeTarget = (random: Random) => Target | Promise<Target>;
 
-/** A wrong answer, or an error that is not documented. */
+/** An incorrect response or an undocumented error. */
 export class Finding extends Error {
   override readonly name = 'Finding';
 }
 
-/** Passes over an error of ours with one of these codes, a refusal as documented; throws others. */
+/** Ignores a documented rejection (a CodedError with one of these codes) and rethrows any other error. */
 export function refusedBy(codes: readonly string[], error: unknown): void {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (!(error instanceof Error) || error.name !== 'CodedError' || !codes.includes(code)) {

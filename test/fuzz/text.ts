@@ -24,7 +24,7 @@ const ODD_TEXTS: readonly string[] = [
 ];
 const MAX_REPEATS = 20_000;
 
-/** A few changes to a text that is sound, or that another one is mixed into. */
+/** Applies a few mutations to a valid sample, possibly splicing in another sample. */
 export function mutatedText(random: Random, samples: readonly string[]): string {
   let text = oneOf(random, samples);
   for (let i = 1 + random.below(4); i > 0; i--) text = changedText(random, text, samples);
@@ -47,7 +47,7 @@ function changedText(random: Random, text: string, samples: readonly string[]): 
     case 4:
       return text.slice(0, from) + String.fromCharCode(random.below(300)) + text.slice(to);
     default: {
-      // What takes square time shows with many of the same.
+      // Long repetitions expose quadratic running time.
       const piece = text.slice(from, to) || odd;
       const most = oneOf(random, [3, 40, MAX_REPEATS]);
       const times = Math.min(1 + random.below(most), Math.ceil(MAX_REPEATS / (piece.length || 1)));

@@ -16,9 +16,9 @@ import { OWN_ROWS, ROWS, type Row, row } from './rows.ts';
 
 /**
  * - `probe`, `status`, `login`: need no permission.
- * - `stale`: asks for the member's own copy.
- * - `running`: works on the copy of a member that has caught up once.
- * - `open`: like `running`, but only if that copy has never had users.
+ * - `stale`: reads the member's local state.
+ * - `running`: uses the local state of a member that has caught up at least once.
+ * - `open`: like `running`, but only if that state has never had users.
  * - `current`: needs a quorum.
  */
 export type Kind = 'probe' | 'status' | 'login' | 'stale' | 'running' | 'open' | 'current';
@@ -65,7 +65,7 @@ const STALE_RANGE = RangeRequest.fromPartial({ key: bytes('k'), serializable: tr
 const STALE_TXN = TxnRequest.fromPartial({
   success: [{ request: { $case: 'requestRange', value: STALE_RANGE } }],
 });
-/** Concerns no member, so it disturbs nothing. */
+/** Targets a member that does not exist, so it has no effect. */
 const HARMLESS_FAULT = FaultSet.fromPartial({ links: [{ peer: 1n, delayMs: 1 }] });
 
 const CLASSIFIED: readonly (readonly [Row, Kind])[] = [

@@ -5,7 +5,7 @@ import type { AnyCaller } from './caller.ts';
 const { READ, WRITE, READWRITE } = Permission_Type;
 export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-/** Who asks, and what they may: a type of right, a key, and the end of a range. */
+/** Each test user's permission: its type, key and range end. */
 const RIGHTS: Record<string, [Permission_Type, string, string?] | undefined> = {
   'no role': undefined,
   'reader of a key': [READ, 'k'],
@@ -19,10 +19,10 @@ const RIGHTS: Record<string, [Permission_Type, string, string?] | undefined> = {
 
 export const USERS: readonly string[] = [...Object.keys(RIGHTS), 'root'];
 export const PASSWORD = 'correct horse';
-/** A user who can only come with a certificate. */
+/** A user who can only authenticate with a certificate. */
 export const KEYLESS = 'without a password';
 
-/** Makes the users and switches access control on. Answers everybody's token; "nobody" has none. */
+/** Creates the users and enables authentication. Returns each user's token; "nobody" has none. */
 export async function moveIn(caller: AnyCaller): Promise<Map<string, string | undefined>> {
   const options = { noPassword: false };
   for (const name of USERS) {

@@ -25,7 +25,7 @@ import {
 import type { Method } from './caller.ts';
 import { bytes, KEYLESS, PASSWORD } from './people.ts';
 
-/** One thing to ask for. `i` is the number of who asks, where each needs something of their own. */
+/** One request to test. `i` is the caller's index, for requests that need a separate resource per caller. */
 export interface Row {
   name: string;
   path: string;
@@ -48,7 +48,7 @@ export function row<Request>(
   };
 }
 
-/** Keys and ranges around the edges of what the users may. */
+/** Keys and ranges at the boundaries of the users' permissions. */
 const RANGES: readonly (readonly [key: string, rangeEnd: string])[] = [
   ['k', ''],
   ['k', 'k\0'],
@@ -67,7 +67,7 @@ const RANGES: readonly (readonly [key: string, rangeEnd: string])[] = [
   ['\0', '\0'],
   ['c', 'b'],
 ];
-/** One of each kind of right, and one that reaches a key too far. */
+/** One range per kind of permission, and one that extends one key too far. */
 const FEW_RANGES = [RANGES[0], RANGES[5], RANGES[6], RANGES[8], RANGES[11]] as typeof RANGES;
 
 const told = ([key, end]: readonly [string, string]) =>
@@ -106,8 +106,8 @@ function rangeRows(ranges: typeof RANGES): Row[] {
 }
 
 /**
- * Leases that hold a key of nobody but root, or one under p/, or nothing; and one for each key, which never holds another:
- * who may write to a lease depends on what it holds.
+ * Base ids of leases that hold a root-only key, a key under p/, or nothing, plus one lease per key that never holds
+ * another key. Permission to use a lease depends on the keys attached to it.
  */
 export const LEASES = { foreign: 1_000n, prefix: 2_000n, free: 3_000n, key: 4_000n } as const;
 export const leaseOf = (kind: keyof typeof LEASES, i: number): bigint => LEASES[kind] + BigInt(i);
@@ -136,7 +136,7 @@ function operations(keys: readonly string[]): [name: string, op: RequestOp][] {
   ];
 }
 
-/** The places where an operation can stand. Of two branches the one that is not taken counts as well. */
+/** The positions of an operation in a transaction. Permissions are also checked on the branch that is not taken. */
 const PLACES: Record<string, (op: RequestOp) => Partial<TxnRequest>> = {
   success: (op) => ({ success: [op] }),
   failure: (op) => ({ failure: [op] }),
@@ -161,7 +161,7 @@ function operationRows(keys: readonly string[], places: readonly string[]): Row[
 }
 
 const NAME = bytes('p/queue');
-/** An election that somebody has won. */
+/** An election that already has a leader. */
 export const CHAIR: Buffer = bytes('p/chair');
 
 function leaseRows(): Row[] {
@@ -223,7 +223,7 @@ function clusterRows(): Row[] {
   ];
 }
 
-/** None of them changes what the others may. */
+/** None of these requests changes another user's permissions. */
 function userRows(): Row[] {
   const [name, role] = ['reader of a key', 'reader of a key'];
   const perm = { permType: 0 as const, key: bytes('k'), rangeEnd: bytes('') };
@@ -270,14 +270,14 @@ function userRows(): Row[] {
   ];
 }
 
-/** What only our nodes have. */
+/** Methods that only our nodes implement. */
 export const OWN_ROWS: readonly Row[] = [
   row('', InspectService.raft, { afterEvent: 0 }),
   row('', FaultLabService.get, {}),
   row('', FaultLabService.set, FaultSet.fromPartial({})),
 ];
 
-/** In this order: some delete keys, and the last one ends it all. */
+/** The order matters: some requests delete keys, and the last one disables authentication. */
 const inOrder = (...aboutKeys: Row[]): readonly Row[] => [
   ...leaseRows(),
   ...queueRows(),
@@ -287,12 +287,12 @@ const inOrder = (...aboutKeys: Row[]): readonly Row[] => [
   row('', AuthService.authDisable, {}),
 ];
 
-/** Every method, with the edges that matter most. */
+/** Every method, with the most important boundary cases. */
 export const ROWS: readonly Row[] = inOrder(
   ...rangeRows(FEW_RANGES),
   ...operationRows(['k'], ['success', 'nested']),
 );
-/** Every edge in every place. */
+/** Every boundary case in every position. */
 export const ALL_ROWS: readonly Row[] = inOrder(
   ...rangeRows(RANGES),
   ...operationRows(['k', 'b', 'd', 'p/x', 'x'], Object.keys(PLACES)),

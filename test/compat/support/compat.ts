@@ -4,7 +4,7 @@ import { type Engine, startMember, type TestMember } from '../../support/cluster
 import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
 
-/** Whether the real etcd is here to be compared with. COMPAT_TARGETS=raftdeck leaves it out. */
+/** Whether to compare with a real etcd. COMPAT_TARGETS=raftdeck skips it. */
 export const etcdWanted = wanted('etcd') && hasEtcd;
 export const raftdeckWanted = wanted('raftdeck');
 const databaseWanted = process.env.COMPAT_TARGETS !== undefined && wanted('database');
@@ -14,10 +14,7 @@ function wanted(engine: Engine): boolean {
   return list === undefined || list.split(',').includes(engine);
 }
 
-/**
- * A case drives one target, asserts what must hold anywhere, and answers a transcript to be
- * compared.
- */
+/** A case drives one target, asserts what must hold on any server, and returns a transcript for comparison. */
 export type CompatCase = (target: TestMember) => Promise<unknown>;
 
 /** Declares a case. */
@@ -29,17 +26,17 @@ interface NamedCase {
   run: CompatCase;
 }
 
-/** Waits for all of them, also if one fails: nothing is left running behind a case that is over. */
+/** Waits for all promises even if one rejects, so that nothing keeps running after its case ends. */
 async function together(...all: unknown[]): Promise<unknown[]> {
   await Promise.allSettled(all);
   return Promise.all(all);
 }
 
-/** What nodes on a database do otherwise, and why. */
+/** The cases in which database-backed nodes behave differently, with the reasons. */
 const OTHERWISE_ON_A_DATABASE = new Set([
-  // Keys end at 2,600 bytes there.
+  // Keys are limited to 2,600 bytes.
   ...['range: long keys and values', 'keys of a megabyte'],
-  // Nodes come and go by themselves, and have no URLs for each other.
+  // Nodes join and leave automatically and have no peer URLs.
   'members, status, health, alarms, defragmentation',
   'memberAdd answers the learner and all members, memberRemove those that are left',
   'the same URLs added and removed twice give two different members',
@@ -48,7 +45,7 @@ const OTHERWISE_ON_A_DATABASE = new Set([
   'memberRemove refuses a stranger and the last voter',
   'memberUpdate changes the URLs, and refuses a stranger and URLs in use',
   'moveLeader refuses a learner, itself is fine, a stranger is not',
-  // The sum over all that a member has, its log's position included.
+  // The hash covers a member's entire state, including its log position.
   'Hash answers a sum of its own',
   // The number of keys is an estimate.
   'counts operations on keys, those within transactions too',
@@ -62,9 +59,9 @@ export interface SuiteOptions {
 }
 
 /**
- * Runs every case against ours and, where it is installed, against the real etcd, and compares the
- * transcripts. Both members see the same cases in the same order, and each case at the same time: most of them wait.
- * COMPAT_TARGETS=etcd,database has any suite run on a PostgreSQL.
+ * Runs every case against our node and, if installed, a real etcd, and compares the transcripts. Both get the same
+ * cases in the same order. Each case runs on both concurrently, because most cases spend their time waiting.
+ * COMPAT_TARGETS=etcd,database runs any suite on PostgreSQL.
  */
 export function compatSuite(
   title: string,

@@ -14,13 +14,13 @@ import { call, GrpcClients } from './grpc.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
-/** Longer than any hand-over that a case waits for. */
+/** Longer than any lock or leadership handover that a case waits for. */
 const WAIT_TIMEOUT_MS = 30_000;
 
-/** A call that may wait long, and can be given up. */
+/** A cancellable call that may block for a long time. */
 export interface PendingCall<Response> {
   readonly answer: Promise<Response>;
-  /** Undefined while it waits. */
+  /** Returns undefined while the call is pending. */
   settled(): 'answered' | 'failed' | undefined;
   cancel(): void;
 }
@@ -47,12 +47,12 @@ function pending<Response>(
       else reject(error);
     });
   });
-  // Looked at later, or given up on purpose.
+  // Avoid an unhandled rejection: the result is checked later, or the call is cancelled on purpose.
   answer.catch(() => {});
   return { answer, settled: () => state, cancel: () => started?.cancel() };
 }
 
-/** The clients of one target, with those of locks and elections. */
+/** The clients of one target, including the lock and election clients. */
 export class ConcurrencyClients extends GrpcClients {
   readonly #lock: LockClient;
   readonly #election: ElectionClient;
@@ -89,7 +89,7 @@ export class ConcurrencyClients extends GrpcClients {
     return pending((...rest) => this.#election.campaign(request, ...rest), timeoutMs);
   }
 
-  /** Campaigns, and waits for the leadership. */
+  /** Campaigns and waits until elected. */
   async elect(name: string, lease: bigint, value: string): Promise<LeaderKey> {
     const { leader } = await this.campaign(name, lease, value).answer;
     if (leader === undefined) throw new Error('a campaign was answered without a leader');
@@ -112,7 +112,7 @@ export class ConcurrencyClients extends GrpcClients {
     return new ObserveCall(this.#election.observe({ name: bytes(name) }, metadata));
   }
 
-  /** The keys of a queue, in the order of their creation. */
+  /** Returns the keys of a queue in creation order. */
   async queue(name: string): Promise<string[]> {
     const { kvs } = await this.range({
       key: bytes(`${name}/`),
@@ -131,13 +131,13 @@ export class ConcurrencyClients extends GrpcClients {
     );
   }
 
-  /** Leases that live through any case. */
+  /** Grants leases that outlast any case. */
   async grantAll(...leases: bigint[]): Promise<void> {
     for (const lease of leases) await this.grant(lease, 600);
   }
 }
 
-/** One Observe call, and what it has answered so far. */
+/** An Observe stream and the responses received so far. */
 export class ObserveCall {
   readonly received: LeaderResponse[] = [];
   readonly #stream: ClientReadableStream<LeaderResponse>;
@@ -145,7 +145,7 @@ export class ObserveCall {
   constructor(stream: ClientReadableStream<LeaderResponse>) {
     this.#stream = stream;
     stream.on('data', (response: LeaderResponse) => this.received.push(response));
-    // Cancelling is how it ends; a failure shows as a response that does not come.
+    // The stream normally ends by cancellation. A real failure shows up as a missing response.
     stream.on('error', () => {});
   }
 

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { until } from '../../../src-main/base/testing/wait.ts';
 import { ROOT, type TestCluster } from '../../support/cluster.ts';
 
-/** A client of all nodes, or of one. It is closed after the case. */
+/** Returns a client for all nodes, or for one. The client is closed after the case. */
 export type Connect = (node?: number) => Etcd3;
 
 export const NODES = [0, 1, 2];
@@ -56,7 +56,7 @@ export function defineLocks(connect: Connect): void {
   });
 }
 
-/** A process of its own that wins an election and holds it until it dies. */
+/** A separate process that wins an election and stays leader until it is killed. */
 const LEADER_PROGRAM = `
   import { Etcd3 } from 'etcd3';
   const [hosts, name, value] = process.argv.slice(1);
@@ -134,7 +134,7 @@ const ISOLATIONS = [
   ['repeatable reads', 2],
 ] as const;
 
-/** More than any transaction here loses in a row. */
+/** More than the number of consecutive conflicts that any of these transactions meets. */
 const STM_RETRIES = 1_000;
 
 export function defineStm(connect: Connect): void {
@@ -153,7 +153,7 @@ export function defineStm(connect: Connect): void {
     };
     await Promise.all([...NODES, ...NODES].map((node) => work(connect(node))));
     expect(await connect().get(key).number()).toBe(48);
-    // Had none of them met another, the test would show nothing.
+    // Without at least one conflict, the test would prove nothing.
     expect(attempts).toBeGreaterThan(48);
   });
 
@@ -164,7 +164,7 @@ export function defineStm(connect: Connect): void {
       client.stm({ isolation: 1, retries: STM_RETRIES }).transact(async (tx) => {
         const source = (await tx.get(from).number()) ?? 0;
         const target = (await tx.get(to).number()) ?? 0;
-        // Both of one state, or the sum would not hold.
+        // Both reads must come from the same revision for the total to hold.
         expect(source + target).toBe(200);
         await tx.put(from).value(source - amount);
         await tx.put(to).value(target + amount);

@@ -71,7 +71,7 @@ def lease(client):
     client.revoke_lease(77)
     assert client.get("le/a") == (None, None)
     gone = client.get_lease_info(77).TTL
-    # Expires by itself.
+    # Let this lease expire.
     events, cancel = client.watch("le/c")
     client.put("le/c", "3", lease=client.lease(1))
     kinds = [type(next(events)).__name__ for _ in range(2)]
@@ -87,7 +87,7 @@ def lock(client):
     seen.append([first.release(), second.acquire(), first.is_acquired(), second.is_acquired()])
     second.lease.revoke()
     seen.append([second.is_acquired(), first.acquire(), first.release()])
-    # Two threads add to a counter without a transaction: only the lock keeps the sum.
+    # Two threads increment a counter without a transaction, so only the lock keeps the total correct.
     client.put("lo/count", "0")
     workers = [threading.Thread(target=count, args=(client, 10)) for _ in range(2)]
     for worker in workers:
@@ -103,7 +103,7 @@ def lock(client):
 def count(client, times):
     done = 0
     while done < times:
-        # By hand: with a newer tenacity the package's own waiting fails, on any server.
+        # Lock manually: with newer versions of tenacity, the package's blocking acquire fails on any server.
         held = client.lease(600)
         tx = client.transactions
         succeeded, _ = client.transaction(

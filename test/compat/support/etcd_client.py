@@ -67,7 +67,7 @@ def locks(client):
     def work(lock):
         with lock:
             assert lock.is_acquired
-            # Not by `is_taken`: a lock that was released says so only after the next one is told.
+            # Avoid `is_taken`: a released lock only updates it after the next waiter is notified.
             holders.append(lock)
             order.append(len(holders))
             holders.remove(lock)

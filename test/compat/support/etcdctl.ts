@@ -8,13 +8,11 @@ import type { TestMember } from '../../support/cluster.ts';
 export interface CtlResult {
   code: number | null;
   stdout: string;
-  /**
-   * The line that begins with "Error:", without what logging put around it; empty if there is none.
-   */
+  /** The stderr line that starts with "Error:", without the surrounding log output, or empty if there is none. */
   error: string;
 }
 
-/** For a machine that is busy: `check datascale` puts ten thousand keys. */
+/** Allows for a busy machine: `check datascale` puts 10,000 keys. */
 const CTL_TIMEOUT_MS = 100_000;
 
 function start(target: TestMember, args: string[]): ChildProcess {
@@ -23,12 +21,12 @@ function start(target: TestMember, args: string[]): ChildProcess {
     stdio: ['pipe', 'pipe', 'pipe'],
     timeout: CTL_TIMEOUT_MS,
   });
-  // A command that does not read its input may have ended before it gets any.
+  // A command that does not read stdin may exit before the input is written.
   child.stdin.on('error', () => {});
   return child;
 }
 
-/** Runs the real etcdctl to its end. */
+/** Runs the real etcdctl to completion. */
 export async function etcdctl(target: TestMember, args: string[], input = ''): Promise<CtlResult> {
   const child = start(target, args);
   let stdout = '';
@@ -49,12 +47,12 @@ export async function etcdctl(target: TestMember, args: string[], input = ''): P
 export async function etcdctlJson(target: TestMember, args: string[]): Promise<unknown> {
   const { code, stdout, error } = await etcdctl(target, [...args, '-w', 'json']);
   if (code !== 0) throw new Error(`etcdctl ${args.join(' ')} on ${target.engine}: ${error}`);
-  // Numbers beyond 2^53 are ids, which are masked or compared as text.
+  // Numbers above 2^53 are ids, which are masked or compared as text.
   const exact = stdout.replace(/:(\d{16,})/g, ':"$1"');
   return JSON.parse(exact) as unknown;
 }
 
-/** Runs a command that does not end by itself, until it has printed `lines` lines. */
+/** Runs a long-running command until it has printed `lines` lines. */
 export async function etcdctlLines(
   target: TestMember,
   args: string[],
@@ -80,7 +78,7 @@ export async function etcdctlLines(
   return seen.slice(0, lines);
 }
 
-/** Runs etcdctl on files, or on endpoints among the arguments. Throws with what it said if it fails. */
+/** Runs etcdctl without a target: `args` name the files or endpoints. Throws with its stderr if it fails. */
 export async function etcdctlAlone(args: string[]): Promise<string> {
   const child = spawn('etcdctl', args, {
     env: { PATH: process.env.PATH, ETCDCTL_API: '3' },
@@ -99,7 +97,7 @@ export async function etcdctlAlone(args: string[]): Promise<string> {
   return stdout;
 }
 
-/** A command that goes on until it is stopped: what it printed so far, and its input. */
+/** A long-running command, with access to its stdin and its output so far. */
 export class EtcdctlSession {
   readonly lines: string[] = [];
   readonly #child: ChildProcess;
@@ -130,7 +128,7 @@ export class EtcdctlSession {
     return this.lines;
   }
 
-  /** Ends it as ^C does, and waits. Answers the exit code. */
+  /** Stops the command as Ctrl+C does, waits for it to exit and returns the exit code. */
   async stop(signal: 'SIGINT' | 'SIGTERM' = 'SIGINT'): Promise<number | null> {
     if (this.#child.exitCode === null && this.#child.signalCode === null) {
       const closed = once(this.#child, 'close');

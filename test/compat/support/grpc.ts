@@ -36,7 +36,7 @@ import type { TestMember } from '../../support/cluster.ts';
 
 const CALL_TIMEOUT_MS = 30_000;
 
-/** Our generated clients over grpc-js, all of them on one target. */
+/** Our generated grpc-js clients, all connected to one target. */
 export class GrpcClients {
   readonly kv: KVClient;
   readonly watch: WatchClient;
@@ -44,13 +44,13 @@ export class GrpcClients {
   readonly cluster: ClusterClient;
   readonly maintenance: MaintenanceClient;
 
-  /** `ownConnection`: not the one that all others to the same address share. */
+  /** `ownConnection` avoids the connection that all other clients of the same address share. */
   constructor({ address }: Pick<TestMember, 'address'>, ownConnection = false) {
     const insecure = credentials.createInsecure();
     const options = {
       'grpc.max_receive_message_length': -1,
       'grpc.max_send_message_length': -1,
-      // Tells pools of connections apart, whatever its value means.
+      // A unique value for any channel option gives the client its own connection pool.
       ...(ownConnection && { 'grpc.primary_user_agent': `own-${randomUUID()}` }),
     };
     this.kv = new KVClient(address, insecure, options);
@@ -66,7 +66,7 @@ export class GrpcClients {
     }
   }
 
-  /** The revision that the store is at. */
+  /** Returns the store's current revision. */
   async revision(): Promise<number> {
     const { header } = await this.range({ key: Buffer.of(0) });
     return header?.revision ?? 0;
@@ -82,7 +82,7 @@ export class GrpcClients {
     return call((...rest) => this.kv.put(full, ...rest));
   }
 
-  /** Puts text under text. */
+  /** Puts a string key and value. */
   async set(key: string, value: string): Promise<PutResponse> {
     return this.put({ key: Buffer.from(key), value: Buffer.from(value) });
   }
@@ -136,7 +136,7 @@ export interface GrpcFailure {
   message: string;
 }
 
-/** The status that a call fails with. Throws if it does not fail. */
+/** Returns the status of a failed call. Throws if the call succeeds. */
 export async function failure(answer: Promise<unknown>): Promise<GrpcFailure> {
   try {
     await answer;
@@ -148,8 +148,8 @@ export async function failure(answer: Promise<unknown>): Promise<GrpcFailure> {
 }
 
 /**
- * Throws unless the call fails because its time is up. The client's clock may say so first, or the server's; for that
- * etcd's server has no code of its own.
+ * Throws unless the call times out. Either the client or the server may notice the deadline first, and etcd's server
+ * has no dedicated status code for it.
  */
 export async function ranOutOfTime(answer: Promise<unknown>): Promise<void> {
   const { code, message } = await failure(answer);
@@ -158,7 +158,7 @@ export async function ranOutOfTime(answer: Promise<unknown>): Promise<void> {
   throw new Error(`not late but ${code}: ${message}`);
 }
 
-/** What a call answers, or the status that it fails with. */
+/** Returns a call's response, or its status if it fails. */
 export async function outcome(answer: Promise<unknown>): Promise<unknown> {
   return answer.catch(() => failure(answer));
 }
@@ -176,10 +176,10 @@ export async function withClients<T>(
   }
 }
 
-/** One Watch call, and what it has answered so far. */
+/** A Watch stream and the responses received so far. */
 export class WatchCall {
   readonly received: WatchResponse[] = [];
-  /** The status that the call ends with; one that is closed here ends with CANCELLED. */
+  /** The stream's final status. It is CANCELLED if the client closed the stream. */
   readonly ended: Promise<GrpcFailure>;
   readonly #stream: ClientDuplexStream<WatchRequest, WatchResponse>;
 
@@ -218,12 +218,12 @@ export class WatchCall {
     this.send({ requestUnion: { $case: 'progressRequest', value: {} } });
   }
 
-  /** What came for one watcher. */
+  /** Returns the events received for one watcher. */
   eventsOf(watchId: number): WatchResponse['events'] {
     return this.received.flatMap((one) => (one.watchId === watchId ? one.events : []));
   }
 
-  /** Stops reading: what comes then stays with the server. */
+  /** Stops reading, so that further responses queue up on the server. */
   pause(): void {
     this.#stream.pause();
   }
@@ -232,14 +232,14 @@ export class WatchCall {
     this.#stream.resume();
   }
 
-  /** Waits until `count` responses have come in all, and answers them. */
+  /** Waits until `count` responses have arrived in total, and returns them. */
   async responses(count: number): Promise<WatchResponse[]> {
     const enough = () => (this.received.length >= count ? true : undefined);
     await until(`${count} watch responses, has ${this.received.length}`, enough, CALL_TIMEOUT_MS);
     return this.received.slice(0, count);
   }
 
-  /** Waits for `count` events over all responses and answers them, however they were grouped. */
+  /** Waits for `count` events and returns them, regardless of how they were batched. */
   async events(count: number): Promise<WatchResponse['events']> {
     const all = () => this.received.flatMap(({ events }) => events);
     const enough = () => (all().length >= count ? true : undefined);

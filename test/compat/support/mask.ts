@@ -1,7 +1,4 @@
-/**
- * Names of fields that differ between any two clusters, in the spelling of etcdctl and of our
- * codecs.
- */
+/** Fields that differ between any two clusters, as etcdctl and our codecs spell them. */
 const VOLATILE = new Set([
   'cluster_id',
   'member_id',
@@ -17,10 +14,7 @@ const VOLATILE = new Set([
   'Endpoint',
 ]);
 
-/**
- * Names of fields that hold a revision. They are compared relative to the revision that a case
- * began with.
- */
+/** Fields that hold a revision. They are compared relative to the revision at the start of the case. */
 const REVISIONS = new Set([
   'revision',
   'create_revision',
@@ -33,8 +27,8 @@ const REVISIONS = new Set([
 ]);
 
 /**
- * Plain data out of an answer: bytes as text, ids as decimal text, volatile fields masked,
- * revisions relative.
+ * Converts a response to plain data: bytes become text, ids become decimal strings, volatile fields are masked and
+ * revisions become relative.
  */
 export function mask(value: unknown, baseRevision: number): unknown {
   if (Buffer.isBuffer(value)) return value.toString('latin1');

@@ -17,7 +17,7 @@ export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 export type GrpcCase = (clients: GrpcClients, base: number) => Promise<unknown>;
 export type DefineCase = (name: string, run: GrpcCase, options?: TestOptions) => void;
 
-/** Cases whose answers are masked relative to the revision that they began with. */
+/** Defines cases whose responses are masked relative to their starting revision. */
 export function grpcCases(compat: Compat): DefineCase {
   return (name, run, options) =>
     compat(
@@ -60,7 +60,7 @@ export function nested(value: PartialTxn): Op {
   return { request: { $case: 'requestTxn', value: value as Partial<TxnRequest> } };
 }
 
-/** Holds if the key's version is that; 0 for a missing key. */
+/** Builds a comparison of the key's version. A missing key has version 0. */
 export function versionIs(key: string, version: number, end = ''): Partial<Compare> {
   return {
     key: bytes(key),

@@ -4,18 +4,18 @@ import { promisify } from 'node:util';
 
 const SCRIPT_TIMEOUT_MS = 60_000;
 
-/** The system's Python has the packages, where Debian put them, even if another one comes first. */
+/** Finds a Python that has the package. Debian installs it for the system Python, which may not be first on PATH. */
 const pythonWith = (name: string) =>
   ['python3', '/usr/bin/python3'].find(
     (python) => spawnSync(python, ['-c', `import ${name}`]).status === 0,
   );
 export const PYTHON: string | undefined = pythonWith('etcd3');
-/** With etcd3gw, which speaks JSON over HTTP. */
+/** A Python with etcd3gw, which uses JSON over HTTP. */
 export const HTTP_PYTHON: string | undefined = pythonWith('etcd3gw');
-/** With python-etcd, which speaks etcd's v2 API. */
+/** A Python with python-etcd, which uses etcd's v2 API. */
 export const V2_PYTHON: string | undefined = pythonWith('etcd');
 
-/** Runs one section of the script, which asserts for itself, and answers what it saw. */
+/** Runs one section of the etcd3 script, which makes its own assertions, and returns its transcript. */
 export function runSection(
   address: string,
   section: string,
@@ -24,12 +24,12 @@ export function runSection(
   return run(PYTHON, 'etcd3_client.py', address, section, JSON.stringify(options));
 }
 
-/** The same for the whole script of etcd3gw. */
+/** Runs the etcd3gw script and returns its transcript. */
 export function runOverHttp(address: string): Promise<unknown> {
   return run(HTTP_PYTHON, 'etcd3gw_client.py', address);
 }
 
-/** The same for the whole script of python-etcd. */
+/** Runs the python-etcd script and returns its transcript. */
 export function runOverV2(address: string): Promise<unknown> {
   return run(V2_PYTHON, 'etcd_client.py', address);
 }

@@ -1,9 +1,9 @@
 import type { TestMember } from '../../support/cluster.ts';
 
-/** Fields of a form. `@/a` stands for the index of the last change of /a, `next` for the one behind the last answer. */
+/** Form fields. `@/a` stands for the modified index of /a, and `next` for the last response's index plus one. */
 export type Fields = Readonly<Record<string, string | number | boolean>>;
 
-/** A request to /v2/keys; fields go into the query, or as a form with `PUT` and `POST`. */
+/** A request to /v2/keys. Fields go in the query string, or in a form body for `PUT` and `POST`. */
 export type V2Step = readonly [method: string, path: string, fields?: Fields];
 
 interface V2Answer {
@@ -16,12 +16,12 @@ const HEADERS = ['content-type', 'x-etcd-index', 'x-raft-index', 'x-raft-term', 
 const INDICES = new Set(['modifiedIndex', 'createdIndex', 'index', 'x-etcd-index']);
 
 /**
- * Speaks with one member, and tells indices by the request that made them: they differ between any two stores, and what
- * they say must not.
+ * A v2 client for one member. It replaces each index with the request that created it, because raw indexes differ
+ * between stores while their meaning must not.
  */
 export class V2Client {
   readonly #member: TestMember;
-  /** Which request made an index. */
+  /** Maps each index to the request that created it. */
   readonly #makers = new Map<number, string>();
   #requests = 0;
   #lastIndex = 0;
@@ -45,7 +45,7 @@ export class V2Client {
     };
   }
 
-  /** What is not about keys. Addresses and ids are told by whose they are. */
+  /** Calls an endpoint outside /v2/keys. URLs and ids in the response are replaced with placeholders. */
   async askOther(
     method: string,
     path: string,
@@ -65,7 +65,7 @@ export class V2Client {
     return { status, type: headers.get('content-type'), text: text.trim() };
   }
 
-  /** The response itself, as soon as its headers are there. */
+  /** Returns the raw response as soon as its headers arrive. */
   send([method, path, fields = {}]: V2Step, signal?: AbortSignal): Promise<Response> {
     const form = new URLSearchParams(
       Object.entries(fields).map(([k, v]) => [k, String(v)] as [string, string]),
@@ -82,18 +82,18 @@ export class V2Client {
     return JSON.parse(text, (name, value) => {
       if (INDICES.has(name)) return this.#maker(value);
       if (name === 'expiration') return Number.isNaN(Date.parse(value)) ? value : 'a time';
-      // What has expired may have done so a while ago.
+      // An expired key may have expired some time ago.
       if (name === 'ttl') return value <= 1 ? undefined : Math.round(value / 100);
       if (typeof value !== 'string') return value;
-      // Names in order are made of an index, and a refusal may tell two.
+      // In-order key names contain an index, and an error's cause may contain two.
       const digits = name === 'cause' ? /\d+(?= != | ?\]|\/)/g : /\d{20}/g;
       return value.replace(digits, (index) => this.#maker(Number(index)));
     });
   }
 
   /**
-   * Asks for changes. Resolves once the server listens, so that none is missed, and then answers a line for each. They
-   * are to be masked when all requests have been answered.
+   * Waits for changes. Resolves once the server is watching, so that no change is missed; `lines` then yields one line
+   * per change. Mask the lines only after all requests have completed.
    */
   async wait(path: string, fields: Fields = {}, count = 1): Promise<{ lines: Promise<string[]> }> {
     const leave = new AbortController();

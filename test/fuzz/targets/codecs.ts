@@ -21,7 +21,7 @@ import { mutatedMessage } from '../protobuf.ts';
 import { Finding, type Target } from '../target.ts';
 import { sampleRequests } from './request-samples.ts';
 
-/** A codec, whatever its message is. */
+/** A codec for any message type. */
 interface Codec {
   decode(bytes: Buffer): unknown;
   encode(message: never): { finish(): Uint8Array };
@@ -31,7 +31,7 @@ const bytes = Buffer.from('some bytes');
 const entry = { index: 9, term: 2, type: 0 as const, data: bytes };
 const confState = { voters: [1n, 2n], learners: [3n] };
 
-/** Each with sound messages. */
+/** Each codec with valid sample messages. */
 const CODECS: [codec: Codec, samples: { finish(): Uint8Array }[]][] = [
   [
     PeerFrame,
@@ -78,13 +78,13 @@ const CODECS: [codec: Codec, samples: { finish(): Uint8Array }[]][] = [
   ],
 ];
 
-/** Decoding either fails or gives what can be encoded, and comes back the same. */
+/** Checks that a message either fails to decode or survives a round trip. */
 function check(codec: Codec, message: Buffer): void {
   let value: unknown;
   try {
     value = codec.decode(message);
   } catch (error) {
-    // Each caller makes a refusal of its own of it; the API's are looked at with the requests.
+    // Each caller converts this into its own error. The requests target checks those of the API.
     if (error instanceof Error) return;
     throw error;
   }
@@ -100,7 +100,7 @@ function groups(random: Random): Buffer {
   return random.below(2) === 0 ? open : Buffer.concat([open, tagged(4n)]);
 }
 
-/** The messages between members, in the log and in the state. The first byte names the codec. */
+/** Fuzzes the peer, log and state messages. The first byte selects the codec. */
 export function codecsTarget(): Target {
   const seeds = CODECS.flatMap(([, samples], kind) =>
     samples.map((sample) => Buffer.concat([Buffer.from([kind]), sample.finish()])),

@@ -32,7 +32,7 @@ const ARGUMENTS: readonly string[] = [
   ...Object.keys(FLAGS).map((name) => `--${name}=1`),
 ];
 
-/** Everything the rest of a node takes for granted. */
+/** Checks the invariants that the rest of the node relies on. */
 function checkConfig(config: NodeConfig): void {
   for (const value of Object.values(config)) {
     if (typeof value === 'number' && !Number.isFinite(value)) throw new Finding(`it has ${value}`);
@@ -42,7 +42,7 @@ function checkConfig(config: NodeConfig): void {
   for (const { peerUrls } of config.initialCluster) for (const url of peerUrls) parseUrl(url);
 }
 
-/** A line each: flags, and variables that begin with ETCD_. */
+/** Fuzzes the node's configuration. Each line is a flag or an ETCD_ environment variable. */
 export function flagsTarget(): Target {
   const seeds = ['', ...ARGUMENTS].map((text) => Buffer.from(text));
   return {
@@ -63,7 +63,7 @@ export function flagsTarget(): Target {
         }),
       );
       const args = lines.filter((line) => line !== '' && !isVariable(line));
-      // These print.
+      // Skip the flags that print output.
       if (args.some((arg) => /^--?(h|help|version)(=|$)/.test(arg))) return;
       let config: NodeConfig | undefined;
       try {
@@ -84,14 +84,14 @@ const TEXTS: readonly string[] = [
   'etcd_server_quota_backend_bytes 2.147483648e+09\netcd_debugging_mvcc_compact_revision 7\n',
 ];
 
-/** The addresses and paths that others name. */
+/** Fuzzes the parsers of untrusted addresses, paths and metrics. */
 export function urlsTarget(): Target {
   return {
     seeds: TEXTS.map((text) => Buffer.from(text)),
     generate: (random) => Buffer.from(mutatedText(random, TEXTS)),
     run(input) {
       const text = input.toString();
-      // What the members take as an address of one of them must be one for each of them.
+      // Every member must be able to parse a peer URL that passed validation.
       for (const url of checkPeerUrls([text]) ?? []) {
         const { host, port } = parseUrl(url);
         if (host === '' || port > 65_535) throw new Finding('an address that is none');

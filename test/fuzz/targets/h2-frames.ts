@@ -78,7 +78,7 @@ function anyFrame(random: Random, lastId: number): Buffer {
     id,
     random.below(10) === 0 ? randomBytes(random, 40) : payload,
   );
-  // A length that is not that of the payload.
+  // Sometimes declare a length that does not match the payload.
   if (random.below(20) === 0)
     frame.writeUIntBE(oneOf(random, [0, 1, 16_384, 16_385, 0xffffff]), 0, 3);
   return frame;
@@ -98,7 +98,7 @@ function request(random: Random, id: number): Buffer[] {
   return [...head, frameBytes(FrameType.DATA, end, id, payloadOf(random, FrameType.DATA))];
 }
 
-/** One frame very often, or one stream after the other that is reset at once. */
+/** Repeats one frame many times, or opens many streams and resets each immediately. */
 function flood(random: Random, id: number): { frames: Buffer[]; lastId: number } {
   const times = 1 + random.below(MAX_FLOOD);
   if (random.below(3) > 0) {
@@ -115,7 +115,7 @@ function flood(random: Random, id: number): { frames: Buffer[]; lastId: number }
   return { frames: frames.flat(), lastId: id + 2 * most };
 }
 
-/** What a client sends in the life of one connection: requests, odd frames, floods of them. */
+/** Generates everything a client sends on one connection: requests, malformed frames and floods. */
 export function conversation(random: Random): Buffer {
   const parts: Buffer[] = [CLIENT_PREFACE, frameBytes(FrameType.SETTINGS, 0, 0)];
   let id = 1;
@@ -132,7 +132,7 @@ export function conversation(random: Random): Buffer {
       id = lastId + 2;
     }
   }
-  // The last one with a payload of any length: what reads beyond it finds nothing there.
+  // End with a frame of arbitrary payload length, so that an over-read runs off the end of the buffer.
   if (random.below(4) === 0) {
     const payload = randomBytes(random, 8);
     parts.push(
@@ -142,7 +142,7 @@ export function conversation(random: Random): Buffer {
   return Buffer.concat(parts);
 }
 
-/** Sound conversations, to be mutated. */
+/** Returns valid conversations to mutate. */
 export function sampleConversations(): Buffer[] {
   const encoder = new HpackEncoder(4096);
   const fields = (path: string) =>

@@ -11,7 +11,7 @@ import { mutated, oneOf, randomBytes } from '../mutate.ts';
 import { Finding, type Target } from '../target.ts';
 
 const TABLE_BYTES = 4096;
-/** For what is malformed, and for a bomb. */
+/** The errors for a malformed block and for an HPACK bomb. */
 const REFUSALS = new Set<ErrorCode>([ErrorCode.COMPRESSION_ERROR, ErrorCode.ENHANCE_YOUR_CALM]);
 const MAX_LIST_BYTES = 64 * 1024;
 
@@ -43,7 +43,7 @@ function string(random: Random): Buffer {
   return Buffer.concat([integer(huffman, 7, length), octets]);
 }
 
-/** One instruction of a block, its numbers often out of bounds. */
+/** Generates one HPACK instruction, often with out-of-range numbers. */
 function instruction(random: Random): Buffer {
   const index = random.below(3) === 0 ? oneOf(random, ODD_INTEGERS) : random.below(70);
   switch (random.below(5)) {
@@ -60,7 +60,7 @@ function instruction(random: Random): Buffer {
       return Buffer.concat([integer(0x10, 4, index), name, string(random)]);
     }
     default: {
-      // A bomb: a large entry, named very often.
+      // An HPACK bomb: one large entry that is referenced many times.
       const value = Buffer.alloc(4000, 0x61);
       const entry = Buffer.concat([Buffer.from([0x41]), integer(0, 7, value.length), value]);
       return Buffer.concat([entry, Buffer.alloc(random.below(8_000), 0xbe)]);
@@ -74,7 +74,7 @@ function listBytes(fields: readonly HeaderField[]): number {
 
 function decodeAll(input: Buffer): void {
   const decoder = new HpackDecoder(TABLE_BYTES, MAX_LIST_BYTES);
-  // The input as one block, and once more with the tables that it has left behind.
+  // Decode the block twice, the second time with the table state left by the first.
   for (let block = 0; block < 2; block++) {
     const { fields } = decoder.decode(input, 0, input.length);
     if (listBytes(fields) > MAX_LIST_BYTES) throw new Finding('more fields than are allowed');
@@ -86,7 +86,7 @@ function decodeAll(input: Buffer): void {
   }
 }
 
-/** What a server and its client keep in step, whatever is sent and however the sizes change. */
+/** Checks that the encoder and decoder stay in sync across arbitrary fields and table size changes. */
 function roundTrip(random: Random): void {
   const encoder = new HpackEncoder(TABLE_BYTES);
   const decoder = new HpackDecoder(TABLE_BYTES, 1e6);

@@ -30,9 +30,9 @@ import { conversation, sampleConversations } from './h2-frames.ts';
 
 const MAX_INPUT_BYTES = 256 * 1024;
 const MAX_RECEIVE_BYTES = 64 * 1024;
-/** Messages that one call is answered with at most. */
+/** The maximum number of response messages per call. */
 const MAX_COUNT = 50;
-/** What is told of a defect goes to the log as an error; this one is of the handlers below. */
+/** Bugs are logged as errors. This error comes from the test handlers below and is expected. */
 const HARMLESS = /not text/;
 
 const SERVICES = [
@@ -53,7 +53,7 @@ const RANGE: MethodImplementation = {
 interface Running {
   server: RpcServer;
   port: number;
-  /** Of level error, since the last look. */
+  /** The errors logged since the last check. */
   errors: string[];
 }
 
@@ -87,7 +87,7 @@ function checkErrors({ errors }: Running): void {
   if (defect !== undefined) throw new Finding(defect);
 }
 
-/** Everything that the server has sent once it is through. The parts come one after the other. */
+/** Sends the parts one at a time and returns everything that the server sent until it finished. */
 async function answerTo(port: number, parts: Buffer[], isThrough: (answer: Buffer) => boolean) {
   const socket = connect(port, '127.0.0.1').setNoDelay(true);
   const chunks: Buffer[] = [];
@@ -95,7 +95,7 @@ async function answerTo(port: number, parts: Buffer[], isThrough: (answer: Buffe
   const closed = once(socket, 'close');
   for (const part of parts) {
     socket.write(part);
-    // The server, in the same thread, reads what is there before the next part is.
+    // Let the server, which runs on this thread, read each part before the next one is written.
     for (let i = 0; i < 3; i++) await new Promise((resolve) => setImmediate(resolve));
   }
   await through(socket, chunks, isThrough);
@@ -135,7 +135,7 @@ function framesOf(bytes: Buffer, start = 0): { frames: AnswerFrame[]; end: numbe
   return { frames, end: at };
 }
 
-/** The server may be cut off in mid-frame, but says nothing that is no HTTP/2. */
+/** Checks that the server sent only valid HTTP/2. The last frame may be truncated. */
 function checkAnswer(answer: Buffer): void {
   const decoder = new HpackDecoder(4096, 1e6);
   for (const { type, payload } of framesOf(answer).frames) {
@@ -148,7 +148,7 @@ function checkAnswer(answer: Buffer): void {
 
 const LAST_WORD = Buffer.from('fuzzdone');
 
-/** A real server on a socket, and one client's whole side of a connection. */
+/** Fuzzes a real server over a socket. The input is everything that a client sends on one connection. */
 export async function http2Target(): Promise<Target> {
   const running = await serve();
   const isDone = (answer: Buffer) =>
@@ -165,9 +165,9 @@ export async function http2Target(): Promise<Target> {
       const isWhole =
         input.subarray(0, CLIENT_PREFACE.length).equals(CLIENT_PREFACE) &&
         framesOf(input, CLIENT_PREFACE.length).end === input.length;
-      // Where the last frame is cut short nothing behind it would be read as one.
+      // After a truncated frame, the server would not parse the PING as a frame.
       const answer = isWhole
-        ? // Apart, so that a frame that is read beyond its end is seen to be.
+        ? // Send the PING separately, so that a read past the end of a frame is detected.
           await answerTo(running.port, [input, ping], isDone)
         : await answerTo(running.port, [input], () => true);
       if (input[0] === CLIENT_PREFACE[0]) checkAnswer(answer);
@@ -207,7 +207,7 @@ const REQUESTS: readonly string[] = [
   'GET //%00/../health?%ff&&= HTTP/1.1\r\nHost: a\r\n\r\n',
 ];
 
-/** The other protocol of the same port. */
+/** Fuzzes HTTP/1, which the server accepts on the same port. */
 export async function http1Target(): Promise<Target> {
   const running = await serve();
   return {

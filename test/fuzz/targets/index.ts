@@ -10,7 +10,7 @@ import { requestsTarget } from './requests.ts';
 import { boltTarget, stateSnapshotTarget } from './snapshot.ts';
 import { walItemsTarget, walTarget } from './wal.ts';
 
-/** All ways in, by name, and how many inputs each gets in the tests. */
+/** All fuzz targets by name, with the number of inputs that each gets in the tests. */
 export const TARGETS: Readonly<Record<string, { make: MakeTarget; testExecutions: number }>> = {
   wal: { make: walTarget, testExecutions: 500 },
   'wal-items': { make: walItemsTarget, testExecutions: 500 },

@@ -20,9 +20,9 @@ const FIELDS = [
   ...['basePort', 'start', 'theme', 'tail', 'credits', 'physical', 'deleteData', 'extra', 't'],
 ];
 const CODES: ReadonlySet<string> = new Set(CONTRACT_ERROR_CODES);
-/** Longer words than this about one request help nobody. */
+/** A longer error message for one request is useless. */
 const MAX_ERROR_CHARS = 100_000;
-/** Below what the codec takes. */
+/** Below the codec's nesting limit. */
 const MAX_DEPTH = 50;
 
 function oddValue(random: Random, depth: number): unknown {
@@ -83,7 +83,7 @@ function frame(random: Random): unknown {
   }
 }
 
-/** Each call is answered, and each stream gives a little. */
+/** Returns handlers that respond to every call and push a few items on every stream. */
 function someHandlers(): Handlers {
   const call = (input: unknown) => ({ input });
   const open = (input: unknown, sink: StreamSink<unknown>) => {
@@ -134,7 +134,7 @@ function checkFrame(sent: ServerFrame): void {
   if (error.message.length > MAX_ERROR_CHARS) throw new Finding('an endless message');
 }
 
-/** The frames of a client one behind the other, each with its length before it. */
+/** Concatenates a client's frames, each with a length prefix. */
 function packed(values: readonly unknown[]): Buffer {
   const parts = values.flatMap((value) => {
     const bytes = encode(value, { ignoreUndefined: true });
@@ -159,7 +159,7 @@ function unpacked(input: Buffer): unknown[] {
   return values;
 }
 
-/** Arrays and maps that announce more than there is, in each other. */
+/** Generates nested arrays and maps that declare more elements than they contain. */
 function announced(random: Random): Buffer {
   const heads = Array.from({ length: 1 + random.below(60) }, () => {
     const head = Buffer.alloc(5, oneOf(random, [0xdd, 0xdd, 0xdf]));
@@ -171,7 +171,7 @@ function announced(random: Random): Buffer {
   return Buffer.concat([Buffer.from([0]), length, ...heads]);
 }
 
-/** What a page says to its host. The first byte: 0 for MessagePack, else an array in JSON. */
+/** Fuzzes the renderer's messages to its host. A first byte of 0 selects MessagePack, any other a JSON array. */
 export function ipcTarget(random: Random): Target {
   const conversation = (chance: Random) =>
     Array.from({ length: 1 + chance.below(6) }, () => frame(chance));

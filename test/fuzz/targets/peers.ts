@@ -32,10 +32,10 @@ const SELF: PeerIdentity = {
 };
 const OTHER: PeerIdentity = { ...SELF, memberId: 2n };
 const MAX_HELLO_BYTES = 4096;
-/** What only a defect says. */
+/** Matches error messages that only a bug produces. */
 const DEFECT = /Cannot read|is not a function|is not iterable|undefined|Assertion/;
 
-/** Whom the input plays: one that dials, or one that is dialled and answers. */
+/** The role that the input plays: the peer that dials, or the peer that is dialled and responds. */
 const ROLES = ['dials', 'answers askMembers', 'answers sendSnapshot'] as const;
 
 function frames(...payloads: Uint8Array[]): Buffer {
@@ -73,7 +73,7 @@ const SAMPLES: readonly Buffer[] = [
   ]),
 ];
 
-/** Takes everything and answers nothing, but reads snapshots to their end. */
+/** Accepts everything and never responds, but reads snapshots to the end. */
 const HANDLER: PeerHandler = {
   isRemoved: () => false,
   members: () => ({ clusterId: SELF.clusterId, members: [] }),
@@ -91,7 +91,7 @@ const HANDLER: PeerHandler = {
   },
 };
 
-/** A hello with an address makes the transport dial it: none but ours may be tried. */
+/** Detects a hello that names a host. The transport would dial it, and the fuzzer must only dial its own servers. */
 function leadsAstray(bytes: Buffer): boolean {
   try {
     const first = new FrameReader(MAX_HELLO_BYTES).pushFirst(bytes);
@@ -118,7 +118,7 @@ async function drained(socket: Socket, bytes: Buffer): Promise<void> {
   await closed;
 }
 
-/** The input is what the other side sends after it was dialled, whatever it is told. */
+/** Runs `ask` against a server that sends the input, regardless of what it receives. */
 async function answering(bytes: Buffer, ask: (port: number) => Promise<unknown>): Promise<void> {
   const server = createServer((socket) => void drained(socket, bytes));
   server.listen(0, '127.0.0.1');
@@ -134,7 +134,7 @@ async function answering(bytes: Buffer, ask: (port: number) => Promise<unknown>)
 
 function refuse(error: unknown): void {
   if (DEFECT.test(String(error))) throw error;
-  // What the codec or the socket says of it: the caller tries another member, or again.
+  // Codec and socket errors are acceptable: the caller retries or tries another member.
   if (error instanceof Error && error.name !== 'CodedError') return;
   refusedBy(['PeerProtocol', 'PeerRefused', 'PeerRemovedUs'], error);
 }
@@ -143,7 +143,7 @@ async function* noChunks(): AsyncGenerator<Buffer> {
   yield Buffer.from('rows');
 }
 
-/** Both ends of the connections between members. The first byte says whom the input plays. */
+/** Fuzzes both ends of peer connections. The first byte selects the input's role. */
 export async function peersTarget(): Promise<Target> {
   const complaints: string[] = [];
   const note = (message: string, fields: object = {}) => {

@@ -21,7 +21,7 @@ import { ConfState } from '../../../src-main/proto/raftdeck/raft.ts';
 import { mutated, oneOf } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 
-/** Rows that a start reads, each with a sound one; those of the keys alone stand in the key. */
+/** The rows read at startup, each with a valid sample. If `key` is undefined, the sample is the row's key. */
 const ROWS: { table: TableName; key: Buffer | undefined; sample: Buffer }[] = [
   {
     table: 'meta',
@@ -63,7 +63,7 @@ const ROWS: { table: TableName; key: Buffer | undefined; sample: Buffer }[] = [
   { table: 'alarms', key: undefined, sample: alarmKey({ memberID: 5n, alarm: 1 }) },
 ];
 
-/** One row that is read at the start. */
+/** Starts a state machine on a store that holds one fuzzed row. */
 function runRow(kind: number, bytes: Buffer): void {
   const { table, key } = ROWS[kind] as (typeof ROWS)[number];
   const store = new MemoryStore();
@@ -83,7 +83,7 @@ function runRow(kind: number, bytes: Buffer): void {
   if (key !== meta.META_APPLIED) return;
   const { appliedIndex: index, appliedTerm: term, revision } = state;
   const back = meta.encodeApplied({ ...meta.decodeApplied(bytes), index, term, revision });
-  // The first byte is the version of the layout, and older ones are read, too.
+  // Skip the first byte: it is the layout version, and older versions are also accepted.
   if (!back.subarray(1).equals(bytes.subarray(1)))
     throw new Finding('what is applied is read as something else');
 }
@@ -111,7 +111,7 @@ async function runMarker(bytes: Buffer): Promise<void> {
   }
 }
 
-/** Two meta pages of LMDB, as far as they are looked at. */
+/** Builds two LMDB meta pages with only the fields that are checked. */
 function sampleStateFile(): Buffer {
   const pageBytes = 4096;
   const file = Buffer.alloc(3 * pageBytes);
@@ -124,7 +124,7 @@ function sampleStateFile(): Buffer {
   return file;
 }
 
-/** Rows, the marker and the head of the state's file: what a folder may hold at a start. */
+/** Fuzzes what a node reads from its data directory at startup: rows, the marker and the state file's header. */
 export async function recordsTarget(): Promise<Target> {
   const dir = mkdtempSync(join(tmpdir(), 'raftdeck-fuzz-'));
   const path = join(dir, 'state');

@@ -135,7 +135,7 @@ function waitingRequests(): Sample[] {
   ];
 }
 
-/** One of each, as clients send them. */
+/** Returns typical client requests of each kind. */
 export function sampleRequests(): Sample[] {
   return [
     ...keyValueRequests(),

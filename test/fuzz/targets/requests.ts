@@ -14,14 +14,14 @@ import { mutatedMessage } from '../protobuf.ts';
 import { Finding, type Target } from '../target.ts';
 import { sampleRequests } from './request-samples.ts';
 
-/** Turns of the event loop that a call has before its client leaves, and after. */
+/** The event-loop ticks that a call gets before its client disconnects, and again afterwards. */
 const TURNS = 8;
-/** Deeper than any limit, and not so deep that making it takes long. */
+/** Deeper than any limit, but still fast to generate. */
 const MAX_NESTING = 3_000;
 
 /**
- * What is proposed goes through the codec of entries: one that could not be read again, or fails to
- * be applied, would stop every member of the cluster.
+ * Passes each proposal through the log entry codec. An entry that cannot be decoded or applied would crash every member
+ * of the cluster.
  */
 class CodecBackend extends LiveBackend {
   override readonly limits = {
@@ -76,7 +76,7 @@ function methodsOf(backend: CodecBackend): MethodImplementation[] {
   return createServices(backend, deps).flatMap(({ methods }) => methods);
 }
 
-/** The first byte chooses the method; each message has its length before it. */
+/** Encodes a call: the first byte selects the method, and each message has a length prefix. */
 function callOf(method: number, ...messages: Uint8Array[]): Buffer {
   const parts = messages.flatMap((bytes) => [varint(BigInt(bytes.length)), bytes]);
   return Buffer.concat([Buffer.from([method]), ...parts]);
@@ -97,11 +97,11 @@ function messagesIn(bytes: Buffer): Buffer[] {
   return messages;
 }
 
-/** Passes over refusals; throws what no client should cause. */
+/** Ignores expected rejections and throws errors that no client should be able to cause. */
 function checkRefusal(error: unknown): void {
   if (error instanceof Finding) throw error;
   if (error instanceof Error && error.name === 'RpcError') return;
-  // What this backend has not got.
+  // The test backend does not implement every feature.
   if (error instanceof Error && error.message === 'not part of this backend') return;
   throw error;
 }
@@ -139,7 +139,7 @@ function start(method: MethodImplementation, messages: Buffer[], context: CallCo
   return method.invoke(requests, responses, context);
 }
 
-/** Never rejects before anybody looks. */
+/** Turns a synchronous throw into a rejection that the caller can handle. */
 async function begin(method: MethodImplementation, messages: Buffer[], context: CallContext) {
   return start(method, messages, context);
 }
@@ -167,9 +167,9 @@ async function runCall(input: Buffer): Promise<void> {
   await call.then(() => {}, checkRefusal);
 }
 
-/** Transactions in transactions, or groups in groups, as deep as they come. */
+/** Generates deeply nested transactions or protobuf groups. */
 function nested(random: Random, txnMethod: number): Buffer {
-  // Around the limits most of all: a hundred messages for the codecs, fewer for a request.
+  // Favour depths near the limits: 100 messages for the codecs, and fewer for a request.
   const depth = random.below(4) > 0 ? 25 + random.below(30) : random.below(MAX_NESTING);
   if (random.below(3) === 0) {
     const field = oneOf(random, [4, 100]);
@@ -177,7 +177,7 @@ function nested(random: Random, txnMethod: number): Buffer {
     const close = Array.from({ length: depth }, () => varint(BigInt((field << 3) | 4)));
     return callOf(txnMethod, Buffer.concat([...open, ...(random.below(2) === 0 ? [] : close)]));
   }
-  // What stands innermost is one level more, or two.
+  // The innermost transaction adds one or two levels.
   const compare = [{ key: Buffer.from('a') }];
   let txn: Buffer = Buffer.from(
     TxnRequest.encode(TxnRequest.fromPartial(random.below(2) === 0 ? {} : { compare })).finish(),
@@ -190,7 +190,7 @@ function nested(random: Random, txnMethod: number): Buffer {
   return callOf(txnMethod, txn);
 }
 
-/** Other messages of the same form. */
+/** Mutates the messages of a call and keeps its framing. */
 function changed(random: Random, call: Buffer): Buffer {
   const messages = messagesIn(call.subarray(1)).map((message) => {
     let changing = message;
@@ -200,7 +200,7 @@ function changed(random: Random, call: Buffer): Buffer {
   return callOf(call[0] as number, ...messages);
 }
 
-/** Every method of the API, before a real state. */
+/** Fuzzes every API method against a real state machine. */
 export function requestsTarget(): Target {
   const methods = methodsOf(newBackend());
   const numberOf = (path: string) => methods.findIndex((method) => method.path === path);

@@ -32,7 +32,7 @@ function streamOf(rows: readonly Rows[]): Buffer {
   return Buffer.concat(writer.finish());
 }
 
-/** Reads a stream that comes in chunks of this size. */
+/** Reads a stream in chunks of the given size. */
 function rowsOf(stream: Buffer, chunkBytes: number): Rows[] {
   const reader = new SnapshotReader();
   const rows: Rows[] = [];
@@ -47,14 +47,14 @@ function rowsOf(stream: Buffer, chunkBytes: number): Rows[] {
 const asText = (rows: readonly Rows[]) =>
   rows.map(({ table, key, value }) => `${table} ${key.toString('hex')} ${value.toString('hex')}`);
 
-/** The last four bytes made the sum of the rest: what is wrong then is not the stream's damage. */
+/** Recomputes the checksum in the last four bytes, so that the mutation is not rejected as mere corruption. */
 function resummed(stream: Buffer): Buffer {
   const copy = Buffer.from(stream);
   if (copy.length >= 4) copy.writeUInt32LE(crc32(copy.subarray(0, -4)), copy.length - 4);
   return copy;
 }
 
-/** A member's state as another one sends it. */
+/** Fuzzes the state snapshot that one member sends to another. */
 export function stateSnapshotTarget(random: Random): Target {
   const seeds = Array.from({ length: 6 }, () => streamOf(someRows(random)));
   const sound = new Set(seeds.map((seed) => asText(rowsOf(seed, seed.length)).join('\n')));
@@ -101,7 +101,7 @@ async function readBolt(path: string): Promise<void> {
   }
 }
 
-/** Files of bbolt as a user hands them in. */
+/** Fuzzes user-supplied bbolt files. */
 export async function boltTarget(random: Random): Promise<Target> {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-fuzz-'));
   const path = join(dir, 'db');

@@ -20,7 +20,7 @@ import { Finding, refusedBy, type Target } from '../target.ts';
 const DIR = '/wal';
 const REFUSALS = ['WalCorrupt', 'WalForeign', 'WalMissing'];
 
-/** The files of a log one behind the other: each begins with its magic. */
+/** Returns the concatenated segments of a log. Each segment starts with the magic bytes. */
 async function seedLog(random: Random): Promise<Buffer> {
   const files = new MemoryFiles();
   const segmentBytes = oneOf(random, [200, 400, 1e6]);
@@ -50,7 +50,7 @@ function folderOf(input: Buffer): MemoryFiles {
   return files;
 }
 
-/** Nothing that comes out may be anything but what went in: entries tell their index and term. */
+/** Checks that each recovered entry is one that was written. An entry's data is derived from its index and term. */
 function checkEntries({ groups }: WalRecovery): void {
   for (const { entries, snapshot } of groups.values()) {
     for (const [i, found] of entries.entries()) {
@@ -82,7 +82,7 @@ function checkSame(first: WalRecovery, second: WalRecovery | undefined): void {
   if (second?.tornBytes !== 0) throw new Finding('a torn tail is found again');
 }
 
-/** Damaged logs: whatever was done to one, it gives a part of what was written or is refused. */
+/** Fuzzes corrupted logs. Recovery must either return part of what was written or reject the log. */
 export async function walTarget(random: Random): Promise<Target> {
   const seeds: Buffer[] = [];
   for (let i = 0; i < 8; i++) seeds.push(await seedLog(random));
@@ -103,7 +103,7 @@ export async function walTarget(random: Random): Promise<Target> {
   };
 }
 
-/** Sums a record up anew after its items were changed: what only a defect or another program writes. */
+/** Recomputes record checksums after a mutation, to simulate data written by a bug or another application. */
 function resealed(segment: Buffer): Buffer {
   for (let at = SEGMENT_HEADER_BYTES; at < segment.length; ) {
     const end = recordEnd(segment, at);
@@ -116,7 +116,7 @@ function resealed(segment: Buffer): Buffer {
   return segment;
 }
 
-/** Logs whose sums are right and whose items are not. */
+/** Fuzzes logs with valid checksums and invalid items. */
 export async function walItemsTarget(random: Random): Promise<Target> {
   const seeds: Buffer[] = [];
   while (seeds.length < 4) {

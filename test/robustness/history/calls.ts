@@ -13,7 +13,7 @@ import type { KeyValue, TxnCompare, TxnStep, TxnStepOutput } from '../../sim/his
 import type { TestClient } from '../../support/client.ts';
 import { bytes, type Recorder, toKeyValue } from './recorder.ts';
 
-/** After this a client gives up; what it asked for may still happen. */
+/** The client gives up after this time, but the request may still take effect. */
 const DEADLINE_MS = 1_000;
 
 export interface Target {
@@ -21,7 +21,7 @@ export interface Target {
   name: string;
 }
 
-/** One unary call of a generated client, with a deadline. */
+/** Makes a unary call with a deadline, using a generated client. */
 export function unary<Request, Response>(
   start: (
     request: Request,
@@ -43,7 +43,7 @@ export const revisionOf = (response: { header?: { revision: number } | undefined
   revision: response.header?.revision ?? 0,
 });
 
-/** The calls on keys of one client, each recorded. */
+/** Makes and records one client's key-value calls. */
 export class Calls {
   readonly #recorder: Recorder;
   readonly #client: number;
@@ -61,7 +61,7 @@ export class Calls {
     );
   }
 
-  /** As it is now, or as it was at a revision. */
+  /** Reads a key at the current or the given revision. */
   get(to: Target, key: string, serializable: boolean, revision = 0) {
     const call = this.#call('get', to, key, { serializable, revision });
     const request = RangeRequest.fromPartial({ key: bytes(key), serializable, revision });
@@ -92,7 +92,7 @@ export class Calls {
     });
   }
 
-  /** Puts `value` if the key is as it was read; as an append if there is an item. */
+  /** Puts `value` if the key is unchanged since it was read. With `item`, the call is recorded as an append. */
   putIf(to: Target, key: string, seen: KeyValue | undefined, value: string, item?: string) {
     const expectedModRevision = seen?.modRevision ?? 0;
     const input = { expectedModRevision, value };

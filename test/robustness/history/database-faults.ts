@@ -3,10 +3,10 @@ import type { Random } from '../../../src-main/base/prng.ts';
 import type { TestPostgres } from '../../support/postgres.ts';
 import type { Recorder } from './recorder.ts';
 
-/** Longer than a node waits for an answer to what it writes. */
+/** Longer than a node's timeout for a database write. */
 const FROZEN_MS = 11_000;
 
-/** What happens to a PostgreSQL and to the connections of nodes that keep their keys there. */
+/** Returns the faults to inject into PostgreSQL and the nodes' connections to it. */
 export function databaseHarms(
   postgres: TestPostgres,
   recorder: Recorder,
@@ -32,11 +32,11 @@ export function databaseHarms(
         await sleep(random.below(100));
       }
     }),
-    // What is sent to it meanwhile is done when it goes on: too late, if its node has looked and written again.
+    // Statements sent to a frozen backend run when it resumes, possibly after the node has checked and written again.
     noted('servers of connections frozen', async () => {
       const frozen = connections().map(Number);
       const signal = (which: NodeJS.Signals) => {
-        // One may have ended.
+        // A backend may have exited.
         for (const pid of frozen) if (isThere(pid)) process.kill(pid, which);
       };
       signal('SIGSTOP');

@@ -14,15 +14,15 @@ import type { PeerProxy } from './peer-proxy.ts';
 import type { Recorder } from './recorder.ts';
 import { replaceMember } from './replace.ts';
 
-/** How long a member that is mended, or the whole cluster, may take until it answers, on a machine that is busy. */
+/** The time that a member or the cluster may take to respond after a fault is repaired, on a busy machine. */
 const HEAL_MS = 120_000;
-/** A member whose disk is full finds out with its next write. */
+/** A member detects a full disk on its next write. */
 const NOTICE_MS = 3_000;
 const MAX_ROOM_BYTES = 16_384;
 const MAX_DELAY_MS = 150;
-/** One piece of so many is lost. */
+/** One chunk in this many is lost. */
 const LOSS = 50;
-/** Of what a member said before it did not answer. */
+/** The amount of stderr to report for an unresponsive member. */
 const SAID_CHARACTERS = 2_000;
 
 export interface Scene {
@@ -31,14 +31,14 @@ export interface Scene {
   network: Network;
   engine: Engine;
   random: Random;
-  /** Of the engine `database`. */
+  /** Only set for the `database` engine. */
   postgres?: TestPostgres | undefined;
 }
 
-/** Harm to member i; it lasts as long as the promise, and is mended by then. */
+/** Injects a fault into member i. The fault lasts until the promise resolves. */
 type Harm = (i: number) => Promise<void>;
 
-/** All kinds, in an order in which a short run meets the most different ones. */
+/** Returns all faults, ordered so that a short run covers the widest variety. */
 function harmsOf(scene: Scene): Harm[] {
   const { recorder, cluster, network, engine, random, postgres } = scene;
   const { proxies } = network;
@@ -123,8 +123,8 @@ function harmsOf(scene: Scene): Harm[] {
 }
 
 /**
- * One harm after the other, until told to stop; after each all is mended, and the cluster must answer in time.
- * Rejects if it does not.
+ * Injects faults one at a time until aborted. After each fault, everything is repaired and the cluster must respond in
+ * time; otherwise the promise rejects.
  */
 export async function doHarm(scene: Scene, signal: AbortSignal): Promise<void> {
   const { recorder, cluster, network, random } = scene;
@@ -142,7 +142,7 @@ export async function doHarm(scene: Scene, signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Waits until every member answers a linearizable read. */
+/** Waits until every member serves a linearizable read. */
 async function answers(cluster: TestCluster): Promise<void> {
   for (const { name, client, process } of cluster.members) {
     const asks = () => client.get('any', false, 1_000).catch(() => undefined);
@@ -156,14 +156,14 @@ async function answers(cluster: TestCluster): Promise<void> {
   }
 }
 
-/** The process may write no file any further than a little beyond its log: its next writes fail, as on a full disk. */
+/** Simulates a full disk by limiting the process's file size to slightly more than its current WAL segment. */
 async function fillDisk({ recorder, cluster, random }: Scene, i: number): Promise<void> {
   const member = cluster.at(i);
   const node = member.process;
   const room = random.below(MAX_ROOM_BYTES);
   const limit = newestBytes(join(member.dataDir, 'member', 'wal')) + room;
   const set = spawnSync('prlimit', [`--pid=${node.pid}`, `--fsize=${limit}`], { encoding: 'utf8' });
-  // It may have ended by itself, but then something is wrong with it that the next start shows.
+  // The process may already have exited. That indicates a problem, which the next start will reveal.
   if (set.status !== 0 && !node.hasEnded) throw new Error(`prlimit: ${set.stderr}`);
   const full = recorder.fault('disk full', [`m${i}`], `no file beyond ${limit} bytes`);
   await Promise.race([node.exit, sleep(NOTICE_MS)]);
@@ -172,7 +172,7 @@ async function fillDisk({ recorder, cluster, random }: Scene, i: number): Promis
   member.run();
 }
 
-/** Size of the file that is written now: the last one by name. */
+/** Returns the size of the file currently being written, which is the last by name. */
 function newestBytes(dir: string): number {
   const last = readdirSync(dir).sort().at(-1);
   return last === undefined ? 0 : statSync(join(dir, last)).size;

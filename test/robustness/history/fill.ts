@@ -11,19 +11,19 @@ import type { Scene } from './faults.ts';
 import { alarmsIn } from './observer.ts';
 import type { Recorder } from './recorder.ts';
 
-/** Of every member's state. A run without what is put here stays well below. */
+/** Each member's quota. The normal workload stays well below it. */
 export const QUOTA_BYTES = 8 * 1024 * 1024;
 const VALUE_BYTES = 64 * 1024;
 const FILL_KEYS = 16;
-/** Several times the quota: some are not answered. */
+/** Several times the quota, because some puts fail. */
 const MAX_PUTS = 400;
-/** Deletions, compaction, three defragmentations and the end of the alarm, however often repeated. */
+/** The total time for deleting, compacting, defragmenting three members and disarming the alarm, with retries. */
 const MAKE_ROOM_MS = 180_000;
-/** Larger things than single keys are given more time. */
+/** Maintenance calls get more time than single-key calls. */
 const UPKEEP_DEADLINE_MS = 15_000;
 const CLIENT = 90;
 
-/** Puts large values until the cluster refuses them, and makes room again as an operator does. */
+/** Puts large values until the cluster rejects them, then frees space as an operator would. */
 export async function fillQuota({ recorder, cluster, random }: Scene): Promise<void> {
   const targets = cluster.members;
   const calls = new Calls(recorder, CLIENT);
@@ -53,7 +53,7 @@ async function makeRoom(
       await unary(defragment, DefragmentRequest.create({}), UPKEEP_DEADLINE_MS);
     }
     for (const { member } of await alarmsOf(first)) await disarm(recorder, first, member);
-    // The alarm is raised anew if there is a member without room.
+    // This put raises the alarm again if any member is still out of space.
     return (await calls.put(first, 'q0', `${recorder.nowMs}`)) && true;
   } catch {
     return undefined;

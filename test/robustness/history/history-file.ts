@@ -4,7 +4,7 @@ import type { History } from '../../sim/history.ts';
 
 const DIR = 'test-output/histories';
 
-/** Keeps a history that was found wanting, and its members' logs beside it; answers where. */
+/** Saves a failed history with its members' logs, and returns the history's path. */
 export function saveHistory(history: History, logs: readonly string[], dir = DIR): string {
   mkdirSync(dir, { recursive: true });
   const name = `seed-${history.seed}`;
@@ -14,11 +14,11 @@ export function saveHistory(history: History, logs: readonly string[], dir = DIR
   return path;
 }
 
-/** Throws if it cannot be read. */
+/** Throws if the file cannot be read. */
 export function loadHistory(path: string): History {
   const history = JSON.parse(readFileSync(path, 'utf8')) as History;
   for (const operation of history.operations) {
-    // JSON knows no infinity: nobody answered.
+    // JSON cannot represent Infinity, which marks an operation that never returned.
     operation.returnedMs ??= Number.POSITIVE_INFINITY;
   }
   return history;

@@ -4,7 +4,7 @@ import { loadHistory, saveHistory } from './history-file.ts';
 import { describeReport, describeReports, isGood, judge, type Report } from './report.ts';
 import { runRealCluster } from './run.ts';
 
-/** Each round has a cluster of its own, so that its history can be judged from the first revision on. */
+/** Each round gets a new cluster, so that its history can be checked from the first revision. */
 const ROUND_SECONDS = 60;
 const USAGE = `usage: npm run robustness -- [--minutes M] [--seed S] [--engine raftdeck|etcd|database] | --judge FILE`;
 

@@ -2,8 +2,8 @@ import { PeerLink } from '../../support/link.ts';
 import { PeerProxy } from './peer-proxy.ts';
 
 /**
- * What stands before the peer port of each member. The proxies know nothing of what goes through them; the links
- * behind them, for members of ours alone, tell the senders apart.
+ * The proxies in front of each member's peer port. The proxies are protocol-agnostic. The links behind them identify
+ * the sender, and only work with our own nodes.
  */
 export class Network {
   readonly proxies: PeerProxy[] = [];
@@ -14,7 +14,7 @@ export class Network {
     this.#tellsSenders = tellsSenders;
   }
 
-  /** Answers where the others are to reach the member that listens there. */
+  /** Puts a proxy in front of `peerUrl` and returns the URL that the other members must use. */
   async before(peerUrl: string): Promise<string> {
     let port = Number(new URL(peerUrl).port);
     if (this.#tellsSenders) {
@@ -27,7 +27,7 @@ export class Network {
     return `http://127.0.0.1:${proxy.port}`;
   }
 
-  /** Nothing that this member sends arrives before it is released. */
+  /** Holds everything that this member sends until it is released. */
   mute(memberId: bigint): void {
     for (const link of this.#links) link.hold(memberId);
   }

@@ -7,7 +7,7 @@ import type { Recorder } from './recorder.ts';
 
 const EVERY_MS = 250;
 
-/** Writes down what the members say of themselves. */
+/** Periodically records the status that each member reports. */
 export async function observe(
   { recorder, cluster, engine }: { recorder: Recorder; cluster: TestCluster; engine: Engine },
   targets: readonly Target[],
@@ -22,7 +22,7 @@ export async function observe(
   }
 }
 
-/** Its process stands for its incarnation; one that was replaced is another member. */
+/** Records one member's status. The pid identifies its incarnation, and a replaced member counts as a new one. */
 async function observeOne(
   recorder: Recorder,
   target: Target,
@@ -40,7 +40,7 @@ async function observeOne(
   const alarms = alarmsIn(status).map((alarm) => ({ ...alarm, member: alarm.member.toString(16) }));
   recorder.history.observations.push({
     ...{ atMs: recorder.nowMs, member, memberId, incarnation: pid, term, vote: '0', leader },
-    // etcd's term is that of the last entry it has applied, not the one that the leader leads in.
+    // etcd reports the term of its last applied entry, not the leader's current term.
     role: leader === memberId && engine === 'raftdeck' ? 'leader' : 'follower',
     ...{ commit, applied, firstIndex: 0, lastIndex: commit, revision: status.header.revision },
     ...{ compactRevision: hash.compactRevision, voters: [], learners: [], alarms },
@@ -48,17 +48,17 @@ async function observeOne(
   });
 }
 
-/** Sum over all keys up to the revision; 0 is the newest. */
+/** Returns the hash of all keys up to the revision; 0 means the latest. */
 export async function hashOf(target: Target, revision: number): Promise<KvHash> {
   const { maintenance } = target.client;
   const request = HashKVRequest.fromPartial({ revision });
   const answer = await unary(maintenance.hashKv.bind(maintenance), request);
   const { hash, compactRevision, hashRevision, header } = answer;
-  // etcd 3.4 does not say of which revision it is.
+  // etcd 3.4 does not report which revision it hashed.
   return { revision: hashRevision || revision || (header?.revision ?? 0), compactRevision, hash };
 }
 
-/** A status names alarms as texts, and needs no quorum to do so. */
+/** Parses the alarms from the error strings of a status response, which needs no quorum. */
 export function alarmsIn({ errors }: StatusResponse): { member: bigint; alarm: string }[] {
   return errors.flatMap((error) => {
     const [, member, alarm] = /memberID:(\d+) alarm:(\w+)/.exec(error) ?? [];

@@ -1,14 +1,14 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
-/** What happens to bytes on their way, as it is now. */
+/** The current network conditions. */
 interface Weather {
   delayMs(): number;
-  /** Whether this piece is lost. A stream with a gap is of no use to anybody: its connection breaks. */
+  /** Whether to drop this chunk. A stream with a gap is useless, so the connection is closed. */
   loses(): boolean;
   isHeld(): boolean;
 }
 
-/** Bytes on their way in one direction, which never overtake each other. */
+/** One direction of a connection. Bytes are never reordered. */
 class Lane {
   readonly #from: Socket;
   readonly #to: Socket;
@@ -44,7 +44,7 @@ class Lane {
   }
 }
 
-/** What one member is reached through by the others: it can be cut, made to stand still, slow, or lossy. */
+/** The proxy through which peers reach one member. It can cut, stall, delay or drop traffic. */
 export class PeerProxy {
   readonly #server: Server;
   readonly #pairs = new Set<[Socket, Socket]>();
@@ -69,29 +69,29 @@ export class PeerProxy {
     return proxy;
   }
 
-  /** Nothing gets through, and what was under way is lost. */
+  /** Blocks all traffic and drops the data in flight. */
   cut(): void {
     this.#isCut = true;
     for (const pair of this.#pairs) for (const socket of pair) socket.destroy();
   }
 
-  /** Holds back all that is sent to the member: delay, without loss. */
+  /** Holds everything sent to the member, without losing it. */
   stall(): void {
     this.#isStalled = true;
     for (const [from] of this.#pairs) from.pause();
   }
 
-  /** Each piece takes so long, in both directions. */
+  /** Delays each chunk in both directions. */
   slow(delayMs: () => number): void {
     this.#delayMs = delayMs;
   }
 
-  /** Pieces for which it answers true are lost, in both directions, and their connections break. */
+  /** Drops a chunk, in either direction, whenever `loses` returns true, and closes its connection. */
   lose(loses: () => boolean): void {
     this.#loses = loses;
   }
 
-  /** Everything works again. */
+  /** Removes all faults. */
   mend(): void {
     this.#isCut = false;
     this.#delayMs = () => 0;

@@ -15,7 +15,7 @@ export function toKeyValue(kv: ProtoKeyValue): KeyValue {
   return { key: text(kv.key), value: text(kv.value), ...rest };
 }
 
-/** Refusals after which etcd has not done, and never will do, what it was asked for. */
+/** Status codes that guarantee that etcd has not applied the request and never will. */
 const DEFINITE: ReadonlySet<number> = new Set([
   GrpcStatus.INVALID_ARGUMENT,
   GrpcStatus.NOT_FOUND,
@@ -24,25 +24,25 @@ const DEFINITE: ReadonlySet<number> = new Set([
   GrpcStatus.RESOURCE_EXHAUSTED,
 ]);
 
-/** etcd answers so, too, when it has applied a put and found only then that there was no room for it. */
+/** etcd also returns this error when it applied a put and only then detected that the quota was exceeded. */
 const NO_SPACE = /database space exceeded/;
 
 function classify(error: ServiceError, engine: Engine): Failure {
   if (engine === 'etcd' && NO_SPACE.test(error.message)) return 'unknown';
   if (DEFINITE.has(error.code)) return 'definite';
-  // The client never had a connection, so that nothing was sent.
+  // The client never connected, so nothing was sent.
   const notSent = /No connection established|ECONNREFUSED/.test(error.message);
   return error.code === GrpcStatus.UNAVAILABLE && notSent ? 'definite' : 'unknown';
 }
 
-/** Ours has the simulator's name for a want of space, by which the oracle knows it. */
+/** For our node, an out-of-space error gets the simulator's code, which the oracle recognizes. */
 function outcomeOf(error: ServiceError, engine: Engine): Operation['outcome'] & { ok: false } {
   const isFull = engine === 'raftdeck' && NO_SPACE.test(error.message);
   const code = isFull ? 'NoSpace' : (error.details ?? error.message);
   return { ok: false, error: classify(error, engine), code };
 }
 
-/** Writes down what clients call and what comes of it, by one clock. */
+/** Records the clients' calls and their outcomes against a single clock. */
 export class Recorder {
   readonly history: History;
   readonly #startedMs = performance.now();
@@ -66,7 +66,7 @@ export class Recorder {
     return fault;
   }
 
-  /** Makes the call; undefined if it failed. */
+  /** Makes and records the call. Returns undefined if it failed. */
   async record<Kind extends Operation['kind'], Output>(
     call: { kind: Kind; client: number; member: string; key: string; input: object },
     run: () => Promise<Output>,

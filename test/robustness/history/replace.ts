@@ -9,10 +9,10 @@ import { removeDir } from '../../support/cluster.ts';
 import { unary } from './calls.ts';
 import type { Scene } from './faults.ts';
 
-/** Members must have been connected for a while before a change is allowed. */
+/** Members must have been connected for a while before a membership change is allowed. */
 const CHANGE_MS = 180_000;
 
-/** Member i is removed, loses its disk, is added anew and joins; each step is repeated until it is seen to be done. */
+/** Removes member i, wipes its data and adds it back. Each step is retried until the member list confirms it. */
 export async function replaceMember({ recorder, cluster }: Scene, i: number): Promise<void> {
   const other = cluster.at((i + 1) % cluster.members.length).client;
   const lost = cluster.at(i);

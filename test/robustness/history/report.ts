@@ -2,14 +2,14 @@ import type { History } from '../../sim/history.ts';
 import { checkHistory, type Violation } from '../../sim/oracles/index.ts';
 
 const MAX_SHOWN = 10;
-/** Of one violation: values may be long. */
+/** The limit per violation, because values can be long. */
 const MAX_SHOWN_CHARACTERS = 1_000;
 
 export interface Report {
   seed: number;
   operations: number;
   acknowledged: number;
-  /** Without an answer, or with one that leaves open whether it happened. */
+  /** Operations with no response or an ambiguous outcome. */
   unknown: number;
   events: number;
   progress: number;
@@ -17,7 +17,7 @@ export interface Report {
   revision: number;
   faults: ReadonlyMap<string, number>;
   violations: readonly Violation[];
-  /** The longest that it took, after harm was mended, until every member answered. */
+  /** The longest time from repairing a fault until every member responded. */
   slowestHealMs: number;
   /** Why the run ended early, if it did. */
   failure: string | undefined;
@@ -45,7 +45,7 @@ export function judge(history: History, failure?: string): Report {
   };
 }
 
-/** Nothing was violated, and the cluster answered in time. */
+/** Returns true if there were no violations and the cluster responded in time. */
 export function isGood({ violations, failure }: Report): boolean {
   return violations.length === 0 && failure === undefined;
 }
@@ -65,7 +65,7 @@ export function describeReport(report: Report): string {
   return lines.join('\n');
 }
 
-/** Of all rounds together. */
+/** Summarizes all rounds. */
 export function describeReports(reports: readonly Report[]): string {
   const sum = (of: (report: Report) => number) => reports.reduce((all, one) => all + of(one), 0);
   const faults = new Map<string, number>();

@@ -21,35 +21,35 @@ const KEY_CLIENTS = 8;
 const LEASE_CLIENTS = 2;
 const UPKEEP_CLIENT = 0;
 const LAST_CLIENT = 91;
-/** For leases that run out, for members that catch up, for watches that come to their end, on a busy machine. */
+/** The time for leases to expire, members to catch up and watches to finish, on a busy machine. */
 const FINISH_MS = 120_000;
-/** For what a machine with nothing else to do acknowledges in seconds. */
+/** The time allowed to reach `minAcknowledged`, which takes seconds on an idle machine. */
 const ENOUGH_MS = 180_000;
-/** In the range of every watch. */
+/** A key in the range of every watch. */
 const LAST_KEY = 'k2';
 const FLAGS = ['--experimental-watch-progress-notify-interval', '300ms'];
-/** So few entries that members that were down need a snapshot. */
+/** The snapshot count is low enough that members need a snapshot after being down. */
 const STATE_FLAGS = ['--snapshot-count', '500', '--quota-backend-bytes', String(QUOTA_BYTES)];
 const ALL = { key: '\0', end: '\0', startRevision: 1, noPut: false, noDelete: false };
 
 export interface RunOptions {
-  /** Decides which harm comes to whom, and what the clients do. */
+  /** Determines the faults, their targets and the clients' operations. */
   seed: number;
   seconds: number;
-  /** If so many calls were not acknowledged by then, as on a busy machine, it goes on until they are. */
+  /** Extends the run until this many calls are acknowledged, which can be necessary on a busy machine. */
   minAcknowledged?: number;
   engine: Engine;
 }
 
 export interface Run {
   history: History;
-  /** Why it ended early: the cluster did not answer, or did not agree, in time. */
+  /** Why the run ended early: the cluster did not respond or converge in time. */
   failure: string | undefined;
   /** What each member logged. */
   logs: string[];
 }
 
-/** Real members under load and harm for a while, then mended; answers everything that was seen. */
+/** Runs real members under load and fault injection, repairs them, and returns the recorded history. */
 export async function runRealCluster(options: RunOptions): Promise<Run> {
   const { seed, engine } = options;
   const recorder = new Recorder(seed, engine);
@@ -85,7 +85,7 @@ async function load(scene: Scene, { seconds, minAcknowledged = 0 }: RunOptions):
   const { recorder, cluster } = scene;
   const { seed } = recorder.history;
   const targets = cluster.members;
-  // etcd before 3.4.25 tells progress ahead of events: https://github.com/etcd-io/etcd/issues/15220.
+  // etcd before 3.4.25 sends progress notifications ahead of events: https://github.com/etcd-io/etcd/issues/15220.
   const progressNotify = scene.engine !== 'etcd';
   const filters = [
     {},
@@ -111,7 +111,7 @@ async function load(scene: Scene, { seconds, minAcknowledged = 0 }: RunOptions):
   const harm = doHarm(scene, signal);
   try {
     try {
-      // Harm that is not mended in time fails the run at once.
+      // A fault from which the cluster does not recover in time fails the run immediately.
       await Promise.race([sleep(seconds * 1_000), harm]);
       const isEnough = () => signal.aborted || acknowledged(recorder.history) >= minAcknowledged;
       await Promise.race([until('enough to judge', isEnough, ENOUGH_MS), harm]);
@@ -127,8 +127,9 @@ async function load(scene: Scene, { seconds, minAcknowledged = 0 }: RunOptions):
 }
 
 /**
- * All is mended: leases run out, every member shows the whole state, they agree, and the watches come to the end.
- * That nothing acknowledged is missing is for the oracles to see, from what the members show.
+ * After all faults are repaired, waits for leases to expire, reads the full state from every member, and waits for the
+ * members to converge and the watches to catch up. The oracles use these reads to check that no acknowledged write is
+ * lost.
  */
 async function finish(
   { recorder, cluster }: Scene,
@@ -158,7 +159,7 @@ async function finish(
   for (const watcher of watchers) {
     const last = watcher.watch.spec.noDelete ? end.put : end.deletion;
     const isThere = () => (watcher.seenRevision >= last ? true : undefined);
-    // One that never gets there is for the oracle to report.
+    // The oracle reports a watch that never catches up.
     await until('the end of a watch', isThere, FINISH_MS).catch(() => undefined);
     watcher.watch.settled = true;
     watcher.stop();
@@ -168,8 +169,9 @@ async function finish(
 }
 
 /**
- * A put and a deletion in the range of every watch, so that each has an end to wait for; undefined if either had no
- * answer. Both are made anew then: a deletion that was done without an answer finds nothing the next time.
+ * Puts and deletes a key in the range of every watch, so that each watch has a final event to wait for. Returns
+ * undefined if either call failed. The caller then retries both, because a delete that succeeded without a response
+ * finds nothing the next time.
  */
 async function markEnd(calls: Calls, to: Target, nowMs: number) {
   const put = await calls.put(to, LAST_KEY, `end ${nowMs}`);
@@ -178,7 +180,7 @@ async function markEnd(calls: Calls, to: Target, nowMs: number) {
   return { put: put.revision, deletion: deletion.revision };
 }
 
-/** Every member's sum at the revision; undefined until they can be compared. */
+/** Returns every member's hash at the revision, or undefined until the hashes are comparable. */
 async function sums(targets: readonly Target[], revision: number): Promise<KvHash[] | undefined> {
   try {
     const all = await Promise.all(targets.map((target) => hashOf(target, revision)));
@@ -192,7 +194,7 @@ async function sums(targets: readonly Target[], revision: number): Promise<KvHas
 const acknowledged = ({ operations }: History): number =>
   operations.filter(({ outcome }) => outcome.ok).length;
 
-/** The ends of leases, from the deletions that a watch of everything saw: nobody else deletes keys with a lease. */
+/** Derives lease endings from the deletions seen by the watch on all keys. Nothing else deletes leased keys. */
 function leaseEnds({ watches }: History): LeaseEvent[] {
   const ends = new Map<number, LeaseEvent>();
   for (const item of watches[0]?.items ?? []) {

@@ -10,12 +10,12 @@ import {
 import { revisionOf, type Target, unary } from './calls.ts';
 import type { Recorder } from './recorder.ts';
 
-/** Revisions of history that compaction leaves. */
+/** The number of revisions that compaction keeps. */
 const KEPT_REVISIONS = 300;
 const EVERY_MS = 1_000;
 const SNAPSHOT_DEADLINE_MS = 5_000;
 
-/** What an operator does to a cluster that runs: compacts, defragments, saves snapshots, moves the leader. */
+/** Performs routine maintenance: compacts, defragments, saves snapshots and transfers leadership. */
 export async function doUpkeep(
   recorder: Recorder,
   client: number,
@@ -29,7 +29,7 @@ export async function doUpkeep(
     await sleep(EVERY_MS);
     const to = targets[random.below(targets.length)] as Target;
     const work = turn % 2 === 0 ? compacts : others[(turn >> 1) % others.length];
-    // Members that are down cannot be kept up.
+    // Maintenance fails on members that are down.
     await work?.(to).catch(() => {});
   }
 }

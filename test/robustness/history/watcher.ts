@@ -15,12 +15,12 @@ import { bytes, type Recorder, toKeyValue } from './recorder.ts';
 const REOPEN_AFTER_MS = 50;
 const ASK_PROGRESS_EVERY_MS = 500;
 
-/** A watch that goes on at another member when its stream breaks, and begins anew when it was compacted away. */
+/** A watch that resumes on another member when its stream fails, and restarts when its revision is compacted. */
 export class Watcher {
   readonly watch: WatchStream;
   readonly #recorder: Recorder;
   readonly #targets: readonly Target[];
-  /** The revision to ask for next. */
+  /** The revision to request next. */
   #next: number;
   #turn: number;
   #stream: ClientDuplexStream<WatchRequest, WatchResponse> | undefined;
@@ -46,7 +46,7 @@ export class Watcher {
     this.#open();
   }
 
-  /** Everything up to here has come. */
+  /** The revision up to which all events have arrived. */
   get seenRevision(): number {
     return this.#next - 1;
   }
@@ -96,7 +96,7 @@ export class Watcher {
     } else if (response.created) {
       this.watch.createdRevision ??= revision;
       this.watch.createdMs ??= atMs;
-      // What was asked for from now on goes on from there.
+      // A watch without a start revision resumes from the revision at which it was created.
       if (this.#next === 0) this.#next = revision + 1;
     } else if (response.events.length === 0) {
       items.push({ kind: 'progress', atMs, revision });
@@ -108,7 +108,7 @@ export class Watcher {
         prevKv: prevKv && toKeyValue(prevKv),
       }));
       items.push({ kind: 'events', atMs, revision, events, fragment: response.fragment });
-      // A revision that is to be continued would have to be asked for again.
+      // A revision with fragments outstanding must be requested again on resume.
       const last = events.at(-1)?.kv.modRevision ?? 0;
       this.#next = Math.max(this.#next, response.fragment ? last : last + 1);
     }
@@ -131,10 +131,10 @@ export class Watcher {
 
 const MAX_PAST_REVISIONS = 400;
 const MAX_WATCH_MS = 4_000;
-/** Those that watch all the time have lower ids. */
+/** Lower ids belong to the watchers that last for the entire run. */
 const FIRST_SHORT_WATCH = 10;
 
-/** One short watch after the other, each from now on, from the past, or from before what is compacted. */
+/** Runs short watches in sequence, each starting from the current, a past or a compacted revision. */
 export async function watchNowAndThen(
   { recorder, engine }: { recorder: Recorder; engine: Engine },
   targets: readonly Target[],
@@ -148,7 +148,7 @@ export async function watchNowAndThen(
     const past = Math.max(1, revision - random.below(MAX_PAST_REVISIONS));
     const startRevision = random.below(3) === 0 ? 0 : past;
     const flags = { prevKv: random.below(2) === 0, noPut: false, noDelete: random.below(4) === 0 };
-    // etcd tells progress ahead of events, as said in run.ts.
+    // etcd sends progress notifications ahead of events; see run.ts.
     const progressNotify = engine !== 'etcd' && random.below(2) === 0;
     const range = random.below(2) === 0 ? { key: 'k1', end: 'k3' } : { key: '\0', end: '\0' };
     const spec = { ...range, startRevision, ...flags, progressNotify };

@@ -12,17 +12,17 @@ import { Calls, revisionOf, type Target, unary } from './calls.ts';
 import { type Recorder, text } from './recorder.ts';
 
 const KEYS = 30;
-/** A list that is longer is begun anew. */
+/** A list that grows longer than this is restarted. */
 const MAX_LIST_CHARACTERS = 120;
-/** Between two calls of a client, so that a run stays small enough to be judged in seconds. */
+/** The pause between a client's calls, which keeps the history small enough to check in seconds. */
 const PAUSE_MS = 5;
-/** Lets a member that is down come back before it is asked again. */
+/** Gives a member that is down time to recover before the next request. */
 const PAUSE_AFTER_FAILURE_MS = 50;
 const LEASE_TTL_SECONDS = 2;
 
 export const LEASE_PREFIX = 'lease/';
 
-/** Puts, gets, ranges, deletes, compare-and-swaps, appends and transactions until told to stop. */
+/** Runs puts, gets, ranges, deletes, compare-and-swaps, appends and transactions until aborted. */
 export async function useKeys(
   recorder: Recorder,
   client: number,
@@ -39,7 +39,7 @@ export async function useKeys(
   }
 }
 
-/** One call of any kind; what it shows of keys goes into `known`. Undefined if it failed. */
+/** Makes one random call and stores the keys that it reads in `known`. Returns undefined if the call failed. */
 async function useKey(
   calls: Calls,
   to: Target,
@@ -81,7 +81,7 @@ async function useKey(
   return answer;
 }
 
-/** One that this client has seen. It may be compacted by now. */
+/** Picks a revision that this client has seen. It may have been compacted since. */
 function pastRevision(known: ReadonlyMap<string, KeyValue | undefined>, random: Random): number {
   const revisions = [...known.values()].flatMap((kv) => kv?.modRevision ?? []);
   return revisions[random.below(revisions.length)] ?? 1;
@@ -93,7 +93,7 @@ function twoKeys(random: Random): [string, string] {
   return [`k${first}`, `k${second}`];
 }
 
-/** Grants leases, attaches keys, keeps some alive, revokes some and lets the others run out. */
+/** Grants leases, attaches keys, renews some leases, revokes some and lets the rest expire. */
 export async function useLeases(
   recorder: Recorder,
   client: number,
@@ -159,7 +159,7 @@ function timeToLive(recorder: Recorder, client: number, to: Target, ID: bigint) 
   });
 }
 
-/** One question on a stream of its own. */
+/** Sends one keep-alive on a new stream. */
 function keepAlive(recorder: Recorder, client: number, to: Target, ID: bigint) {
   return recorder.record(call('leaseKeepAlive', client, to, ID), async () => {
     const stream = to.client.lease.leaseKeepAlive(new Metadata(), { deadline: Date.now() + 2_000 });

@@ -1,6 +1,6 @@
 /**
- * One operation on many keys and its undoing, chosen by a seed, while others write to the same keys and something fails
- * at a random moment; and what may have become of each key.
+ * Runs a seeded bulk operation and its undo while other clients write to the same keys and a fault occurs at a random
+ * moment, then checks that each key is in an allowed state.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '../../../src-main/base/prng.ts';
@@ -16,31 +16,31 @@ export type Trouble = 'none' | 'app' | 'connection' | 'compaction' | 'leader';
 const TROUBLES: readonly Trouble[] = [
   ...(['none', 'app', 'app', 'app', 'connection', 'connection', 'compaction', 'leader'] as const),
 ];
-/** From an answer on: a transaction takes about as long, and its own answer may be what is lost. */
+/** The delay from a response to the fault. A transaction takes about this long, so its response may be lost. */
 const MAX_DELAY_MS = 8;
-/** Of two hundred keys or so: enough for most transactions to meet some. */
+/** With about 200 keys, this is enough for most transactions to conflict. */
 const MAX_OTHER_WRITES = 60;
 const KINDS = ['delete', 'move', 'copy', 'lease', 'import'] as const;
 
-/** The cluster, and how to do harm to it. */
+/** The cluster and the faults that can be injected into it. */
 export interface Place {
   etcd: EtcdConnection;
-  /** Where the app connects to. */
+  /** The endpoints that the app connects to. */
   endpoints: readonly string[];
   cutConnections(): void;
-  /** Where there is one member only, nobody can take over. */
+  /** Absent for a single-member cluster, where no other member can take over. */
   changeLeader?: () => Promise<void>;
 }
 
-/** Value and lease; null: there is no such key. */
+/** A key's value and lease, or null if the key does not exist. */
 type State = string | null;
-/** Keys that change together, and what they become. */
+/** Keys that change atomically, with their new states. */
 type Step = ReadonlyMap<string, State>;
 
 interface Plan {
   before: ReadonlyMap<string, State>;
   steps: readonly Step[];
-  /** Where something is in the way, unless others take that away. */
+  /** Steps whose destination already exists, unless another client deletes it. */
   blocked?: readonly Step[];
   begin(bulk: BulkOperations, sink: StreamSink<BulkProgress>): Promise<StreamSource>;
 }
@@ -51,9 +51,9 @@ export class BulkTrial {
   readonly #place: Place;
   readonly #prefix: string;
   readonly #folder = newFolder();
-  /** What others wrote last. */
+  /** The last state that other clients wrote to each key. */
   readonly #others = new Map<string, State>();
-  /** What they have ever taken away, so that something else had its place. */
+  /** Keys that other clients deleted at some point, which may have unblocked a step. */
   readonly #freed = new Set<string>();
   #bulk: BulkOperations;
   #connection: EtcdConnection;
@@ -68,7 +68,7 @@ export class BulkTrial {
     this.#bulk = new BulkOperations(this.#connection, this.#folder);
   }
 
-  /** What is wrong; none if all is as it must be. */
+  /** Runs the trial and returns the violations found. */
   async run(): Promise<string[]> {
     const plan = await this.#plan();
     const stop = this.#writeMeanwhile([...plan.before.keys()]);
@@ -93,7 +93,7 @@ export class BulkTrial {
     this.#said.push(`seed ${this.seed}: ${what}`);
   }
 
-  /** Until it is done, however often it is cut off. */
+  /** Runs an operation to completion, resuming it after each interruption. */
   async #finish(
     begin: (sink: StreamSink<BulkProgress>) => Promise<StreamSource>,
   ): Promise<BulkProgress> {
@@ -135,12 +135,12 @@ export class BulkTrial {
     if (trouble === 'leader') void this.#place.changeLeader?.();
     if (trouble === 'compaction') void this.#compact();
     if (trouble !== 'app') return;
-    // Nothing more of it gets through.
+    // Simulate an app crash: no further requests get through.
     this.#connection.dispose();
     this.#bulk.dispose();
   }
 
-  /** Another app opens its files. */
+  /** Simulates an app restart on the same files. */
   #openAgain(): void {
     this.#connection = new EtcdConnection(this.#place.endpoints);
     this.#bulk = new BulkOperations(this.#connection, this.#folder);
@@ -149,11 +149,11 @@ export class BulkTrial {
   async #compact(): Promise<void> {
     const { etcd } = this.#place;
     const { header } = await this.#range({ key: Buffer.from('x') });
-    // Another run may have been quicker.
+    // Another trial may have compacted first.
     await etcd.compact({ revision: header?.revision ?? 1, physical: false }).catch(() => {});
   }
 
-  /** Writes and deletes by somebody else; resolves when the last one is through. */
+  /** Starts concurrent puts and deletes. The returned function stops them and waits for the last one. */
   #writeMeanwhile(keys: readonly string[]): () => Promise<void> {
     let isOver = false;
     const count = this.#random.below(3) === 0 ? 0 : this.#random.below(MAX_OTHER_WRITES);
@@ -171,7 +171,7 @@ export class BulkTrial {
     };
   }
 
-  /** Again, as any client does, where a leader was lost. */
+  /** Reads a range, retrying after a leader loss as any client would. */
   async #range(request: Parameters<EtcdConnection['range']>[0]): Promise<RangeResponse> {
     for (let tries = 0; ; tries++) {
       try {
@@ -193,9 +193,9 @@ export class BulkTrial {
         if (value === null) this.#freed.add(key);
         return;
       } catch (error) {
-        // The test is over, and has failed.
+        // The test has already failed and finished.
         if (/connection was closed/.test(String(error))) return;
-        // A leader was lost: it is written again.
+        // Retry after a leader loss.
         await sleep(10);
       }
     }
@@ -285,14 +285,14 @@ export class BulkTrial {
     const { old, next, step, when } = key;
     const others = this.#others.get(name);
     if (typeof others === 'string') return [others];
-    // Nothing tells a key that was made and deleted again from one that was never there.
+    // A key that was created and deleted again is indistinguishable from one that never existed.
     if (others === null) return [null, old, ...(step === undefined ? [] : [next])];
     if (step === undefined) return [old];
     const isTouched = [...step.keys()].some((one) => this.#others.has(one));
     return isTouched ? [old, next] : [when === 'done' ? next : old];
   }
 
-  /** What it says of itself is so. */
+  /** Checks the operation's own report of skipped and changed keys. */
   async #checkWords({ before, steps }: Plan, id: string): Promise<void> {
     const left: string[] = [];
     await new Promise<void>((resolve, reject) => {

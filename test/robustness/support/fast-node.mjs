@@ -1,8 +1,8 @@
-// A node whose clock runs faster than the world's, so that what takes it minutes takes a test seconds.
-// It is started with a node's flags, whose times are then its own.
+// A node with an accelerated clock, so that minutes of node time take seconds in a test. It accepts the usual node
+// flags, whose durations are in node time.
 import { runNode } from '../../../dist/main/node/node.js';
 
-/** Also in lease-failover.test.ts. */
+/** Must match the value in lease-failover.test.ts. */
 const SPEED = 60;
 
 const clock = {

@@ -43,7 +43,7 @@ interface Fixtures {
 export const ownApp = { tag: '@own-app' };
 
 /**
- /**
+ * A test lists the fixtures that it needs, and they are ready when it starts:
  *
  *     test('a key is listed', async ({ page, target: { client } }) => {
  *       await client.put('/a', '1');

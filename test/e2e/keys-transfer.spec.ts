@@ -141,7 +141,7 @@ test.describe('keys in files', () => {
     await page.keyboard.press('Escape');
     expect(values()).toEqual(before);
 
-    // etcdctl's output format is detected. With less of that output, the user can choose the format.
+    // etcdctl's output format is detected. For a bare key-value pair, the user can choose the format.
     const dump = etcdctl(nodes, 'get', '/f/1', '-w', 'json').stdout;
     await writeFile(path, dump);
     await importFrom(page, path);

@@ -106,7 +106,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
       expect(statSync(secrets).mode & 0o777).toBe(0o600);
       expect(readFileSync(join(dataDir, 'remotes.json'), 'utf8')).not.toMatch(/word|PRIVATE KEY/);
 
-      // Root-only information is denied until root signs in.
+      // Edit the connection to sign in as root.
       await page.getByTestId('cluster-menu').click();
       await page.getByRole('menuitem', { name: 'Edit connection…' }).click();
       await expect(page.getByTestId('connect-user')).toHaveValue('somebody');

@@ -111,7 +111,7 @@ test('a stopped leader: the stop precedes the election, and both views report th
   await expect(page.getByTestId(`raft-${leader}`).getByTestId('raft-state')).toHaveText(
     'Not running',
   );
-  // The restarted process has no record of those events.
+  // The history stays visible, although the restarted process has no record of it.
   await goTo(page, 'overview');
   await page.getByTestId(`start-${leader}`).click();
   await goTo(page, 'raft');

@@ -20,7 +20,7 @@ const say = (word: string) =>
 const start = (...flags: string[]) =>
   execFileSync(process.execPath, [...flags, at('start.mjs')], { encoding: 'utf8' }).trim();
 const cached = () => readdirSync(at('cache')).map((name) => at('cache', name));
-/** A file that is written anew has another one. */
+/** A rewritten file gets a new inode. */
 const inodes = () => cached().map((file) => statSync(file).ino);
 
 beforeEach(async () => {

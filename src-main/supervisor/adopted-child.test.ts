@@ -6,7 +6,7 @@ import type { Clock } from '../base/clock.ts';
 import { AdoptedChild } from './adopted-child.ts';
 import { processInfo } from './process-info.ts';
 
-/** Thirty seconds pass in a moment. */
+/** A clock whose timers fire immediately, to skip the 30 s wait. */
 const hasty: Clock = {
   nowMs: () => performance.now(),
   setTimer(_, callback) {

@@ -47,7 +47,7 @@ it('a cluster that stays open renews them, too', async () => {
   const clock = new FakeClock();
   const supervisor = await ClusterSupervisor.open({ definition, clusterDir, clock });
   onTestFinished(() => supervisor.dispose());
-  // The last one that is made.
+  // This certificate is generated last.
   const program = () => readFile(certificateFiles(clusterDir).program, 'utf8');
   const before = await program();
   vi.useFakeTimers({ now: Date.now() + 4.5 * 365 * 86_400_000, toFake: ['Date'] });

@@ -19,7 +19,7 @@ interface Status {
   leader?: string;
 }
 
-/** etcd's own JSON gateway, so that this test needs no client of ours. */
+/** Uses etcd's JSON gateway, so that this test does not depend on our client. */
 async function post(url: string, path: string, body: unknown): Promise<unknown> {
   const response = await fetch(`${url}/v3/${path}`, {
     method: 'POST',
@@ -39,7 +39,7 @@ async function openEtcd(): Promise<ClusterSupervisor> {
     engine: { kind: 'binary', path: ETCD },
     jsonGateway: true,
   });
-  // What means something in a list or a URL means nothing in a path.
+  // Characters that are special in lists and URLs must work in a path.
   const clusterDir = join(await tempDir(), 'a, b#c?d%20e');
   await mkdir(clusterDir);
   const supervisor = await ClusterSupervisor.open({ definition, clusterDir });
@@ -50,7 +50,7 @@ async function openEtcd(): Promise<ClusterSupervisor> {
   return supervisor;
 }
 
-/** The name of the leader that the first answering node names. */
+/** Returns the name of the leader, as reported by the first node that responds. */
 async function leaderOf(supervisor: ClusterSupervisor): Promise<string> {
   const { nodes } = supervisor.snapshot();
   const live = nodes.filter((node) => node.state === 'running' && !node.paused);
@@ -83,7 +83,7 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     const leader = await eventualLeader(supervisor);
     const urls = supervisor.snapshot().nodes.map((node) => node.clientUrl);
     const key = Buffer.from('k').toString('base64');
-    // The member that is asked may not know the leader yet.
+    // The member may not know the leader yet.
     const value = Buffer.from('v').toString('base64');
     await until(
       'a write succeeds',
@@ -131,7 +131,7 @@ describe.runIf(hasEtcd)('a cluster of real etcd', () => {
     );
 
     await supervisor.stop();
-    // etcd waits for more than five seconds for a successor that stops as well.
+    // etcd would wait more than five seconds for a successor that is also stopping.
     const waits = supervisor.definition.nodes.map(async ({ name }) => {
       const log = supervisor.logs(name);
       await log.poll();

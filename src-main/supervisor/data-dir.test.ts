@@ -60,7 +60,7 @@ describe('data folder', () => {
     }
   });
 
-  // Modes do not bind root; /proc is a folder that nobody can write to.
+  // File modes do not restrict root, but nobody can write to /proc.
   it.runIf(process.platform === 'linux')('is refused when nobody can write there', async () => {
     await expect(prepareDataDir('/proc/raftdeck', 'app')).rejects.toMatchObject({
       code: 'DataDirUnwritable',
@@ -78,7 +78,7 @@ describe('data folder', () => {
   });
 });
 
-/** With what was left half done. */
+/** Lists the lock files, including partly written ones. */
 async function locksIn(dir: string): Promise<string[]> {
   return (await readdir(dir)).filter((name) => name.includes('lock'));
 }
@@ -121,7 +121,7 @@ describe('instance lock', () => {
     });
     await rm(lockFile(dir, 4));
     await (await InstanceLock.acquire(dir)).release();
-    // Given back: whoever comes may have it.
+    // Anyone may acquire a released lock.
     const released = { ...gone, host: 'anna-pc', released: true };
     await writeFile(lockFile(dir, 5), JSON.stringify(released));
     await (await InstanceLock.acquire(dir)).release();
@@ -144,14 +144,14 @@ describe('instance lock', () => {
     await (await InstanceLock.acquire(dir)).release();
   });
 
-  // Linux opens the file whatever is asked for besides: as the only process to do so, on the others.
+  // Linux ignores the flags that request exclusive access on the other platforms, and opens the file anyway.
   it.each(['darwin', 'win32'] as const)('needs no start times for that: %s', async (platform) => {
     const dir = await tempDir();
     const stale = { pid: process.ppid, startTime: null, alone: true, released: false };
     await writeFile(lockFile(dir, 4), JSON.stringify(stale));
     const held = join(dir, 'supervisor.held');
     await mkdir(held);
-    // Somebody has it.
+    // Simulates another process holding the file.
     await expect(InstanceLock.acquire(dir, { platform })).rejects.toMatchObject({
       code: 'DataDirInUse',
     });

@@ -70,7 +70,7 @@ describe('log tail', () => {
       'the lines arrive',
       passes(() => expect(messages(tail)).toEqual(['old'])),
     );
-    // What read it may not be through, and would tell of it.
+    // The initial read may still be running, and would notify the listener of the old line.
     await tail.poll();
     await appendFile(file, json('new'));
     const told: string[] = [];
@@ -142,7 +142,7 @@ describe('log tail', () => {
     expect(all.at(-1)).toBe('newest');
     expect(all.length).toBeLessThan(1_000);
     expect(new Set(all)).toEqual(new Set(['x'.repeat(1_000), 'newest']));
-    // The numbers are those of the file, which has the older ones still.
+    // Sequence numbers count lines in the file, which still contains the older lines.
     expect(tail.query().at(-1)?.seq).toBe(1_001);
     const first = tail.query()[0]?.seq ?? 0;
     const older = await tail.older(first, 2);

@@ -4,7 +4,7 @@ import { networkFolder } from './network-folder.ts';
 it('tells folders of other machines from those of this one', async () => {
   const of = (type: number) => networkFolder('/home', () => Promise.resolve(type), 'linux');
   expect(await of(0x6969)).toBe('NFS');
-  // As a signed number, which some systems answer.
+  // Some systems return the type as a signed number.
   expect(await of(0xff534d42 | 0)).toBe('SMB');
   expect(await of(0xef53)).toBeNull();
   const failing = () => Promise.reject(new Error('no statfs'));

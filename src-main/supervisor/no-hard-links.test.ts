@@ -1,10 +1,10 @@
-/** A data folder on a disk that knows no hard links, as FAT and exFAT. */
+/** Tests a data folder on file systems without hard links, such as FAT and exFAT. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 
-// Modules of its own, as the process serves other tests too.
+// Loads fresh modules, because other tests share this process.
 vi.resetModules();
 vi.doMock('node:fs', async (original) => ({
   ...(await original<typeof import('node:fs')>()),

@@ -16,7 +16,7 @@ import { findOrphan, writeLaunchMark, writePidFile } from './pid-file.ts';
 import { DEFAULT_RESTART_LIMITS } from './restart-policy.ts';
 import { type FakeMode, type FakeNode, fakeNode, tempDir } from './testing/fixtures.ts';
 
-/** Quick restarts, so that five of them take no time; the delays have their own test. */
+/** Short delays keep five restarts fast. The backoff has its own test. */
 const restartLimits = { ...DEFAULT_RESTART_LIMITS, baseDelayMs: 1, maxDelayMs: 5 };
 
 interface Rig {
@@ -253,7 +253,7 @@ describe('a supervised node', () => {
     expect(n1(supervisor).paused).toBe(true);
     supervisor.resumeNode('n1');
     supervisor.pauseNode('n1');
-    // Whoever starts it wants it to run.
+    // Starting a paused node resumes it.
     await supervisor.start();
     expect(n1(supervisor).paused).toBe(false);
     supervisor.pauseNode('n1');

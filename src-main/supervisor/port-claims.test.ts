@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CLAIM_MS, claimPorts } from './port-claims.ts';
 
-/** Lives as long as this process, and is another one. */
+/** A different process that lives at least as long as this one. */
 const OTHER_PID = process.ppid;
-/** No system gives out a pid as large. */
+/** No system assigns a PID this large. */
 const DEAD_PID = 2 ** 30;
 
 let dir = '';

@@ -6,7 +6,7 @@ import {
 } from '../../src-main/contract/wire.ts';
 import { ContractCallError, ContractClient, errorText, MAX_PENDING_CALLS } from './client.ts';
 
-/** The other end of the wire, as the contract describes it. */
+/** A fake of the main process's end of the transport. */
 class Wire {
   readonly sent: ClientFrame[] = [];
   frame: (frame: ServerFrame) => void = () => {};
@@ -93,7 +93,7 @@ describe('calls', () => {
   it.each([
     ['the cluster has no leader', 'The cluster has no leader.'],
     ['no member answers', 'No member answers.'],
-    // Names, and words of others, are searched for as they are.
+    // Names and third-party messages keep their case, so that users can search for them.
     ['shop is marked read-only', 'shop is marked read-only.'],
     ['etcdserver: too many requests', 'etcdserver: too many requests.'],
     ['then: what another server said', 'then: what another server said.'],

@@ -5,7 +5,7 @@ import { ConfirmingTransport, type PromptForName } from './confirming-transport.
 
 const refusal = { code: 'Unconfirmed', message: 'prod is guarded' } as const;
 
-/** Main's end, and a client over a transport that asks. */
+/** Creates a fake main process and a client whose transport prompts for confirmation. */
 function guarded(ask: PromptForName | null) {
   const sent: ClientFrame[] = [];
   let now = 0;

@@ -4,7 +4,7 @@ import { follow, followNewest, REOPEN_MS } from './follow.ts';
 
 type Handlers = StreamHandlers<'clusters.follow'>;
 
-/** Every opening of a stream, as its handlers; the main process at the other end is the test. */
+/** Records the handlers of each opened stream, so that the test can act as the main process. */
 function openings() {
   const opened: Handlers[] = [];
   let closed = 0;

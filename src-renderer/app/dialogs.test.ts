@@ -24,7 +24,7 @@ test('a dialog is about the cluster that it was opened for, wherever the page go
     'copy',
     true,
   ]);
-  // Somebody else removes it: the question does not pass on to the cluster on show.
+  // When another client removes the cluster, the dialog must not fall back to the selected cluster.
   fake.lastStream('clusters.follow').push(clusters.slice(0, 1));
   expect(app.dialogCluster).toBeNull();
 

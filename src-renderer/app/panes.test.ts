@@ -4,7 +4,7 @@ import { FakeClient, summary } from '../testing/fake-client.ts';
 import { AppState } from './app-state.svelte.ts';
 import { MAX_PANES } from './panes.svelte.ts';
 
-/** One window's storage, which a reload keeps. */
+/** One window's session storage, which survives a reload. */
 let session: Map<string, string>;
 beforeEach(() => {
   session = new Map();

@@ -21,6 +21,6 @@ test('a view that a cluster lacks leads to what it has in its place', () => {
   );
   expect(shown).toEqual(['database', 'database', 'overview', 'keys']);
   expect(viewOf(members, 'database')).toBe('raft');
-  // It may be one: nobody has told yet.
+  // The cluster may be database-backed, because its member list is not known yet.
   expect(viewOf(summary({ isMemberListKnown: false }), 'database')).toBe('database');
 });

@@ -24,13 +24,13 @@ describe('displayBytes', () => {
     ['C:\\\\x\\x5cx41', utf8Encode('C:\\\\x\\x41')],
     ['\\x00\\x7f', Uint8Array.of(0, 0x7f)],
     ['\\xffok\\xfe', Uint8Array.of(0xff, 0x6f, 0x6b, 0xfe)],
-    // A sequence that ends too early keeps what is valid after it.
+    // Valid bytes after a truncated sequence are preserved.
     ['\\xe4\\xb8a', Uint8Array.of(0xe4, 0xb8, 0x61)],
-    // Right-to-left override, zero-width space, byte order mark: they would show as nothing.
+    // Right-to-left override, zero-width space and byte order mark would be invisible.
     ['a\\xe2\\x80\\xaeb', utf8Encode('a\u202eb')],
     ['a\\xe2\\x80\\x8bb', utf8Encode('a\u200bb')],
     ['\\xef\\xbb\\xbfa', utf8Encode('\ufeffa')],
-    // A blank of another kind, a variant that shows, and one that does not.
+    // A non-breaking space, a visible variation selector and an invisible one.
     ['a\\xc2\\xa0b', utf8Encode('a\u00a0b')],
     ['❤️ 👩‍💻 1️⃣', utf8Encode('❤️ 👩‍💻 1️⃣')],
     ['a\\xef\\xb8\\x8f', utf8Encode('a\ufe0f')],

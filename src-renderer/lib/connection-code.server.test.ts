@@ -1,4 +1,4 @@
-/** What is copied is run against a real etcd with TLS and a user. */
+/** Runs the copied connection snippets against a real etcd with TLS and authentication. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -92,7 +92,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('what was copied', () => {
   });
   afterAll(() => etcd?.dispose());
 
-  // Here nobody can answer the question for the password.
+  // The test cannot respond to a password prompt.
   const withPassword = (text: string) => text.replace(/(user=|USER=)root/i, '$1root:secret');
 
   it('reaches the cluster as a command and as variables', () => {

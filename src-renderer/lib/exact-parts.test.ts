@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { displayBytes, utf8Encode } from './bytes.ts';
 import { exactLines, exactParts } from './exact-parts.ts';
 
-/** As it looks, with marks in brackets. */
+/** Renders the parts as text, with marks in brackets. */
 const looks = (parts: ReturnType<typeof exactParts>) =>
   parts.map(({ text, mark }) => (mark === null ? text : `[${mark}]`)).join('');
 const copied = (parts: ReturnType<typeof exactParts>) => parts.map(({ text }) => text).join('');

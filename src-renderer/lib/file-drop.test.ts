@@ -20,7 +20,7 @@ it('a file goes where it is taken, and does not replace the page elsewhere', () 
   const refused = drag('Files');
   refuseFiles(refused);
   expect(refused).toMatchObject({ defaultPrevented: true, dataTransfer: { dropEffect: 'none' } });
-  // Text is moved into fields as ever.
+  // Dragging text into fields still works.
   const text = drag('text/plain');
   acceptFiles(text);
   refuseFiles(text);

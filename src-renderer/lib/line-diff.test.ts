@@ -13,7 +13,7 @@ import { edited, numbers } from './testing/edits.ts';
 
 const lines = (text: string) => (text === '' ? [] : text.split(''));
 
-/** What the hunks make of `a`. */
+/** Returns `a` with the hunks applied. */
 function applied(a: readonly string[], b: readonly string[]): string[] {
   const out: string[] = [];
   let at = 0;

@@ -42,7 +42,7 @@ describe('VirtualWindow', () => {
   });
 
   describe('a list that is taller than a browser allows', () => {
-    // 1,000,000 rows of 26 px are 26 million px; here they share 1 million.
+    // 1,000,000 rows of 26 px need 26 million px, but the element is limited to 1 million.
     const tall = () => windowOf(1_000_000, 1_000_000);
 
     it('never makes a taller element', () => {

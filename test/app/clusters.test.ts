@@ -181,7 +181,7 @@ describe('raftdeck clusters, beside the app', () => {
     await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const before = await json(dir, 'clusters', 'status', 'dev');
     const app = await serve(dir);
-    // It took the nodes over as they were.
+    // The app adopted the nodes without restarting them.
     const adopted = await json(dir, 'clusters', 'status', 'dev');
     expect(adopted.nodes[0]?.pid).toBe(before.nodes[0]?.pid);
     const other = await json(dir, 'clusters', 'create', 'other', '--nodes', '1');

@@ -1,4 +1,4 @@
-/** Local clusters whose nodes keep their keys in a PostgreSQL. */
+/** Tests local clusters whose nodes store their keys in PostgreSQL. */
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,7 +50,7 @@ async function readValue(clusterId: string): Promise<string> {
   return text((await client.call('keys.get', { clusterId, key: bytes('a') }))?.value);
 }
 
-/** All files of the data folder. */
+/** Returns the contents of all files in the data folder. */
 async function written(): Promise<string> {
   const files = (await readdir(dir, { recursive: true, withFileTypes: true })).filter((entry) =>
     entry.isFile(),
@@ -76,7 +76,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     expect(whole.nodes.map(({ name }) => name)).toEqual(['n1', 'n2', 'n3']);
     expect(await written()).not.toContain(encodeURIComponent(PASSWORD));
 
-    // Not kept on the disk unless somebody chose how: after a restart it has to be given again.
+    // The password is not stored unless the user opts in, so it must be entered again after a restart.
     await app.close();
     await open();
     const changed = await client.call('clusters.setDatabase', { clusterId: id, url });
@@ -110,7 +110,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
       const wrong = change(first.replace(/:[^:@]*@/, ':wrong@'));
       await expect(wrong).rejects.toMatchObject({ code: 'FailedPrecondition' });
       expect(await readValue(id)).toBe('first');
-      // Only the one that tried it was away.
+      // Only the node that tried the new URL was restarted.
       expect((await pids()).slice(1)).toEqual(before.slice(1));
       await change(postgres.database());
       await whole();

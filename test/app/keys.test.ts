@@ -1,4 +1,4 @@
-/** `raftdeck keys` as its users run it, on clusters of the app. */
+/** Runs `raftdeck keys` as a real process against the app's clusters. */
 import { execFile } from 'node:child_process';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,14 +14,14 @@ beforeAll(requireBuild);
 
 type Run = (args: string[], input?: string | Uint8Array) => Promise<Exit>;
 
-/** A terminal with a data folder of its own. */
+/** Returns a command runner with its own data folder. */
 async function terminal(more: NodeJS.ProcessEnv = {}): Promise<{ dir: string; run: Run }> {
   const dir = join(await tempDir(), 'data');
   const env = { ETCDCTL_ENDPOINTS: '', RAFTDECK_DATA_DIR: dir, ...more };
   return { dir, run: (args, input) => raftdeck(args, env, input).exit };
 }
 
-/** One that is there for the whole test, and its address. */
+/** Creates a cluster that lasts for the entire test, and returns its address. */
 async function withCluster(terminal: { run: Run }): Promise<string> {
   const made = await terminal.run(['clusters', 'create', 'dev', '--nodes', '1', '--json']);
   const [address = ''] = (JSON.parse(made.stdout) as { endpoints: string[] }).endpoints;
@@ -84,7 +84,7 @@ describe('several shells', inFull, () => {
 it('commands can read what another one prints, while no app is open', inFull, async () => {
   const { dir, run } = await terminal();
   await withCluster({ run });
-  // More than a pipe holds.
+  // The output exceeds the pipe buffer.
   const entry = (i: number) => `${JSON.stringify({ key: `/a/${i}`, value: 'x'.repeat(1_000) })}\n`;
   await run(['keys', 'import'], Array.from({ length: 500 }, (_, i) => entry(i)).join(''));
   const keys = `"${process.execPath}" "${BIN}" keys`;

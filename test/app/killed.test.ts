@@ -1,4 +1,4 @@
-/** The app is killed while it makes or changes a cluster: the next one finishes that, or takes it back. */
+/** Kills the app while it creates or changes a cluster. The next start must finish or roll back the change. */
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -52,7 +52,7 @@ async function open(dataDir: string): Promise<App> {
   return { client, process };
 }
 
-/** Without the cluster of a first start. */
+/** Creates a data folder without the default cluster of a first start. */
 async function emptyFolder(): Promise<string> {
   const dataDir = join(await tempDir(), 'data');
   await prepareDataDir(dataDir, 'app');
@@ -64,7 +64,7 @@ const isHealthy = ({ cluster, nodes }: ClusterOverview) =>
   cluster.health === 'healthy' &&
   nodes.every(({ role, reach }) => role !== 'down' && reach === 'answers');
 
-/** Every cluster that there is can be started, its members agree, and nothing else is left. */
+/** Checks that every cluster starts, that its members agree, and that there are no leftovers. */
 async function expectWhole({ client }: App, dataDir: string, keys: number): Promise<string[]> {
   const clusters = await client.call('clusters.list', {});
   const pids: number[] = [];
@@ -112,7 +112,7 @@ const ENGINE = { kind: 'binary', path: ETCD } as const;
 const copyOf = (restoreFrom: string) =>
   ({ name: 'copy', nodes: 3, engine: ENGINE, restoreFrom }) as const;
 
-/** With a cluster of one etcd, which runs. */
+/** Opens an app with a running single-member etcd cluster. */
 async function withSingle(): Promise<{ dataDir: string; first: App; clusterId: string }> {
   const dataDir = await emptyFolder();
   const first = await open(dataDir);
@@ -122,7 +122,7 @@ async function withSingle(): Promise<{ dataDir: string; first: App; clusterId: s
   return { dataDir, first, clusterId };
 }
 
-/** At some moment within a second and a half. */
+/** Sends the signal at a seeded random time within 1.5 s. */
 async function endDuring(
   { process }: App,
   work: Promise<unknown>,
@@ -225,7 +225,8 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
     async (seed) => {
       const dataDir = await emptyFolder();
       const first = await open(dataDir);
-      // The app restarts both in the same way, and ours take five times as much to start.
+      // Most seeds use etcd: the app restarts both engines the same way, and the bundled node costs five times as much
+      // to start.
       const engine = seed === 4 ? ({ kind: 'bundled' } as const) : ENGINE;
       const shape = { name: 'dev', nodes: 3, engine } as const;
       const { id: clusterId } = await first.client.call('clusters.createLocal', shape);

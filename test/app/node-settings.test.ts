@@ -90,7 +90,7 @@ test('idle watchers hear of progress as often as the flag says', async () => {
 
 test("a supervisor's ETCD_* variables stay out of its nodes", async () => {
   const dir = await tempDir();
-  // The first would keep a node from starting, the second would make it refuse every put.
+  // The first variable would stop a node from starting, and the second would make it reject every put.
   const env = { ETCD_NO_SUCH_SETTING: 'x', ETCD_MAX_REQUEST_BYTES: '1' };
   const app = raftdeck(['up', '--json', '--nodes', '1', '--data-dir', dir], env);
   const { endpoints } = JSON.parse(await app.firstLine()) as { endpoints: string[] };

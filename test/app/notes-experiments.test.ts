@@ -1,4 +1,4 @@
-/** The experiments of the notes on the bundled node, and the one that only it can run. */
+/** Runs the notes' experiments on the bundled node, including the one that needs it. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -43,12 +43,12 @@ const checks = (items: readonly ExperimentItem[]) =>
     item.kind === 'check' ? [[`${item.text.en} ${JSON.stringify(item.params)}`, item.held]] : [],
   );
 
-/** Each on a cluster of three of its own, which takes a while to start: these show all that such a cluster can do. */
+/** Experiments with their own three-node cluster start slowly. These two cover all features of such a cluster. */
 const OFTEN = ['quorum-reads', 'restore'];
 const EXPENSIVE = EXPERIMENT_IDS.filter((id) => experimentOf(id)?.own?.nodes === 3);
-/** Each has its own nodes, whose moments it measures: more would have them wait for the processor. */
+/** Each experiment times its own nodes, so more concurrency would distort the results through CPU contention. */
 vi.setConfig({ maxConcurrency: 2 });
-/** The app ends one that takes too long, says so, and deletes its cluster. */
+/** The app cancels an experiment that times out, reports that, and deletes its cluster. */
 const END_MS = EXPERIMENT_TIMEOUT_MS + 30_000;
 
 describe('experiments on the bundled node', () => {
@@ -91,7 +91,7 @@ describe('experiments on the bundled node', () => {
     const cut = stream.items.find((item) => item.kind === 'say')?.params.node as string;
     const { supervisor } = app.clusters.get('notes-experiment');
     supervisor?.pauseNode(cut);
-    // It is asked after 2.4 s.
+    // The experiment queries this node after 2.4 s.
     await setTimeout(6_000);
     supervisor?.resumeNode(cut);
     await until('it ends', () => stream.ends.length > 0, END_MS);
@@ -112,7 +112,7 @@ describe('experiments on the bundled node', () => {
     const names = async () => (await client.call('clusters.list', {})).map(({ name }) => name);
     await until('its cluster serves', () => stream.items.some((item) => item.kind === 'answer'));
     expect(await names()).toEqual(['dev', 'notes-experiment']);
-    // As any other cluster it has the first ports that are free and that nobody has claimed.
+    // Like any cluster, it gets the first free and unclaimed ports.
     const port = app.clusters.get('notes-experiment').supervisor?.definition.nodes[0]?.clientPort;
     expect(port).toBeGreaterThanOrEqual(APP_BASE_PORT);
     expect(port).toBeLessThan(APP_BASE_PORT + 200);
@@ -122,7 +122,7 @@ describe('experiments on the bundled node', () => {
   });
 });
 
-/** Of a cluster of its own, and never of the chosen one. */
+/** Checks that the partition affected the experiment's own cluster, and not the selected one. */
 function expectCutOff(items: readonly ExperimentItem[]): void {
   const cut = items.find((item) => item.kind === 'sent' && item.method === 'FaultLab.Set');
   expect(cut).toMatchObject({ request: expect.stringMatching(/^cut n\d ↔ n\d, n\d$/) });
@@ -148,7 +148,7 @@ it('an experiment waits for nodes that start slowly', inFull, async () => {
   const options = { dataDir, hostKind: 'browser', logger: silentLogger } as const;
   const slow = await createApp({ ...options, launcher: slowly });
   const user = new TestClient(slow);
-  // Which connection tries again first is a matter of chance.
+  // Runs several experiments, because it is random which connection retries first.
   const streams = Array.from({ length: MAX_EXPERIMENTS }, () =>
     user.open('notes.try', { experiment: 'one-revision' }),
   );

@@ -1,4 +1,4 @@
-/** What `npm pack` makes, installed in an empty folder, as somebody without the sources has it. */
+/** Installs the output of `npm pack` in an empty folder, as a user without the sources would. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync } from 'node:fs';
@@ -16,7 +16,7 @@ const env = { ...appEnv(), ...FOR_NPM, RAFTDECK_DATA_DIR: join(home, 'data') };
 const tarball = () => join(home, readdirSync(home).find((name) => name.endsWith('.tgz')) ?? '');
 const QUIET = ['--no-audit', '--no-fund'];
 
-/** The environment of somebody who has this version alone. */
+/** Returns an environment that has only this major version of Node. */
 function withNode(major: number): NodeJS.ProcessEnv {
   return { ...env, PATH: `${nodeFolder(major)}:/usr/bin:/bin`, HOME: home };
 }
@@ -73,7 +73,7 @@ describe('the npm package', () => {
       expect(page.status).toBe(200);
       expect(await page.text()).toContain('<title>Raftdeck');
     } finally {
-      // npx passes no signal on: the whole group gets it.
+      // npx does not forward signals, so the signal goes to the process group.
       process.kill(-(serve.pid ?? 0), 'SIGTERM');
       await once(serve, 'close');
     }

@@ -19,7 +19,7 @@ async function run<T = Found>(dir: string, ...args: string[]): Promise<T> {
   return JSON.parse(stdout) as T;
 }
 
-/** The app with these settings, until it is ended: what the clusters were meanwhile. */
+/** Starts the app with these settings, runs `look`, quits the app, and returns the result. */
 async function during<T>(dir: string, settings: object, look: () => Promise<T>): Promise<T> {
   await writeFile(join(dir, 'settings.json'), JSON.stringify(settings));
   const app = raftdeck(['serve', '--no-open', '--data-dir', dir]);
@@ -37,7 +37,7 @@ it('leaves the clusters running when the app ends, if that is wanted', async () 
   const look = () => run(dir, 'clusters', 'status', 'dev');
   expect((await during(dir, { quitClusters: 'leave' }, look)).nodes[0]?.pid).toBe(pid);
   expect(await processInfo(pid)).not.toBeNull();
-  // A cluster that the app itself started is left, too.
+  // A node that the app started also keeps running.
   const restarted = await during(dir, { quitClusters: 'leave' }, async () => {
     await run(dir, 'nodes', 'restart', 'dev', 'n1');
     return look();
@@ -64,7 +64,7 @@ it('starts all, none, or those that ran', inFull, async () => {
       passes(async () => expect(await runs()).toEqual([true, false])),
     ),
   );
-  // One that is stopped with the app is started with it; by another setting it is not.
+  // A cluster that stopped with the app restarts with it, unless a setting prevents that.
   await during(dir, { startClusters: 'none' }, async () =>
     expect(await runs()).toEqual([false, false]),
   );
@@ -97,7 +97,7 @@ it('opens the browser with an address that is worth nothing afterwards', async (
   const statuses = [];
   for (const address of [url, url, printed, printed]) statuses.push((await fetch(address)).status);
   expect(statuses).toEqual([200, 401, 200, 200]);
-  // Started again, it leads to the one that runs.
+  // A second launch points to the running instance.
   const second = await raftdeck(['serve', '--no-open', '--data-dir', dataDir], env).exit;
   expect(second).toMatchObject({ code: 0, stdout: `Raftdeck is at ${printed}\n` });
   app.process.kill('SIGINT');

@@ -52,7 +52,7 @@ async function leaderOf(endpoint: string): Promise<bigint> {
   return status.leader;
 }
 
-/** A zombie is not alive: nobody may be there to reap an orphan. */
+/** A zombie counts as dead, because there may be no process to reap an orphan. */
 async function isAlive(pid: number): Promise<boolean> {
   return (await processInfo(pid)) !== null;
 }
@@ -63,7 +63,7 @@ async function processGroup(pid: number): Promise<string | undefined> {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2];
 }
 
-/** The pid that the pid file of a node names now. */
+/** Returns the PID that is currently in a node's PID file. */
 async function pidFromFile(dir: string, name: string): Promise<number> {
   const text = await readFile(join(dir, 'nodes', name, 'node.pid'), 'utf8');
   return (JSON.parse(text) as { pid: number }).pid;
@@ -183,9 +183,9 @@ describe('raftdeck up', () => {
   it.skipIf(process.platform === 'win32')('kills at the second signal what hangs', async () => {
     const cluster = await up(await tempDir(), '--nodes', '1');
     const pid = cluster.summary.nodes[0]?.pid ?? 0;
-    // A stopped process does not even see that it is asked to end.
+    // A stopped process cannot handle the shutdown signal.
     process.kill(pid, 'SIGSTOP');
-    // Once the node is gone the command ends by itself, and one more would end it before that.
+    // The command exits once the node is gone, and another signal would interrupt that.
     const signals = setInterval(async () => {
       if (await isAlive(pid)) cluster.process.kill('SIGINT');
     }, 100);

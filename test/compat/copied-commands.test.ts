@@ -10,7 +10,7 @@ import { onPath, ROOT, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { raftdeckWanted } from './support/compat.ts';
 
-/** Every byte there is, and what shells, Go and JavaScript make something special of. */
+/** All byte values. The samples add text that is special to shells, Go or JavaScript. */
 const EVERY_BYTE = Uint8Array.from({ length: 256 }, (_, i) => i);
 const bytes = (text: string) => new TextEncoder().encode(text);
 const SAMPLES: [string, Uint8Array][] = [
@@ -24,10 +24,10 @@ const SAMPLES: [string, Uint8Array][] = [
   ['every byte', EVERY_BYTE],
 ];
 
-/** What is copied from the app does to the cluster what the app would have done. */
+/** A copied command has the same effect on the cluster as the action in the app. */
 describe.runIf(raftdeckWanted && onPath('etcdctl'))('copied commands', inFull, () => {
   let cluster: TestCluster;
-  // In the project's folder, so that the program finds its package.
+  // The folder is inside the project, so that the script can resolve its package.
   const dir = mkdtempSync(join(ROOT, 'dist', 'copied-'));
   const shell = (action: KeyAction) => {
     const command = toEtcdctl(action, cluster)('bash');
@@ -42,7 +42,7 @@ describe.runIf(raftdeckWanted && onPath('etcdctl'))('copied commands', inFull, (
     writeFileSync(file, outputText);
     return execFileSync(process.execPath, [file]).toString();
   };
-  /** The value as etcdctl prints it in JSON, which is in base64. */
+  /** Reads a value from etcdctl's JSON output, which is base64-encoded. */
   const stored = (key: Uint8Array): Uint8Array | null => {
     const args = ['--endpoints', cluster.endpoints.join(','), 'get', '-w', 'json', '--prefix', '/'];
     const { kvs = [] } = JSON.parse(execFileSync('etcdctl', args).toString()) as {

@@ -1,4 +1,4 @@
-/** TLS and access control for a local cluster that has neither, and the way back. */
+/** Tests enabling TLS and authentication on a local cluster, and disabling them again. */
 import { spawn } from 'node:child_process';
 import { copyFile, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -87,7 +87,7 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     await client.call('users.goOnAsRoot', { clusterId });
     expect(await client.call('users.table', { clusterId })).toMatchObject({ me: 'root' });
 
-    // Whoever has no password comes with a certificate in that name.
+    // A user without a password authenticates with a certificate issued to that name.
     const zoe = { clusterId, name: 'zoë/ops', password: null, roles: ['root'] };
     await client.call('users.add', zoe);
     const { path } = await client.call('users.certificate', { clusterId, name: zoe.name });
@@ -98,7 +98,7 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     await expect(stat(password)).rejects.toMatchObject({ code: 'ENOENT' });
 
     watcher.kill();
-    // Somebody without rights can open it all the same: it is the cluster of whoever uses the app.
+    // Disabling security also works when logged in without permissions, because the app's user owns the cluster.
     await client.call('users.logIn', mia);
     await client.call('clusters.unsecure', { clusterId });
     await expect(client.call('users.goOnAsRoot', { clusterId })).rejects.toMatchObject({
@@ -152,7 +152,7 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
   expect(await client.call('users.table', { clusterId: copy })).toMatchObject({
     ...{ enabled: true, me: 'root' },
   });
-  // Nobody else gets in by it.
+  // The certificate for other clients grants no access by itself.
   const { ca, program } = certificateFiles(join(dir, 'clusters', copy));
   const files = ['--cacert', ca, '--cert', program, '--key', program];
   const stranger = () => etcdctl('--endpoints', endpoints.join(), ...files, 'get', '/k');
@@ -161,7 +161,7 @@ async function restoreWithUsers(etcd?: string): Promise<void> {
   expect(members).not.toContain('http://');
 }
 
-/** Whose tools restore its data. */
+/** Copies the etcd binary next to an etcdctl, which is needed to restore its data. */
 async function withEtcdctl(etcd: string): Promise<{ kind: 'binary'; path: string }> {
   const [path, tool] = [join(dir, 'etcd'), join(dir, 'etcdctl')];
   await copyFile(etcd, path);

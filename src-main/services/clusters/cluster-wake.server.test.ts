@@ -17,7 +17,7 @@ const TRAITS = {
 it.skipIf(!hasEtcd)('after a sleep a watch goes on at once, without a gap', async () => {
   const etcd = await startMember('etcd');
   const cable = new Cable(etcd.clientUrl);
-  // A ping would tell after an hour.
+  // A keepalive ping would only detect the failure after an hour.
   const access = new Access({ keepAliveMs: 3_600_000 });
   const profile = { id: 'far', endpoints: [await cable.open()], access };
   const times = { clock: systemClock, wallClockMs: Date.now };
@@ -52,7 +52,7 @@ it.skipIf(!hasEtcd)('new connections are no change of the leader', async () => {
   const times = { clock: systemClock, wallClockMs: Date.now };
   const cluster = Cluster.remote(profile, () => TRAITS, etcd.dir, times);
   const following = cluster.follow(() => {});
-  // Until the members have told their names the leader is called by its address.
+  // Until the members report their names, the leader is identified by its address.
   const led = () => cluster.monitor.until(({ leader }) => leader === etcd.name, 60_000);
   try {
     const before = await led();

@@ -8,7 +8,7 @@ type Answer = (call: unknown, callback: (error: object | null, value?: unknown) 
 const refuses: Answer = (_call, callback) =>
   callback({ code: GrpcStatus.PERMISSION_DENIED, details: 'etcdserver: permission denied' });
 
-/** What one endpoint is found to be whose Status answers so, for a user who may not read "\\0". */
+/** Tests an endpoint with this Status handler, as a user who may not read "\0". */
 async function found(status: Answer) {
   const server = new Server();
   server.addService({ status: MaintenanceService.status }, { status });

@@ -1,4 +1,4 @@
-/** How local clusters are set up, and those that are thrown away. */
+/** Tests creating local clusters, including temporary ones. */
 import { cp, mkdtemp, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -70,7 +70,7 @@ describe('a new local cluster', () => {
     const made = { name: 'again', nodes: 1, start: false } as const;
     const { id } = await client.call('clusters.createLocal', made);
     let second: Promise<unknown> | undefined;
-    // The folder of the first is gone by then. A slow disk leaves time to make the second.
+    // The first cluster's folder is already deleted here. A slow disk leaves time to create the second.
     const forget = vi.spyOn(ProfileSecrets.prototype, 'forget').mockImplementationOnce(async () => {
       second = client.call('clusters.createLocal', made);
       await Promise.race([second, setTimeout(500)]);
@@ -86,7 +86,7 @@ describe('a new local cluster', () => {
     const { id } = await client.call('clusters.createLocal', made);
     const remove = () =>
       client.call('clusters.remove', { clusterId: id, deleteData: true }, 'again');
-    // The one that comes first is slow: the other removal and the new cluster pass it.
+    // The first removal is slow, so a second removal and the new cluster overtake it.
     const stop = vi.spyOn(ClusterSupervisor.prototype, 'stop').mockImplementationOnce(async () => {
       await remove();
       await client.call('clusters.createLocal', made);

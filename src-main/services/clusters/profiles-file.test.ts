@@ -24,7 +24,7 @@ describe('a file of connections', () => {
       ...{ name: 'prod', endpoints: prod.endpoints, timeoutSeconds: 30, user: { name: 'root' } },
       tls: { ca: { kind: 'file', path: '/etc/ca.pem' }, skipVerify: false },
     });
-    // Half a pair would keep the connection from being opened at all.
+    // A certificate without its key would prevent the connection from opening.
     expect(profiles[0]?.tls?.cert).toBeUndefined();
     expect(profiles[1]).toMatchObject({ name: 'plain-3', endpoints: ['http://c:2379'] });
   });

@@ -1,4 +1,4 @@
-/** Remote clusters behind TLS and passwords: the whole app over a real etcd. */
+/** Tests the app against a real remote etcd with TLS and passwords. */
 import { once } from 'node:events';
 import { copyFile, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
@@ -138,7 +138,7 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     const lists = client.open('clusters.follow', {});
     await until('the list is there', () => lists.items.length > 0);
     await client.call('secrets.unlock', { passphrase });
-    // The page asks for a login then, if one is still missing.
+    // The renderer then prompts for a login if one is still missing.
     expect(lists.items.at(-1)).toMatchObject([{ id }]);
     expect(lists.items.at(-1)?.[0]).not.toHaveProperty('missingKey');
     lists.close();
@@ -242,11 +242,11 @@ describe.skipIf(!hasEtcd || !hasOpenssl)('a remote cluster behind TLS', () => {
     );
     await client.call('profiles.edit', { ...profile, user: { name: 'root', password: 'secret' } });
     await client.overviewWhere(clusterId, hasLeader, 'it is let in');
-    // Without a password the one that is kept stays.
+    // Omitting the password keeps the stored one.
     await client.call('profiles.edit', { ...profile, user: { name: 'root' } });
     await client.call('keys.put', { clusterId, key: bytes('/other'), value: bytes('1') });
     expect(etcd.ctl('--user', 'root:secret', 'get', '/other').trim()).toBe('/other\n1');
-    // Kept in memory alone, it is asked for after a restart.
+    // The password is only in memory, so the app prompts for it after a restart.
     await reopen();
     await client.overviewWhere(
       clusterId,

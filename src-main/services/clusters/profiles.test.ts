@@ -24,7 +24,7 @@ it('remember where Kubernetes has a password, even if no password is kept', asyn
     ]);
     const text = profilesAsFile(profiles.list());
     expect(profilesFromFile(text, new Set()).profiles).toHaveLength(2);
-    // Whoever edits the connection keeps it, and whoever logs in as somebody else does not.
+    // Editing the connection keeps `passwordIn`. Logging in as another user clears it.
     await profiles.edit(far, { ...input, user: { name: 'root' } });
     expect(profiles.get(far).passwordIn).toBe('secret:shop/password');
     await profiles.logIn(far, { name: 'jane', password: 'word' });

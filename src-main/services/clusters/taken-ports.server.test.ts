@@ -1,4 +1,4 @@
-/** Another program has a port of a cluster that is to start. */
+/** Tests starting a cluster while another process holds one of its ports. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -66,7 +66,7 @@ it.each([
 
 it('tells why a cluster did not start with the app, until it is started', async () => {
   await client.call('clusters.createLocal', { name: clusterId, nodes: 1 });
-  // An etcd that ends before it has elected itself for the first time never does.
+  // An etcd that is stopped before its first election never elects itself afterwards.
   await healthy();
   const port = nodes()[0]?.clientPort ?? 0;
   await app.close();

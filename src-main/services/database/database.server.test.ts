@@ -1,4 +1,4 @@
-/** The app over nodes that keep their keys in a PostgreSQL. */
+/** Tests the app against nodes that store their keys in PostgreSQL. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -37,7 +37,7 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
 
   const where = (holds: (overview: ClusterOverview) => boolean, what: string) =>
     client.overviewWhere(clusterId, holds, what);
-  /** A node hears of the others within seconds, and has to be asked then. */
+  /** A node discovers the others within seconds, and the app sees that on its next poll. */
   const isHealthy = ({ cluster, nodes: seen }: ClusterOverview) =>
     cluster.health === 'healthy' &&
     seen.map(({ name, role }) => `${name} ${role}`).join() === 'm0 serving,m1 serving';
@@ -98,7 +98,7 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     expect(away.cluster.upCount).toBe(2);
     expect(away.nodes.every(({ role }) => role === 'waiting')).toBe(true);
     const input = { clusterId, prefix: bytes(''), limit: 1 };
-    // Nodes answer as etcd does, which would speak of a leader or a quorum.
+    // The nodes return etcd's errors, whose mention of a leader or quorum must not reach the user.
     const failed = await client.call('keys.list', input).catch((error: unknown) => error);
     expect(JSON.stringify(failed)).toMatch(/database/);
     expect(JSON.stringify(failed)).not.toMatch(/leader|quorum/);

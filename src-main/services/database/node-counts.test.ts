@@ -45,6 +45,6 @@ test('tells what was done since, also by a node that was started again', () => {
     ...{ commits: 5, changes: 20, lostRaces: 0 },
     ...{ commitMs: expect.closeTo(20), waitMs: expect.closeTo(5) },
   });
-  // By now it has written more than before its end.
+  // The node has now written more than it had before its restart.
   expect(workSince(before, counts(200, 12, 31))).toMatchObject({ commits: 12, changes: 31 });
 });

@@ -14,7 +14,7 @@ import { inParallel } from '../shared/parallel.ts';
 import { replayDeletions } from './deletion-replay.ts';
 
 const KEY = Buffer.from('k');
-/** What large values or a busy machine may take. */
+/** A stall that large values or a busy machine could cause. */
 const STALL_MS = 4_000;
 
 it.skipIf(!hasEtcd)(
@@ -80,7 +80,7 @@ it.skipIf(!hasEtcd)(
         {},
       );
       expect(found).toEqual([header?.revision]);
-      // It cannot be known.
+      // Completeness cannot be determined here.
       expect(replayed.isComplete).toBe(false);
     } finally {
       etcd.dispose();
@@ -92,14 +92,14 @@ it.skipIf(!hasEtcd)(
 
 describe.each([
   ['the installed etcd', hasEtcd ? ETCD : undefined],
-  // It answers questions for progress at once.
+  // This version responds to progress requests immediately.
   ['etcd 3.5.4', builtEtcd('3.5.4')],
-  // It answers them only once a watch has caught up.
+  // This version responds to progress requests only after the watch has caught up.
   ['etcd 3.6.17', builtEtcd('3.6.17')],
 ])('%s', (_, binary) => {
   it.skipIf(binary === undefined)('is waited for where it stalls', inFull, async () => {
     const server = await startMember('etcd', [], { command: [binary as string] });
-    // A ping that fell into the stall would end the connection.
+    // A keepalive ping during the stall would close the connection.
     const access = new Access({ keepAliveMs: 600_000 });
     const etcd = new EtcdConnection([server.clientUrl], { access });
     const deletion = async () => {
@@ -108,7 +108,7 @@ describe.each([
     };
     try {
       const first = await deletion();
-      // More than a watch is handed at a time, so that there are pauses between the two.
+      // Writes more than one watch batch, so that there are pauses between the two deletions.
       await inParallel(Array(3_500).fill(KEY), 50, async (key) => void (await etcd.put({ key })));
       const last = await deletion();
       const found: number[] = [];

@@ -23,7 +23,7 @@ describe.skipIf(!hasEtcd)('the bounds of the history', () => {
     await etcd.compact({ revision: 23, physical: false });
     expect(await historyBounds(etcd, null, {})).toEqual({ compactedAt: 23, newest: 41 });
     await etcd.compact({ revision: 41, physical: false });
-    // What is known may be old.
+    // The cached bound may be stale.
     expect(await historyBounds(etcd, 23, {})).toEqual({ compactedAt: 41, newest: 41 });
   });
 });

@@ -13,7 +13,7 @@ import { keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
 import { searchKeys } from './key-search.ts';
 
-/** Answers as etcd 3.7 does: `keys_only` has no leases, unless the keys are sorted by value. */
+/** Behaves like etcd 3.7, where `keys_only` omits leases unless the keys are sorted by value. */
 class NewerEtcd extends EtcdConnection {
   override async range(request: Partial<RangeRequest>, options?: CallOptions) {
     const response = await super.range(request, options);
@@ -54,7 +54,7 @@ describe.skipIf(!hasEtcd)('leases of keys that are read without their values', (
   });
   beforeEach(async () => {
     await etcd.deleteRange(ALL);
-    // Sorted by their values the keys are in another order.
+    // Sorting by value gives a different order than sorting by key.
     for (const [i, name] of ['a/1', 'a/2', 'a/3', 'a/x/y', 'b', 'c'].entries()) {
       const key = Buffer.from(name);
       const value = Buffer.from(String(9 - i));

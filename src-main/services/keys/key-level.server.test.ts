@@ -29,7 +29,7 @@ interface Ask {
   revision?: number;
 }
 
-/** All pages of a level: folders end with the separator. */
+/** Returns the names on all pages of a level. Folder names end with the separator. */
 async function level(prefix: string | Buffer, ask: Ask = {}): Promise<string[]> {
   const { separator = '/', limit = 100, revision } = ask;
   const names: string[] = [];
@@ -99,7 +99,7 @@ describe.skipIf(!hasEtcd)('a level of the key space', () => {
       Array.from({ length: 1_000 }, (_, i) => `${folder}/${String(i).padStart(4, '0')}`),
     );
     await write([...keys, 'last']);
-    // Pages that are cut short on a busy machine take more requests.
+    // Freezes time, because a busy machine would cut pages short and need more requests.
     const time = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
     onTestFinished(() => time.mockRestore());
     requests = 0;
@@ -107,7 +107,7 @@ describe.skipIf(!hasEtcd)('a level of the key space', () => {
     expect(requests).toBeLessThanOrEqual(4);
     requests = 0;
     expect(await level('b/', { limit: 1_000 })).toHaveLength(1_000);
-    // Larger steps where keys stand side by side.
+    // Consecutive keys are read in larger batches.
     expect(requests).toBeLessThanOrEqual(6);
   });
 

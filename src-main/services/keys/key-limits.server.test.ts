@@ -35,7 +35,7 @@ describe.skipIf(!hasEtcd)('a server with limits of its own', () => {
     const keys = Array.from({ length: 900 }, (_, i) => name(i));
     const done = await runBulk(etcd, creations(keys));
     expect(done).toMatchObject({ ended: 'done', changed: 900, conflicts: 0 });
-    // A jump counts many pieces of the list at once.
+    // Skipping ahead counts many ranges at once.
     const page = { clusterId: 'c', prefix: Buffer.from('/k/'), skip: 850, limit: 1 };
     expect((await listKeys(etcd, page, {})).rows[0]?.key).toEqual(name(850));
     expect((await deleteKeys(etcd, { clusterId: 'c', keys }, {})).deleted).toBe(900);

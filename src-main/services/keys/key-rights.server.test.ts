@@ -74,7 +74,7 @@ describe.skipIf(!hasEtcd)('a user who may read and write below one prefix alone'
       keyTrash(etcd, { clusterId: 'c', prefix: Buffer.from(prefix) }, {});
     expect((await trash('/app/g')).keys.map((one) => `${one.key}`)).toEqual(['/app/gone']);
     await expect(trash('/other/')).rejects.toMatchObject({ code: 'PermissionDenied' });
-    // The first key of the range may be read, and the rest of it not.
+    // The user may read the first key of the range, but not the rest.
     const range = { key, rangeEnd: Buffer.from('0') };
     await expect(replayDeletions(etcd, range, () => {}, {})).rejects.toMatchObject({
       code: 'PermissionDenied',

@@ -179,7 +179,7 @@ describe.skipIf(!hasEtcd)('a search through keys', () => {
     });
     const before = asked;
     await etcd.range({ key: Buffer.from('a') });
-    // The next page has been begun, perhaps with the leases of its keys.
+    // The next page may already have been requested, along with the leases of its keys.
     expect(asked - before).toBeLessThanOrEqual(2);
     expect(items).toHaveLength(1);
   });

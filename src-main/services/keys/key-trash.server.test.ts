@@ -54,7 +54,7 @@ describe.skipIf(!hasEtcd)('keys that were deleted', () => {
   it('are found behind thousands of other writes, and before them', async () => {
     for (const key of ['busy/1', 'busy/2']) await put(key);
     await del('busy/1');
-    // etcd hands them to a watch a thousand at a time, with a pause in between.
+    // etcd sends a watch 1,000 revisions at a time, with a pause in between.
     const others = Array.from({ length: 4_000 }, () => 'busy/other');
     await inParallel(others, 64, async (key) => void (await put(key)));
     await del('busy/2');
@@ -87,7 +87,7 @@ describe.skipIf(!hasEtcd)('keys that were deleted', () => {
     await live('e/lost');
     await fill(2_100);
     const last = await live('e/back');
-    // The server stalls after its first turn, until the time is over.
+    // The server stalls after its first batch until the deadline passes.
     const now = performance.now.bind(performance);
     let stalledMs = 0;
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + stalledMs);

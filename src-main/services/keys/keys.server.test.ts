@@ -24,7 +24,7 @@ describe.skipIf(!hasEtcd)('an edit that started before the cluster was restored'
     await Promise.all(lives?.map((life) => life.dispose()) ?? []);
   });
 
-  // Of the larger ones two are too much for one request.
+  // Two of the larger values do not fit in one request.
   it.each([1, 1_000_000])('conflicts with a different value of %i bytes', async (size) => {
     const key = Buffer.from(`k${size}`);
     const value = (letter: string) => Buffer.alloc(size, letter);
@@ -32,11 +32,11 @@ describe.skipIf(!hasEtcd)('an edit that started before the cluster was restored'
     await after.put({ key, value: value('b') });
     const read = await getKey(before, { clusterId, key }, {});
     const { modRevision = 0 } = read ?? {};
-    // By chance.
+    // The mod revisions match by coincidence.
     expect((await getKey(after, { clusterId, key }, {}))?.modRevision).toBe(modRevision);
     const edit = { clusterId, key, value: value('c'), expectModRevision: modRevision };
     const save = (expectValue: Buffer) => putKey(after, { ...edit, expectValue }, {});
-    // toEqual would look at each byte by itself.
+    // toEqual would compare byte by byte, which is slow.
     const has = async (wanted: Buffer) =>
       wanted.equals((await getKey(after, { clusterId, key }, {}))?.value ?? Buffer.alloc(0));
     await expect(save(value('a'))).rejects.toMatchObject({
@@ -46,7 +46,7 @@ describe.skipIf(!hasEtcd)('an edit that started before the cluster was restored'
     expect(await has(value('b'))).toBe(true);
     await save(value('b'));
     expect(await has(value('c'))).toBe(true);
-    // So that both lives are at one revision again.
+    // Brings both clusters to the same revision again.
     await before.put({ key });
   });
 });

@@ -39,6 +39,6 @@ it('leaves to a look at each key what it cannot tell', () => {
   expect(mayBeIn('a+', 'aa', true, 'regex')).toBeNull();
   expect(mayBeIn('École', 'école')).toBeNull();
   expect(mayBeIn('\ufffd', 'x')).toBeNull();
-  // Where nearly all matches, a long text takes seconds.
+  // A long pattern would take seconds on text where nearly everything matches.
   expect(mayBeIn('0'.repeat(2_000), '0')).toBeNull();
 });

@@ -10,7 +10,7 @@ import { NO_END, RangeCursor, ROW_REACH_BYTES } from './range-cursor.ts';
 
 const FIRST = Buffer.from([0]);
 
-/** Sorted keys that are read as etcd reads them: it visits all keys of a range to count them. */
+/** A sorted key set with etcd's read cost: counting a range visits all of its keys. */
 class Keys {
   readonly all: readonly Buffer[];
   visited = 0;
@@ -62,7 +62,7 @@ class Keys {
 
 const number = (i: number, digits: number) => String(i).padStart(digits, '0');
 
-/** Shapes that key spaces have. */
+/** Typical shapes of key spaces. */
 const SPACES: Record<string, () => Iterable<string | Buffer>> = {
   'folders of numbers': () =>
     Array.from({ length: 60_000 }, (_, i) => `/app/${number(i % 40, 3)}/user-${number(i, 6)}`),
@@ -110,7 +110,7 @@ for (const [name, make] of Object.entries(SPACES)) {
         const { key, left } = await seekOffset(keys, range, skip, {});
         const from = keys.all.findIndex((other) => Buffer.compare(other, key) >= 0);
         expect(length === 0 ? skip : Math.max(0, from) + left).toBe(skip);
-        // Three for each byte in which keys differ, at most.
+        // At most three requests for each byte position in which the keys differ.
         expect(keys.requests).toBeLessThan(name.startsWith('names') ? 450 : 40);
       }
     });
@@ -160,17 +160,17 @@ it('asks for the first page alone once it is known where that ended', async () =
   const first = await list();
   expect(first.count).toBeNull();
   expect(first.rows.map((row) => row.key)).toEqual(keys.all.slice(0, 500));
-  // A folder that the first page is in is known by it as well.
+  // The cached page end also applies to a folder that contains the first page.
   expect((await list({ prefix: Buffer.from('/app/') })).rows).toEqual(first.rows);
   expect(keys.visited).toBeLessThan(2_000);
-  // Whoever asks for fewer rows does not make it forget where the page ended.
+  // A request for fewer rows does not evict the cached page end.
   await list({ limit: 60 });
   keys.requests = 0;
   await list();
   expect(keys.requests).toBe(1);
   expect(await list({ mayCountLater: false })).toMatchObject({ count: 60_000 });
 
-  // Most of them are gone by now: what is missing is read on.
+  // Most of the page's keys have been deleted, so the listing reads further to fill the page.
   const fewer = new Keys(keys.all.filter((_, i) => i > 450));
   const anew = await listKeys(fewer, { ...page, mayCountLater: true }, {}, ends);
   expect(anew.rows.map((row) => row.key)).toEqual(fewer.all.slice(0, 500));
@@ -186,7 +186,7 @@ it('crosses from folder to folder without having everything counted', async () =
   const start = { key: FIRST, end: NO_END, revision: 1 };
   const cursor = new RangeCursor(keys.range, start);
   while (!cursor.hasEnded) await cursor.read(5_000);
-  // Once for the count, and about twice as the folders are read.
+  // Keys are visited once for the count, and about twice while the folders are read.
   expect(keys.visited).toBeLessThan(6 * keys.all.length);
   expect(keys.requests).toBeLessThan(200);
 });

@@ -7,7 +7,7 @@ import { LeaseRegister } from './lease-register.ts';
 const OWN = 1n;
 const FOREIGN = 2n;
 
-/** As newer versions answer a user with rights to some keys. */
+/** Responds as newer etcd versions do to a user who may read only some keys. */
 const etcd = {
   leases: async () => ({ leases: [OWN, FOREIGN].map((ID) => ({ ID })) }),
   leaseTimeToLive: async (id: bigint, keys: boolean) => {

@@ -82,7 +82,7 @@ it('tells the times of leases before it waits for their keys, and asks for these
   await new Promise((resolve) => setImmediate(resolve));
   release();
   await look;
-  // The first one is the same whichever the server names first.
+  // The first key does not depend on the order in which the server lists the keys.
   expect([row()?.keyCount, `${row()?.firstKey}`, asked]).toEqual([2, '/a', 1]);
   leases.dispose();
 });

@@ -1,4 +1,4 @@
-/** Local clusters of real etcd nodes grow and shrink, also if the app ends between two steps. */
+/** Tests adding and removing local etcd members, including an app exit between two steps. */
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ let dir: string;
 let app: App;
 let client: TestClient;
 
-/** Waits for a state of the member list; a cluster in an election answers nothing meanwhile. */
+/** Waits until the member list satisfies `holds`. Calls may fail during an election. */
 async function listWhere(holds: (table: MemberTable) => boolean): Promise<MemberTable> {
   const deadline = performance.now() + WAIT_MS;
   let last: unknown;
@@ -62,7 +62,7 @@ async function open(): Promise<void> {
   client = new TestClient(app);
 }
 
-/** Ends the app, has somebody edit what it left, and starts it again. */
+/** Closes the app, edits the stored node definitions, and reopens the app. */
 async function reopenWith(edit: (nodes: NodeDefinition[]) => NodeDefinition[]): Promise<void> {
   await app.close();
   const before = await definition();
@@ -100,7 +100,7 @@ describe.skipIf(!hasEtcd)('members of a local cluster', () => {
       node: 'n4',
     });
     const calls = () => app.clusters.get(clusterId).etcd.endpoints;
-    // A learner refuses most of them.
+    // The learner is excluded, because it rejects most calls.
     expect(calls()).toHaveLength(3);
     await expect
       .poll(

@@ -1,4 +1,4 @@
-/** What a change of members does when the answer is "not now", or when there is none. */
+/** Tests membership changes that are temporarily rejected or get no response. */
 import { describe, expect, it } from 'vitest';
 import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { Member } from '../../proto/etcd/rpc.ts';
@@ -13,7 +13,7 @@ const LOST = told('a did not answer MemberAdd in time', 'unknown', 'Timeout');
 const EXISTS = told('Peer URLs already exists', 'refused');
 const added = { ID: 7n, peerURLs: ['http://a:1'], isLearner: true } as Member;
 
-/** Answers in turn; an error is thrown. The last answer stays. */
+/** Returns the responses in order, and throws those that are errors. The last response repeats. */
 function inTurn<T>(...answers: (T | Error)[]) {
   let asked = 0;
   const ask = async (): Promise<T> => {

@@ -1,4 +1,4 @@
-/** What is for one member reaches that one, whatever stands before the cluster. */
+/** A call for one member reaches that member, even through a gateway or proxy. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

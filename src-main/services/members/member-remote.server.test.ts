@@ -1,4 +1,4 @@
-/** Changes of members of a cluster that others run, and what etcd says to them. */
+/** Tests membership changes on a remote cluster, and etcd's responses to them. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ describe.skipIf(!hasEtcd)('members of a remote cluster', inFull, () => {
     await rm(dir, { recursive: true, force: true });
   });
 
-  /** etcd has refused it: nobody may say that it was done perhaps. */
+  /** Returns the error of a rejected change, and checks that it does not say the change may have been applied. */
   async function refusal(change: Promise<unknown>): Promise<unknown> {
     const error = await change.then(
       () => 'done',

@@ -15,7 +15,7 @@ const files = (await readdir(FOLDER)).filter((name) => name.endsWith('.json')).s
 const topicFiles = files.filter((name) => name !== SOURCES_FILE);
 const sources = noteSourcesSchema.parse(await read(SOURCES_FILE));
 
-/** What the issue of comparing them asks to be covered. */
+/** The topics that the comparison must cover. */
 const TOPICS = [
   ...['data-model', 'api', 'consensus', 'reads', 'watch', 'leases', 'transactions', 'locks'],
   ...['discovery', 'membership', 'security', 'multi-dc', 'limits', 'operations', 'history'],

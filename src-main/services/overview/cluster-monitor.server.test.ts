@@ -46,7 +46,7 @@ test('tells the revision of what the app wrote before it asks the members again'
   clock.advance(100);
   expect(told.at(-1)).toBe(8);
   const before = told.length;
-  // Many writes in a row are told at once.
+  // A burst of writes produces one notification.
   for (let revision = 9; revision < 50; revision++) monitor.noteRevision(revision);
   clock.advance(100);
   expect(told.slice(before)).toEqual([49]);
@@ -80,7 +80,7 @@ test('knows since when too few nodes run for a leader, also while nobody looks',
   expect(sinceMs()).toBe(1_000);
   wall.nowMs = 60_000;
   expect(sinceMs()).toBe(1_000);
-  // With two of three there may have been one.
+  // With two of three nodes running, there may have been a leader.
   become(70_000, true);
   become(80_000, false);
   wall.nowMs = 90_000;

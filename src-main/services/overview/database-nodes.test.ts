@@ -7,7 +7,7 @@ import { type MemberFacts, toNodeView } from './overview-model.ts';
 
 type Sketch = 'serving' | 'waiting' | MemberReach;
 
-/** `waiting`: it answers, and names no leader. */
+/** A `waiting` node responds, but reports no leader. */
 function node(name: string, sketch: Sketch): MemberFacts {
   const hasStatus = sketch === 'serving' || sketch === 'waiting';
   const status = {
@@ -34,7 +34,7 @@ it('tells nodes on a database by their missing peer URLs', () => {
   ];
   expect(areOnDatabase([onDatabase, onDatabase])).toBe(true);
   expect(areOnDatabase([listed, onDatabase])).toBe(false);
-  // Of addresses that the user gave nobody has told anything yet.
+  // Nothing is known yet about an address that the user entered.
   expect(areOnDatabase([{ ...member, memberId: null, peerUrl: null }])).toBe(false);
 });
 
@@ -43,7 +43,7 @@ describe('health', () => {
     ['healthy', ['serving', 'serving'], true, 0],
     ['healthy', ['serving'], true, 0],
     ['healthy', ['refuses', 'refuses'], true, 0],
-    // Each that fails costs its own clients alone, however many they are.
+    // A failed node affects only its own clients, no matter how many nodes fail.
     ['degraded', ['serving', 'silent', 'silent'], true, 0],
     ['degraded', ['serving', 'waiting'], true, 0],
     ['degraded', ['serving', 'serving'], false, 1_000],
@@ -67,7 +67,7 @@ it('needs one node, and gives nobody a role of Raft', () => {
   });
   const views = facts.map((one) => toNodeView(one, databaseRules.roleOf(one, DATABASE)));
   expect(views.map(({ role }) => role)).toEqual(['serving', 'waiting', 'down']);
-  // An idle node does not follow what the others write: it is not behind.
+  // An idle node does not follow the others' writes, so it must not appear to lag.
   expect(views[0]).toMatchObject({ commitIndex: null, appliedIndex: null });
   expect(databaseRules.roleOf(node('n1', 'serving'), null)).toBe('waiting');
 });

@@ -24,12 +24,12 @@ it('counts from the end of the last leader, which the others notice later', () =
   const told = { term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: 450 };
   const since = (noLeaderSinceMs: number | null, ledUntilMs: number | null) =>
     sinceLost(told, { noLeaderSinceMs, ledUntilMs }).lostAtMs;
-  // Its process was seen to end.
+  // The app saw the leader's process exit.
   expect(since(700, 650)).toBe(700);
-  // It handed over: the app noticed that later than the next one.
+  // The leader transferred leadership, and the app noticed later than the successor did.
   expect(since(990, 650)).toBe(903);
   expect(since(null, null)).toBe(903);
-  // The winner had been cut off for long, and the others had a leader meanwhile.
+  // The winner had been partitioned for a long time, while the others had a leader.
   expect(sinceLost({ ...told, lostAtMs: 10 }, { noLeaderSinceMs: 800, ledUntilMs: 790 })).toEqual({
     ...told,
     lostAtMs: 790,
@@ -52,20 +52,20 @@ it('puts what was noticed late where it happened, the cause first', () => {
   log.correctElection({ term: 4, wonAtMs: 959, lostAtMs: 903, heardAtMs: null });
   expect(told()).toEqual(['leader 959', 'noLeader 903', 'stopped 880']);
   expect(log.list()[0]?.detail).toMatchObject({ noLeaderMs: 56, isTold: 1 });
-  // Killed: the others miss it later.
+  // The leader is killed, and the others notice later.
   log.add({ node: 'n1', kind: 'noLeader', text: '', atMs: 1_650, detail: { term: 4 } });
   log.add({ node: 'n1', kind: 'killed', text: '', atMs: 1_600 });
   log.add({ node: 'n2', kind: 'leader', text: '', atMs: 1_900, detail: { term: 5 } });
   log.correctElection({ term: 5, wonAtMs: 1_820, lostAtMs: 1_690, heardAtMs: 1_300 });
   expect(told().slice(0, 3)).toEqual(['leader 1820', 'noLeader 1600', 'killed 1600']);
-  // Between two looks: nobody saw that there was none.
+  // The election happened between two polls, so no poll saw the cluster without a leader.
   nowMs = 3_000;
   log.add({ node: 'n3', kind: 'leader', text: '', detail: { term: 6, withinMs: 930 } });
   log.correctElection({ term: 6, wonAtMs: 2_490, lostAtMs: 2_480, heardAtMs: null });
   expect(log.list()[0]?.detail).toMatchObject({ noLeaderMs: 10, withinMs: 10 });
   expect(told().slice(0, 2)).toEqual(['leader 2490', 'noLeader 2480']);
   expect(told()).toContain('noLeader 903');
-  // It led when the app began to look.
+  // This node was already the leader when the app started polling.
   log.add({ node: 'n1', kind: 'leader', text: '', detail: { term: 7, noLeaderMs: 9, unseen: 1 } });
   log.correctElection({ term: 7, wonAtMs: 2_700, lostAtMs: null, heardAtMs: null });
   expect(log.list()[0]).toMatchObject({ atMs: 2_700, detail: { term: 7 } });
@@ -81,7 +81,7 @@ it('counts from the pause of a leader, or from when one that hangs was last hear
   log.add({ node: 'n2', kind: 'leader', text: '', atMs: 1_000, detail: { term: 4 } });
   log.correctElection({ term: 4, wonAtMs: 943, lostAtMs: 931, heardAtMs: 300 });
   expect(length()).toBe(443);
-  // Stopped from elsewhere: nobody saw when.
+  // The leader was stopped outside the app, at an unknown time.
   log.add({ node: 'n3', kind: 'leader', text: '', atMs: 2_000, detail: { term: 5 } });
   log.correctElection({ term: 5, wonAtMs: 1_950, lostAtMs: 1_940, heardAtMs: 1_400 });
   expect(length()).toBe(550);

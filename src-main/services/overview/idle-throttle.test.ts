@@ -7,7 +7,7 @@ function looks(health: 'healthy' | 'degraded') {
   const clock = new FakeClock();
   const told: number[] = [];
   const look = throttleWhenIdle(({ atMs }) => told.push(atMs), clock);
-  /** A second later. */
+  /** Delivers the next overview one second later. */
   const next = (change: object = {}) => {
     clock.advance(1_000);
     const atMs = clock.nowMs();

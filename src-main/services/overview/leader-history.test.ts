@@ -26,7 +26,7 @@ class Polls {
     }
   }
 
-  /** The monotonic clock stands still, so the cached responses look new on waking. */
+  /** Simulates system sleep. The monotonic clock stops, so cached responses look fresh on waking. */
   sleep(ms: number): void {
     this.nowMs += ms;
     this.#observe();
@@ -188,7 +188,7 @@ it('reports each term once, with true durations, for any sequence of polls', () 
   for (let seed = 1; seed <= 100; seed++) {
     const random = seededRandom(seed);
     const polls = new Polls();
-    /** What really happened, by term. */
+    /** The actual history, by term. */
     const truth = new Map([[2, { leader: 1, wonAtMs: 0, noLeaderMs: 0 }]]);
     const observedTerms = new Set<number>();
     let [leader, term, lostAtMs] = [1, 2, 0];

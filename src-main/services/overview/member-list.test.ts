@@ -35,7 +35,7 @@ test('asks at no address that is not the member', async () => {
   const urls = ['http://localhost:2379', 'http://10.0.0.1:2379', 'unix:///run/etcd.sock'];
   const far = await listed(['http://etcd.example:2379'], member(1n, 'a', ...urls));
   expect(far[0]?.urls).toEqual(['http://10.0.0.1:2379']);
-  // A token would travel in the clear.
+  // The http URL is dropped, because it would send the token unencrypted.
   const secure = await listed(['https://etcd.example:2379'], member(1n, 'a', ...urls));
   expect(secure[0]?.urls).toEqual([]);
 });
@@ -55,7 +55,7 @@ test('misses a node on a database that has ended where its address was given', a
   };
   expect(await names()).toEqual(['127.0.0.1:9', 'n1', 'n2', 'n3']);
   members = [node(1n, 1)];
-  // Nobody has asked for n3.
+  // The user never entered n3's address.
   expect(await names()).toEqual(['127.0.0.1:9', 'n1', 'n2']);
 });
 

@@ -17,7 +17,7 @@ function refusal(code: 'Unavailable' | 'PermissionDenied' | 'Timeout'): RemoteEr
   return new RemoteError(rule, code);
 }
 
-/** `answers`: who answers at an address, one after the other; or why nobody does. */
+/** `answers` lists, for each address, the member that responds to each successive call, or the error. */
 function looking(answers: Record<string, (number | RemoteError)[]>, given = [GIVEN]) {
   const asked: string[] = [];
   const status = async (url: string) => {
@@ -45,7 +45,7 @@ test('sees one of three through a forwarded port, and calls the others unseen', 
   expect(reach(members)).toEqual(['unseen', 'answers', 'unseen']);
   expect(all.of(members[1] as MemberAddress).url).toBe(GIVEN);
   expect(all.isFresh()).toBe(true);
-  // Addresses that lead nowhere are not tried with every look.
+  // Unreachable addresses are not retried on every poll.
   await look(members);
   expect(asked.filter((url) => url !== GIVEN)).toHaveLength(3);
 });
@@ -93,7 +93,7 @@ test('takes an address for a node of its own unless it leads to one that is list
   const members = [member(1, GIVEN), ...[balancer, young, gone].map(bare)];
   const { all, look } = looking({ [balancer]: [1], [young]: [2] }, [balancer, young, gone]);
   const names = () => all.withoutDuplicates(members).map(({ name }) => name);
-  // Nobody has been asked yet.
+  // No member has been polled yet.
   expect(names()).toHaveLength(1);
   await look(members);
   expect(names().slice(1)).toEqual([young, gone]);
@@ -115,6 +115,6 @@ test('reports whether the response at an address has changed', async () => {
   const news: boolean[] = [];
   for (let i = 0; i < 7; i++) news.push(await all.pollAt(GIVEN));
   expect(news).toEqual([true, false, true, false, true, false, true]);
-  // Two at once: what the first one will hear is not known yet.
+  // With two concurrent polls, the result of the first is not known yet.
   expect(await Promise.all([all.pollAt(GIVEN), all.pollAt(GIVEN)])).toEqual([false, true]);
 });

@@ -40,7 +40,7 @@ interface Sketch {
   reach?: MemberReach;
 }
 
-/** Member i+1 of a local cluster; `leader` is whom it follows, absent: it does not answer. */
+/** Builds member i+1 of a local cluster. It follows `leader`, or does not respond if `leader` is absent. */
 function member(i: number, sketch: Sketch): MemberFacts {
   const { leader, term = 1, down = false, slow = false, errors = [] } = sketch;
   const process = { ...snapshot, name: `n${i}`, ...(down ? { pid: null, state: 'stopped' } : {}) };
@@ -168,12 +168,12 @@ describe('healthOf', () => {
   });
 
   it.each([
-    // What can't be reached is not dead.
+    // A member that the app cannot reach is not necessarily down.
     ['healthy', [up, { reach: 'unseen' }, { reach: 'unseen' }], true, 0],
     ['healthy', [{ reach: 'refuses' }, { reach: 'refuses' }], true, 0],
     ['healthy', [{ reach: 'unseen' }], true, 0],
     ['degraded', [up, up, { reach: 'silent' }], true, 0],
-    // Whom members still name may be gone.
+    // The leader that the members still report may be gone.
     ['degraded', [up, { reach: 'unseen' }, { reach: 'unseen' }], false, 100],
     ['noQuorum', [up, { reach: 'unseen' }, { reach: 'unseen' }], false, 6_000],
     ['unreachable', [{ reach: 'silent' }, { reach: 'unseen' }], false, 6_000],
@@ -201,9 +201,9 @@ describe('details', () => {
     };
     const up = { leader: 1n };
     expect(spares(up, up, up)).toMatchObject({ up: 3, unseen: 0, spare: 1 });
-    // Cut off: it answers, and hears nobody.
+    // A partitioned member responds to the app, but has no contact with its peers.
     expect(spares(up, up, { leader: 0n, term: 9 })).toMatchObject({ up: 2, spare: 0 });
-    // An old leader that has yet to notice.
+    // A deposed leader that has not noticed yet.
     const next = { leader: 2n, term: 2 };
     expect(spares(up, next, next)).toMatchObject({ up: 2, spare: 0 });
     expect(spares(up, { reach: 'unseen' }, { reach: 'unseen' })).toMatchObject({ unseen: 2 });
@@ -326,7 +326,7 @@ describe('changesOf', () => {
     const without = remote(seen(up, up, {}));
     expect(kinds(all, without)).toEqual(['unreachable']);
     expect(kinds(without, all)).toEqual(['reachable']);
-    // One that is slow to answer at first has not gone.
+    // A member whose first response is slow does not count as unreachable.
     const first = {
       ...without,
       members: without.members.map((m) => ({ ...m, hasResponded: false })),

@@ -1,4 +1,4 @@
-/** How many nodes may still fail is told by the cluster's own list of members. */
+/** Fault tolerance is computed from the cluster's own member list. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

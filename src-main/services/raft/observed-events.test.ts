@@ -6,7 +6,7 @@ const event = (id: number, kind: ClusterEvent['kind'], node: string, term = 0): 
   ...{ id, kind, node, atMs: id * 1_000, text: '' },
   detail: term === 0 ? {} : { term },
 });
-/** The newest first, as the monitor has them. */
+/** Newest first, as in the monitor. */
 const EVENTS = [
   event(6, 'compacted', 'n2'),
   event(5, 'leader', 'n3', 3),
@@ -50,7 +50,7 @@ it('leaves the start of the process that tells to itself, which is a moment late
   const seen = (reportsSinceMs: number | null) =>
     observedEvents(events, () => reportsSinceMs).map(({ kind, atMs }) => `${kind} ${atMs}`);
   expect(seen(3_400)).toEqual(['started 1000', 'stopped 2000']);
-  // It told before it was stopped, too.
+  // The node was already reporting its own events before it was stopped.
   expect(seen(1_400)).toEqual(['stopped 2000']);
   expect(seen(null)).toEqual(['started 1000', 'stopped 2000', 'started 3000']);
 });

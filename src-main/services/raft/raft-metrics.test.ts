@@ -46,12 +46,12 @@ it('tells the mean of what came since the reading before', async () => {
   expect(await read(text(20, 0.3, 8, 0.02))).toMatchObject({
     ...{ walSyncMs: expect.closeTo(20), roundTrips: trip(3) },
   });
-  // Nothing new: the last figures stand. Asked too soon, it does not even look.
+  // Without new samples, the last metrics remain. A read that comes too soon sends no request.
   expect(await read(text(20, 0.3, 8, 0.02))).toMatchObject({ walSyncMs: expect.closeTo(20) });
   answer = null;
   await metrics.read('a', 'a1', url);
   expect(metrics.of('a', new Map())).not.toBeNull();
-  // It was started again, and counts from the beginning.
+  // The member restarted, which reset its counters.
   expect(await read(text(2, 0.01, 1, 0.001))).toMatchObject({
     ...{ walSyncMs: expect.closeTo(5), roundTrips: trip(1) },
   });

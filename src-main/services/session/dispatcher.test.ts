@@ -21,7 +21,7 @@ interface Source {
   paused: boolean;
 }
 
-/** A session over handlers that the test plays itself. */
+/** Creates a session whose handlers the test controls. */
 function setUp() {
   const frames: ServerFrame[] = [];
   const sources: Source[] = [];
@@ -68,7 +68,7 @@ function setUp() {
   return { session, frames, sources, waiting };
 }
 
-/** Lets everything that is due run. */
+/** Runs all pending callbacks. */
 async function settle(): Promise<void> {
   for (let i = 0; i < 5; i++) await new Promise((resolve) => setImmediate(resolve));
 }
@@ -309,7 +309,7 @@ describe('Session: streams', () => {
       { t: 'end', id: 1, error: { code: 'Unavailable', message: 'gone' } },
     ]);
     expect(source.disposed).toBe(true);
-    // The id is free again.
+    // The ID can be reused.
     session.receive({ t: 'open', id: 1, name: 'logs.follow', input: LOGS, credits: 1 });
     await settle();
     expect(frames).toHaveLength(3);

@@ -3,7 +3,7 @@ import { FakeClock } from '../../base/testing/fake-clock.ts';
 import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
 import { RollingRestart } from './rolling-restart.ts';
 
-/** Three nodes that come back at once, or never; whoever leads hands over when it stops. */
+/** Fakes three nodes that restart immediately or never. The leader transfers leadership when it stops. */
 function cluster(options: { down?: string; lost?: string; fails?: string; newest?: string } = {}) {
   const names = ['n1', 'n2', 'n3'];
   const done: string[] = [];
@@ -27,7 +27,7 @@ function cluster(options: { down?: string; lost?: string; fails?: string; newest
     overview: () => {
       const up = names.filter((name) => !gone.has(name)).length;
       const voting = { voters: 3, quorum: 2, up, unseen: 0, spare: up - 2 };
-      // Others added it: it runs elsewhere, and has no vote.
+      // A non-voting member that was added outside the app and runs elsewhere.
       const learner = { name: 'far', role: 'learner', reach: 'silent', process: null };
       return { nodes: [...nodes(), learner], leader, voting } as ClusterOverview;
     },

@@ -1,4 +1,4 @@
-/** What a snapshot does to the member that gives it, on a real etcd. */
+/** Tests how a snapshot download affects the real etcd member that serves it. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -20,7 +20,7 @@ const traits: ClusterTraits = {
   ...{ color: null, group: null },
 };
 
-/** A way to a server on which long answers come to a stop until it is freed. */
+/** A TCP proxy that stalls long responses until it is released. */
 class StallingLine {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();

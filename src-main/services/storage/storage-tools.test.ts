@@ -18,7 +18,7 @@ function row(key: string, valueBytes: number, version = 1): KeyValue {
   return { key: Buffer.from(key), value, version, createRevision: 2, modRevision: 2, lease: 0n };
 }
 
-/** A store that answers as etcd's Range does; `limitBytes` is what the client takes in one message. */
+/** A store that behaves like etcd's Range. `limitBytes` is the client's maximum message size. */
 class Store implements RangeReader {
   readonly requests: Partial<RangeRequest>[] = [];
   readonly #rows: KeyValue[];
@@ -145,7 +145,7 @@ describe('the space by prefix', () => {
 
 describe('what a compaction removes', () => {
   it('is the versions since the last one, less one for each key that stays', async () => {
-    // Revisions 2 to 11 wrote one key ten times, 12 another one.
+    // Revisions 2 to 11 wrote the same key, and revision 12 wrote another.
     const counts: Record<number, number> = { 5: 1, 12: 2 };
     const etcd = {
       range: async ({ revision }: Partial<RangeRequest>) => ({
@@ -270,7 +270,7 @@ describe('the timeline of revisions', () => {
     expect(entries.map(({ atMs }) => atMs)).toEqual(
       entries.map(({ atMs }) => atMs).sort((a, b) => a - b),
     );
-    // 50 minutes by the minute and 10 by two seconds.
+    // 50 minutes at one entry per minute, and 10 minutes at one entry every two seconds.
     expect(entries.length).toBeGreaterThan(340);
     expect(entries.length).toBeLessThan(360);
   });

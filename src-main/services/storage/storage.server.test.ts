@@ -1,4 +1,4 @@
-/** What the storage view is told, and what is done to a member, on a real etcd. */
+/** Tests the data of the storage view, and member maintenance, on a real etcd. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { inFull } from '../../../test/support/full.ts';
@@ -26,7 +26,7 @@ it('reads alarms out of the words of any etcd', () => {
     { memberId: idToHex(0n), name: idToHex(0n), type: 'CORRUPT' },
   ];
   expect(alarmsIn(words, nodes)).toEqual(alarms);
-  // 3.7 puts one blank or two, by chance.
+  // etcd 3.7 randomly prints one or two spaces.
   expect(alarmsIn(['memberID:123  alarm:NOSPACE', 'alarm:CORRUPT'], nodes)).toEqual(alarms);
 });
 

@@ -1,4 +1,4 @@
-/** Switching access control on through a connection that authenticates with a client certificate. */
+/** Tests enabling authentication through a connection that uses a client certificate. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { hasOpenssl } from '../../remote/testing/certificates.ts';

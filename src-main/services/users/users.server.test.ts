@@ -1,4 +1,4 @@
-/** Users and roles of a cluster, through the app: on our nodes, and on an etcd that is older than its own AuthStatus. */
+/** Tests users and roles through the app, on Raftdeck nodes and on an etcd that predates AuthStatus. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -87,7 +87,7 @@ describe.each([
       ['both', '/shop/'],
     ]);
 
-    // Outside of the desktop app a password is forgotten with the app, and asked for again.
+    // Outside the desktop app, the password is lost on exit and the app prompts for it again.
     await app.close();
     app = await openApp(join(dir, 'data'));
     client = new TestClient(app);
@@ -104,7 +104,7 @@ describe.each([
     await client.call('users.remove', { clusterId, name: 'mia' });
     expect(await table()).toMatchObject({ users: [{ name: 'root' }], me: 'root' });
 
-    // Whoever deletes the user that the app is can still let it in as another.
+    // After deleting the user that the app is logged in as, it is still possible to log in as another.
     const boss = { clusterId, name: 'boss', password: 'word' };
     await client.call('users.add', { ...boss, roles: ['root'] });
     await client.call('users.logIn', boss);

@@ -35,7 +35,7 @@ describe('the options of a local cluster', () => {
       timing: 'paper',
       quotaBytes: 536_870_912,
       autoCompaction: { mode: 'revision', retention: '500' },
-      // etcd has no strict capability: what was ticked before does not count.
+      // etcd has no strict mode, so the earlier selection is ignored.
       secure: true,
       throwAway: true,
     });
@@ -66,7 +66,7 @@ describe('the options of a local cluster', () => {
     const url = 'postgres://me:s3cret@db:5432/keys';
     options.databaseUrl = ` ${url} `;
     expect(options.isInvalid).toBe(false);
-    // What only members with data of their own have does not count.
+    // Options that apply only to members with their own storage are ignored.
     expect(options.input()).toEqual({ engine: { kind: 'database', url } });
     expect(options.flags()).toEqual(['--database-url', 'postgres://me@db:5432/keys']);
   });

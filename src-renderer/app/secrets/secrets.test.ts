@@ -25,7 +25,7 @@ it('asks for the passphrase first, and for a login only once that is settled', (
   expect(app.canPromptForLogin).toBe(false);
   app.secrets = locked;
   expect([app.needsSecretsPrompt, app.canPromptForLogin]).toEqual([true, false]);
-  // They are open before the clusters are entered with them.
+  // The secrets are unlocked before the app has used them to log in to the clusters.
   app.isUnlocking = true;
   app.secrets = { ...locked, isLocked: false };
   expect([app.needsSecretsPrompt, app.canPromptForLogin]).toEqual([false, false]);

@@ -1,4 +1,4 @@
-/** What is copied is pasted into real shells, and a program says which bytes arrived. */
+/** Pastes the copied commands into real shells, where a program prints the bytes that it received. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { utf8Encode } from '../bytes.ts';
 import { numbers } from '../testing/edits.ts';
 import { type Command, commandFor, type Shell, settingFor, shellOf, type Word } from './command.ts';
 
-/** Each means something to one of the shells, or to the way in which a program gets its arguments. */
+/** Each of these is special to one of the shells, or to how arguments are passed to a program. */
 const ODD = [
   ...[
     '',
@@ -65,7 +65,7 @@ const ODD = [
 
 const found = findShells();
 const PWSH = ['-NoProfile', '-NonInteractive', '-File'];
-/** Typed into, shells do more: they replace `!…` by what was typed before. */
+/** Interactive shells also perform history expansion on `!…`. */
 const PASTED_INTO: readonly [
   name: string,
   shell: keyof typeof found,
@@ -89,7 +89,7 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 describe.each(PASTED_INTO)('pasted into %s', (_, shell, args, before) => {
   const path = found[shell] ?? '';
-  /** The output of each command, one line for each. */
+  /** Returns one line of output per command. */
   const paste = (texts: readonly string[]): string[] => {
     const script = `${[before, ...texts].join('\n')}\n`;
     const file = join(dir, 'pasted.ps1');
@@ -145,8 +145,8 @@ describe('no command is given', () => {
 });
 
 /**
- * cmd.exe runs on Windows alone. Between quotes only `%`, `!` and quotes mean something to it; programs take `\\"` at the
- * end of a word for one backslash and its end:
+ * cmd.exe only runs on Windows. Inside quotes, only `%`, `!` and quotes are special. Programs parse `\\"` at the end of
+ * an argument as one backslash and the closing quote:
  * https://learn.microsoft.com/en-us/cpp/c-language/parsing-c-command-line-arguments
  */
 it('cmd gets words between quotes', () => {
@@ -174,7 +174,7 @@ function hexOf(...words: Word[]): string {
   return Buffer.concat(bytes.flatMap((word) => [word, Buffer.of(0)])).toString('hex');
 }
 
-/** Each alone, then many joined with others; for shells that take them, also any bytes. */
+/** Returns each special string alone, random combinations and, unless `onlyText` is set, arbitrary bytes. */
 function oddWords(onlyText: boolean): Word[][] {
   const next = numbers(7);
   const joined = () => Array.from({ length: 1 + next(6) }, () => ODD[next(ODD.length)]).join('');

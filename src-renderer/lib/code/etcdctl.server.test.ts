@@ -1,4 +1,4 @@
-/** What is copied is run in real shells, on a real etcd. */
+/** Runs the copied commands in real shells against a real etcd. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -20,10 +20,10 @@ describe.skipIf(!hasEtcd)('etcdctl', () => {
   };
   const put = (key: Uint8Array, value: Uint8Array) =>
     execFileSync('bash', ['-c', command({ kind: 'put', key, value })], { env });
-  /** What a copied watch prints until it has told of the value `end`. */
+  /** Returns the output of a copied watch command, up to the value `end`. */
   const watch = async (action: Omit<Extract<KeyAction, { kind: 'watch' }>, 'kind'>) => {
     const script = command({ kind: 'watch', startRevision: 1, ...action });
-    // A group of its own, as a terminal makes one: it ends whole.
+    // Uses a separate process group, as a terminal does, so that the entire pipeline can be killed.
     const shell = spawn('bash', ['-c', script], { env, detached: true });
     let printed = '';
     try {

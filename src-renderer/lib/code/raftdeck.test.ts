@@ -1,4 +1,4 @@
-/** The lines that the page shows, taken apart by bash and read by the command line itself. */
+/** Splits the commands that the UI shows with bash, and parses them with the real CLI. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../../src-main/base/prng.ts';
@@ -13,7 +13,7 @@ import { changeCommand, exportCommand, importCommand, undoCommand } from './raft
 const place = { cluster: { id: 'dev', kind: 'local' as const, name: 'Dev 1' }, dataDir: null };
 const folder = { kind: 'prefix' as const, prefix: utf8Encode("/it's/") };
 
-/** What the program is given by a shell that a line is pasted into. */
+/** Returns the arguments that the shell passes when the line is pasted. */
 function wordsOf(line: ShellText): string[] {
   const text = `raftdeck() { printf '%s\\0' "$@"; }; ${line('bash')}`;
   return spawnSync('bash', ['-c', text], { encoding: 'utf8' }).stdout.split('\0').slice(0, -1);
@@ -22,7 +22,7 @@ function wordsOf(line: ShellText): string[] {
 type Command = ReturnType<typeof buildProgram>;
 type Flags = ScopeFlags & { to?: string; from?: string; overwrite?: true; cluster?: string };
 
-/** What the command line makes of it, up to where it would begin. */
+/** Parses the line with the CLI, without running the command. */
 async function read(line: ShellText): Promise<{ operands: string[]; flags: Flags }> {
   const words = wordsOf(line);
   const output = { out() {}, err() {}, write: async () => true };
@@ -38,7 +38,7 @@ async function read(line: ShellText): Promise<{ operands: string[]; flags: Flags
   return { operands: verb?.args ?? [], flags };
 }
 
-/** The same for scopes that say the same. */
+/** Normalizes a scope, so that equivalent scopes compare equal. */
 function partsOf(scope: BulkScope | null): { ranges: string[]; keys: string[] } {
   const rangeText = ({ prefix, rangeEnd }: BulkRange) =>
     `${toHex(prefix)}-${rangeEnd === undefined ? '' : toHex(rangeEnd)}`.replace(/^-00$/, '-');

@@ -1,4 +1,4 @@
-/** Words that nothing shows are to be taken out. */
+/** Finds unused messages, which should be deleted. */
 import { expect, it } from 'vitest';
 import { en } from './en.ts';
 
@@ -13,18 +13,18 @@ const sources = import.meta.glob<string>(
   { query: '?raw', import: 'default', eager: true },
 );
 
-/** What main sends may be a word's name, too. */
+/** A value sent by the main process can also be a message key. */
 const contract = import.meta.glob<string>('../../../src-main/contract/**/*.ts', {
   query: '?raw',
   import: 'default',
   eager: true,
 });
 
-/** Whether a source below this folder names a word, as 'kind_a' or `kind_${kind}`. */
+/** Returns a check for whether a source under this folder uses a message key, as 'kind_a' or `kind_${kind}`. */
 function usedBelow(folder: string): (word: string) => boolean {
   const below = Object.keys(sources).filter((path) => path.startsWith(folder));
   const text = [...below.map((path) => sources[path]), ...Object.values(contract)].join('\n');
-  // In quotes, or as a key in a table of numbers.
+  // Matches quoted names, and the keys of numeric tables.
   const literals = new Set(
     [...text.matchAll(/'([\w.]+)'|\b\w+(?=: (?:\d|null))/g)].map(([all, word]) => word ?? all),
   );
@@ -37,7 +37,7 @@ function usedBelow(folder: string): (word: string) => boolean {
 
 const all: [catalogue: string, folder: string, words: object][] = [['the app', '', en]];
 for (const [path, module] of Object.entries(catalogues)) {
-  // A view's words serve the whole view, those of the app's dialogs the whole app.
+  // A view's messages may be used anywhere in that view, and dialog messages anywhere in the app.
   const folder = /^(..\/){2}(app|views\/\w+)\//.exec(path)?.[0] ?? '';
   for (const [name, words] of Object.entries(module)) all.push([name, folder, words.en]);
 }

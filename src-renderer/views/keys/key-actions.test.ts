@@ -60,7 +60,7 @@ describe('a new key', () => {
     form.value = 'v';
     form.lease = '0xAB';
     expect(await form.submit()).toBe('created');
-    // It must not be there yet.
+    // The key must not exist yet.
     const input = { key: utf8('a'), value: utf8('v'), expectModRevision: 0, lease: 'ab' };
     expect(fake.lastCall('keys.put').input).toEqual({ clusterId: 'c1', ...input });
   });

@@ -12,11 +12,11 @@ class Bench {
   size = 2_000;
   searches: string[] = [];
   reads: string[] = [];
-  /** Ends the count of a listing that is told later; undefined: it comes with the first page. */
+  /** Resolves a deferred count. If undefined, the count comes with the first page. */
   count: Promise<number> | undefined;
-  /** A listing begins with this key. */
+  /** The index of the first listed key. */
   from = 0;
-  /** Listings are answered once this is settled. */
+  /** Listings wait for this promise. */
   answered = Promise.resolve();
   readonly browser: KeyBrowser;
 
@@ -55,7 +55,7 @@ class Bench {
     };
   }
 
-  /** Lets the pause after typing or moving pass. */
+  /** Waits out the debounce delay after typing or moving. */
   async pause(): Promise<void> {
     await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS);
     await this.settled();
@@ -108,7 +108,7 @@ test.each([
     });
     await bench.pause();
     expect(browser.pages.loaded).toBe(false);
-    // What is seen is what can be clicked.
+    // The visible rows stay clickable.
     expect(browser.pages.row(17)).toEqual(bench.row(17));
     bench.from = 10;
     browser.moveTo(17, openNow);
@@ -165,7 +165,7 @@ test('marks are bounded, and go when they are out of sight', async () => {
   browser.toggleMark(100);
   expect(browser.markRange(rows(0, 9), true)).toBe(true);
   expect(browser.marked.size).toBe(11);
-  // Drawn back: what it left is not marked any more, and what was marked before it still is.
+  // Shrinking the range unmarks the rows that it leaves, but keeps earlier marks.
   expect(browser.markRange(rows(0, 4), false)).toBe(true);
   expect(browser.marked.size).toBe(6);
   expect(browser.toggleMark(100)).toBe(true);
@@ -196,7 +196,7 @@ test('a key is taken out of a marked folder, which is marked in part then', asyn
   expect([browser.isMarked(row), browser.markOf(folder)]).toEqual([true, 'all']);
   browser.toggleFolder(folder);
   expect(browser.markedScope).toEqual({ kind: 'keys', keys: [other.key] });
-  // What was marked by itself is marked with its folder, and unmarked with it.
+  // An individually marked key is absorbed by its folder's mark, and unmarked with the folder.
   browser.toggleFolder(utf8('k2'));
   browser.toggleFolder(utf8('k2'));
   expect(browser.markedCount).toBe(0);
@@ -229,7 +229,7 @@ test('a row that is not loaded yet is opened when it arrives', async () => {
   bench.browser.rowsArrived();
   await bench.settled();
   expect(bench.reads).toEqual(['k1800']);
-  // Once opened it is not opened again by rows that arrive later.
+  // Rows that arrive later do not reopen the key.
   bench.browser.openKey(utf8('k5'));
   bench.browser.rowsArrived();
   await bench.settled();
@@ -243,7 +243,7 @@ test('after a delete the row in its place is opened; a key deleted elsewhere sta
   await bench.settled();
   await bench.browser.deleted((key) => plain(key) === 'k7', 12);
   await bench.settled();
-  // The bench lists the same keys again, so the place has the same name.
+  // The fake lists the same keys again, so the same key is at this position.
   expect(bench.browser.cursor).toBe(7);
   expect(bench.reads).toEqual(['k7', 'k7']);
   bench.size = 5;
@@ -280,7 +280,7 @@ test('one key that may be read by itself is listed, though not all that begin wi
   await browser.start('/one');
   expect(browser.pages.problem).toBeNull();
   expect(browser.pages.row(0)?.key).toEqual(key);
-  // Nothing says that all of them may be read.
+  // The user may not have permission to read all keys.
   await browser.start('');
   expect(browser.pages.loaded).toBe(false);
 });

@@ -11,16 +11,14 @@ const of = (text: string) => ({ prefix: encode(text) });
 const encode = (text: string) => new TextEncoder().encode(text);
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 
-/**
- * A store of `size` keys named by their number, at revision 100, that may cut its answers short.
- */
+/** A store of `size` numbered keys at revision 100, which can truncate its responses. */
 class Store {
   size: number;
   revision = 100;
   cut = Number.POSITIVE_INFINITY;
   failure: Error | null = null;
   requests: CallInput<'keys.list'>[] = [];
-  /** The first page comes without a count, as from a cluster with very many keys. */
+  /** Omits the count from the first page, as on a cluster with very many keys. */
   countsLater = false;
   counted = Promise.resolve();
 
@@ -178,7 +176,7 @@ test('a refresh that failed is taken up at the newest revision', async () => {
   store.revision = 200;
   store.size = 11;
   const retry = pages.retry();
-  // The notice stays until there is an answer.
+  // The notice stays until a response arrives.
   expect(pages.problem).not.toBeNull();
   await retry;
   expect([pages.problem, pages.revision, pages.count]).toEqual([null, 200, 11]);
@@ -202,7 +200,7 @@ test('a listing of the present that a compaction overtakes is begun anew, but no
   compactions = 10;
   await pages.open(of('k'));
   expect([pages.problem, compactions]).toEqual([compacted, 7]);
-  // The past does not come back.
+  // A listing pinned to a compacted revision is not retried.
   pages.pinned = 50;
   await pages.open(of('k'));
   expect([pages.problem, compactions]).toEqual([compacted, 6]);
@@ -229,7 +227,7 @@ test('shows the first rows before the others of their page are there', async () 
   goOn();
   await opening;
   expect(keyAt(pages, PAGE_ROWS - 1)).toBe(name(PAGE_ROWS - 1));
-  // What is shown is read again as a whole.
+  // A refresh reads the entire visible page in one request.
   await pages.refresh();
   expect(store.requests.at(-1)).toMatchObject({ limit: PAGE_ROWS });
 });
@@ -252,7 +250,7 @@ test('shows the first rows while the others are counted, then all of them', asyn
   finish();
   await pages.counted;
   expect([pages.count, pages.isCounting]).toEqual([2_000, false]);
-  // A refresh does not make the list shorter meanwhile.
+  // The list keeps its length during a refresh.
   store.counted = new Promise((resolve) => (finish = resolve));
   await pages.refresh();
   expect([pages.count, pages.isCounting]).toEqual([2_000, true]);

@@ -4,7 +4,7 @@ import { estimateEnd, remainingMs, remainingShare, wholeSeconds } from './countd
 test('readings in whole seconds do not make the countdown jump', () => {
   let end = estimateEnd(null, 60, 0);
   expect(end).toBe(60_000);
-  // A second later the server still says 60, then 58: both within rounding.
+  // The server reports 60 a second later, and then 58. Both are within rounding.
   end = estimateEnd(end, 60, 1_000);
   expect(end).toBe(60_000);
   end = estimateEnd(end, 58, 2_400);

@@ -8,7 +8,7 @@ function row(id: string, ttl: number, part: Partial<LeaseRow> = {}): LeaseRow {
   return { id, ttl, grantedTtl: 60, keyCount: 0, firstKey: null, keepAlive: false, ...part };
 }
 
-/** A whole list, as a stream begins. */
+/** Builds the full list that starts a stream. */
 function whole(rows: LeaseRow[], total = rows.length): LeaseChange {
   return { reset: true, added: rows.map(({ id }) => id).join(' '), removed: [], rows, total };
 }
@@ -72,7 +72,7 @@ describe('the table', () => {
 
   test('does not count leases as expiring that may have been renewed since they were read', () => {
     const leases = table([row('a', 10), row('b', 10), row('c', 60)]);
-    // Only one of those that would end soon is read again.
+    // Only one of the leases that are about to expire is read again.
     leases.take(change({ rows: [row('b', 4)], total: 3 }), 6_000);
     leases.tick(6_100);
     expect([leases.expiringCount, leases.staleCount]).toEqual([1, 1]);

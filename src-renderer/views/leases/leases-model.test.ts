@@ -69,7 +69,7 @@ test('reads the keys of the open lease, and again when their number changes', as
   expect(fake.calls).toHaveLength(1);
   fake.lastStream('leases.follow').push(list(row('a', 2), row('b')));
   expect(fake.calls).toHaveLength(2);
-  // Another lease is opened meanwhile: the late answer is not shown for it.
+  // Another lease is opened meanwhile, so the late response is discarded.
   const late = fake.lastCall('leases.keys');
   model.open('b');
   expect(late.signal?.aborted).toBe(true);
@@ -124,7 +124,7 @@ test('has what is shown read, over and over, and nothing else', async () => {
   model.show(1, 2);
   vi.advanceTimersByTime(SETTLE_MS);
   expect(fake.calls.map((call) => call.input)).toEqual([{ clusterId: 'c1', ids: ['b'] }]);
-  // The next look waits for this one, whether it succeeds or not.
+  // The next poll waits for this one to succeed or fail.
   vi.advanceTimersByTime(5 * POLL_INTERVAL_MS);
   expect(fake.calls).toHaveLength(1);
   fake.lastCall('leases.look').reject(new ContractCallError('Unavailable', 'no leader'));

@@ -76,7 +76,7 @@ describe('LogBuffer', () => {
 
   it('begins where all nodes have lines, tells how many are older, and takes them', () => {
     const buffer = new LogBuffer();
-    // The chatty node's tail is cut, the quiet one's begins with its first line.
+    // The chatty node's tail is truncated. The quiet node's tail starts at its first line.
     buffer.take([line('quiet', 1, 10), line('chatty', 801, 20), line('quiet', 2, 30)]);
     expect([order(buffer), buffer.total, buffer.older]).toEqual(['chatty801 quiet2', 2, 801]);
     expect(buffer.begin).toMatchObject({ node: 'chatty', seq: 801 });

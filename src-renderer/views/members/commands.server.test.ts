@@ -1,4 +1,4 @@
-/** What the dialog shows is run as it stands: it must start a member of that very cluster. */
+/** Runs the dialog's command verbatim. It must start a member of the same cluster. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -48,13 +48,13 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
     ];
     const urls = members.map(({ clientUrl }) => clientUrl);
     etcd = new EtcdConnection(urls);
-    // Each answers from its own state, also the new member, which ends where it is told of too few.
+    // Each member responds from its local state, and the new member exits if it receives an incomplete list.
     const counts = () =>
       Promise.all(urls.map(async (url) => (await etcd?.memberListAt(url))?.members.length));
     await etcd.memberAdd({ peerURLs: [never], isLearner: false });
     await expect.poll(counts).toEqual([4, 4, 4]);
     const { members: before } = await etcd.memberList();
-    // As the app lists them once all were started without --name.
+    // The app lists the members like this if all were started without --name.
     const table = {
       members: before.map(({ ID, name, peerURLs }) => ({
         id: idOf(ID),

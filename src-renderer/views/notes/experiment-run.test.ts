@@ -95,7 +95,7 @@ describe('ExperimentDesk', () => {
     expect(runner.cluster).toBeNull();
     runner.start({ ...CAS, id: 'watch-history' });
     expect(runner.runOf('watch-history')).toBeNull();
-    // What has a cluster of its own runs all the same.
+    // An experiment that has its own cluster can still run.
     runner.start({ id: 'learner', isAlone: true });
     expect(fake.lastStream('notes.try').input).toEqual({ experiment: 'learner' });
   });

@@ -13,7 +13,7 @@ import {
   relevantQuestions,
 } from './fit.ts';
 
-/** `job.state changes.no` */
+/** Parses answers such as `job.state changes.no`. */
 function answered(options: string): Answers {
   return Object.fromEntries(options.split(' ').map((option) => [option.split('.')[0], option]));
 }
@@ -21,7 +21,7 @@ function answered(options: string): Answers {
 const STATE = 'needs.no job.state';
 const SOFT = `${STATE} changes.no takeover.no`;
 
-/** Every way through the questions, and each as far as any of them. */
+/** Returns every path through the questions, including partial paths. */
 function pathsFrom(answers: Answers): Answers[] {
   const next = relevantQuestions(answers).find((question) => answers[question] === undefined);
   if (next === undefined) return [answers];
@@ -30,7 +30,7 @@ function pathsFrom(answers: Answers): Answers[] {
 }
 const paths = pathsFrom({});
 
-/** The answers that each reason speaks to. */
+/** The answers that each reason applies to. */
 const SPEAKS_TO: Record<Reason, Option[]> = {
   demanded: ['needs.yes'],
   everyChange: ['changes.yes'],

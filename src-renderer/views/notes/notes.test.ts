@@ -31,7 +31,7 @@ const ownTopics: NoteTopic[] = [
   },
 ];
 
-/** Those that come with the app, as far as a search reads them. */
+/** Loads the shipped topics for the search tests. */
 function shippedTopics(): NoteTopic[] {
   const folder = join(import.meta.dirname, '../../../resources/notes');
   const names = readdirSync(folder).filter((name) => /^\d/.test(name));

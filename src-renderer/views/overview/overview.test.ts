@@ -167,7 +167,7 @@ describe('the sentence of a remote cluster', () => {
     expect(say(remote('unreachable'), overview([learner], { leader: 'm1' }))).toMatch(
       /^Only a learner is reachable\./,
     );
-    // One that has yet to start is seen by nobody, and has no vote.
+    // A member that has not started yet is unreachable and has no vote.
     const voting = { voters: 3, quorum: 2, up: 3, unseen: 0, spare: 1 };
     const o = overview([far('m1', { role: 'leader' }), far('m2'), far('m3'), unseen('m4')], {
       voting,
@@ -424,7 +424,7 @@ describe('the service', () => {
     ...{ id, atMs, node: 'n1', kind, text: '' },
     detail: noLeaderMs === undefined ? {} : { noLeaderMs },
   });
-  /** Oldest first, as they are read here. */
+  /** Takes the events oldest first, for readability. */
   const at = (atMs: number, events: ClusterEvent[], leaderName: string | null = 'n1') =>
     availabilityOf(
       overview([leader], {

@@ -207,7 +207,7 @@ describe('the timeline', () => {
       ['snapshot 0.7'],
       [],
     ]);
-    // Nothing is known to have happened to n3: it is what it was.
+    // No events are known for n3, so it keeps its role.
     expect(lanes[2]?.stretches).toMatchObject([{ role: 'follower', left: 0.4, width: 0.6 }]);
   });
 

@@ -7,7 +7,7 @@ function member(name: string, role: NodeRole = 'follower'): StorageMember {
   return { name, memberId: `id-${name}`, role, dbSizeBytes: 100, dbSizeInUseBytes: 40 };
 }
 
-/** etcd refuses to do it to a learner, and a refusal would end the run. */
+/** etcd refuses to defragment a learner, and that error would stop the run. */
 const members = [member('n1', 'leader'), member('n3'), member('a', 'learner'), member('n2')];
 const states = (run: DefragRun) => run.items.map((item) => `${item.name} ${item.state}`);
 

@@ -84,7 +84,7 @@ test('the way out of NOSPACE, from the calls that are made', async () => {
   expect(await disarming).toBe(true);
   fake.lastStream('storage.follow').push(view({ alarms: [] }));
   expect(model.steps).toBeNull();
-  // The next alarm begins anew: what was done for this one made room for nothing.
+  // The next alarm restarts the steps, because the earlier work frees no space for it.
   fake.lastStream('storage.follow').push(view());
   expect(states(model)).toEqual(['done', 'next', 'later', 'later']);
 });

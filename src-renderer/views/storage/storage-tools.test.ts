@@ -27,7 +27,7 @@ describe('the forecast', () => {
       inMs: number;
       bytesPerHour: number;
     };
-    // 1,000 bytes are left and 10 come each second.
+    // 1,000 bytes are free, and usage grows by 10 bytes per second.
     expect(inMs).toBeCloseTo(100_000);
     expect(bytesPerHour).toBeCloseTo(36_000);
   });
@@ -77,7 +77,7 @@ describe('compacting to a time', () => {
     expect(now - parseTime(' 30 s', now)).toBe(30_000);
     expect(now - parseTime('2h', now)).toBe(7_200_000);
     expect(parseTime('12:59:30', now)).toBe(now - 30_000);
-    // Later than now is yesterday's.
+    // A time later than now refers to yesterday.
     expect(parseTime('13:01', now)).toBe(now + 60_000 - 86_400_000);
     for (const text of ['', 'x', '-5', '25:00', '12:60', '5y'])
       expect(parseTime(text, now)).toBeNaN();

@@ -78,7 +78,7 @@ describe('the gauges', () => {
       view({ quotaBytes: 100, members: [member('a', 96, 40), member('b', 40, 50)] }),
     );
     expect(a).toMatchObject({ inUseShare: 0.4, freeBytes: 56, freeShare: 0.56, level: 'danger' });
-    // In use may be read later than the size; it never exceeds it here.
+    // The in-use size may be sampled after the total size, so it is capped at the total.
     expect(b).toMatchObject({ inUseBytes: 40, freeBytes: 0, level: 'normal' });
     expect([levelOf(0.79), levelOf(0.8), levelOf(0.95)]).toEqual(['normal', 'warn', 'danger']);
   });
@@ -109,7 +109,7 @@ describe('the way out of NOSPACE', () => {
     expect(states(90, [])).toEqual(['done', 'done', 'next', 'later']);
     expect(states(90, ['id-a'])).toEqual(['done', 'done', 'next', 'later']);
     expect(states(90, ['id-a', 'id-b'])).toEqual(['done', 'done', 'done', 'next']);
-    // Defragmenting before compacting gave nothing back.
+    // Defragmenting before compacting freed no space.
     expect(states(null, ['id-a', 'id-b'])).toEqual(['done', 'next', 'later', 'later']);
   });
 

@@ -30,7 +30,7 @@ test('the picture of the folders follows the cluster, at most once in a while', 
   await vi.advanceTimersByTimeAsync(READ_MS);
   expect([shown(), reads]).toEqual([['/a/', '/b/', '/zzz/'], 2]);
 
-  // Nothing happened; then all of it is deleted.
+  // Without changes nothing is read. Then all keys are deleted.
   await vi.advanceTimersByTimeAsync(10 * READ_MS);
   expect(reads).toBe(2);
   folders = [];

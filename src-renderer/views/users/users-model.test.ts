@@ -5,7 +5,7 @@ import { canSwitchToRoot, POLL_MS, UsersModel } from './users-model.svelte.ts';
 
 test.each([
   ['Unauthenticated', true],
-  // By a client certificate the app is somebody whom etcd shows nothing.
+  // A client certificate can authenticate the app as a user without any permissions.
   ['PermissionDenied', true],
   ['Unavailable', false],
 ] as const)('after %s a login is offered: %s', async (code, isOffered) => {

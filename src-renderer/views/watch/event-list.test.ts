@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { EventList } from './event-list.svelte.ts';
 import { batchOf, event } from './testing/bench.ts';
 
-/** A list whose frames the test draws. */
+/** Creates a list whose animation frames the test runs. */
 function makeList() {
   const frames: (() => void)[] = [];
   const list = new EventList((run) => {
@@ -18,7 +18,7 @@ test('a long search takes a slice of each frame, and what comes meanwhile is fou
   list.push([{ batch: batchOf(...names), from: 0 }]);
   expect(frames).toHaveLength(0);
   let nowMs = 0;
-  // Each look at the clock is past the slice.
+  // Every clock reading exceeds the time slice.
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10));
   try {
     list.narrow('all', 'FIND');

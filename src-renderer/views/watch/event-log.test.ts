@@ -22,7 +22,7 @@ describe('the log', () => {
       Array<undefined>(4).fill(undefined),
     );
     expect(log.bySeq(4)?.modRevision).toBe(4);
-    // The same row is the same object, so that what shows it has nothing to do.
+    // A row keeps its object identity, so the UI does not re-render it.
     expect(log.bySeq(4)).toBe(log.at(1));
   });
 

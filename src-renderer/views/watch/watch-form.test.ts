@@ -36,7 +36,7 @@ describe('the form', () => {
     expect(form.submit()).toEqual(target('b', { scope: 'range', only: 'delete' }));
     form.end = 'b\\x00';
     expect(form.submit()?.rangeEnd).toEqual(new Uint8Array([0x62, 0]));
-    // The end of a range that is no longer asked for does no harm.
+    // An invalid range end is ignored once the scope is no longer a range.
     form.end = '\\q';
     form.scope = 'prefix';
     expect(form.submit()?.rangeEnd).toEqual(new Uint8Array());
@@ -102,7 +102,7 @@ describe('watches come back after a reload', () => {
     ]);
     expect(after.shown.map((session) => session.target.key)).toEqual([utf8('/a'), utf8('/c')]);
     expect(after.active?.target.key).toEqual(utf8('/a'));
-    // A view that asks for the same target gets the one that is there.
+    // Requesting the same target reuses the existing session.
     after.show(target('/b', { scope: 'key' }));
     expect([after.sessions.length, after.activeId]).toEqual([3, 2]);
   });
@@ -115,7 +115,7 @@ describe('watches come back after a reload', () => {
     saveWatches(lost, 'dev', board.saved());
     expect(takeWatches(tab, lost, 'dev', 8).targets).toMatchObject([target('/lost')]);
     expect(takeWatches(other, lost, 'dev', 8)).toEqual(NO_WATCHES);
-    // What the tab has itself comes first.
+    // The tab's own saved watches take precedence.
     saveWatches(lost, 'dev', board.saved());
     board.start(target('/own'));
     saveWatches(tab, 'dev', board.saved());

@@ -46,7 +46,7 @@ describe('a watch', () => {
   test('knows a time only of what was written while it looked', () => {
     const bench = new Bench();
     const session = bench.session();
-    // Opened at revision 10, and again at 20 after a break.
+    // The watch opens at revision 10, and again at 20 after a disconnect.
     bench.send(opened, events(9, 12), { kind: 'opened', revision: 20, node: 'n1' }, events(13, 21));
     bench.draw();
     const timed = Array.from({ length: session.events.length }, (_, i) => session.events.at(i));
@@ -77,7 +77,7 @@ describe('a watch', () => {
     bench.send(opened);
     session.pause();
     const last = 10 + MAX_HELD_EVENTS;
-    // What comes behind it in the same delivery is not taken twice.
+    // Later events in the same delivery are not added twice.
     bench.send(events(11, last), events(last + 1, last + 1));
     expect(session.hold.isFull).toBe(true);
     expect(bench.opened[0]?.closed).toBe(true);
@@ -118,7 +118,7 @@ describe('a watch', () => {
     expect([session.events.length, session.hold.count]).toEqual([20, 10]);
     session.select(5);
     session.closeDetail();
-    // Still away from the end.
+    // The list is still scrolled away from the end.
     expect(session.hold.reason).toBe('reading');
     session.scrolled(true);
     expect([session.hold.reason, session.events.length]).toEqual([null, 30]);
@@ -127,7 +127,7 @@ describe('a watch', () => {
   test('never shows what it showed before, nor anything out of order', () => {
     const bench = new Bench();
     const session = bench.session();
-    // A revision of three events arrives in part before the stream is cut.
+    // Only two of the three events of a revision arrive before the stream fails.
     bench.send(opened, events(11, 12), batch(event(13, { name: 'a' }), event(13, { name: 'b' })));
     bench.opened[0]?.end(new ContractCallError('Unavailable', 'lost'));
     session.restart();
@@ -212,7 +212,7 @@ describe('a watch', () => {
     session.stop();
     expect(session.status).toBe('stopped');
     session.restart();
-    // Nothing had come since it was opened at 10, so the history from 11 is what was missed.
+    // No event arrived after the watch opened at 10, so it resumes from 11.
     expect(bench.startRevision).toBe(11);
     bench.opened.at(-1)?.end(new ContractCallError('Internal', 'main is gone'));
     expect(session.status).toBe('failed');
@@ -283,7 +283,7 @@ describe('a watch', () => {
     const bench = new Bench();
     const board = bench.board();
     const session = board.start(target('', { startRevision: 2 })) as WatchSession;
-    /** One event every 100 ms, a second long. */
+    /** Sends one event every 100 ms for a second. */
     const second = (from: number) => {
       for (let i = 0; i < 10; i++) {
         bench.nowMs += 100;
@@ -297,7 +297,7 @@ describe('a watch', () => {
     expect([session.rate.perSecond, board.eventsPerSecond]).toEqual([null, null]);
     second(1_000);
     expect(session.lag.behind).toBeNull();
-    // What others see of the store tells that the watch lags.
+    // The store revision seen elsewhere shows that the watch lags.
     board.seen.observe(bench.nowMs, 9_000);
     second(1_010);
     second(1_020);
@@ -326,7 +326,7 @@ describe('the board', () => {
     const bench = new Bench();
     const board = bench.board();
     for (const name of ['a', 'b', 'c', 'd', 'e']) board.start(target(name));
-    // The third and later ones took the place of the active one.
+    // The third and later watches each replaced the active one.
     expect([board.shownIds, board.activeId]).toEqual([[1, 5], 5]);
     expect([board.showBeside(2), board.showBeside(3), board.showBeside(4)]).toEqual([
       true,
@@ -342,7 +342,7 @@ describe('the board', () => {
     expect([board.shownIds, board.activeId]).toEqual([[1, 5, 4], 5]);
     board.step(1);
     expect(board.activeId).toBe(1);
-    // What is out of view runs on.
+    // Hidden watches keep running.
     expect(bench.opened.every((stream) => !stream.closed)).toBe(true);
     board.hide(1);
     board.hide(4);

@@ -1,5 +1,5 @@
 /**
- * Who may do what: every method that a node serves, asked for by everybody, on ours and on a new etcd, if it is here.
+ * Compares permissions: every principal calls every method, on a Raftdeck node and on a recent etcd if it is available.
  */
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../src-main/base/logger.ts';
@@ -18,11 +18,11 @@ import { bytes, moveIn } from './people.ts';
 import { ALL_ROWS, CHAIR, LEASES, leaseOf, OWN_ROWS, ROWS, type Row } from './rows.ts';
 
 const CHEAP = ['--bcrypt-cost', '4'];
-/** Old ones let anybody do more. `npm run test:all` builds this one. */
+/** Older versions are more permissive. `npm run test:all` builds this version. */
 const NEW_ETCD = builtEtcd('3.7.4');
 if (NEW_ETCD === undefined) console.warn('SKIPPED: the comparison of rights with etcd 3.7.4');
 
-/** Where ours answers otherwise, and why. */
+/** The intentional differences from etcd, with their reasons. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
   '/etcdserverpb.Maintenance/Status ':
     'who runs our nodes must see that they live; old etcds told it, too',
@@ -33,7 +33,7 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
   '/etcdserverpb.Auth/Authenticate no password': 'etcd tells strangers that there is such a user',
 };
 
-/** What everybody got for each row, by its name. */
+/** The outcome of each row for each principal, by row name. */
 type Outcomes = Record<string, Record<string, string>>;
 
 async function askOurs(rows: readonly Row[]): Promise<Outcomes> {
@@ -71,7 +71,7 @@ async function ask(member: TestMember, rows: readonly Row[]): Promise<Outcomes> 
   }
 }
 
-/** Rows about keys need not wait for each other: what keys there are makes no difference to them. */
+/** Rows about keys can run concurrently, because their outcomes do not depend on which keys exist. */
 function isAboutKeys({ path }: Row): boolean {
   return /KV\/(?!Compact)|Watch\/Watch/.test(path);
 }
@@ -85,12 +85,12 @@ async function askAll(
     name,
     await caller.outcome(method, request(i), token),
   ]);
-  // What root is allowed may change the answers of the others.
+  // Root goes last, because its successful calls may change the others' outcomes.
   const others = await Promise.all(everybody.slice(0, -1).map((one) => one()));
   return Object.fromEntries([...others, (await everybody.at(-1)?.()) ?? []]);
 }
 
-/** For each who asks, a lease of every kind; and somebody who has won an election. */
+/** Grants each principal a lease of every kind, and elects a leader for the election calls. */
 async function hangLeases(caller: AnyCaller, count: number, root?: string): Promise<void> {
   const candidate = { name: CHAIR, lease: 0n, value: bytes('root') };
   await caller.call(ElectionService.campaign, candidate, root);
@@ -128,7 +128,7 @@ describe.each([
       NEW_ETCD === undefined ? undefined : askEtcd(NEW_ETCD, rows),
     ]);
     for (const [name, outcomes] of Object.entries(ours)) {
-      // Whoever has not logged in may see whether the server lives, and log in.
+      // Unauthenticated clients may check liveness and log in.
       const isOpen = /Health|Auth\/Authenticate|Maintenance\/Status/.test(name);
       if (!isOpen) expect([outcomes.nobody, outcomes['a stranger']], name).not.toContain('ok');
     }

@@ -1,4 +1,4 @@
-/** The common name of a client's certificate is a user, on ours and on etcd, with the same certificates. */
+/** A client certificate's common name identifies the user. Compares Raftdeck and etcd with the same certificates. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { credentials } from '@grpc/grpc-js';

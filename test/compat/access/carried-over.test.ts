@@ -1,4 +1,4 @@
-/** Users, roles and passwords live on: after a restart, and in snapshots, from etcd to ours and back. */
+/** Users, roles and passwords survive restarts, and snapshots from etcd to Raftdeck and back. */
 import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -65,7 +65,7 @@ it('after a crash everybody has the same rights, and nothing has kept a password
   const caller = new AnyCaller(member.address);
   const token = await logIn(caller, 'root');
   await caller.outcome(AuthService.authenticate, { name: 'root', password: `not ${PASSWORD}` });
-  // The member itself ends leases, whoever has logged in.
+  // The member expires leases itself, independently of any login.
   await caller.call(LeaseService.leaseGrant, { ID: 5n, TTL: 1 }, token);
   const key = bytes('leased');
   await caller.call(KVService.put, PutRequest.fromPartial({ key, lease: 5n }), token);

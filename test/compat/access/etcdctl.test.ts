@@ -1,4 +1,4 @@
-/** All of etcdctl's commands for users and roles, and the others as a user. */
+/** Runs all of etcdctl's user and role commands, and its other commands as an authenticated user. */
 import { expect, it } from 'vitest';
 import { onPath, type TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
@@ -8,7 +8,7 @@ import { type CtlResult, etcdctl } from '../support/etcdctl.ts';
 const ROOT = ['--user', 'root:secret'];
 const ANN = ['--user', 'ann:pw'];
 
-/** In order: what comes later needs what came before. What Debian's etcd lets everybody do is in rows.ts alone. */
+/** Later commands depend on earlier ones. Calls that Debian's etcd allows to everyone are covered only in rows.ts. */
 const COMMANDS: readonly string[][] = [
   ['auth', 'enable'],
   ['user', 'add', 'root:secret'],

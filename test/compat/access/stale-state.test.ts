@@ -19,7 +19,7 @@ import { bytes, logIn, moveIn, PASSWORD } from './people.ts';
 const FLAGS = ['--bcrypt-cost', '4', '--enable-v2', '--experimental-fault-lab'];
 const READY = 'ready to serve client requests';
 const NEW_ETCD = builtEtcd('3.7.4');
-/** For a call that must get a response, and for one that must not: a slow machine fails neither. */
+/** Timeouts for calls that must and must not get a response. A slow machine breaks neither. */
 const RESPONSE_MS = 30_000;
 const SILENCE_MS = 1_500;
 const UNDECIDED = /no leader|timed out|^4 |TimeoutError/;
@@ -121,7 +121,7 @@ async function expectJoinerWaits(isLearner: boolean): Promise<void> {
   joiner.setFlag('name', 'joiner');
   joiner.setFlag('initial-cluster', `m0=${first.peerUrl},joiner=${joiner.peerUrl}`);
   joiner.setFlag('initial-cluster-state', 'existing');
-  // It does not listen where the leader sends the snapshot.
+  // The joiner does not listen on the address to which the leader sends the snapshot.
   const [port] = await freePorts(1);
   await joiner
     .run('--listen-peer-urls', `http://127.0.0.1:${port}`)

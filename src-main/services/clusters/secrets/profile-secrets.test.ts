@@ -27,7 +27,7 @@ const keep = (keeping: 'memory' | 'passphrase', passphrase?: string) => ({
   ...(passphrase === undefined ? {} : { passphrase }),
 });
 
-/** All that a thief of the folder would read. */
+/** Returns everything that someone who stole the folder could read. */
 async function onDisk(): Promise<string> {
   const names = await readdir(dir);
   return (await Promise.all(names.map((name) => readFile(join(dir, name), 'utf8')))).join('\n');
@@ -73,7 +73,7 @@ describe('passwords and pasted keys', () => {
     expect(secrets.state).toEqual({
       ...{ keeping: 'memory', isLocked: false, areOpen: true, keychain: 'none' },
     });
-    // What is new is not written down beside them.
+    // New secrets are not written to disk next to the existing ones.
     await secrets.replace('dev', { user: 'root', password: 'newer' });
     expect(await onDisk()).not.toMatch(/toor|newer/);
     expect((await open()).of('r-shop')).toEqual(SHOP);
@@ -97,7 +97,7 @@ describe('passwords and pasted keys', () => {
     await expect(secrets.keep(keep('memory'))).rejects.toMatchObject({
       code: 'FailedPrecondition',
     });
-    // Somebody logs in before the passphrase is there.
+    // The user logs in before entering the passphrase.
     await secrets.replace('dev', LOCAL);
     expect(secrets.of('r-shop')).toEqual({ ca: CERT });
     await secrets.unlock('Zwölf Monde');

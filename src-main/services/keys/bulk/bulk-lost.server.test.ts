@@ -1,4 +1,4 @@
-/** Operations on many keys whose connection is cut, or whose history is compacted, on their way. */
+/** Tests bulk operations that lose their connection or are overtaken by a compaction. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { until } from '../../../base/testing/wait.ts';
@@ -25,16 +25,16 @@ const MOVE: BulkAction = {
   replace: false,
 };
 
-/** Loses the answer to the write with a number, or the write itself, and whatever comes after it. */
+/** Drops the nth write or its response, and the calls that follow it. */
 class ShakyConnection extends EtcdConnection {
   #writes = 0;
   #cutAt = 0;
   #isDone = true;
   #failures = 0;
-  /** What others do while nobody answers. */
+  /** Simulates other clients' activity during the outage. */
   meanwhile: () => Promise<unknown> = async () => {};
 
-  /** `failures` calls fail, the write among them. */
+  /** Fails `failures` calls, starting with the given write. */
   cut(write: number, { isDone = true, failures = 1 } = {}): void {
     this.#writes = 0;
     this.#cutAt = write;
@@ -73,7 +73,7 @@ const contents = async (): Promise<Record<string, string>> =>
 const revisionNow = async () => (await etcd.range({ ...ALL, limit: 1 })).header?.revision ?? 0;
 const compact = async () => etcd.compact({ revision: await revisionNow(), physical: true });
 
-/** The last item of a stream, and what it ended with. */
+/** Returns the last item of a stream and the error that closed it. */
 function last(
   open: (sink: StreamSink<BulkProgress>) => Promise<StreamSource>,
   onItem?: (item: BulkProgress) => void,
@@ -144,7 +144,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
 
   it('finds the moment of a deletion after others have written and compacted', async () => {
     const write = () => etcd.put({ key: Buffer.from('other'), value: Buffer.from('v') });
-    // The old revisions of the keys are gone, not their values.
+    // Compaction removes the keys' old revisions, but not their current values.
     await write();
     await compact();
     etcd.cut(1);
@@ -194,7 +194,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
 
   it('counts a key once that it left alone before it was cut off', async () => {
     const done = await run(DELETE);
-    // The last key of its first transaction, which is sent again to ask for it, and then without it.
+    // This is the last key of the first transaction, which is sent again to find the conflict and then without the key.
     const key = Buffer.from(Object.keys(before)[127] as string);
     await etcd.put({ key, value: Buffer.from('of others') });
     etcd.cut(3, { failures: 2 });
@@ -221,7 +221,7 @@ describe.skipIf(!hasEtcd)('an operation on many keys that is disturbed', () => {
     try {
       bulk = newBulk(remote, { retryForMs: 2_000 });
       const count = async () => (await etcd.range({ ...ALL, countOnly: true })).count;
-      /** Loses the answer to the last write, after that was done. */
+      /** Drops the response to the last write after the write was applied. */
       const cutWhen = (left: number) => (item: BulkProgress) => {
         if (item.transactions !== 2 || item.ended !== null) return;
         cable.mute();

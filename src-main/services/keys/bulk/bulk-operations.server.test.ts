@@ -38,7 +38,7 @@ const rename = (kind: 'copy' | 'move', from: string, to: string, replace = false
   replace,
 });
 
-/** All items of a stream, once it has ended; throws what it ended with. */
+/** Returns all items of a stream after it closes, or throws its error. */
 function gather<T>(
   open: (sink: StreamSink<T>) => StreamSource | Promise<StreamSource>,
   onItem?: (item: T) => void,
@@ -93,7 +93,7 @@ describe.skipIf(!hasEtcd)('operations on many keys', () => {
     const checked = await check(below('d/'), { kind: 'delete' });
     expect(checked).toMatchObject({ total: 300, looked: 300, changes: 300, isDone: true });
     expect(checked.sample).toHaveLength(8);
-    // One is changed and one made after the check: both are left alone.
+    // One key is changed and one is created after the check. Both are skipped.
     await put('d/7', 'changed');
     await put('d/new', 'made');
     const done = await run(below('d/'), { kind: 'delete' }, checked.revision);
@@ -104,7 +104,7 @@ describe.skipIf(!hasEtcd)('operations on many keys', () => {
     expect(back).toMatchObject({ changed: 299, conflicts: 0, ended: 'done' });
     expect(await contents()).toEqual({ ...before, 'd/7': 'changed', 'd/new': 'made' });
     await expect(async () => undo(done.id)).rejects.toMatchObject({ code: 'NotFound' });
-    // An undoing can be undone as well.
+    // An undo can be undone too.
     expect(await undo(back.id)).toMatchObject({ changed: 299 });
   });
 
@@ -140,7 +140,7 @@ describe.skipIf(!hasEtcd)('operations on many keys', () => {
     await run(scope, { kind: 'delete' }, checked.revision);
     expect(await contents()).toEqual({ 'a/keep': 'a/keep', b: 'b' });
     await put('a/x', 'new');
-    // It is no key that goes away itself.
+    // The destination key is not itself being moved.
     const move = rename('move', 'a/x', 'a/keep', true);
     expect(await check(scope, move)).toMatchObject({ changes: 1, replaces: 1, occupied: 0 });
   });
@@ -192,7 +192,7 @@ describe.skipIf(!hasEtcd)('operations on many keys', () => {
     await put('p/q/a', 'deeper');
     const copy = rename('copy', 'p/', 'p/q/', true);
     const checked = await check(below('p/'), copy);
-    // p/q/a is one of the keys that are copied, so it is not written over.
+    // p/q/a is itself a source key, so it is not overwritten.
     expect(checked).toMatchObject({ changes: 1, occupied: 1 });
     await run(below('p/'), copy, checked.revision);
     expect(await contents()).toEqual({ 'p/a': 'A', 'p/q/a': 'deeper', 'p/q/q/a': 'deeper' });

@@ -33,7 +33,7 @@ const step = (...changes: BulkChange[]): BulkStep => ({ changes, at: 0 });
 const deletion = (key: string, revision: number, value: string): BulkChange => ({
   ...{ key: Buffer.from(key), expectModRevision: revision, put: null, old: old(value) },
 });
-/** Moves a key, as found at a mod revision. */
+/** Builds a step that moves a key with the given mod revision. */
 const move = (from: string, to: string, revision: number): BulkStep =>
   step(
     { key: Buffer.from(to), expectModRevision: 0, put: old(`of ${from}`), old: null },

@@ -1,4 +1,4 @@
-/** Journals that cannot be read, and journals that meet another cluster than their own. */
+/** Tests unreadable journals, and journals that belong to a different cluster. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';

@@ -41,7 +41,7 @@ const NASTY = [
   kv('/long', 'word '.repeat(2_000)),
 ];
 
-/** As JSON lines. */
+/** Encodes an entry as JSON Lines. */
 const lineOf = (one: (typeof NASTY)[number]) => keyWriter('jsonl', Buffer.alloc(0)).write(one);
 
 it('a file is forgotten for the next one', async () => {
@@ -55,7 +55,7 @@ it('a file is forgotten for the next one', async () => {
 it('a file that could not be taken is told, and the next one is taken', async () => {
   const folder = join(newFolder(), 'operations');
   const staging = new ImportStaging(folder);
-  // Something is where the folder is to be.
+  // A file occupies the folder's path.
   writeFileSync(folder, '');
   const id = staging.open();
   await setImmediate();
@@ -176,7 +176,7 @@ describe.skipIf(!hasEtcd)('keys to a file and back', () => {
     expect(await check(id, false)).toMatchObject({ adds: 2, changes: 0, same: 1, kept: 1 });
     const checked = await check(id, true);
     expect(checked).toMatchObject({ adds: 2, changes: 1, same: 1, kept: 0 });
-    // The file does not say which value it was written from.
+    // The file does not record the value that it was based on.
     expect(checked.sample.map(({ what }) => what)).toEqual(['conflict', 'add', 'add']);
     await etcd.put({ key: Buffer.from('d'), value: Buffer.from('meanwhile') });
     const done = await run(id, true, checked.revision);

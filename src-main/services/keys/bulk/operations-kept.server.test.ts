@@ -1,4 +1,4 @@
-/** Operations on many keys that outlive the app, its connection or their cluster. */
+/** Tests bulk operations that outlive the app, the connection or the cluster. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { startMember, type TestMember } from '../../../../test/support/cluster.ts';
 import { until } from '../../../base/testing/wait.ts';
@@ -36,7 +36,7 @@ const list = (): Promise<KeyOperation[]> =>
 const goOn = (id: string) => lastItem<BulkProgress>((sink) => bulk.resume({ id }, sink));
 const undo = (id: string) => lastItem<BulkProgress>((sink) => bulk.undo({ id }, sink));
 
-/** Begins an operation whose app is gone after so many transactions: another one takes its place. */
+/** Starts an operation and simulates an app restart after `transactions` transactions. */
 async function killedAfter(transactions: number, action: BulkAction): Promise<KeyOperation> {
   const lost = new EtcdConnection([server.clientUrl]);
   const killed = new BulkOperations(lost, folder, { retryForMs: 1 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '../../../base/prng.ts';
 import { toYaml } from './key-yaml.ts';
 
-/** What YAML makes something of, in one version or the other. */
+/** Strings that have a special meaning in some version of YAML. */
 const PARTS = [
   ...[
     'on',

@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftdeck-key-files-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 let files = 0;
 
-/** A file as it is taken for, its keys, and its faults by line. */
+/** Reads a file and returns its detected format, its keys and its errors by line. */
 function read(content: string | Buffer, format: ImportFormat | null = null, prefix = '') {
   const from = join(folder, `${++files}`);
   const to = `${from}.keys`;
@@ -212,7 +212,7 @@ describe('a file with faults', () => {
     };
     const good = gzipSync('PRICE=1\n', { level: 0 });
     const bad = flipped(gzipSync('PRICE=100\n', { level: 0 }));
-    // A single one, each part of several, and one without the last bytes of its checksum.
+    // Covers a corrupt single member, either member of a multi-member file, and a truncated trailer.
     for (const file of [[bad], [bad, good], [good, bad], [good.subarray(0, -3)]]) {
       expect(message(Buffer.concat(file))[0]).toMatch(/damaged/);
     }

@@ -1,4 +1,4 @@
-/** The experiments, on a real etcd: what they report must follow from what it answers. */
+/** Runs the experiments on a real etcd. Their verdicts must follow from its responses. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -64,7 +64,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     const answered = items.filter((item) => item.kind === 'answer').map((item) => item.call);
     expect([...answered].sort((a, b) => a - b)).toEqual(sent);
     expect((await prefixed()).count).toBe(0);
-    // The user's own lease is still there, and no lease of the experiment is.
+    // The user's lease remains, and the experiment's leases are gone.
     const stream = client.open('leases.follow', { clusterId: 'dev' });
     const leases = await until('leases', () => stream.items[0]?.added);
     stream.close();
@@ -99,7 +99,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     await until('it waits for the expiry', () => stream.items.some((item) => item.kind === 'say'));
     expect((await prefixed()).count).toBeGreaterThan(0);
     stream.close();
-    // The lease takes its keys with it by itself, but not the one that has none.
+    // Revoking the lease deletes its keys, but the key without a lease needs a separate cleanup.
     await until('it is clean', async () => (await prefixed()).count === 0);
   });
 
@@ -112,7 +112,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     expect(last?.ends[0]).toMatchObject({ code: 'FailedPrecondition' });
     for (const stream of streams) stream.close();
     await until('all are clean', async () => (await prefixed()).count === 0);
-    // The last of them may still be giving back its lease.
+    // The last experiment may still be revoking its lease.
     const items = await until('there is room for another', async () => {
       const { items, error } = await run('cas-loses');
       return error === undefined ? items : undefined;
@@ -158,7 +158,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
   });
 });
 
-/** Transactions that compare nothing: what a store without compare-and-swap would do. */
+/** Drops all comparisons, to simulate a store without compare-and-swap. */
 class Careless extends EtcdConnection {
   override txn(...[request, options]: Parameters<EtcdConnection['txn']>) {
     return super.txn({ ...request, compare: [] }, options);

@@ -45,7 +45,7 @@ function checked(fake: FakeClient): void {
   fake.lastStream('keys.bulkCheck').end(null);
 }
 
-/** The newest run or undoing tells how far it came, and ends. */
+/** Sends progress on the latest run or undo stream, and closes it. */
 function wrote(
   fake: FakeClient,
   change: Partial<BulkProgress>,

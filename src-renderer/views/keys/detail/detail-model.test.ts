@@ -29,7 +29,7 @@ test('an edit that is asked for before the value has come begins with it', async
   if (detail === null) throw new Error('no value');
   expect([model.isAwaited(detail), model.isAwaited(detail)]).toEqual([true, false]);
   expect([model.edit(), model.edit()]).toEqual(['begun', 'open']);
-  // Another key that came meanwhile is not edited.
+  // A different key that was opened meanwhile does not enter edit mode.
   const next = open('/b');
   model.edit();
   await Promise.all([next, open('/c')]);

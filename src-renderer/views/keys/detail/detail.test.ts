@@ -49,12 +49,12 @@ describe('a merge of two edits', () => {
 
   it('can be edited by hand, and decided on after that', () => {
     const merged = new MergeModel('x\nn=1\ny', 'x\nn=2\ny', 'x\nn=3\ny');
-    // "x" becomes "xx": before the conflict, which stays open.
+    // "x" becomes "xx". The edit is before the conflict, which stays unresolved.
     merged.edit('xx\nn=3\ny', [{ from: 1, to: 1, insert: 'x' }]);
     expect(merged.open).toBe(1);
     merged.choose(0, 'theirs');
     expect(merged.text).toBe('xx\nn=2\ny');
-    // "n=2" becomes "n=25": within it, which decides it.
+    // "n=3" becomes "n=35". The edit is inside the conflict, which resolves it.
     const again = new MergeModel('x\nn=1\ny', 'x\nn=2\ny', 'x\nn=3\ny');
     again.edit('x\nn=35\ny', [{ from: 5, to: 5, insert: '5' }]);
     expect(again.open).toBe(0);
@@ -109,7 +109,7 @@ describe('edits that are kept over a reload', () => {
   it('are written after a pause, once, and removed when they are done', async () => {
     const store = new Store();
     const keeper = new DraftPersister(store, journal(), 'c');
-    // Before it is known what is kept nothing is written over it.
+    // Nothing is written until the stored drafts have been loaded.
     keeper.sync([record('a', '0')]);
     expect(vi.getTimerCount()).toBe(0);
     await keeper.load();
@@ -166,7 +166,7 @@ describe('edits that are kept over a reload', () => {
     const keeper = () => new DraftPersister(store, journal(), 'c', journal(), claims);
     const other = keeper();
     expect(await other.load()).toEqual([]);
-    // What this tab does not have is not over.
+    // Drafts that belong to another tab are not deleted.
     other.sync([record('b', 'mine')]);
     await other.flush();
     expect([...store.kept.keys()]).toEqual(['61', '62']);
@@ -204,7 +204,7 @@ describe('the history of a key', () => {
   });
   const value = (revision: number) => `line\nvalue ${revision}`;
 
-  /** Lives: 2-4, deleted at 5; 8-9. */
+  /** The key exists at revisions 2-4, is deleted at 5, and exists again at 8-9. */
   class Store {
     calls: (number | undefined)[] = [];
     puts: [string, number][] = [];
@@ -271,7 +271,7 @@ describe('the history of a key', () => {
     expect(history.end).toBe('more');
     await history.loadMore();
     expect(revisions(history)).toEqual([9, 8, 5, 4, 3, 2]);
-    // It is known by now that there is no deletion before that.
+    // By now the history is known to have no earlier deletion.
     expect(history.end).toBe('nothing');
   });
 
@@ -436,7 +436,7 @@ describe('rendering', () => {
   it('refuses a bomb in its view', async () => {
     const bomb = await gzip(new Uint8Array(17 * 1024 * 1024));
     expect(await render(bomb, 'unpacked')).toMatchObject({ kind: 'problem', reason: 'tooLarge' });
-    // Compared it is shown as the bytes that it is.
+    // A comparison shows the raw bytes.
     expect((await linesOf(bomb, 'unpacked'))[0]).toMatch(/^1f 8b/);
   });
 

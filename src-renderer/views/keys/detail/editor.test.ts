@@ -91,7 +91,7 @@ describe('saving', () => {
     expect(await editor.save(draft)).toBe('conflict');
     expect(text(store.now?.value)).toBe('theirs');
     expect(draft.save).toMatchObject({ kind: 'conflict', theirs: { modRevision: 9 } });
-    // Someone writes again before the decision: that, too, is not overwritten unseen.
+    // A second write before the user decides also causes a conflict.
     store.now = detail('a', 'again', 12);
     expect(await editor.overwrite(draft)).toBe('conflict');
     expect(draft.save).toMatchObject({ theirs: { modRevision: 12 } });
@@ -134,7 +134,7 @@ describe('saving', () => {
     expect(await editor.save(draft)).toBe('failed');
     expect(draft.save).toMatchObject({ kind: 'failed', error: store.failure });
     expect(editor.drafts).toEqual([draft]);
-    // The write had arrived all the same.
+    // The write was applied despite the error.
     store.failure = null;
     store.now = detail('a', 'two', 6);
     expect(await editor.save(draft)).toBe('saved');
@@ -164,7 +164,7 @@ describe('a draft', () => {
     for (let i = 1; i < MAX_DRAFTS; i++) begun(editor, detail(`k${i}`, 'v')).text = 'w';
     expect(editor.of(utf8('k0'))).toBe(first);
     expect(editor.begin(detail('more', 'v'))).toBeNull();
-    // One that is back at its value makes room.
+    // A draft that matches its stored value can be evicted.
     first.text = 'v';
     expect(editor.begin(detail('more', 'v'))).not.toBeNull();
     expect(editor.of(utf8('k0'))).toBeNull();
@@ -206,7 +206,7 @@ describe('a draft', () => {
     expect(draft.bytes).toEqual({ ok: true, bytes: utf8(stored.replace('checkout', 'search')) });
     draft.oneLine = false;
     expect(draft.bytes).toEqual({ ok: true, bytes: utf8(draft.text) });
-    // Short JSON and JSON that is laid out stay as they are.
+    // Short JSON and already formatted JSON are unchanged.
     expect(new Draft(detail('b', '{"a":1}')).oneLine).toBe(false);
     expect(new Draft(detail('c', formatJson(stored))).oneLine).toBe(false);
   });
@@ -223,7 +223,7 @@ describe('a draft', () => {
     expect([draft.language, draft.checkedAs]).toEqual(['text', 'json']);
     draft.setMode('hex');
     expect(draft.checkedAs).toBe('text');
-    // A bare number is a text like any other.
+    // A bare number is treated as plain text.
     expect(new Draft(detail('b', '42')).checkedAs).toBe('text');
   });
 

@@ -44,7 +44,7 @@ describe('what other programs wrote', () => {
   const shown = (value: Uint8Array) => {
     const { best: kind, text } = inspectContent(value);
     const now = renderNow(value, kind);
-    // It is edited as bytes: it would be saved in UTF-8.
+    // The value is edited as bytes, because text would be saved as UTF-8.
     return [kind, text, now?.kind === 'text' ? now.text : null];
   };
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { displayBytes, utf8Encode } from '../../../lib/bytes.ts';
 import { MAX_MARKED_FOLDERS, MarkedFolders } from './marked-folders.svelte.ts';
 
-/** Marks in order: a folder ends with a slash, and what begins with a minus is taken out. */
+/** Applies marks in order. A trailing slash denotes a folder, and a leading minus unmarks. */
 function marked(...marks: string[]): MarkedFolders {
   const folders = new MarkedFolders();
   for (const mark of marks) {
@@ -47,7 +47,7 @@ test('a key and a folder are taken out of a marked one, and marked again', () =>
     ...[true, true, true],
     ...[true, false],
   ]);
-  // What is as around it needs no mark.
+  // An entry in the same state as its parent needs no mark of its own.
   folders.setFolder(utf8Encode('/a/b/'), true);
   expect(folders.putBack(utf8Encode('/a/k'))).toBe(true);
   expect(folders.putBack(utf8Encode('/a/j'))).toBe(false);

@@ -70,7 +70,7 @@ describe('bulk operations', () => {
     expect(model.announced?.id).toBe('b2');
     tell(undoing('b4', 'b3'), operation('b3', 'failed', { canGoOn: false }));
     expect(model.announced).toBeNull();
-    // Nothing was done: whoever asked for it has been told.
+    // Nothing was changed, and the caller has already received the error.
     tell(operation('b4', 'failed', { progress: { ...PROGRESS, ended: 'failed', canUndo: false } }));
     expect(model.announced).toBeNull();
   });
@@ -121,7 +121,7 @@ describe('bulk operations', () => {
     fake.lastStream('keys.bulkUndo').push({ ...PROGRESS, id: 'b3' });
     tell(undoing('b3', 'b1', null), operation('b2'), operation('b1', 'failed'));
     expect(model.chosen?.id).toBe('b3');
-    // What ended it then is told by the list.
+    // A later failure is reported through the operation list.
     fake.lastStream('keys.bulkUndo').end(new ContractCallError('NoLeader', 'no leader'));
     expect(model.actionError).toBeNull();
   });

@@ -13,7 +13,7 @@ const deleted = (name: string, deletedRevision: number): DeletedKey => ({
 const found = (...keys: DeletedKey[]): KeyTrash => ({ keys, compactedAt: 0, isComplete: true });
 const detail = (value: string) => ({ value: utf8Encode(value) }) as KeyDetail;
 
-/** A cluster in which every key held its own name. */
+/** A cluster with two deleted keys, whose old values name the revision that is read. */
 function setup() {
   const fake = new FakeClient();
   fake.answer('keys.trash', () => found(deleted('a', 9), deleted('b', 7)));

@@ -15,8 +15,8 @@ import {
 } from './support/etcd3-concurrency.ts';
 
 /**
- * etcd's client for Node that is not ours, as its users use it. It knows nothing of the services
- * for locks and elections and follows their recipes itself.
+ * Tests the third-party Node client etcd3 in typical use. It does not use the Lock and Election services, and
+ * implements their recipes itself.
  */
 const TARGETS: [Engine, boolean][] = [['raftdeck', raftdeckWanted]];
 
@@ -145,7 +145,7 @@ function defineLeases(connect: Connect): void {
       await lease.put(`le/alive${node}`).value('x');
       const id = await lease.grant();
       const { grantedTTL } = await client.leaseClient.leaseTimeToLive({ ID: id });
-      // Renewed for longer than it lives by itself.
+      // Renews the lease for longer than its TTL.
       const startedMs = performance.now();
       while (performance.now() - startedMs < 1_500 * Number(grantedTTL)) {
         await once(lease, 'keepaliveSucceeded', { signal: AbortSignal.timeout(CALL_TIMEOUT_MS) });
@@ -178,7 +178,7 @@ function defineLeases(connect: Connect): void {
   });
 }
 
-/** "put key=value" and "delete key" of a watcher, in the order of their arrival. */
+/** Collects a watcher's events as "put key=value" and "delete key", in order of arrival. */
 function eventsOf(watcher: Watcher): string[] {
   const events: string[] = [];
   watcher.on('put', ({ key, value }) => events.push(`put ${key}=${value}`));
@@ -202,7 +202,8 @@ function defineWatch(connect: Connect, cluster: () => TestCluster): void {
     await until('four events', () => events.length >= 4 || undefined);
     await watcher.cancel();
     await writer.put('wa/a').value('after');
-    // A watch begins where its node is, which may not have that put yet; after a linearizable read it has.
+    // A watch starts at its node's revision, which may not include the put yet. A linearizable read ensures that it
+    // does.
     expect(await client.get('wa/a')).toBe('after');
     const again = await client.watch().key('wa/a').create();
     const later = eventsOf(again);
@@ -245,7 +246,8 @@ function defineWatch(connect: Connect, cluster: () => TestCluster): void {
             .value(i)
             .then(
               () => true,
-              // The node may have led: an election takes its time. Puts of one value may double.
+              // Retries, because the node may have been the leader and an election takes time. A put may be applied
+              // twice.
               () => undefined,
             ),
         );
@@ -265,7 +267,7 @@ function defineWatch(connect: Connect, cluster: () => TestCluster): void {
   });
 }
 
-/** Every version of a key that was ever there, by a watch from its beginning. */
+/** Returns every version of a key, by watching from its create revision. */
 async function historyOf(client: Etcd3, key: string): Promise<string[]> {
   const { kvs } = await client.get(key).exec();
   const { version, create_revision } = kvs[0] as NonNullable<(typeof kvs)[0]>;

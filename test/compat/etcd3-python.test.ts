@@ -5,7 +5,7 @@ import { HTTP_PYTHON, PYTHON, runOverHttp, runSection } from './support/python.t
 
 const SECTIONS = ['kv', 'transactions', 'lease', 'lock', 'watch', 'members', 'errors'];
 
-/** A client's cases, if its package is there. */
+/** Defines a client's tests if its package is installed. */
 function suite(name: string, python: string | undefined, define: (compat: Compat) => void): void {
   if (python !== undefined)
     compatSuite(`the Python package ${name}`, [], define, { options: inFull });

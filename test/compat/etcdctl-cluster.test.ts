@@ -22,7 +22,7 @@ if (!onPath('etcdctl')) {
   );
 }
 
-/** Ids, addresses and times that differ between any two clusters. */
+/** Masks the IDs, addresses and times that differ between clusters. */
 function hide({ code, stdout, error }: CtlResult): CtlResult {
   const clean = (text: string) =>
     text
@@ -35,7 +35,7 @@ function hide({ code, stdout, error }: CtlResult): CtlResult {
       .replaceAll(/remaining\(\d+s\)/g, 'remaining(<n>)')
       .replaceAll(/"ttl":\d+/g, '"ttl":<n>')
       .replaceAll(/"TTL" : \d+/g, '"TTL" : <n>')
-      // Its tables encode the µ twice.
+      // etcdctl's tables double-encode the µ.
       .replaceAll(/[\d.]+(ms|Â?µs|s)\b/g, '<time>');
   return { code, stdout: clean(stdout), error: clean(error) };
 }
@@ -160,7 +160,7 @@ function defineHousekeeping(compat: Compat): void {
     expect(raised[1]).toMatchObject({
       error: 'Error: etcdserver: mvcc: database space exceeded',
     });
-    // Ids have as many digits as they have. etcd has answered with a header since 3.5.
+    // IDs vary in length. etcd has included a header since 3.5.
     const digits = (result: CtlResult) => ({
       ...result,
       stdout: result.stdout
@@ -198,7 +198,7 @@ function defineHousekeeping(compat: Compat): void {
         );
       }
       const health = await etcdctl(target, ['endpoint', 'health', '-w', 'table']);
-      // As wide as the time it took is long.
+      // The column width depends on the printed duration.
       shapes.push(hide(health).stdout.replaceAll(/[- ]+/g, ' '));
       return [results, shapes];
     },
@@ -213,8 +213,7 @@ function defineHousekeeping(compat: Compat): void {
     }));
   });
 
-  // It puts ten thousand keys of a kilobyte, and deletes them. (check perf takes a minute whatever
-  // its load, so it is not run here.)
+  // This puts and deletes 10,000 keys of 1 kB. `check perf` is not run, because it takes a minute at any load.
   compat(
     'check datascale',
     async (target) => {

@@ -32,7 +32,7 @@ function revisionOf(target: TestMember): Promise<number> {
   return withClients(target, (clients) => clients.revision());
 }
 
-/** Runs the commands in turn: output, exit code and error line of each, ids and revisions hidden. */
+/** Runs the commands in order and returns the output, exit code and error of each, with IDs and revisions masked. */
 async function transcript(target: TestMember, commands: (string | string[])[]): Promise<unknown[]> {
   const base = await revisionOf(target);
   const results = [];
@@ -43,7 +43,7 @@ async function transcript(target: TestMember, commands: (string | string[])[]): 
   return results.map(({ stdout, ...rest }) => ({ ...rest, stdout: hide(stdout, base) }));
 }
 
-/** Cluster, member and term in every form of output; revisions relative to the base. */
+/** Masks the cluster ID, member ID and term in every output format, and makes revisions relative to `base`. */
 function hide(text: string, base: number): string {
   return text
     .replaceAll(/"(ClusterID|MemberID|RaftTerm)" : \d+/g, '"$1" : <n>')
@@ -53,7 +53,7 @@ function hide(text: string, base: number): string {
     });
 }
 
-/** What `-w protobuf` printed, which is the message itself. */
+/** Decodes the output of `-w protobuf`, which is the raw message. */
 async function decoded(
   target: TestMember,
   args: string[],
@@ -172,7 +172,7 @@ function defineWrites(compat: Compat): void {
       'del dk/ dk/b --prefix',
       'del',
     ]) {
-      // The rest of the space is there when --from-key has run, too.
+      // --from-key also covers the rest of the key space.
       results.push(
         await transcript(target, [
           'put dk/b 2',
@@ -206,7 +206,7 @@ function defineWrites(compat: Compat): void {
       const { stdout, ...rest } = await etcdctl(target, ['txn', ...flags], input);
       results.push({ ...rest, stdout: hide(stdout, base) });
     }
-    // The interactive form asks for each part.
+    // Interactive mode prompts for each part.
     const asked = await etcdctl(
       target,
       ['txn', '-i'],
@@ -219,12 +219,12 @@ function defineWrites(compat: Compat): void {
 }
 
 function defineWatches(compat: Compat): void {
-  /** Starts a watch, makes changes and answers what it printed up to the key "…/end". */
+  /** Starts a watch, makes changes, and returns its output up to the key "…/end". */
   async function watched(target: TestMember, args: string[]): Promise<string[]> {
     const base = await revisionOf(target);
     const session = new EtcdctlSession(target, ['watch', ...args]);
     await transcript(target, ['put wk/a 1', 'put wk/b 2', 'del wk/a', 'put wk/a 3']);
-    // A watch of now may have begun after those: the end comes again until it is seen.
+    // A watch from the current revision may start after these changes, so the end key is rewritten until it is seen.
     let seen = 0;
     while (!session.lines.some((line) => line.includes('wk/end') || line.includes('d2svZW5k'))) {
       await transcript(target, [`put wk/end ${seen++}`]);
@@ -236,7 +236,7 @@ function defineWatches(compat: Compat): void {
 
   compat('watch: from a revision on, in every format', async (target) => {
     const results = [];
-    // With how many lines follow the one that names the last key.
+    // The first element is the number of lines that follow the line with the last key.
     for (const [following, ...flags] of [
       [1],
       [1, '--prev-kv'],
@@ -254,7 +254,7 @@ function defineWatches(compat: Compat): void {
         return last >= 0 && lines.length > last + following;
       });
       await session.stop();
-      // How many revisions one response holds depends on the moment.
+      // The number of revisions per response depends on timing.
       const lines = session.lines.map((line) => hide(line, base));
       results.push(flags[1] === 'json' || flags[1] === 'fields' ? eventsIn(lines) : lines);
     }
@@ -301,7 +301,7 @@ function defineWatches(compat: Compat): void {
   });
 }
 
-/** The fields that belong to events. */
+/** Extracts the event fields. */
 function eventsIn(lines: string[]): string[] {
   return lines.flatMap((line) => {
     if (!line.startsWith('{')) return /^"(Type|Key|Value|Lease|Version)"/.test(line) ? [line] : [];

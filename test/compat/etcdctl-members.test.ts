@@ -15,7 +15,7 @@ import { etcdWanted, raftdeckWanted } from './support/compat.ts';
 const etcdctl = (endpoints: string[], ...args: string[]) =>
   runEtcdctl(endpoints, '--dial-timeout=25s', '--command-timeout=25s', ...args);
 
-/** A running cluster of three, and a place for a fourth. */
+/** A running three-member cluster and a spare fourth member. */
 interface Cluster {
   nodes: readonly TestMember[];
   spare: TestMember;
@@ -37,7 +37,7 @@ const initialCluster = (members: readonly TestMember[]) => [
   members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(),
 ];
 
-/** Runs etcdctl until it does not say any more that the members have not known each other for long enough. */
+/** Retries etcdctl while the cluster reports that its members have not been connected long enough. */
 async function settled(cluster: Cluster, ...args: string[]): Promise<Ran> {
   return until(args.join(' '), () => {
     const ran = etcdctl(cluster.endpoints.slice(0, 1), ...args);
@@ -47,7 +47,7 @@ async function settled(cluster: Cluster, ...args: string[]): Promise<Ran> {
   });
 }
 
-/** Ids, addresses and sizes out of what etcdctl printed; what is left must be the same on both. */
+/** Masks IDs, addresses and sizes in etcdctl's output. The rest must match on both servers. */
 function shape(cluster: Cluster, { code, stdout, stderr }: Ran): unknown {
   const ports = new Map<string, string>();
   for (const node of [...cluster.nodes, cluster.spare]) {
@@ -61,7 +61,7 @@ function shape(cluster: Cluster, { code, stdout, stderr }: Ran): unknown {
       .replace(/\d+(\.\d+)?(m|µ)?s\b/g, '<time>')
       .replace(/\d+(\.\d+)? [kM]?B/g, '<size>')
       .replace(/"$|^ETCD_INITIAL_CLUSTER="/gm, '')
-      // Members come in the order of their ids, which is another one on each cluster.
+      // Members are ordered by ID, which differs between clusters.
       .split(/\n|,(?=\w+=http)|(?<=\}),/)
       .map((line) => line.replace(/ +/g, ' ').trim())
       .sort();
@@ -143,7 +143,7 @@ const cases: [string, Case][] = [
     'member add, start, promote, update and remove',
     async (c) => {
       const { spare } = c;
-      // Only the member that made a change is sure to have applied it.
+      // Only the member that made the change is guaranteed to have applied it.
       const first = c.endpoints.slice(0, 1);
       const added = await settled(
         c,
@@ -162,7 +162,7 @@ const cases: [string, Case][] = [
           ? true
           : undefined,
       );
-      // On a busy machine its first seconds go by before it knows what it is.
+      // On a busy machine, the new member takes seconds to learn that it is a learner.
       const learner = await until('the learner says that it is one', () => {
         const ran = etcdctl([spare.clientUrl], 'get', 'key1');
         return ran.stderr.includes('deadline exceeded') ? undefined : ran;

@@ -13,12 +13,12 @@ const PAIRS: [Engine, Engine][] = [
   ['etcd', 'raftdeck'],
 ];
 
-/** More than etcdctl reads at once, which is a thousand. */
+/** More than etcdctl's batch size of 1,000. */
 const KEYS = 1_200;
-/** etcdctl puts one key after the other, each of which is synced. */
+/** etcdctl puts the keys sequentially, and each put is synced. */
 const COPY_MS = 100_000;
 
-/** Keys and values of a prefix, without it. */
+/** Returns the keys and values under a prefix, with the prefix removed. */
 async function under(target: TestMember, at: string): Promise<Record<string, string>> {
   const { kvs } = await withClients(target, (clients) => clients.range(prefix(at)));
   return Object.fromEntries(
@@ -66,7 +66,7 @@ for (const [from, to] of PAIRS)
           const args = ['make-mirror', '--prefix', 'mi/', '--dest-prefix', 'copy/', copy.address];
           const mirror = new EtcdctlSession(source, args);
           const same = async () => {
-            // Counted first: to read all of it over and over takes the time that the copy needs.
+            // Compares counts first, because repeatedly reading all keys would slow down the copy.
             const [there, here] = [
               await countUnder(source, 'mi/'),
               await countUnder(copy, 'copy/'),
@@ -78,7 +78,7 @@ for (const [from, to] of PAIRS)
           await until('the copy has all', same, COPY_MS);
           await withClients(source, async (clients) => {
             await clients.set('mi/new', 'new');
-            // etcdctl copies a revision as one transaction, so there cannot be more than 128 of them.
+            // etcdctl copies a revision as one transaction, so a revision can change at most 128 keys.
             await clients.deleteRange({
               key: Buffer.from('mi/11'),
               rangeEnd: Buffer.from('mi/12'),

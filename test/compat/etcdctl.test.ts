@@ -23,14 +23,14 @@ async function revision(target: TestMember): Promise<number> {
   return (answer as { header: { revision: number } }).header.revision;
 }
 
-/** Runs the commands in turn: output, exit code and error line of each. */
+/** Runs the commands in order and returns the output, exit code and error of each. */
 async function transcript(target: TestMember, commands: string[][]): Promise<unknown[]> {
   const results = [];
   for (const command of commands) results.push(await etcdctl(target, command));
   return results;
 }
 
-/** Runs the commands in turn with -w json: what each printed, masked. */
+/** Runs the commands in order with -w json and returns their masked output. */
 async function jsonTranscript(target: TestMember, commands: string[][]): Promise<unknown[]> {
   const base = await revision(target);
   const results = [];
@@ -202,9 +202,9 @@ function defineCases(compat: Compat) {
     ];
     expect(results[10]).toMatchObject({ stdout: 'l/b\ndetached\n' });
     expect(results[14]).toMatchObject({ error: 'Error: etcdserver: requested lease not found' });
-    // The id is the server's choice, and the seconds left depend on the moment.
+    // The server chooses the ID, and the remaining seconds depend on timing.
     const text = JSON.stringify(results).replaceAll(new RegExp(`0*${id}`, 'g'), '<id>');
-    // etcd lists attached keys in the order of a Go map, which is none.
+    // etcd lists attached keys in Go map order, which is random.
     const sorted = (_: string, keys: string) => `keys([${keys.split(' ').sort().join(' ')}])`;
     return JSON.parse(
       text.replace(/remaining\(\d+s\)/g, 'remaining(<n>)').replace(/keys\(\[([^\]]*)\]\)/g, sorted),
@@ -244,7 +244,7 @@ function defineCases(compat: Compat) {
     expect(hide(defrag.stdout)).toBe('Finished defragmenting etcd member[<address>]\n');
     const table = await etcdctl(target, ['endpoint', 'status', '-w', 'table']);
     expect(table.stdout.split('\n')[1]).toContain('IS LEADER');
-    // Masked by hand: the version is each one's own, and so are ids and ports wherever they stand.
+    // Masks the version, IDs and ports, which differ between the servers.
     const plain = (value: unknown) =>
       hide(JSON.stringify(mask(value, 0)))
         .replaceAll(/"\d{15,}"/g, '<id>')
@@ -252,7 +252,7 @@ function defineCases(compat: Compat) {
     return [hide(list.stdout), plain(members), plain(status), alarms, hide(defrag.stdout)];
   });
 
-  // Last: it takes the history from the cases before.
+  // This runs last, because it removes the history of the earlier cases.
   compat('compaction', async (target) => {
     await put(target, ['c/a', 'one'], ['c/a', 'two'], ['c/a', 'three']);
     const now = await revision(target);

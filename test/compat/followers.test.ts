@@ -1,4 +1,4 @@
-/** What somebody sees who talks to a follower, right after a change by way of the leader. */
+/** Tests what a follower's client sees right after a write through the leader. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';

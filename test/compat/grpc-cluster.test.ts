@@ -24,8 +24,8 @@ const CHANGE_TIMEOUT_MS = 8_000;
 const MAX_TRIES = 3;
 
 /**
- * etcd drops a change that comes before the one before it is applied, and leaves the call waiting
- * for good: then it is made again.
+ * Retries a membership change that times out. etcd drops a change that arrives before the previous one is applied, and
+ * never responds to the call.
  */
 async function change<Response>(start: Parameters<typeof call<Response>>[0]): Promise<Response> {
   for (let tries = 1; ; tries++) {
@@ -51,7 +51,7 @@ const list = (c: GrpcClients): Promise<MemberListResponse> =>
 const moveLeader = (c: GrpcClients, targetID: bigint): Promise<MoveLeaderResponse> =>
   call((...rest) => c.maintenance.moveLeader({ targetID }, ...rest));
 
-/** What does not differ from one cluster to the next. The first member's own URLs do. */
+/** Keeps the fields that are the same in every cluster, which excludes the first member's URLs. */
 function shape(members: Member[]): unknown {
   return members
     .map(({ name, peerURLs, clientURLs, isLearner }) => ({
@@ -68,9 +68,7 @@ async function ownId(c: GrpcClients): Promise<bigint> {
   return header?.memberId ?? 0n;
 }
 
-/**
- * Runs a case with a learner that was added, at an address of its own, and is removed after it.
- */
+/** Adds a learner at its own address, runs the case, and removes the learner. */
 async function withLearner<T>(
   target: TestMember,
   run: (clients: GrpcClients, learner: bigint, url: string) => Promise<T>,
@@ -108,7 +106,7 @@ compatSuite('Cluster', [], (it) => {
     withClients(target, async (c) => {
       const first = (await add(c, [ABSENT])).member?.ID ?? 0n;
       await remove(c, first);
-      // etcd's ids are of one second: until it is over, the new one would be the one just removed.
+      // etcd derives IDs from the current second, so a re-add within that second would get the removed ID.
       const again = () => add(c, [ABSENT]).catch(() => undefined);
       const second = (await until('a new id', again)).member?.ID ?? 0n;
       expect(second).not.toBe(first);
@@ -159,7 +157,7 @@ compatSuite('Cluster', [], (it) => {
       const answer = await update(c, learner, [OTHER]);
       return [
         answer.header?.revision,
-        // etcd 3.4 forgets here that it is a learner.
+        // etcd 3.4 loses the learner flag here.
         answer.members.find(({ ID }) => ID === learner)?.peerURLs,
         await failure(update(c, learner, own)),
         await failure(update(c, UNKNOWN, [await nowhere()])),

@@ -26,7 +26,7 @@ function electionCases(compat: Compat): Define {
     );
 }
 
-/** A field of the name "leader" would be masked. */
+/** Renames the field, because a field named "leader" would be masked. */
 const won = ({ header, leader }: { header?: unknown; leader?: unknown }) => ({
   header,
   leaderKey: leader,
@@ -173,7 +173,7 @@ function defineQueue(compat: Define): void {
     await clients.revoke(2231n);
     expect([second.settled(), third.settled()]).toEqual([undefined, undefined]);
     await clients.revoke(2230n);
-    // No etcd looks whether the candidate is still there: what it is answered is worth nothing.
+    // No etcd version checks that the candidate still exists, so this response does not prove leadership.
     const lost = await second.answer;
     const answers = [won(lost), won(await third.answer), await clients.leader('le')];
     const late = await failure(clients.proclaim(lost.leader, 'x'));

@@ -23,7 +23,7 @@ const nested = (success: object[], failed: object[] = []) => ({
   request: { $case: 'requestTxn' as const, value: { success, failure: failed } },
 });
 
-/** What every row expects is what etcd's clients match on, word by word. */
+/** etcd clients match on these exact messages. */
 const EMPTY_KEY = { code: status.INVALID_ARGUMENT, message: 'etcdserver: key is not provided' };
 const DUPLICATE = {
   code: status.INVALID_ARGUMENT,
@@ -183,10 +183,7 @@ function failing(
     });
 }
 
-/**
- * Sizes near the limit differ by some bytes of framing, so only what is clearly below and above is
- * asked.
- */
+/** Tests only sizes clearly below and above the limit, because framing overhead differs by a few bytes. */
 const sizes: CompatCase = (target) =>
   withClients(target, async (clients) => {
     const value = (length: number) => bytes('x'.repeat(length));
@@ -203,7 +200,7 @@ const sizes: CompatCase = (target) =>
       await outcome(MAX_REQUEST_BYTES + 200),
       await outcome(MAX_REQUEST_BYTES + overhead - 1_000),
       await outcome(MAX_REQUEST_BYTES + overhead + 1_000),
-      // Reads are limited by the wire alone.
+      // Reads are limited only by the gRPC message size.
       (await clients.range({ key: value(MAX_REQUEST_BYTES + 200) })).count,
     ];
     const tooLarge = {
@@ -212,7 +209,7 @@ const sizes: CompatCase = (target) =>
     };
     expect(results.slice(0, 3)).toEqual(['taken', tooLarge, tooLarge]);
     expect(results[3]).toMatchObject({ code: status.RESOURCE_EXHAUSTED });
-    // The last message is the transport's own and names sizes.
+    // The last message comes from the transport and includes sizes.
     return results.map((result) =>
       typeof result === 'object' && result.code === status.RESOURCE_EXHAUSTED ? 'cut' : result,
     );

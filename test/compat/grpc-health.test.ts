@@ -23,7 +23,7 @@ function check(health: HealthClient, service: string): Promise<HealthCheckRespon
   return call((...rest) => health.check({ service }, ...rest));
 }
 
-/** The first answer of a Watch, and what the call ended with after it was cancelled. */
+/** Returns the first response of a Watch, and its status after cancellation. */
 async function watchOnce(health: HealthClient, service: string) {
   const received: HealthCheckResponse[] = [];
   let ended: number | undefined;
@@ -33,7 +33,7 @@ async function watchOnce(health: HealthClient, service: string) {
     ended = error.code;
   });
   await until(`the health of "${service}"`, () => received.length > 0 || undefined);
-  // A second call over the same connection: were the stream to end by itself, it would by now.
+  // Makes a round trip on the same connection. If the server closed the stream, it would be closed by now.
   await check(health, '');
   const endedByItself = ended;
   stream.cancel();

@@ -20,7 +20,7 @@ compatSuite('KV over gRPC', [], (compat) => {
 type KvCase = (clients: GrpcClients) => Promise<unknown[]>;
 type Define = (name: string, run: KvCase) => void;
 
-/** Cases that answer what they got; it is masked relative to the revision that they began with. */
+/** Defines cases whose results are masked relative to their starting revision. */
 function kvCases(compat: Compat): Define {
   return (name, run) =>
     compat(name, (target: TestMember) =>

@@ -23,7 +23,7 @@ function timeToLive(clients: GrpcClients, ID: bigint, keys: boolean) {
   );
 }
 
-/** Sends the ids over one KeepAlive stream and answers as many responses. */
+/** Sends the IDs over one KeepAlive stream and returns one response per ID. */
 async function keepAlive(clients: GrpcClients, ids: bigint[]): Promise<LeaseKeepAliveResponse[]> {
   const stream = clients.lease.leaseKeepAlive();
   for (const ID of ids) stream.write({ ID });
@@ -73,7 +73,7 @@ compatSuite('Lease, Cluster and Maintenance over gRPC', [], (compat) => {
       const value = { key: bytes('ex/'), rangeEnd: bytes('ex0') };
       watch.send({ requestUnion: { $case: 'createRequest', value } });
       await watch.responses(1);
-      // Shorter than etcd's minimum, which then holds.
+      // This TTL is below etcd's minimum, so the minimum applies.
       await clients.grant(8010n, 1);
       await clients.put({ key: bytes('ex/b'), value: bytes('1'), lease: 8010n });
       await clients.put({ key: bytes('ex/a'), value: bytes('2'), lease: 8010n });

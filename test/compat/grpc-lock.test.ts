@@ -130,7 +130,7 @@ function defineQueue(compat: Define): void {
     const pending = clients.lock('fo', 1210n);
     await until('the key of the lock', async () => (await clients.queue('fo'))[1]);
     await clients.set('fo/younger', '1');
-    // Touched, it is still the older one.
+    // Updating the key does not change its create revision, so it is still the oldest.
     await clients.set('fo/reign', '2');
     expect(pending.settled()).toBeUndefined();
     await clients.deleteRange({ key: Buffer.from('fo/reign') });
@@ -213,14 +213,14 @@ function defineEnds(compat: Define): void {
         message: 'mutex: session is expired',
       });
     } else {
-      // etcd before 3.5 believes that it has the lock.
+      // etcd before 3.5 reports that the lock was acquired.
       expect((await lost.answer).key.toString()).toBe('re/53d');
     }
     return [(await next.answer).key, await clients.queue('re')];
   });
 }
 
-/** Since 3.5 etcd looks whether the key is still there when the turn of a waiting lock comes. */
+/** Since 3.5, etcd checks that a waiter's key still exists before granting it the lock. */
 async function noticesLostLeases(
   clients: ConcurrencyClients,
   target: TestMember,

@@ -21,7 +21,7 @@ const alarm = (
 ): Promise<AlarmResponse> =>
   call((...rest) => c.maintenance.alarm({ action, memberID, alarm: type }, ...rest));
 
-/** Which alarms an answer names; the member differs from cluster to cluster. */
+/** Returns only the alarm types, because member IDs differ between clusters. */
 const types = ({ alarms }: { alarms: { alarm: AlarmType }[] }) => alarms.map((one) => one.alarm);
 
 const status = (c: GrpcClients): Promise<StatusResponse> =>
@@ -35,7 +35,7 @@ const outcome = (answer: Promise<unknown>) =>
     () => failure(answer),
   );
 
-/** What a client may do now. */
+/** Returns which operations are currently allowed. */
 async function allowed(c: GrpcClients): Promise<unknown> {
   const put = { request: { $case: 'requestPut' as const, value: { key: KEY } } };
   const get = { request: { $case: 'requestRange' as const, value: { key: KEY } } };

@@ -39,12 +39,12 @@ function cancel(watchId: number) {
 
 const progress = { requestUnion: { $case: 'progressRequest' as const, value: {} } };
 
-/** What a control response says, without the revision: etcd sets it to 0 where it cancels. */
+/** Returns a control response without its revision, which etcd sets to 0 on cancellation. */
 function control({ watchId, created, canceled, cancelReason, compactRevision }: WatchResponse) {
   return { watchId, created, canceled, cancelReason, compactRevision };
 }
 
-/** A live watcher of the prefix: created, and registered for sure. */
+/** Creates a watcher on the prefix and waits until it is registered. */
 async function live(watch: WatchCall, prefix: string, extra: object = {}): Promise<void> {
   const rangeEnd = bytes(`${prefix.slice(0, -1)}0`);
   watch.send(create({ key: bytes(prefix), rangeEnd, ...extra }));
@@ -139,8 +139,7 @@ function defineEvents(compat: Define): void {
   });
 
   compat('a large revision comes in fragments if asked for', async (clients, watch, base) => {
-    // Each write is below the request limit of 1.5 MiB; together the events of one response are far
-    // beyond it.
+    // Each write is below the request limit of 1.5 MiB, but the events of one response together far exceed it.
     const value = bytes('x'.repeat(700_000));
     for (let i = 0; i < 8; i++) await clients.put({ key: bytes(`fr/${i}`), value });
     await live(watch, 'fr/', { startRevision: base + 1, fragment: true });
@@ -184,7 +183,7 @@ function defineControl(compat: Define): void {
     watch.send(create({ key: bytes('b'), rangeEnd: bytes('b') }));
     const responses = await watch.responses(2);
     expect(responses.every(({ created, canceled }) => created && canceled)).toBe(true);
-    // What etcd 3.4 and 3.5 give as the reason differs.
+    // etcd 3.4 and 3.5 give different reasons.
     return responses.map(({ watchId }) => watchId);
   });
 

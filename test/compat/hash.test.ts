@@ -16,12 +16,12 @@ const remove = (key: string, end = ''): RequestOp =>
     request: { $case: 'requestDeleteRange', value: { key: bytes(key), rangeEnd: bytes(end) } },
   });
 
-/** The sums at the current revision and at each one since the compaction. */
+/** Returns the hashes at the current revision and at each revision since the compaction. */
 async function sums(clients: GrpcClients): Promise<unknown[]> {
   const { header, hash, compactRevision } = await clients.hashKv();
   const revision = header?.revision ?? 0;
   const answers: unknown[] = [{ revision, hash, compactRevision }];
-  // The compact revision itself etcd 3.4 refuses, and later ones do not.
+  // Skips the compact revision, which etcd 3.4 rejects and later versions accept.
   for (let at = Math.max(compactRevision + 1, 1); at <= revision; at++) {
     const past = await clients.hashKv(at);
     answers.push({ at, hash: past.hash, of: past.header?.revision });
@@ -29,7 +29,7 @@ async function sums(clients: GrpcClients): Promise<unknown[]> {
   return answers;
 }
 
-// Both members start empty and see the same requests: the sums themselves are compared.
+// Both members start empty and receive the same requests, so their hashes must be equal.
 compatSuite('HashKV', [], (compat) => {
   compat('of an empty store, and of what is not there yet', (target) =>
     withClients(target, async (clients) => [
@@ -122,7 +122,7 @@ test(
             const { hash, compactRevision } = await member.hashKv(at).catch(() => ({
               ...{ hash: 0, compactRevision: 0 },
             }));
-            // A member that lags has not heard of the compaction yet.
+            // A lagging member has not applied the compaction yet.
             return compactRevision === revision - 10 ? hash : undefined;
           }),
         ),

@@ -1,4 +1,4 @@
-/** gRPC's methods as JSON over HTTP: the same requests to ours and to real etcds, answer by answer. */
+/** Tests the JSON gateway by sending the same requests to Raftdeck and to real etcd, and comparing each response. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { HTTP_ROUTES } from '../../src-main/proto/etcd/http.ts';
 import { ETCD, hasEtcd } from '../../src-main/remote/testing/etcd.ts';
@@ -13,15 +13,15 @@ const MAX = '9223372036854775807';
 
 interface Step {
   path: string;
-  /** Sent as it is if it is a text. */
+  /** A string is sent verbatim. */
   body: unknown;
-  /** Lines to read of a stream that does not end. */
+  /** The number of lines to read from an endless stream. */
   lines?: number;
   user?: string;
   method?: string;
-  /** The message is the JSON decoder's, which has its own words. */
+  /** The error message comes from the JSON decoder, so its wording differs. */
   ownWords?: boolean;
-  /** etcd 3.4 answered otherwise, or not at all. */
+  /** etcd 3.4 responds differently, or not at all. */
   isNew?: boolean;
 }
 
@@ -92,7 +92,7 @@ const BAD = [
 
 const LEASES = [
   step('/v3/lease/grant', { TTL: 600, ID: '7587862017439129348' }),
-  // All digits of a number count, too.
+  // An unquoted 64-bit number keeps its precision too.
   step('/v3/kv/put', `{"key":"bA==","value":"","lease":7587862017439129348}`),
   step('/v3/lease/timetolive', { ID: '7587862017439129348', keys: true }),
   step('/v3/kv/lease/timetolive', { ID: 5 }),
@@ -181,7 +181,7 @@ const STEPS = [...KEYS, ...BAD, ...LEASES, ...WATCHES, ...LOCKS, ...MEMBERS, ...
 
 const STEP_TIMEOUT_MS = 10_000;
 
-/** One server, and the tokens of its users. */
+/** A server and its users' tokens. */
 class Target {
   readonly etcd: TestMember;
   readonly #tokens = new Map<string, string>();
@@ -230,12 +230,12 @@ class Target {
   }
 }
 
-/** What differs between any two clusters or versions. */
+/** Fields that differ between clusters or versions. */
 const VOLATILE = new Set([
   ...['cluster_id', 'member_id', 'raft_term', 'leader', 'hash', 'blob', 'token'],
   ...['dbSize', 'dbSizeInUse', 'raftIndex', 'raftTerm', 'raftAppliedIndex'],
 ]);
-/** Said by some versions alone, and what a snapshot's first part leaves. */
+/** Fields that only some versions return, and the bytes remaining after a snapshot's first chunk. */
 const EXTRA = new Set([
   ...['version', 'storageVersion', 'dbSizeQuota', 'downgradeInfo', 'remaining_bytes'],
   ...['grpc_code', 'http_code', 'http_status'],
@@ -269,7 +269,7 @@ const PROBES = [
   ...['/readyz/none', '/none'],
 ];
 
-/** `npm run test:all` builds the new one. */
+/** `npm run test:all` builds the newer etcd. */
 describe.each([
   ['the installed etcd', hasEtcd ? ETCD : undefined, {}],
   ['etcd 3.7.4', builtEtcd('3.7.4'), inFull],
@@ -314,7 +314,7 @@ describe.each([
     async (probe) => {
       const ask = async (target: Target | undefined) => {
         const response = await fetch(`${target?.etcd.clientUrl}${probe}`);
-        // etcd gives the checks in any order.
+        // etcd lists the checks in arbitrary order.
         return [response.status, (await response.text()).split('\n').sort()];
       };
       expect(await ask(ours)).toEqual(await ask(etcd));

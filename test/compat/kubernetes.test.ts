@@ -1,4 +1,4 @@
-/** A real API server of Kubernetes on one of our nodes. */
+/** Runs a real Kubernetes API server on Raftdeck nodes. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
@@ -43,7 +43,7 @@ describe.skipIf(!hasKubernetes || !hasPostgres)(
         await member.kill();
         const name = `without-${member.name}`;
         const create = () => kubernetes.ask('POST', MAPS, { metadata: { name } });
-        // A request that was under way at that node fails, and may have been done.
+        // A request in flight to that node fails, but may have been applied.
         await until(name, () =>
           create().then(
             () => true,

@@ -5,7 +5,7 @@ import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients, outcome, WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, get, grpcCases, prefix, put } from './support/ops.ts';
 
-// A suite of its own: what was never compacted is so only once.
+// This needs its own suite, because it requires a store that has never been compacted.
 compatSuite('the first compaction', [], (compat) => {
   grpcCases(compat)('of nothing: 0 is taken once, a negative one never', async (clients) => {
     const at = (revision: number) =>
@@ -41,7 +41,7 @@ compatSuite(
         await clients.compact(revision, true);
         const events = await eventsFrom(clients, 'to/', revision);
         const at = await clients.range({ key: bytes('to/a'), revision });
-        // etcd has kept it since 3.5.16; the one that is compared with here is older.
+        // etcd keeps this deletion since 3.5.16, but the reference etcd is older.
         if (target.engine !== 'etcd') {
           expect(events).toMatchObject([
             { type: Event_EventType.DELETE, kv: { modRevision: revision } },
@@ -57,7 +57,7 @@ compatSuite(
   { onDatabase: true },
 );
 
-/** What a watcher of the prefix that starts there gets, up to a put that is made for it. */
+/** Returns the events of a prefix watch from `startRevision`, up to a marker put. */
 async function eventsFrom(clients: GrpcClients, at: string, startRevision: number) {
   const watch = new WatchCall(clients);
   const value = { ...prefix(at), startRevision };

@@ -22,13 +22,13 @@ compatSuite('limits of requests, with the flags as they come', [], (compat) => {
 
 const MAX_TXN_OPS = 128;
 const MAX_REQUEST_BYTES = 1.5 * 1024 * 1024;
-/** What the wire takes beyond that. */
+/** The extra bytes that the transport accepts beyond the request limit. */
 const WIRE_OVERHEAD_BYTES = 512 * 1024;
 
 const many = <T>(count: number, make: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => make(i));
 
-/** How many operations or compares were taken, or what refused them. */
+/** Returns the number of responses, or the error that rejected the transaction. */
 async function verdict(clients: GrpcClients, request: Parameters<GrpcClients['txn']>[0]) {
   const answer = clients.txn(request);
   return answer.then(
@@ -53,7 +53,7 @@ function defineOperations(compat: DefineCase): void {
         { success: [nested({ failure: puts.slice(1) }), put('mo/last')] },
         { success: [nested({ compare: many(count - 1, () => versionIs('mo/none', 0)) })] },
         { success: [nested({ success: [nested({ success: puts.slice(2) })] })] },
-        // The branches are counted apart.
+        // The branches are counted separately.
         { success: puts, failure: puts },
       ]) {
         verdicts.push(await verdict(clients, request));
@@ -83,7 +83,7 @@ function defineOperations(compat: DefineCase): void {
 function defineSizes(compat: DefineCase): void {
   compat('requests a little below the limit and above it', async (clients) => {
     const key = bytes('si/a');
-    // etcd's entry adds 17 or 18 bytes, depending on the member's id.
+    // etcd's log entry adds 17 or 18 bytes, depending on the member ID.
     const overhead = (request: Parameters<typeof PutRequest.fromPartial>[0]) =>
       PutRequest.encode(PutRequest.fromPartial(request)).finish().length;
     const fixed = overhead({ key, value: Buffer.alloc(MAX_REQUEST_BYTES) }) - MAX_REQUEST_BYTES;
@@ -136,7 +136,7 @@ function defineSizes(compat: DefineCase): void {
       await failure(clients.put({ key: bytes('si/c'), value: above })),
       await failure(clients.txn({ success: [get(above.toString('latin1'))] })),
     ];
-    // The connection goes on.
+    // The connection stays usable.
     expect((await clients.range({ key: below })).count).toBe(0);
     expect((await clients.txn({ success: [get(below.toString('latin1'))] })).succeeded).toBe(true);
     expect(cut.every(({ code }) => code === status.RESOURCE_EXHAUSTED)).toBe(true);

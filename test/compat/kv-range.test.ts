@@ -15,8 +15,8 @@ compatSuite('Range over gRPC', [], (compat) => {
 });
 
 /**
- * Eight keys whose orders by key, version, creation, modification and value all differ, and no two
- * of which are equal in any but the version.
+ * Writes eight keys that sort differently by key, version, create revision, mod revision and value. Only versions have
+ * ties.
  */
 async function fill(clients: GrpcClients, at: string): Promise<void> {
   for (const [key, value] of [
@@ -162,7 +162,7 @@ function defineFilters(compat: DefineCase): void {
   });
 }
 
-/** Two of them in one request are just below what the wire takes. */
+/** Two such keys in one request are just below the transport limit. */
 const HUGE_KEY_BYTES = 1_000_000;
 
 function defineBounds(compat: DefineCase): void {
@@ -187,7 +187,7 @@ function defineBounds(compat: DefineCase): void {
     for (const key of ['\xfe\xff', '\xff', '\xff\xff', '\xff\xffx', '\xff\xff\xff']) {
       await clients.put({ key: bytes(key) });
     }
-    // What etcd's own clients send for such a prefix: there is nothing behind it.
+    // etcd's clients send this range end for such a prefix, because no key sorts after it.
     const answers = [
       await clients.range({ key: bytes('\xff'), rangeEnd: bytes('\0') }),
       await clients.range({ key: bytes('\xff\xff'), rangeEnd: bytes('\0'), keysOnly: true }),
@@ -239,7 +239,7 @@ function defineBounds(compat: DefineCase): void {
         await clients.range({ key: bytes('hu/'), rangeEnd: bytes('hv0') }),
       ];
       expect(answers[5]).toMatchObject({ deleted: 3 });
-      // The keys themselves are compared by length and end.
+      // Compares the keys by length and suffix.
       const short = (kv: { key: Buffer }) => ({
         ...kv,
         key: kv.key.subarray(-3),

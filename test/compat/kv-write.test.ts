@@ -101,7 +101,7 @@ function defineSingle(compat: DefineCase): void {
   });
 }
 
-/** Runs the transactions in turn while a watcher with previous values looks on. */
+/** Runs the transactions in order under a watch that includes previous values. */
 async function watched(clients: GrpcClients, at: string, txns: Op[][], events: number) {
   const watch = new WatchCall(clients);
   const value = { ...prefix(at), prevKv: true };
@@ -112,7 +112,7 @@ async function watched(clients: GrpcClients, at: string, txns: Op[][], events: n
   for (const success of txns) answers.push(await outcome(clients.txn({ success })));
   const live = await watch.events(events);
   watch.close();
-  // What the disk says of them must be the same.
+  // A replay from disk must return the same events.
   const replay = new WatchCall(clients);
   replay.send({
     requestUnion: { $case: 'createRequest', value: { ...value, startRevision: base + 1 } },
@@ -136,7 +136,7 @@ function defineTxns(compat: DefineCase): void {
           put('su/a', '3'),
           nested({ success: [put('su/b', '3'), nested({ success: [put('su/c')] })] }),
         ],
-        // The nested delete comes behind the nested put, which etcd allows.
+        // The nested delete follows the nested put, which etcd allows.
         [nested({ success: [put('su/x', '4')] }), nested({ success: [del('su/x', '', true)] })],
         [nested({ success: [put('su/a', '5')] }), nested({ success: [del('su/', 'su0', true)] })],
       ],
@@ -164,7 +164,7 @@ function defineTxns(compat: DefineCase): void {
             all({ minModRevision: base + 4 }),
           ],
         }),
-        // The revision that the transaction makes is in the future until it has begun.
+        // The transaction's own revision is still a future revision when the request is checked.
         await failure(clients.txn({ success: [put('be/z'), all({ revision: base + 5 })] })),
         await clients.range({ key: bytes('be/z') }),
       ];
@@ -219,7 +219,7 @@ function defineTxns(compat: DefineCase): void {
         [both],
         [put('ff/x'), nested({ success: [future, leased] }), missing],
         [nested({ success: [put('ff/x'), nested({ success: [missing] })] })],
-        // The key that an earlier operation makes does not count: all is checked beforehand.
+        // An earlier put in the transaction does not count, because all checks run first.
         [put('ff/new', '1'), nested({ success: [get('ff/new', '', { revision: base + 2 })] })],
       ]) {
         answers.push(await failure(clients.txn({ success })));
@@ -348,7 +348,7 @@ function defineDuplicates(compat: DefineCase): void {
       [p('du/b'), del('du/a', 'du/b')],
       [p(), del('du/b', 'du/a')],
       [p(), del('du/a', 'du/a')],
-      // A delete to the end is overlooked.
+      // A delete to the end of the key space is not detected as an overlap.
       [p(), del('du/a', '\0', true)],
       [del('du/a', '\0', true), p()],
       [p(), del('\0', '\0', true)],

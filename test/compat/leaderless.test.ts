@@ -15,7 +15,7 @@ const TIMED_OUT: GrpcFailure = {
 };
 const REQUIRE_LEADER = { hasleader: 'true' };
 
-/** One KeepAlive stream, and the status that it ends with. */
+/** A KeepAlive stream and its final status. */
 class KeepAlive {
   readonly answers: LeaseKeepAliveResponse[] = [];
   readonly ended: Promise<GrpcFailure>;
@@ -36,7 +36,7 @@ class KeepAlive {
   }
 }
 
-/** The status that a put with that metadata fails with. */
+/** Sends a put with this metadata and returns its error status. */
 function putFailure(clients: GrpcClients, metadata: Record<string, string>): Promise<GrpcFailure> {
   const sent = new Metadata();
   for (const [name, value] of Object.entries(metadata)) sent.set(name, value);
@@ -56,7 +56,7 @@ function putFailure(clients: GrpcClients, metadata: Record<string, string>): Pro
   );
 }
 
-/** What the clients of a member see that is alone after the two others were killed. */
+/** Returns what a member's clients see after the other two members are killed. */
 async function withoutQuorum(kind: Engine): Promise<unknown> {
   const cluster = await TestCluster.start({ engine: kind, count: 3, fastElections: true });
   try {
@@ -82,11 +82,11 @@ async function withoutQuorum(kind: Engine): Promise<unknown> {
     const answers = [
       await late.ended,
       await putFailure(clients, REQUIRE_LEADER),
-      // Reads of its own state go on, and so do streams that want no leader.
+      // Serializable reads still work, as do streams that do not require a leader.
       (await clients.range({ key: bytes('nl/a'), serializable: true })).count,
     ];
     expect(answers.slice(0, 2)).toEqual([NO_LEADER, NO_LEADER]);
-    // What etcd says of a put that found no leader in time changed from version to version.
+    // etcd's error for a put that times out without a leader varies by version.
     const timedOut = await putFailure(clients, {});
     if (kind === 'raftdeck') expect(timedOut).toEqual(TIMED_OUT);
 
@@ -111,7 +111,7 @@ test.runIf(raftdeckWanted)(
   inFull,
   async () => {
     const both = [withoutQuorum('raftdeck'), ...(etcdWanted ? [withoutQuorum('etcd')] : [])];
-    // What fails on one must not leave the other running.
+    // Waits for both, so that a failure of one does not leave the other running.
     await Promise.allSettled(both);
     const [ours, theirs] = await Promise.all(both);
     if (etcdWanted) expect(ours).toEqual(theirs);

@@ -10,7 +10,7 @@ import { compatSuite } from './support/compat.ts';
 import { call, type GrpcClients, outcome, WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, grpcCases, prefix, put } from './support/ops.ts';
 
-/** The least TTL is one and a half elections, rounded up. */
+/** The minimum TTL is 1.5 election timeouts, rounded up. */
 const ELECTIONS = ['--heartbeat-interval', '100', '--election-timeout', '1000'];
 
 compatSuite('leases over gRPC', ELECTIONS, (compat) => {
@@ -29,7 +29,7 @@ compatSuite('leases over gRPC', ELECTIONS, (compat) => {
       await clients.revoke(7412n);
       ask(7412n, 7413n, 7412n, 7411n);
       await until('four more', () => answers.length === 11);
-      // Half-closed, it still answers what was asked.
+      // A half-closed stream still responds to the requests already sent.
       const closed = new Promise((resolve) => stream.on('end', resolve));
       ask(7411n, 7412n);
       stream.end();
@@ -50,7 +50,7 @@ function timeToLive(clients: GrpcClients, ID: bigint, keys = true) {
   );
 }
 
-/** Ids in numeric order: etcd's is that of their ends. */
+/** Returns the IDs sorted, because etcd orders them by expiry. */
 async function leases(clients: GrpcClients): Promise<string[]> {
   const { leases: found } = await call<LeaseLeasesResponse>((...rest) =>
     clients.lease.leaseLeases({}, ...rest),
@@ -58,7 +58,7 @@ async function leases(clients: GrpcClients): Promise<string[]> {
   return found.map(({ ID }) => String(ID)).sort();
 }
 
-/** A lease without the seconds that are left, and with its keys in order. */
+/** Masks a lease's remaining seconds and sorts its keys. */
 function stable({ ID, TTL, grantedTTL, keys }: LeaseTimeToLiveResponse) {
   const left = TTL > 0 && TTL <= grantedTTL ? '<left>' : TTL;
   return { ID, left, grantedTTL, keys: keys.map(String).sort() };
@@ -85,7 +85,7 @@ function defineGrants(compat: DefineCase): void {
     ] as const) {
       answers.push(await outcome(clients.grant(id, ttl)));
       answers.push(stable(await timeToLive(clients, id)));
-      // Those of two seconds may end before the others are listed, or after.
+      // Two-second leases could expire before or after the listing.
       if (ttl < 600) await outcome(clients.revoke(id));
     }
     const ids = await leases(clients);
@@ -128,7 +128,7 @@ function defineKeys(compat: DefineCase): void {
       await clients.put({ key: key(name), value: bytes(name), lease: 7421n });
     }
     await note();
-    // Without a lease, with another one, with the same, and with what it has.
+    // Overwrites with no lease, another lease, the same lease, and the current lease.
     await clients.put({ key: key('a'), value: bytes('2') });
     await clients.put({ key: key('b'), value: bytes('2'), lease: 7422n });
     await clients.put({ key: key('c'), value: bytes('2'), lease: 7421n });
@@ -190,7 +190,7 @@ function defineExpiry(compat: DefineCase): void {
       await clients.put({ key: bytes(`xp/${name}`), value: bytes(name), lease: 7431n });
     }
     await watch.events(3);
-    // One and a half elections of a second, rounded up.
+    // 1.5 election timeouts of one second, rounded up.
     expect(performance.now() - started).toBeGreaterThan(2_000);
     watch.close();
     expect(watch.received).toHaveLength(2);
@@ -211,7 +211,7 @@ function defineExpiry(compat: DefineCase): void {
       const beat = setInterval(() => void stream.write({ ID: 7432n }), 300);
       try {
         await until('the neighbour is gone', async () => !(await leases(clients)).includes('7433'));
-        // Two of its lives later.
+        // Waits for two more TTLs.
         const gone = performance.now();
         await until('time passes', () => performance.now() - gone > 4_000);
         return [await clients.range(prefix('ka/')), await leases(clients)];
@@ -239,7 +239,7 @@ function defineExpiry(compat: DefineCase): void {
         reads.push(read.then(({ count }) => [TTL, count]));
       });
       stream.on('error', () => {});
-      // One lives for sure, the last must have ended, and the others are about to.
+      // The first lease is certainly alive, the last has expired, and the others are about to expire.
       let asked = 0;
       await until('all are asked for', () => {
         const due = Math.max(1, Math.floor((performance.now() - started - 1_200) / 50));
@@ -273,7 +273,7 @@ function defineExpiry(compat: DefineCase): void {
             }),
           ),
         ).catch(() => {
-          // The first ones may have expired by then: their keys must not come.
+          // The first leases may have expired by now. Their keys must not be created.
         });
       }
       let writing = true;

@@ -4,7 +4,7 @@ import { compatSuite } from './support/compat.ts';
 import { failure, withClients } from './support/grpc.ts';
 import { bytes, get, put } from './support/ops.ts';
 
-/** What the dashboards and alerts that etcd ships read of a node. */
+/** The metrics that etcd's official dashboards and alerts use. */
 const READ_BY_DASHBOARDS = Object.entries({
   etcd_server: [
     ...['has_leader', 'leader_changes_seen_total', 'quota_backend_bytes'],
@@ -30,7 +30,7 @@ async function scrape({ address }: TestMember): Promise<string[]> {
   return (await response.text()).split('\n');
 }
 
-/** Each name's type, and the labels of its samples: `le` with its values, others by name. */
+/** Returns each metric's type and label names, including the values of `le`. */
 function shapes(lines: string[]): unknown {
   return READ_BY_DASHBOARDS.map((name) => {
     const type = lines.find((line) => line.startsWith(`# TYPE ${name} `));
@@ -44,7 +44,7 @@ function shapes(lines: string[]): unknown {
 
 const OF_ETCD = /grpc_service="etcdserverpb\.(KV|Watch|Lease)"/;
 
-/** Calls, messages and endings of etcd's services, those that have not happened left out. */
+/** Returns the nonzero gRPC call, message and completion counters of etcd's services. */
 const happened = (lines: string[]) =>
   lines.filter(
     (line) => line.startsWith('grpc_server_') && OF_ETCD.test(line) && !/ 0$/.test(line),

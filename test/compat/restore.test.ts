@@ -1,4 +1,4 @@
-/** Snapshots as the beginning of a node of ours: of etcd, and of ours. */
+/** Starts Raftdeck nodes from snapshots taken by etcd and by Raftdeck. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, type TestOptions } from 'vitest';
@@ -75,7 +75,7 @@ describe.skipIf(!onPath('etcd') || !onPath('etcdctl'))('a node that begins with 
       await ctl(restored, 'lease', 'revoke', String(lease));
       expect(await ctl(restored, 'get', '/leased')).toBe('');
       const put = JSON.parse(await ctl(restored, 'put', '/new', 'v', '-w', 'json'));
-      // The revocation deleted a key at 10.
+      // The revocation deleted a key at revision 10.
       expect(put.header.revision).toBe(11);
     });
   }

@@ -1,4 +1,4 @@
-/** Clients that are not ours, with a certificate and a user. */
+/** Tests third-party clients with TLS and authentication. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Etcd3, Range } from 'etcd3';
@@ -83,7 +83,7 @@ for (const [engine, wanted] of TARGETS) {
         await client.put('a').value('1');
         expect(await seen).toBe('1');
         await watcher.cancel();
-        // Its token is of no use to the next process.
+        // The client's token is invalid after the restart.
         await member.kill();
         await member.start();
         expect(await client.get('a').string()).toBe('1');

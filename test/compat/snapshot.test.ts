@@ -31,7 +31,7 @@ afterEach(async () => {
 });
 afterAll(() => removeDir(dir));
 
-/** What was written for clients that save a snapshot and is still there. */
+/** Lists the leftover temporary files of snapshot downloads. */
 function leftovers(target: TestMember): string[] {
   return readdirSync(join(target.dataDir, 'member')).filter((name) => name.startsWith('client-'));
 }
@@ -42,7 +42,7 @@ async function startOurs(): Promise<TestMember> {
   return target;
 }
 
-/** Puts many keys, a hundred in a transaction. */
+/** Puts many keys, 100 per transaction. */
 async function fill(clients: GrpcClients, keys: number, value: string): Promise<void> {
   for (let i = 0; i < keys; i += 100) {
     const success = Array.from({ length: 100 }, (_, k) => putOp(`/many/${i + k}`, value));
@@ -50,7 +50,7 @@ async function fill(clients: GrpcClients, keys: number, value: string): Promise<
   }
 }
 
-/** All that a client can read: every revision that is left, leases with their keys, and the sums. */
+/** Returns everything that a client can read: the retained revisions, the leases with their keys, and the hashes. */
 async function everything(clients: GrpcClients, revisions: number[]): Promise<unknown> {
   const all = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
   const { header, count: keys } = await clients.range(all);
@@ -76,7 +76,7 @@ async function everything(clients: GrpcClients, revisions: number[]): Promise<un
   }
   const { hash, compactRevision } = await clients.hashKv();
   const compacted = compactRevision < 2 ? [] : [await readAt(clients, compactRevision - 1)];
-  // etcd before 3.4.34 counts a deletion at the compact revision if no key is left, and nowhere else.
+  // etcd before 3.4.34 hashes a deletion at the compact revision only if no key remains.
   const sum = header?.revision === compactRevision && isEmpty ? undefined : hash;
   return { revision: header?.revision, ranges, held, sum, compactRevision, compacted };
 }
@@ -84,7 +84,7 @@ async function everything(clients: GrpcClients, revisions: number[]): Promise<un
 const readAt = (clients: GrpcClients, revision: number) =>
   failure(clients.range({ key: bytes('a'), revision }));
 
-/** The events from a revision on, as a watcher gets them. */
+/** Returns the events that a watcher receives from a revision. */
 async function history(clients: GrpcClients, startRevision: number, count: number) {
   const watch = new WatchCall(clients);
   watch.send({
@@ -98,7 +98,7 @@ async function history(clients: GrpcClients, startRevision: number, count: numbe
   return events.map((event) => mask(event, 0));
 }
 
-/** Saves, checks and restores ours, and compares what the real etcd then serves. */
+/** Saves and checks a Raftdeck snapshot, restores it into a real etcd, and compares what both serve. */
 async function proveRestored(
   ours: TestMember,
   revisions: number[],
@@ -154,7 +154,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
     const revisions = [0, ...Array.from({ length: 11 }, (_, i) => i + 1)];
     const also = (clients: GrpcClients) => history(clients, 2, 13);
     const { restored } = await proveRestored(ours, revisions, also);
-    // It goes on from there.
+    // The restored etcd continues from the snapshot's revision.
     await withClients(restored, async (clients) => {
       const { header, prevKv } = await clients.put({
         ...{ key: bytes('a'), value: bytes('5'), prevKv: true },
@@ -202,7 +202,7 @@ describe.skipIf(!here)('a snapshot of ours, restored by etcdctl and served by et
       return [0, revision - 50, revision - 1];
     });
     const { path, restored } = await proveRestored(ours, revisions);
-    // 20,000 as of the compaction, of which 5,000 were overwritten since.
+    // 20,000 keys at the compaction, plus 5,000 later overwrites.
     const { totalKey } = await snapshotStatus(path);
     expect(totalKey).toBeGreaterThanOrEqual(25_000);
     expect(totalKey).toBeLessThan(25_020);
@@ -278,7 +278,7 @@ describe('the stream of a snapshot', () => {
           third.resume();
         });
         expect(refused).toMatchObject({ code: 2, details: 'etcdserver: too many requests' });
-        // The node serves others while they stand still.
+        // The node serves other clients while the downloads are stalled.
         await clients.set('meanwhile', '1');
         for (const stream of streams) stream.cancel();
         await until('nothing left', () => (leftovers(ours).length === 0 ? true : undefined));

@@ -32,7 +32,7 @@ const good = { commonName: 'alice', hosts: ['app.example'], days: 2, issuer: aut
 const revoked = makeCertificate(good);
 const LOCAL = { hosts: ['127.0.0.1'], days: 2, issuer: authority };
 
-/** By who connects: whether a server lets them in. */
+/** Each kind of client, and whether the server accepts it. */
 const CLIENTS = {
   'of the authority': { shows: makeCertificate(good), comesIn: true },
   'without a certificate': { shows: undefined, comesIn: false },
@@ -54,13 +54,13 @@ function file(name: string, content: string): string {
   return path;
 }
 
-/** Writes a certificate with its key, and answers the flags that name them. */
+/** Writes a certificate and its key, and returns the flags that refer to them. */
 function certFlags(prefix: string, made = makeCertificate(LOCAL), name = prefix): string[] {
   const cert = file(`${name}cert.pem`, made.certPem);
   return [`--${prefix}cert-file`, cert, `--${prefix}key-file`, file(`${name}key.pem`, made.keyPem)];
 }
 
-/** Over HTTP/1.1: the status, or undefined if nothing is answered. */
+/** Requests /health over HTTP/1.1 and returns the status, or undefined if there is no response. */
 function health(port: number, context: SecureContextOptions): Promise<number | undefined> {
   const options = { port, host: '127.0.0.1', path: '/health', agent: false, ...context };
   return new Promise((resolve) => {
@@ -98,7 +98,7 @@ describe.each(['etcd', 'raftdeck'] as const)('%s', (engine: Engine) => {
       ...['--client-cert-allowed-hostname', 'app.example'],
     ];
     member = (await TestCluster.prepare({ engine, flags })).at(0);
-    // The plain one tells when it is up.
+    // The plaintext listener is used to detect readiness.
     member.setFlag('listen-client-urls', `${member.clientUrl},https://127.0.0.1:${port}`);
     await member.start();
   });
@@ -151,7 +151,7 @@ describe('flags that do not fit are refused at the start, as by etcd', inFull, (
 
 describe('members', () => {
   let cluster: TestCluster;
-  /** Of all but the last member. */
+  /** The certificate of all members except the last. */
   const shared = certFlags('peer-', undefined, 'shared-');
   const ca = file('peer-ca.pem', authority.certPem);
   const own = certFlags('peer-', undefined, 'own-');
@@ -172,7 +172,7 @@ describe('members', () => {
     const last = cluster.at(2);
     await last.kill();
     await cluster.at(0).client.put('while', 'away');
-    // Another authority, which a process that read its files only once would not know.
+    // Switches to a new CA, which a process that read its files only once would not trust.
     const made = () => makeCertificate({ ...LOCAL, issuer: stranger });
     certFlags('peer-', made(), 'shared-');
     certFlags('peer-', made(), 'own-');

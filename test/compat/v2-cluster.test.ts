@@ -1,4 +1,4 @@
-/** The v2 API of several members at once. */
+/** Tests the v2 API on a multi-member cluster. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../src-main/base/testing/wait.ts';
 import { TestCluster } from '../support/cluster.ts';
@@ -38,7 +38,7 @@ describe.runIf(raftdeckWanted)('the v2 API of three members', inFull, () => {
   it('takes the largest values at every member', async () => {
     const value = 'x'.repeat(10 * 1024 * 1024 - 'value='.length);
     for (const client of clients) {
-      // So much at once may cost a leader its place where the machine is slow.
+      // Retries, because a write this large can cause an election on a slow machine.
       await until('it is taken', async () => (await client.send(['PUT', '/large', { value }])).ok);
     }
   });

@@ -1,4 +1,4 @@
-/** etcd's API of before v3: the same requests to ours and to a real etcd, answer by answer. */
+/** Tests the v2 API by sending the same requests to Raftdeck and to a real etcd, and comparing each response. */
 import { execFile } from 'node:child_process';
 import { it } from 'vitest';
 import { seededRandom } from '../../src-main/base/prng.ts';
@@ -137,7 +137,7 @@ const BAD: readonly V2Step[] = [
   ['PATCH', '/b'],
 ];
 
-/** As they go over the wire. */
+/** Requests that are sent verbatim. */
 const RAW: readonly (readonly [method: string, target: string, form?: string])[] = [
   ['PUT', '/raw', 'value=%zz'],
   ['PUT', '/raw', 'value=5%'],
@@ -167,7 +167,7 @@ const TABLES = {
   'bad fields': BAD,
 };
 
-/** Those who wait, what happens then, and how many changes each of them is to hear of. */
+/** A set of watchers, the changes made while they wait, and how many events each must receive. */
 interface Wait {
   before?: readonly V2Step[];
   waits: readonly (readonly [path: string, fields?: Fields, lines?: number])[];
@@ -231,7 +231,7 @@ const WAITS: Readonly<Record<string, Wait>> = {
       ['PUT', '/e/dir/a', { value: '1', ttl: 900 }],
       ['PUT', '/e/dir', { prevExist: true, ttl: 1 }],
     ],
-    // It may have ended before anybody asks.
+    // The key may expire before the watch starts.
     waits: [
       ['/e', { recursive: true, waitIndex: 'next' }],
       ['/e/dir', { waitIndex: 'next' }],
@@ -258,7 +258,7 @@ const ETCDCTL: readonly string[] = [
   ...['member list', 'user list', 'user get root', 'role list', 'role get root', 'role get guest'],
 ];
 
-/** What it prints to whoever still works with etcd 2. */
+/** Returns the output of etcdctl in v2 mode. */
 function etcdctl2({ clientUrl, peerUrl }: TestMember, command: string): Promise<unknown> {
   const env = { PATH: process.env.PATH, ETCDCTL_API: '2' };
   const args = ['--endpoints', clientUrl, ...command.split(' ')];
@@ -277,7 +277,7 @@ function etcdctl2({ clientUrl, peerUrl }: TestMember, command: string): Promise<
 const FORM = 'application/x-www-form-urlencoded';
 const SEEDS = (process.env.SEEDS ?? '1,2,3,4').split(',').map(Number);
 
-/** Whatever fields fit together or not, on so few paths that they meet. */
+/** Generates valid and invalid field combinations, on few enough paths that requests interact. */
 function randomSteps(seed: number): V2Step[] {
   const random = seededRandom(seed);
   const one = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
@@ -330,13 +330,13 @@ compatSuite(
       const put = async (bytes: number) => {
         const form = `value=${'x'.repeat(bytes - 'value='.length)}`;
         const { status } = await client.askOther('PUT', 'keys/large', form, FORM);
-        // On a busy machine etcd may give up on one that it takes otherwise.
+        // On a busy machine, etcd may time out on a request that it normally accepts.
         return status === 500 ? undefined : [status < 300 || status];
       };
       const sizes = [4_000_000, 10 * 1024 * 1024, 10 * 1024 * 1024 + 1];
       const answers: unknown[] = [];
       for (const bytes of sizes) answers.push(await until('it answers', () => put(bytes)));
-      // Other cases read the whole store.
+      // Other cases read the entire store.
       await client.ask(['DELETE', '/large']);
       return answers;
     });
@@ -379,7 +379,7 @@ compatSuite(
     else compat('python-etcd', ({ address }) => runOverV2(address));
     compat('figures', async (member) => {
       const client = new V2Client(member);
-      // Each has its own times, and its own count of what it did before.
+      // Compares only the shape, because times and counters differ between the servers.
       const shapes = ['self', 'leader', 'store'].map(async (name) => {
         const { status, type, text } = await client.askOther('GET', `stats/${name}`);
         return { status, type, shape: JSON.parse(text, (_, value) => shapeOf(value)) };
@@ -427,11 +427,11 @@ compatSuite(
       ];
       const answers: unknown[] = [];
       for (const request of requests) answers.push(await client.askOther(...request));
-      // Its words are JSON's or the URL's, or differ.
+      // Compares only the status, because the messages differ or come from the JSON or URL parser.
       for (const body of [{ peerURLs: 'x' }, { peerURLs: ['nowhere'] }, {}, { peerURLs }]) {
         answers.push((await client.askOther('POST', 'members', body)).status);
       }
-      // The last case: the member cannot do without the new one from now on.
+      // This must be the last case, because the cluster now needs the new member for a quorum.
       const added = { peerURLs: ['http://127.0.0.1:1'] };
       return [...answers, await client.askOther('POST', 'members', added)];
     });

@@ -26,7 +26,7 @@ compatSuite('the life of watchers', [], (compat) => {
       const progress = () => watch.received.filter(announced);
       await until('progress at head', () => progress().some((p) => p.header?.revision === head));
       watch.close();
-      // etcd did this wrong until 3.5.8; the one that is compared with here is older.
+      // etcd got this wrong until 3.5.8, and the reference etcd is older.
       if (target.engine !== 'etcd') {
         let delivered = base;
         for (const response of watch.received) {
@@ -40,7 +40,7 @@ compatSuite('the life of watchers', [], (compat) => {
   );
 });
 
-/** What a response says besides its events; etcd gives no revision where it cancels. */
+/** Returns a response without its events and its revision, which etcd omits on cancellation. */
 function control({ watchId, created, canceled, cancelReason, compactRevision }: WatchResponse) {
   return { watchId, created, canceled, cancelReason, compactRevision };
 }

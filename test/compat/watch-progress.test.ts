@@ -6,7 +6,7 @@ import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';
 import { bytes, prefix } from './support/ops.ts';
 
-/** etcd adds up to a tenth. */
+/** etcd adds up to 10% of jitter. */
 const INTERVAL_MS = 200;
 
 compatSuite(
@@ -46,7 +46,7 @@ async function notifications(clients: GrpcClients, base: number, kind: Engine) {
   const event = first.findIndex(({ events }) => events.length > 0);
   expect(event).toBeGreaterThan(0);
   expect(first.indexOf(notified(1, next)[0] as never)).toBeGreaterThan(event);
-  // Who did not ask hears nothing, nor does one that starts in the future (etcd: since 3.5.8).
+  // No notification goes to a watcher that did not request it, or that starts at a future revision (since etcd 3.5.8).
   const silent = kind === 'raftdeck' ? [2, 3] : [2];
   const heard = watch.received.filter(
     ({ watchId, created }) => silent.includes(watchId) && !created,

@@ -19,7 +19,7 @@ compatSuite(
         watch.create({ key: bytes('ng/a'), startRevision: -1 });
         const [response] = await watch.responses(1);
         watch.close();
-        // etcd 3.4 takes it for the beginning of the history; this is what 3.5 answers.
+        // etcd 3.4 treats this as the start of the history. Raftdeck responds like 3.5.
         if (target.engine !== 'etcd') {
           expect(response).toMatchObject({
             watchId: -1,
@@ -34,7 +34,7 @@ compatSuite(
   { onDatabase: true },
 );
 
-/** The events of each revision as one list of "PUT key=value" or "DELETE key". */
+/** Flattens the events into a list of "PUT key=value" or "DELETE key". */
 function told(responses: WatchResponse[]): string[] {
   return responses.flatMap(({ events }) =>
     events.map(({ type, kv, prevKv }) => {
@@ -91,7 +91,7 @@ function defineStarts(compat: DefineCase): void {
       await clients.put({ key: bytes(key), value: bytes(key) });
     }
     await clients.deleteRange({ key: bytes('ra/b'), rangeEnd: bytes('\0') });
-    // Those of watchers 1 to 7 in turn.
+    // The event counts of watchers 1 to 7.
     await watch.events(2 + 4 + 8 + 1 + 10 + 10 + 2);
     watch.close();
     return ranges.map((_, i) => watch.eventsOf(1 + i));
@@ -128,7 +128,7 @@ function defineEvents(compat: DefineCase): void {
         watch.create({ ...prefix('fi/'), startRevision, filters: [...some], prevKv: true });
       }
     }
-    // Events of the first ones may come before the last ones are created.
+    // The first watchers may receive events before the last ones are created.
     await until(
       'all watchers',
       () => watch.received.filter(({ created }) => created).length === 10,
@@ -158,7 +158,7 @@ function defineEvents(compat: DefineCase): void {
     const split = past.flatMap(({ events }) => [
       ...new Set(events.map(({ kv }) => kv?.modRevision)),
     ]);
-    // Each revision stands in one response alone, which may hold several.
+    // A revision is never split across responses, but a response may contain several revisions.
     expect(split).toEqual([base + 1, base + 2]);
     return live.sort();
   });
@@ -200,7 +200,7 @@ function defineEvents(compat: DefineCase): void {
 const BIG = 700_000;
 const MAX_RESPONSE_BYTES = 1.5 * 1024 * 1024 + 512 * 1024;
 
-/** Eight large keys that go in one revision, seen with what they were: 5.6 MB of events. */
+/** Deletes eight large keys in one revision, which produces 5.6 MB of events with previous values. */
 async function largeRevision(clients: GrpcClients, at: string): Promise<number> {
   for (let i = 0; i < 8; i++) {
     await clients.put({ key: bytes(`${at}${i}`), value: Buffer.alloc(BIG, i) });

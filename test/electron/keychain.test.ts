@@ -14,7 +14,7 @@ vi.mock('electron', () => import('./system.ts'));
 
 const SHOP = { password: 'pässword' };
 const UNPROTECTED = ['stopped', 'none'];
-/** Like the release that used whatever key Electron chose. */
+/** Behaves like the earlier release that used whatever key Electron chose. */
 const unchecked: Keychain = { lock: systemKeychain.lock, unlock: systemKeychain.unlock };
 
 let dir: string;

@@ -7,7 +7,7 @@ import { TARGETS } from './targets/index.ts';
 
 const SEED = 1;
 
-/** One that never ends would keep the runner from telling which it was. */
+/** Records the last input, because the runner could not report an input that hangs. */
 let last: LastInput;
 beforeAll(() => {
   last = new LastInput('test-output/fuzz/last-input-of-the-test.hex');

@@ -1,4 +1,4 @@
 import { matrixOf } from './matrix.ts';
 
-// What is special of it concerns users with few rights, and learners.
+// This version differs only for users with limited permissions and for learners.
 matrixOf('3.6.11', [], ['prefixUser', 'learner']);

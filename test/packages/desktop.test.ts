@@ -1,4 +1,4 @@
-/** Packs the app around a placeholder Electron, opens what came out, and runs its command line. */
+/** Packages the app with a placeholder Electron, inspects the result, and runs its CLI. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -28,12 +28,12 @@ const output = join(home, 'packages');
 
 interface Layout {
   platform: Platform;
-  /** Its folder, and in it the archive's and the program. */
+  /** The output folder. The archive's folder and the executable are relative to it. */
   folder(arch: Cpu): string;
   resources: string;
   program: string;
   command: string;
-  /** The binary of LMDB, and where its header says for which processor. */
+  /** The LMDB binary, and how to read the CPU architecture from its header. */
   binary(arch: Cpu): string;
   machine(binary: Buffer): number;
   machines: Record<Cpu, number>;
@@ -126,7 +126,7 @@ function checkPackage(system: System, cpu: Cpu): void {
     );
     const expected = [...licences, ...ofBundled].map((file) => `/${file}`);
     expect(expected.filter((file) => !files.includes(file))).toEqual([]);
-    // electron-builder moves them into the bundle only from an Electron that it has fetched itself.
+    // electron-builder moves the licenses into the bundle only if it downloaded Electron itself.
     if (system === 'mac') return;
     const isLicence = (file: string) => file.startsWith('LICENSE');
     const besides = [...readdirSync(folder), ...readdirSync(resources)].filter(isLicence);
@@ -188,7 +188,7 @@ describe('the package for linux x64', () => {
   it.skipIf(process.platform !== 'linux')('runs a cluster with its own command line', async () => {
     const folder = join(output, LAYOUTS.linux.folder('x64'));
     const archive = join(folder, 'resources', 'app.asar');
-    // Electron's Node reads the archive as a folder; the placeholder's wants a folder.
+    // Electron's Node reads the archive as a folder, but the placeholder needs a real folder.
     asar.extractAll(archive, `${archive}.folder`);
     rmSync(archive);
     renameSync(`${archive}.folder`, archive);

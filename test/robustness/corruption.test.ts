@@ -16,7 +16,7 @@ async function put(through: TestMember, key: string): Promise<void> {
   await until(`put ${key}`, () => through.client.put(key, key, 2_000).catch(() => undefined));
 }
 
-/** Changes the last byte of a value in the state on disk of a member that does not run. */
+/** Changes the last byte of a value in a stopped member's on-disk state. */
 async function corrupt(victim: TestMember): Promise<void> {
   const store = await LmdbStateStore.open(`${victim.dataDir}/member/state`);
   const row = [...store.range('revisions', {})].at(-1);
@@ -28,7 +28,7 @@ async function corrupt(victim: TestMember): Promise<void> {
   await store.close();
 }
 
-/** Three members with some keys; the last one is stopped cleanly, so that all it has is in its state. */
+/** Starts three members with some keys, and stops the last cleanly so that its state is fully flushed. */
 async function threeWithOneStopped(...flags: string[]): Promise<TestMember> {
   for (const one of cluster.members) one.run(...flags);
   for (let i = 0; i < 20; i++) await put(node(0), `key/${i}`);
@@ -80,7 +80,7 @@ test.runIf(onPath('etcdctl'))(
     for (const one of cluster.members) {
       await expect(one.client.put('a', 'b')).rejects.toThrow('etcdserver: corrupt cluster');
     }
-    // It outlives a restart of everyone: only a person may decide that it is mended.
+    // The alarm survives a full restart, because only an operator may clear it.
     await cluster.kill();
     for (const one of cluster.members) one.run();
     await until('refused again', () =>

@@ -22,7 +22,7 @@ let dir: string;
 let base: number;
 const processes: TestServer[] = [];
 
-/** A folder with some data, made by a real node; tests work on copies. */
+/** A real node creates a folder with some data. The tests work on copies. */
 beforeAll(async () => {
   dir = tempDir();
   base = await freeBasePort(4);
@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 afterAll(() => removeDir(dir));
 
-/** A node on the first two ports, or on the next two as another member. */
+/** Starts a node on the first two ports, or on the next two as another member. */
 function start(dataDir: string, flags: string[] = [], ports = base): TestServer {
   const all = ['--data-dir', dataDir, '--listen-client-urls', url(ports)];
   all.push('--listen-peer-urls', url(ports + 1), ...flags);
@@ -53,7 +53,7 @@ function copy(name: string): string {
   return to;
 }
 
-/** Every file with its content; LMDB's lock file lives in shared memory and does not count. */
+/** Returns the content of every file except LMDB's lock file, which is shared memory. */
 function contents(folder: string): Record<string, string> {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true });
   return Object.fromEntries(
@@ -110,7 +110,7 @@ test('of two that start at once on a new folder exactly one runs', async () => {
 
 test.skipIf(process.platform === 'win32')('folders are 0700 whatever the umask says', async () => {
   const folder = join(dir, 'deep', 'er', 'modes');
-  // The umask is the process's own and is inherited.
+  // The node inherits this process's umask.
   const before = process.umask(0);
   const node = start(folder);
   process.umask(before);
@@ -203,7 +203,7 @@ test.skipIf(process.platform === 'win32')('a folder that may only be read is ref
   mkdirSync(folder);
   chmodSync(dir, 0o755);
   chmodSync(folder, 0o555);
-  // Root may write anywhere, so the node is started as somebody else.
+  // Root can write anywhere, so the node runs as another user.
   const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
   for (const path of [folder, join(folder, 'below')]) {
     const flags = ['--data-dir', path, '--listen-client-urls', url(base)];

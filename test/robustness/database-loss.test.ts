@@ -21,7 +21,7 @@ describe.skipIf(!hasPostgres)('a database that fails', inFull, () => {
   test('a failover that lost commits is said, ends all watches, and is gone on from', async () => {
     const { client, process } = cluster.at(0);
     await client.put('kept', '1');
-    // What a replica has that lags behind.
+    // Saves the state that a lagging replica would have.
     postgres.sql(TABLES.map((table) => `CREATE TABLE old_${table} AS TABLE ${table}`).join(';'));
     await client.put('kept', '2');
     await client.put('lost', '1');

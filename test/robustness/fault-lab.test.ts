@@ -25,7 +25,7 @@ async function start(flags: string[]): Promise<{ leader: number; others: [number
   return { leader, others: ALL.filter((i) => i !== leader) as [number, number] };
 }
 
-/** By number, as all members here. */
+/** Returns the leader's index. This file identifies members by index. */
 const leaderOf = async (among = ALL) =>
   cluster.members.indexOf(await cluster.leader(among.map((i) => cluster.at(i))));
 const inspect = (i: number, after = 0) =>
@@ -36,7 +36,7 @@ const inspect = (i: number, after = 0) =>
       .catch(() => undefined),
   );
 
-/** Both ends of every link of that member. */
+/** Cuts both ends of every link of the member. */
 async function isolate(member: number, durationMs = 0): Promise<void> {
   const cut = (peer: bigint) => ({ peer, cutOutgoing: true, cutIncoming: true });
   const others = ALL.filter((i) => i !== member);
@@ -56,7 +56,7 @@ test(
     await cluster.at(leader).client.put('k', 'v');
     const seen = await until('both followers have all of it', async () => {
       const view = await inspect(leader);
-      // Who was heard is forgotten once in an election timeout, and learned anew.
+      // The recentActive flags are reset once per election timeout, and then set again.
       const isHeard = view.progress.every(({ recentActive }) => recentActive);
       const isThere = view.progress.every(({ match }) => match === view.lastIndex);
       return isHeard && isThere ? view : undefined;

@@ -9,7 +9,7 @@ import { inFull } from '../support/full.ts';
 
 const MIB = 1024 * 1024;
 
-/** For this test alone; undefined unless it runs as root. */
+/** Mounts a small tmpfs for this test. Returns undefined unless the test runs as root. */
 function smallDisk(): string | undefined {
   const dir = tempDir();
   const isMounted =

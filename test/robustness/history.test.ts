@@ -5,9 +5,9 @@ import { describeReport, isGood, judge } from './history/report.ts';
 import { runRealCluster } from './history/run.ts';
 
 const SECONDS = 45;
-/** Without so many there is little to judge. */
+/** With fewer acknowledged operations, the check would prove little. */
 const ACKNOWLEDGED = 500;
-/** Healing may take its time on a busy machine. */
+/** Recovery can be slow on a busy machine. */
 const TIMEOUT_MS = 600_000;
 
 test('real members that are killed, stopped, cut off, filled up and replaced keep their promises', {

@@ -7,7 +7,7 @@ let cluster: TestCluster;
 afterEach(() => cluster.dispose());
 
 test('a member that missed more than the log holds catches up by a snapshot', inFull, async () => {
-  // So few that what the member missed is gone from the others' logs.
+  // A low snapshot count makes the others compact away the entries that the member missed.
   cluster = await TestCluster.start({ count: 3, flags: ['--snapshot-count', '40'] });
   const [first, , lagging] = cluster.members as [TestMember, TestMember, TestMember];
   const put = (key: string, value: string) =>
@@ -19,7 +19,7 @@ test('a member that missed more than the log holds catches up by a snapshot', in
   lagging.run();
   const local = (key: string) => lagging.client.get(key, true, 1_000).catch(() => undefined);
   await until('the last key is there', async () => (await local('missed/259'))?.kvs[0]);
-  // The state is there to be read while the log's mark of it is still being synced.
+  // The state is readable while the log's snapshot mark is still being synced.
   const installed = () => lagging.log.includes('snapshot installed') || undefined;
   await until('it came by a snapshot', installed);
   for (let i = 0; i < 260; i++) {

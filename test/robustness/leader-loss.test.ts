@@ -27,7 +27,7 @@ function connect(cluster: Up): TestClient[] {
   return made;
 }
 
-/** The index of the node that leads, by its own word. */
+/** Returns the index of the node that reports itself as the leader. */
 async function leaderOf(members: TestClient[]): Promise<number | undefined> {
   const statuses = await Promise.all(members.map((m) => m.status(1_000).catch(() => undefined)));
   const index = statuses.findIndex(
@@ -36,7 +36,7 @@ async function leaderOf(members: TestClient[]): Promise<number | undefined> {
   return index < 0 ? undefined : index;
 }
 
-/** Puts in a row through whichever member answers; what was acknowledged is noted. */
+/** Writes sequentially through any member that responds, and records the acknowledged puts. */
 class Writer {
   readonly acknowledged = new Map<string, string>();
   readonly #members: TestClient[];
@@ -61,7 +61,7 @@ class Writer {
         await member.put(key, `value ${i}`, 2_000);
         this.acknowledged.set(key, `value ${i}`);
       } catch {
-        // Not acknowledged: it may be there or not.
+        // An unacknowledged put may or may not have been applied.
       }
     }
   }
@@ -97,14 +97,14 @@ test('kill -9 of the leader during a stream of puts loses no acknowledged put', 
     return answers.every(Boolean) || undefined;
   });
   for (const member of members) {
-    // Waits until its own state has all that was acknowledged.
+    // Waits until the member's local state has all acknowledged puts.
     await until('it knows its leader', () => member.get('/writer/').catch(() => undefined));
     const found = await member.local('/writer/');
     expect([...expected].filter(([key, value]) => found.get(key) !== value)).toEqual([]);
   }
 });
 
-/** Pids by node, from the files the supervisor keeps: a restarted node has a new one. */
+/** Reads the PIDs from the supervisor's files, because a restarted node has a new PID. */
 async function pids(cluster: Up): Promise<number[]> {
   return Promise.all(
     cluster.nodes.map((node) =>
@@ -133,7 +133,7 @@ test('a cluster that is killed as a whole comes back with its data on the same f
   const second = await start(dir, port);
   expect(second.endpoints).toEqual(first.endpoints);
   for (const member of connect(second)) {
-    // There is a leader as soon as two of them run.
+    // Two running nodes are enough to elect a leader, so this one may still be starting.
     await until('it serves', () => member.get('/kept/0').catch(() => undefined));
     for (let i = 0; i < 50; i += 7) {
       expect((await member.get(`/kept/${i}`)).kvs[0]?.value.toString()).toBe(`v${i}`);

@@ -10,7 +10,7 @@ import { bytes } from '../compat/support/ops.ts';
 import { type ClusterOptions, ROOT, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
-/** A cluster for one test: most of their time goes by in waiting, so they run side by side. */
+/** Starts a cluster for one test. The tests mostly wait, so they run concurrently. */
 async function start({ onTestFinished }: TestContext, options: ClusterOptions = {}) {
   const cluster = await TestCluster.start({ count: 3, fastElections: true, ...options });
   onTestFinished(() => cluster.dispose());
@@ -24,7 +24,7 @@ async function secondsLeft({ clients }: TestMember, ID: bigint): Promise<number>
   return answer.TTL;
 }
 
-/** Renews once, on a stream of its own. Answers the TTL, undefined if the call failed. */
+/** Renews once on a new stream. Returns the TTL, or undefined if the call failed. */
 function renew(clients: GrpcClients, ID: bigint): Promise<number | undefined> {
   return new Promise((resolve) => {
     const stream = clients.lease.leaseKeepAlive();
@@ -42,7 +42,10 @@ async function countAt({ clients }: TestMember, key: string): Promise<number> {
   return (await clients.range({ key: bytes(key), serializable: true })).count;
 }
 
-/** On a new lease of two seconds, which on a busy machine may end before the put. Tells when the lease was asked for. */
+/**
+ * Puts a key with a new two-second lease, and returns when the lease was requested. Retries, because on a busy machine
+ * the lease may expire before the put.
+ */
 function putOnLease(clients: GrpcClients, id: bigint, key: string): Promise<number> {
   return until('a key on a lease', async () => {
     const askedAtMs = performance.now();
@@ -58,8 +61,8 @@ function putOnLease(clients: GrpcClients, id: bigint, key: string): Promise<numb
 }
 
 /**
- * Renews a lease of two seconds while its leader is paused, and after that one is back. False if the lease ended by
- * right: on a busy machine two seconds may pass without a renewal.
+ * Renews a two-second lease while the leader is paused and after it resumes. Returns false if the lease expired
+ * legitimately, because a busy machine may go two seconds without a renewal.
  */
 async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean> {
   const old = await cluster.leader();
@@ -67,7 +70,7 @@ async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean>
   const { clients } = others[0] as TestMember;
   await putOnLease(clients, id, `pl/${id}`);
 
-  // The next leader gives it its whole time again.
+  // The new leader resets the lease to its full TTL.
   let renewedAtMs = performance.now();
   old.signal('SIGSTOP');
   await cluster.leader(others);
@@ -87,12 +90,12 @@ async function outlivesPause(cluster: TestCluster, id: bigint): Promise<boolean>
       renewals++;
       return isSo;
     });
-  // Far beyond its end by the clock of the paused one.
+  // Continues well past the expiry according to the paused leader.
   await renewUntil('renewals', () => performance.now() - paused > 4_000);
   old.signal('SIGCONT');
   await renewUntil('renewals', () => performance.now() - paused > 6_000 && renewals > 3);
   for (const member of cluster.members) {
-    // The one that was paused has to catch up first.
+    // The paused member has to catch up first.
     await renewUntil('the key is there', async () => (await countAt(member, `pl/${id}`)) === 1);
   }
   return !hasLapsed;
@@ -135,7 +138,7 @@ test.concurrent(
     };
     const left = async () => (await clients.range(range)).count;
     const last = BigInt(7_700 + LEASES - 1);
-    // As no time is lost to the change of leaders, the last lease lives for two seconds at least.
+    // A leader change does not shorten leases, so the last lease lives for at least two seconds.
     await until('the last key goes', async () => {
       const { count } = await clients.range({ key: bytes(`kl/${LEASES - 1}`), serializable: true });
       return count === 0 || undefined;
@@ -147,13 +150,13 @@ test.concurrent(
   },
 );
 
-/** Also in support/fast-node.mjs: seconds of the nodes' in one of ours. */
+/** Node seconds per real second. Must match support/fast-node.mjs. */
 const SPEED = 60;
 
 test.concurrent('a long lease does not start anew with every leader', inFull, async (context) => {
   const cluster = await start(context, {
     main: join(ROOT, 'test/robustness/support/fast-node.mjs'),
-    // By the nodes' clock; half a second by ours.
+    // These are in node time. The election timeout is half a real second.
     flags: ['--heartbeat-interval', '3000', '--election-timeout', '30000'],
   });
   const TTL = 3_600;
@@ -161,7 +164,7 @@ test.concurrent('a long lease does not start anew with every leader', inFull, as
   const first = await cluster.leader();
   await first.clients.grant(7800n, TTL);
   await first.clients.put({ key: bytes('long'), lease: 7800n });
-  // Past the first checkpoint, which the others have to have, too.
+  // Waits until the first checkpoint has been written and replicated.
   const used = CHECKPOINT_SECONDS + SPEED;
   await until('a checkpoint', async () => (await secondsLeft(first, 7800n)) < TTL - used);
   await first.kill();
@@ -170,7 +173,7 @@ test.concurrent('a long lease does not start anew with every leader', inFull, as
   expect(left).toBeLessThan(TTL - CHECKPOINT_SECONDS + 2 * SPEED);
   expect(left).toBeGreaterThan(TTL - CHECKPOINT_SECONDS - 20 * SPEED);
 
-  // A renewal takes the checkpoint back before it is answered, so the next leader knows of it.
+  // A renewal clears the checkpoint before it responds, so the next leader sees the renewal.
   await first.start();
   const renewed = () => renew(second.clients, 7800n);
   expect(await until('a renewal', renewed)).toBe(TTL);

@@ -1,4 +1,7 @@
-/** Operations on many keys, disturbed at random moments: no write of others is lost, and each key is where it must be. */
+/**
+ * Injects faults into bulk operations at random times. No concurrent write may be lost, and every key must end up in
+ * the right place.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { EtcdConnection } from '../../src-main/remote/connection.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
@@ -8,20 +11,20 @@ import { inFull } from '../support/full.ts';
 import { trials } from '../support/trials.ts';
 import { BulkTrial, type Place } from './support/bulk-run.ts';
 
-/** Side by side: each waits most of the time, for the cluster or for a connection that was cut. */
+/** Trials run concurrently, because each mostly waits for the cluster or for a reconnect. */
 const LANES = 4;
 
 let close: (() => Promise<void>) | undefined;
 afterEach(() => close?.());
 
-/** An etcd, and for each lane a way to it that can be cut. */
+/** Starts an etcd cluster, with a separate breakable link for each lane. */
 async function open(count: number): Promise<Place[]> {
   const cluster = await TestCluster.start({ engine: 'etcd', count, fastElections: true });
   const lanes = Array.from({ length: LANES }, () => cluster.endpoints.map((url) => new Cable(url)));
   const etcd = new EtcdConnection(cluster.endpoints);
   let changing: Promise<void> | undefined;
   close = async () => {
-    // Its member would be started in a folder that is being removed.
+    // Otherwise a pending leader change would restart its member in a folder that is being removed.
     await changing;
     etcd.dispose();
     for (const cable of lanes.flat()) cable.close();
@@ -46,7 +49,7 @@ async function open(count: number): Promise<Place[]> {
   );
 }
 
-/** What is wrong after so many operations and their undoing, each from a seed of its own. */
+/** Runs and undoes `count` operations, each with its own seed, and returns the violations. */
 async function faults(places: Place[], first: number, count: number): Promise<string[]> {
   const wrong: string[] = [];
   let next = first;

@@ -12,7 +12,7 @@ afterEach(() => cluster.dispose());
 const WHOLE = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 const ROUNDS = 400;
 
-/** Everything a client can see of one member's own state. */
+/** Returns everything that a client can read from one member's local state. */
 async function stateOf({ clients }: { clients: GrpcClients }, from: number, head: number) {
   const revisions = [];
   for (let revision = from; revision <= head; revision += 7) {
@@ -55,7 +55,7 @@ test(
         case 2:
           return del(key(), pick(['', '', 'e', '\0']), true);
         case 3:
-          // Now and then compacted, now and then in the future.
+          // The revision is sometimes compacted and sometimes in the future.
           return get(key(), 'z', { revision: pick([0, head, head - 3, compacted - 1, head + 2]) });
         default:
           return nested(txn(depth + 1));
@@ -85,7 +85,7 @@ test(
     const failures = new Map<string, number>();
     for (let round = 0; round < ROUNDS; round++) {
       const { clients } = pick(cluster.members);
-      // Some at once, through different members, so that their order is the log's alone.
+      // Sends concurrent requests through different members, so that only the log determines their order.
       const answers = await Promise.all(
         [clients, pick(cluster.members).clients].map((to) => outcome(request(to))),
       );
@@ -104,7 +104,7 @@ test(
       expect(failures.get(message), message).toBeGreaterThan(0);
     }
 
-    // A linearizable read at each brings each up to date.
+    // A linearizable read brings each member up to date.
     const heads = [];
     for (const { clients } of cluster.members) heads.push(await clients.revision());
     expect(new Set(heads)).toEqual(new Set([head]));

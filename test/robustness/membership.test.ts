@@ -11,7 +11,7 @@ afterEach(() => cluster.dispose());
 
 const node = (i: number) => cluster.at(i);
 
-/** Those of which a node believes that it begins with them. */
+/** Returns the --initial-cluster flag for these members. */
 const of = (...ids: number[]) => {
   const members = ids.map(node).map(({ name, peerUrl }) => `${name}=${peerUrl}`);
   return ['--initial-cluster', members.join()];
@@ -28,7 +28,7 @@ async function readsLocally(reader: TestMember, key: string, value = key): Promi
   });
 }
 
-/** `etcdctl member …`, repeated while the cluster says that it is not healthy yet. */
+/** Runs `etcdctl member …`, and retries while the cluster reports that it is not healthy yet. */
 async function member(through: TestMember, ...args: string[]): Promise<string> {
   return until(`member ${args.join(' ')}`, () => {
     const ran = etcdctl([through.clientUrl], 'member', ...args);
@@ -97,7 +97,7 @@ describe.runIf(onPath('etcdctl'))('etcdctl member', inFull, () => {
       expect(list).toHaveLength(3);
       for (const row of list) expect(row).toMatch(/, started, .*, false$/);
 
-      // The quorum is two of three now: the first one may go.
+      // The quorum is now two of three, so the first member can be killed.
       await node(0).kill();
       await put(node(1), 'without the first');
       await readsLocally(node(2), 'without the first');
@@ -151,7 +151,7 @@ describe.runIf(onPath('etcdctl'))('etcdctl member', inFull, () => {
     join(3, of(0, 1, 3));
     await readsLocally(node(3), 'first');
     await put(node(3), 'through the new one');
-    // It votes: with it, one of the old ones may be lost.
+    // The new member votes, so the cluster tolerates the loss of an old member.
     await node(1).kill();
     await put(node(3), 'with the quorum of new and old');
   });

@@ -34,7 +34,7 @@ async function start(): Promise<{ leader: number; followers: [number, number] }>
   return { leader, followers: ALL.filter((i) => i !== leader) as [number, number] };
 }
 
-/** By number, as all members here. */
+/** Returns the leader's index. This file identifies members by index. */
 const leaderOf = async (among = ALL) =>
   cluster.members.indexOf(await cluster.leader(among.map((i) => cluster.at(i))));
 const up = (i: number) =>
@@ -61,14 +61,14 @@ function heal(): void {
   for (const link of links) for (const id of ids) link.release(id);
 }
 
-/** Why it is refused; undefined if it is not. */
+/** Returns the call's error, or undefined if it succeeds. */
 const refusal = (call: Promise<unknown>): Promise<unknown> =>
   call.then(
     () => undefined,
     (reason: unknown) => reason,
   );
 
-/** Until all three hold the same, and have the same leader in the same term. */
+/** Waits until all three members have the same data, leader and term. */
 async function expectEqual(): Promise<{ leader: bigint; term: number }> {
   return await until('all are equal', async () => {
     const states = await Promise.all(ALL.map(local));
@@ -89,7 +89,7 @@ test(
   async () => {
     const { leader, followers } = await start();
     isolate(leader);
-    // In its log, and never to be committed.
+    // These puts reach the leader's log, but are never committed.
     const lost = Array.from({ length: 5 }, (_, i) =>
       refusal(cluster.at(leader).client.put(`lost/${i}`, 'v', 20_000)),
     );
@@ -130,7 +130,7 @@ test('a follower that comes back has raised no term and disturbs nobody', inFull
   expect((await cluster.at(follower).client.get('before', true)).kvs).toHaveLength(1);
   expect(await refusal(cluster.at(follower).client.put('minority', 'v', 3_000))).toBeDefined();
 
-  // Several of its elections come to nothing meanwhile.
+  // The follower fails several elections meanwhile.
   await putFor(4 * ELECTION_MS, leader);
   expect((await up(follower)).raftTerm).toBe(raftTerm);
   heal();
@@ -201,7 +201,7 @@ test('an election fails no linearizable read', inFull, async () => {
   expect(failures).toEqual([]);
 });
 
-/** Puts to the leader without a pause, each of which must be taken. */
+/** Writes continuously to the leader. Every put must succeed. */
 async function putFor(durationMs: number, leader: number): Promise<void> {
   const end = performance.now() + durationMs;
   for (let i = 0; performance.now() < end; i++) {

@@ -14,7 +14,7 @@ afterEach(async () => {
 
 const segments = () => readdirSync(join(cluster.at(0).dataDir, 'member', 'wal')).sort();
 
-/** Puts as many at a time as there are lanes; `acknowledged` has the last number of each lane's key. */
+/** Writes with `lanes` concurrent writers. `acknowledged` records the last number written to each lane's key. */
 async function put(lanes: number, count: number, value: string, acknowledged: number[]) {
   await Promise.all(
     Array.from({ length: lanes }, async (_, lane) => {
@@ -35,7 +35,7 @@ test('the log stays short on disk however much is written', inFull, async () => 
   timer = setInterval(() => {
     most = Math.max(most, segments().length);
   }, 5);
-  // More than one segment of 64 MiB, and many times as many entries as it keeps.
+  // Writes more than one 64 MiB segment, and many times more entries than the node retains.
   await put(64, 5_000, 'v'.repeat(16_384), acknowledged);
   await until('the first segment is gone', () => !segments().includes(begun[0] as string));
   clearInterval(timer);
@@ -51,7 +51,7 @@ test('kill -9 while segments are purged loses nothing', inFull, async () => {
     const acknowledged: number[] = [];
     const oldest = segments()[0] as string;
     const writing = put(4, 4_000, value, acknowledged).catch(() => 'it was killed');
-    // In this very moment: the folder has changed, and the rest of the purge is still to come.
+    // Kills the node mid-purge, as soon as the first segment is removed.
     await until('a purge', () => !segments().includes(oldest));
     await cluster.at(0).kill('SIGKILL');
     expect(await writing).toBe('it was killed');
@@ -67,10 +67,10 @@ test('kill -9 while segments are purged loses nothing', inFull, async () => {
         return answer?.kvs[0];
       });
       const found = Number(row.value.toString('latin1', 0, 10).split(' ')[0]);
-      // One more may have been written that was not acknowledged any more.
+      // One more put may have been written without being acknowledged.
       expect([last, last + 1]).toContain(found);
     }
-    // What is readable must also take writes.
+    // The recovered node must also accept writes.
     await cluster.at(0).client.put('after', String(round));
   }
 });

@@ -28,10 +28,10 @@ const op = {
     ({ request: { $case: 'requestDeleteRange', value: { key: Buffer.from(key) } } }) as RequestOp,
 };
 
-/** What must be there, whatever happens. */
+/** The data that must survive every fault. */
 const expected = new Map<string, string>();
 
-/** Puts of 64 KiB over forty keys until there is no more room: most of it is history. */
+/** Writes 64 KiB values to 40 keys until the quota is exceeded, so most of the data is history. */
 async function fill(): Promise<void> {
   for (let i = 0; ; i++) {
     const key = `fill/${i % 40}`;
@@ -47,7 +47,7 @@ async function fill(): Promise<void> {
   }
 }
 
-/** SIGKILL to all three, and up again. */
+/** Kills all three members with SIGKILL and restarts them. */
 async function crash(): Promise<void> {
   await cluster.kill();
   await cluster.start();
@@ -60,7 +60,7 @@ async function crash(): Promise<void> {
     );
 }
 
-/** Every member refuses what makes the state grow and does everything else. */
+/** Checks that every member rejects operations that grow the state, and serves all others. */
 async function expectFull(): Promise<void> {
   for (const i of ALL) {
     const client = cluster.at(i).client;
@@ -119,8 +119,8 @@ test(
     await expectFull();
     await expectData();
 
-    // Disarmed without having made room, a put that does not fit raises it again. Files differ in size from member to
-    // member: on this one there may be room for a few.
+    // If the alarm is disarmed without freeing space, a put that does not fit raises it again. File sizes differ
+    // between members, so a few puts may still fit on this one.
     await cluster.at(0).client.disarm();
     await until('the alarm is back', async () => {
       await cluster
@@ -140,7 +140,7 @@ test(
     });
 
     for (const i of ALL) expect(fileBytes(i)).toBeGreaterThan(QUOTA_BYTES * 0.8);
-    // Killed as soon as the copy begins to be written.
+    // Kills the members as soon as the defragmented copy starts to be written.
     const running = ALL.map((i) =>
       cluster
         .at(i)

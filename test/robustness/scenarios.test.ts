@@ -22,7 +22,7 @@ import { inFull } from '../support/full.ts';
 
 const QUOTA_BYTES = 32 * 1024 * 1024;
 
-/** The node as it is built, and not its sources. */
+/** Launches the built node instead of its sources. */
 class BuiltNodes implements Launcher {
   readonly pids: number[] = [];
   readonly #inner = new ChildProcessLauncher();
@@ -120,7 +120,7 @@ describe('scenarios on a real cluster', inFull, () => {
       if (error !== null) console.error(JSON.stringify({ steps, words }));
       expect({ state, error }).toEqual({ state: 'done', error: null });
       expect(steps.every((step) => step.state === 'seen' && step.tookMs !== null)).toBe(true);
-      // Every name that a text has is known by the time it is read.
+      // Every placeholder in the scenario's texts has a value.
       const info = (await client.call('scenarios.list', {})).find(({ id }) => id === scenario);
       const texts = info?.steps.flatMap(({ say, lookFor }) => [say.en, lookFor?.en ?? '']) ?? [];
       const names = texts.flatMap((one) => [...one.matchAll(/\{(\w+)\}/g)].map((m) => m[1]));
@@ -139,7 +139,7 @@ describe('scenarios on a real cluster', inFull, () => {
     const scenario = structuredClone(all.find(({ id }) => id === 'split-vote')) as Scenario;
     const [slowed] = scenario.steps[0]?.do ?? [];
     if (slowed?.kind !== 'delay') throw new Error('the scenario begins with a slow link');
-    // As good as no delay: the first to ask wins.
+    // With almost no delay, the first candidate wins.
     slowed.elections = 0.001;
     const times = { clock: systemClock, wallClockMs: Date.now };
     const service = new ScenarioService(async () => [scenario], times);
@@ -189,7 +189,7 @@ test.each([
     const client = new TestClient(closing);
     const made = { name: 'closing', nodes: 3, basePort: await freeBasePort(6) } as const;
     const { id } = await client.call('clusters.createLocal', made);
-    // On a busy machine that takes longer than a scenario waits for it.
+    // On a busy machine, startup takes longer than a scenario would wait.
     const overview = client.open('cluster.overview', { clusterId: id });
     await until('the cluster is healthy', () =>
       overview.items.some(({ cluster }) => cluster.health === 'healthy'),
@@ -204,7 +204,7 @@ test.each([
     const alive = launcher.pids.filter(isAlive);
     expect(launcher.pids.length).toBeGreaterThanOrEqual(3);
     expect(alive).toEqual([]);
-    // Nothing starts one later either: all that went on has ended.
+    // No node is launched later either, because all background work has stopped.
     const launched = launcher.pids.length;
     await new Promise((resolve) => setImmediate(resolve));
     expect(launcher.pids).toHaveLength(launched);

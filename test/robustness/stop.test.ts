@@ -7,7 +7,7 @@ import { inFull } from '../support/full.ts';
 let cluster: TestCluster;
 afterEach(() => cluster.dispose());
 
-/** Puts in a row through one member until stopped. */
+/** Writes sequentially through one member until stopped. */
 class Putter {
   puts = 0;
   longestMs = 0;
@@ -42,7 +42,7 @@ test(
   'a leader that is asked to stop hands over: the others go on without noticing',
   inFull,
   async () => {
-    // So long that an election by time-out could not be mistaken for a hand-over, on a busy machine neither.
+    // The timeout is long enough that an election cannot be mistaken for a leadership transfer, even on a busy machine.
     const electionMs = 10_000;
     const flags = ['--election-timeout', String(electionMs)];
     cluster = await TestCluster.start({ count: 3, fastElections: true, flags });
@@ -73,7 +73,7 @@ test(
         expect(longestMs).toBeLessThan(electionMs);
       }
       await leader.start();
-      // Back in the fold, or the next hand-over has nobody to go to.
+      // The member must rejoin, or the next leadership transfer has no target.
       await until('it has caught up', async () => {
         const key = `/${round}/${others[0]?.name}a/1`;
         const answer = await leader.client.get(key).catch(() => undefined);
@@ -116,11 +116,11 @@ test('a second signal ends it at once', inFull, async () => {
     const leader = await cluster.leader();
     await leader.client.put(second, 'v');
     const others = cluster.others(leader);
-    // It waits for a successor that does not answer.
+    // The leader waits for a successor that does not respond.
     for (const other of others) other.signal('SIGSTOP');
     void leader.kill('SIGTERM');
     await leader.process.says('"stopping"');
-    // Closer ones are taken for the same Ctrl-C.
+    // Signals that are closer together count as the same Ctrl-C.
     await new Promise((resolve) => setTimeout(resolve, 150));
     const exit = await leader.kill(second);
     expect(exit).toMatchObject({ code: 1, signal: null });
@@ -128,7 +128,7 @@ test('a second signal ends it at once', inFull, async () => {
 
     for (const other of others) other.signal('SIGCONT');
     await leader.start();
-    // The channel fails calls until it has tried to connect anew.
+    // The channel fails calls until it has reconnected.
     const kept = await until('the key', async () => {
       const answer = await leader.client.get(second).catch(() => undefined);
       return answer?.kvs[0];

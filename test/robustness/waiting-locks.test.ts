@@ -38,7 +38,7 @@ test('one queue spans the members, whichever of them a client talks to', inFull,
     const { header, key } = await pending.answer;
     expect(key.toString()).toBe(`span/${leases[index]}`);
     expect(calls.slice(index + 1).every((other) => other.settled() === undefined)).toBe(true);
-    // Another member than the one that the holder, or the next, waited at.
+    // Unlocks through a member other than those that the holder and the next waiter use.
     const { header: released } = await via(index + 2).unlock(key.toString());
     expect(released?.revision).toBeGreaterThan(header?.revision ?? Number.POSITIVE_INFINITY);
   }

@@ -20,14 +20,14 @@ afterAll(async () => {
   await target.dispose();
 });
 
-/** Bytes that the node holds itself; pages of its files, which the system may drop, left out. */
+/** Returns the node's anonymous memory. File-backed pages are excluded, because the system can evict them. */
 function ownMemory(): number {
   const text = readFileSync(`/proc/${target.process.pid}/status`, 'utf8');
   const kib = /^RssAnon:\s+(\d+) kB$/m.exec(text)?.[1];
   return Number(kib) * 1024;
 }
 
-/** Counts events by watcher, and notes whether each came in order. */
+/** Counts events per watcher, and records whether they arrive in order. */
 class Counter {
   readonly call: WatchCall;
   events = 0;
@@ -66,7 +66,7 @@ test(
     const counter = new Counter(clients);
     await timed('10,000 watchers created', async () => {
       for (let i = 0; i < WATCHERS; i++) {
-        // Half of them want one key, half a range.
+        // Half of the watchers watch one key, and half watch a range.
         const range = i % 2 === 0 ? { key: bytes('one/key') } : prefix('one/');
         counter.call.create({ ...range, watchId: i + 1 });
       }
@@ -95,7 +95,7 @@ test(
 
 test('5,000 streams of two watchers each over one connection', inFull, async () => {
   const STREAMS = 5_000;
-  // Of its own: a connection that cancels so many at once is taken for a flood, and closed.
+  // Uses a separate connection, because cancelling this many streams triggers flood protection and closes it.
   const own = new GrpcClients(target, true);
   const counters = Array.from({ length: STREAMS }, () => new Counter(own));
   const sum = (count: (one: Counter) => number) =>
@@ -131,7 +131,7 @@ test(
   'readers that stop reading hold up nobody, cost little, and miss nothing',
   inFull,
   async () => {
-    // What 50 MB of puts cost by themselves.
+    // Warms up, so that the baseline includes the cost of 50 MB of puts.
     await putLarge('warm/', EVENTS);
     const slow = Array.from({ length: 10 }, () => new GrpcClients(target, true));
     const fast = new GrpcClients(target, true);
@@ -177,9 +177,9 @@ test(
           await until('all 50 MB', all, CATCH_UP_TIMEOUT_MS);
         }
       });
-      // What was sent is not kept.
+      // Sent events are not retained.
       expect(peak - idle).toBeLessThan(200 * MB);
-      // Live again, without what came before coming again.
+      // The watchers receive live events again, without duplicates.
       await clients.set('slow/last', '');
       for (const call of stopped) {
         const events = await call.events(EVENTS + 1);
@@ -214,7 +214,7 @@ test(
       const events = call.received.flatMap((response) => response.events);
       expect(events.length).toBeLessThan(20);
       expect(events.map(({ kv }) => `${kv?.key}`)).toEqual(events.map((_, i) => `gone/${i}`));
-      // The client goes on from there, as etcd's do.
+      // The client resumes from the compact revision, as etcd's clients do.
       call.create({ ...prefix('gone/'), startRevision: compacted });
       await until('the newest', () => call.received.at(-1)?.events.length === 1);
       call.close();

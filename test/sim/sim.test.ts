@@ -7,13 +7,14 @@ import { parseArguments } from './arguments.ts';
 import { describeCoverage, emptyCoverage } from './coverage.ts';
 import { commandOf } from './shrink.ts';
 
-/** Some 6 s of one core. Each was clean when it was put here. */
+/** About 6 s of CPU time. Each seed passed when it was added. */
 const SEEDS = '1..8';
 const TIMEOUT_MS = 300_000;
-// Inside of the project, where its packages are found; a name of its own, so that test runs side by side do not meet.
+// The folder is inside the project so that packages resolve, and has a unique name so that concurrent runs do not
+// collide.
 const DIR = `dist/sim-test-${process.pid}`;
 
-/** The simulator as `npm run sim` runs it. */
+/** Runs the simulator as `npm run sim` does. */
 function sim(...args: string[]): Promise<{ code: number; output: string }> {
   return new Promise((resolve) => {
     const options = { maxBuffer: 64 * 1024 * 1024 };

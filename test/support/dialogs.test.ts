@@ -12,7 +12,7 @@ function found(folder: string, ending: string, pattern: RegExp): string[] {
 }
 
 test('axe looks at every dialog in a browser test', () => {
-  // Up to the first element inside it. One that is named by its user has braces.
+  // Matches up to the first child element. Test IDs that the caller supplies contain braces and are skipped.
   const dialog = /<(?:ClusterForm)?Dialog\b[^<]*?testid="([^"{]+)"/g;
   const dialogs = found('src-renderer', '.svelte', dialog);
   const judged = found('test/e2e', '.spec.ts', /expectAccessible\([\w.]+, '([^']+)'\)/g);

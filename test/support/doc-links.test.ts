@@ -12,7 +12,7 @@ function filesOf(folder: string, ending: string): string[] {
 
 const textOf = (page: string) => readFileSync(join(ROOT, page), 'utf8');
 
-/** Where the links and pictures of a page lead, as file#heading; those that leave the project are left out. */
+/** Returns the targets of a page's links and images as file#heading, excluding external links. */
 function linksOf(page: string): string[] {
   const links = [...textOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, to = '']) => to);
   return links
@@ -20,7 +20,7 @@ function linksOf(page: string): string[] {
     .map((to) => (to.startsWith('#') ? page + to : normalize(join(dirname(page), to))));
 }
 
-/** As GitHub names them in links. */
+/** Returns the heading anchors as GitHub generates them. */
 function headingsOf(page: string): string[] {
   const headings = [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, text = '']) => text);
   return headings.map((text) =>

@@ -1,4 +1,4 @@
-/** Keeps the manual true: what its pages name must be there. */
+/** Checks that everything the manual names exists. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -10,12 +10,12 @@ const ROOT = resolve(import.meta.dirname, '../..');
 const page = (name: string) => readFileSync(join(ROOT, 'docs', name), 'utf8');
 const PAGES = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
 
-/** What stands between backticks. */
+/** Returns the text of all inline code spans. */
 function codeSpans(text: string): string[] {
   return [...text.matchAll(/`([^`\n]+)`/g)].map((match) => match[1] as string);
 }
 
-/** As GitHub makes them. */
+/** Returns the heading anchors as GitHub generates them. */
 function anchorsOf(markdown: string): string[] {
   return [...markdown.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
     title

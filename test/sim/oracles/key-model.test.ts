@@ -100,7 +100,7 @@ describe('a guard', () => {
     const wrong: Action = { kind: 'get', answer: held({ mod: 9 }) };
     expect(step(unsure, op([read], { guards: [guard] }))).toHaveLength(1);
     expect(step(unsure, op([wrong], { guards: [guard] }))).toEqual([]);
-    // What is not known may make it fail or hold.
+    // With an unknown value, the guard may either fail or hold.
     expect(step(unsure, cas(guard, undefined))).toHaveLength(2);
   });
 

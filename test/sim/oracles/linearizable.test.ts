@@ -108,7 +108,7 @@ describe('violations', () => {
   test('a write that was refused and took effect', () => {
     const write = put(at(1, 0, 10), 'x', refused);
     expect(rules(write, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual(['answer', 'search']);
-    // Without an answer it may take effect, even after its client gave up.
+    // A write without a response may take effect, even after its client gave up.
     const unsure = put(at(1, 0, 10), 'x', lost);
     expect(rules(unsure, get(at(2, 20, 30), 2, kv('x', 2)))).toEqual([]);
     expect(rules(unsure, get(at(2, 20, 30), 1, undefined))).toEqual([]);
@@ -132,7 +132,7 @@ describe('violations', () => {
     expect(found).toContain('once');
     watch.items.pop();
     expect(checkLinearizable(history, new Truth(history))).toEqual([]);
-    // One that nobody asked for.
+    // Leaves a change that no client requested.
     history.operations.shift();
     const origins = checkLinearizable(history, new Truth(history)).map(({ rule }) => rule);
     expect(origins).toContain('origin');
@@ -167,7 +167,7 @@ describe('violations', () => {
       const writes = [put(at(1, 0, 60), 'x', 2), put(at(2, 0, 70), 'y', 4)];
       const twice: [string, string?][] = [['put', 'x'], ['delete'], ['put', 'y'], ['delete']];
       expect(check([...writes, deletion(3, 10), deletion(4, 20)], ...twice)).toEqual([]);
-      // Whichever is asked for later can only have made the last revision.
+      // The deletion that was requested later can only have produced the last revision.
       expect(check([...writes, deletion(3, 52), deletion(4, 20)], ...twice)).toEqual([]);
       expect(check([...writes, deletion(3, 10)], ...twice)).toContain('origin');
       expect(check([...writes, deletion(3, 52), deletion(4, 52)], ...twice)).toContain('origin');
@@ -200,7 +200,7 @@ describe('violations', () => {
       outcome: { ok: true, output: { revision: 2, succeeded: false, steps: [] } },
     } satisfies KvOperation;
     expect(rules(put(at(1, 0, 10), 'x', 2), txn)).toEqual(['answer']);
-    // Only the order of revisions sees it: each key by itself might have let it fail.
+    // Only the revision order detects this, because each key alone would allow the transaction to fail.
     expect(rules(put(at(1, 0, 10), 'x', 2), put(at(2, 11, 12, 'b'), 'y', 3), txn)).toEqual([
       'stale read',
       'answer',
@@ -301,6 +301,6 @@ test('finds what brute force finds in many small histories, and nothing else', i
   expect(count.legal).toBeGreaterThan(200);
   expect(count.illegal).toBeGreaterThan(200);
   expect(count.searched).toBeGreaterThan(count.illegal / 3);
-  // Without a watch of everything a lost answer hides which revision is whose, and some violations with it.
+  // Without a watch on all keys, a lost response hides which write made which revision, and so hides some violations.
   expect(count.unsureFound).toBeGreaterThan((count.unsure * 3) / 4);
 });

@@ -43,14 +43,14 @@ test('not two revisions mixed', () => {
 
 test('not another revision than its header says', () => {
   expect(rules(range(100, 5, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual(['header']);
-  // Newer than its header is a mixture: no revision up to the header shows it.
+  // Data newer than the header counts as mixed, because no revision up to the header contains it.
   expect(rules(range(100, 3, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual(['mixed']);
 });
 
 test('not from before it was written', () => {
   expect(rules(range(35, 3, kv('a', 'a1', 2), kv('b', 'b1', 3)))).toEqual([]);
   expect(rules(range(35, 4, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual(['future']);
-  // A write that is under way may already show.
+  // An in-flight write may already be visible.
   expect(rules(range(40, 4, kv('a', 'a2', 4), kv('b', 'b1', 3)))).toEqual([]);
 });
 

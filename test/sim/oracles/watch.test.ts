@@ -22,7 +22,7 @@ function rulesFor(watch: WatchStream, history: History): string[] {
   return [...new Set(checkWatches(run, new Truth(history)).map(({ rule }) => rule))];
 }
 
-/** A legal watch of everything, or of `spec`, spoiled. */
+/** Corrupts a valid watch of all keys, or of `spec`, and returns the violated rules. */
 function spoiled(spoil: Spoil, spec: Partial<WatchStream['spec']> = {}): string[] {
   const { history, store } = recorded();
   const watch = structuredClone(watchOf(store, spec));
@@ -226,7 +226,7 @@ describe('prev_kv', () => {
     expect(
       rulesFor({ ...watch, items: watch.items.map((i) => ({ ...i, atMs: 5 })) }, history),
     ).toEqual([]);
-    // Where it is known what was compacted when, asking for it is no excuse.
+    // When compaction times are known, merely requesting a compaction does not excuse a missing prev_kv.
     const late = { ...history, compactions: [{ atMs: 6, revision: store.revision }] };
     const items = watch.items.map((i) => ({ ...i, atMs: 5 }));
     expect(rulesFor({ ...watch, items }, late)).toEqual(['prev_kv']);

@@ -68,7 +68,7 @@ describe('the search', () => {
   });
 });
 
-/** Every order of every choice of unknown calls. */
+/** Tries every order of the calls, with every subset of those whose outcome is unknown. */
 function bruteForce(calls: readonly Call<Op>[], state = register.initial): boolean {
   if (calls.every(({ complete }) => complete === NEVER)) return true;
   return calls.some((call, i) => {
@@ -94,7 +94,7 @@ test('agrees with brute force on thousands of small random histories', () => {
     if (expected) legal++;
     expect(outcome(...calls), JSON.stringify(calls)).toBe(expected ? 'linearizable' : 'violation');
   }
-  // Both answers must occur often, or the comparison shows nothing.
+  // Both verdicts must occur often, or the comparison proves nothing.
   expect(legal).toBeGreaterThan(runs / 10);
   expect(legal).toBeLessThan((runs * 9) / 10);
 });

@@ -40,7 +40,7 @@ test('an edit that is not there, or there twice, says so', () => {
   expect(() => applyEdits('bug', 'one one', edit('one'))).toThrow(/there 2 times/);
 });
 
-/** Bundles are built, and seeds run, on a machine that may be busy. */
+/** Allows for building bundles and running seeds on a busy machine. */
 const TIMEOUT_MS = 300_000;
 
 describe('the simulator', { ...inFull, timeout: TIMEOUT_MS }, () => {
@@ -49,7 +49,7 @@ describe('the simulator', { ...inFull, timeout: TIMEOUT_MS }, () => {
     plain = await buildPlanted(undefined);
   }, TIMEOUT_MS);
 
-  // One that a crash brings out and one that a client sees: what is recorded tells of the others.
+  // One bug that a crash exposes and one that a client observes. Recorded results cover the others.
   const QUICK = ['follower-acknowledges-before-sync', 'read-without-readindex'];
   const bugs = PLANTED.filter(({ name }) => QUICK.includes(name));
 

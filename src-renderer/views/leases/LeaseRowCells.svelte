@@ -1,8 +1,8 @@
 <script lang="ts">
 import Checkbox from '../../components/Checkbox.svelte';
-import ExactText from '../../components/ExactText.svelte';
 import Icon from '../../components/Icon.svelte';
 import Meter from '../../components/Meter.svelte';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { formatTtl } from '../../lib/format.ts';
@@ -56,7 +56,7 @@ const isKept = $derived(item.row.keepAlive && !isGone);
   </span>
   <span role="gridcell" class="keys" title={firstKey ?? ''}>
     {#if firstKey !== null}
-      <span class="mono ell"><ExactText shown={firstKey} /></span>
+      <TruncatedKey shown={firstKey} />
       {#if keyCount !== null && keyCount > 1}
         <span class="faint more">{w('moreKeys', { n: keyCount - 1 })}</span>
       {/if}

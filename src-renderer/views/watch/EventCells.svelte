@@ -1,5 +1,6 @@
 <script lang="ts">
 import ExactText from '../../components/ExactText.svelte';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
@@ -36,7 +37,7 @@ const text = $derived.by(() => {
   {/if}
   <span role="gridcell" class="num more">{formatInteger(event.modRevision)}</span>
   <span role="gridcell" class={isPut ? 'put' : 'del'}>{isPut ? w('put') : w('del')}</span>
-  <span role="gridcell" class="mono ell" title={key}><ExactText shown={key} /></span>
+  <span role="gridcell" class="ell" title={key}><TruncatedKey shown={key} /></span>
   <span role="gridcell" class="num faint more">
     {isPut ? formatBytes(event.value?.length ?? 0) : ''}
   </span>

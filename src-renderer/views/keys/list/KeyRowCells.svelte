@@ -1,8 +1,8 @@
 <script lang="ts">
 import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
 import Checkbox from '../../../components/Checkbox.svelte';
-import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
@@ -21,18 +21,7 @@ interface Props {
 const { item, prefix, marked, edited, withSize, onmark }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 
-/** Long keys usually differ at the end, so this many characters stay visible when a key is truncated. */
-const TAIL_CHARS = 12;
-const LONG_CHARS = 28;
-
 const text = $derived(displayBytes(item.key));
-const head = $derived(text.startsWith(prefix) && text.length > prefix.length ? prefix : '');
-const cut = $derived.by(() => {
-  if (text.length <= LONG_CHARS) return text.length;
-  const at = Math.max(head.length, text.length - TAIL_CHARS);
-  // Do not split a surrogate pair.
-  return /[\uDC00-\uDFFF]/.test(text.charAt(at)) ? at - 1 : at;
-});
 </script>
 
 <div class="cells key-columns" class:sized={withSize} data-testid="key-row">
@@ -45,14 +34,7 @@ const cut = $derived.by(() => {
     />
   </span>
   <span role="gridcell" class="key" title={text}>
-    <span class="mono name"
-      ><span class="ell"><span class="faint"><ExactText shown={text} to={head.length} /></span><ExactText
-          shown={text}
-          from={head.length}
-          to={cut}
-        /></span
-      ><span class="tail"><ExactText shown={text} from={cut} /></span></span
-    >
+    <TruncatedKey shown={text} {prefix} />
     {#if item.lease !== null}
       <span class="lease" title={viewMessages('onLease', { lease: item.lease })}>
         <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.lease })} />
@@ -85,14 +67,6 @@ const cut = $derived.by(() => {
     display: flex;
     align-items: center;
     gap: 6px;
-  }
-  .name {
-    display: flex;
-    min-width: 0;
-    white-space: pre;
-  }
-  .tail {
-    flex: none;
   }
   .lease {
     display: inline-flex;

@@ -214,10 +214,10 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'Install etcdutl or etcdctl in the folder of the etcd binary, or use the bundled nodes.',
     zh: '请将 etcdutl 或 etcdctl 安装到 etcd 可执行文件所在的目录，或使用内置节点。',
   },
-  exitedWithCode: { en: 'exited with code {code}', zh: '已退出，退出码 {code}' },
+  exitedWithCode: { en: 'exited with code {code}', zh: '退出码 {code}' },
   exitedWithCodeAndCause: {
     en: 'exited with code {code}: {cause}',
-    zh: '已退出，退出码 {code}：{cause}',
+    zh: '退出码 {code}：{cause}',
   },
   killedBy: { en: 'killed by {signal}', zh: '被 {signal} 终止' },
   killedByWithCause: { en: 'killed by {signal}: {cause}', zh: '被 {signal} 终止：{cause}' },

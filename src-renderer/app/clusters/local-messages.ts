@@ -80,7 +80,10 @@ const zh: Translation<typeof en> = {
   engine_database: 'PostgreSQL 上的 Raftdeck',
   databaseUrl: '数据库 URL',
   engineDatabaseText: '所有键都在这个数据库中。它必须仅供这些节点使用，并归其用户所有。',
-  databaseNodes: '{n} 个节点：每个都能单独提供服务，因此可有 {spare} 个失效。',
+  databaseNodes: {
+    one: '1 个节点。节点停止时，键仍保存在数据库中。',
+    other: '{n} 个节点：每个都能单独提供服务，最多允许 {spare} 个故障。',
+  },
   errDatabase: '例如 postgres://user:password@host:5432/database。',
   databaseStays: '保留在数据库中',
   changeDatabase: '更换数据库…',

@@ -46,6 +46,6 @@ it("translates a database error in a node's last output", () => {
     'exited with code 1: raftdeck node: the database contains tables of another application: log\n' +
     '  Create a dedicated database for the nodes, and pass it in --database-url.';
   expect(textInChinese(output)).toBe(
-    '已退出，退出码 1：raftdeck node：数据库中存在其他应用的表：log。请为节点创建专用数据库，并通过 --database-url 指定。',
+    '退出码 1：raftdeck node：数据库中存在其他应用的表：log。请为节点创建专用数据库，并通过 --database-url 指定。',
   );
 });

@@ -161,7 +161,7 @@ export const zh: Translation<typeof en> = {
 
   'add.titleFirst': '还没有集群',
   'add.title': '添加集群',
-  'add.intro': '在本机启动一个，或连接到已在运行的集群。任何内容都不会离开本机。',
+  'add.intro': '在本机启动集群，或连接到现有集群。任何内容都不会离开本机。',
   'add.local': '启动本地集群',
   'add.localText': '在本机运行真实的节点，支持 etcd v3 API。',
   'add.remote': '连接到集群',

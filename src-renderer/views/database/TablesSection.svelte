@@ -84,7 +84,7 @@ const remedy = (name: string) => {
     padding: var(--s-2) var(--gutter);
   }
   .tbl {
-    grid-template-columns: auto minmax(0, 1.5fr) repeat(3, auto) minmax(0, 1fr);
+    grid-template-columns: auto minmax(0, 1.2fr) repeat(3, auto) minmax(0, 1fr);
   }
   .tr {
     column-gap: var(--s-4);

@@ -178,7 +178,7 @@ const zh: Translation<typeof en> = {
   moreKeys: '+{n}',
   colKeepAlive: '自动续约',
   kept: '由 Raftdeck',
-  notKept: '非 Raftdeck',
+  notKept: 'Raftdeck 未续约',
   expired: '已到期',
   meterLabel: '剩余 {left}，共 {ttl}',
   marked: '已选中 {n} 个租约',

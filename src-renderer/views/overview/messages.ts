@@ -69,7 +69,7 @@ const en = {
   stopCluster: 'Stop cluster',
   starting: 'Starting',
   stopping: 'Stopping',
-  copyDiagnosis: 'Copy diagnosis',
+  copyDiagnosis: 'Copy diagnostics',
 
   confirmStopCluster: {
     one: 'Stops {n} node and disconnects clients on {endpoints}. Data is preserved.',

@@ -114,7 +114,7 @@ const en = {
   restoring: 'Restoring',
 
   hashes: 'Consistency check',
-  hashesNote: 'HashKV: do all members hold the same history?',
+  hashesNote: 'compares HashKV',
   hashesCost:
     'The members read their entire history one at a time, the leader last. Writes are delayed during the check.',
   hashesPalette: 'Check member consistency (delays writes)',
@@ -187,7 +187,7 @@ const zh: Translation<typeof en> = {
 
   forecast: '预测：',
   forecastEarly: '正在收集数据：{wait}后可用。',
-  forecastFlat: '最近 {span} 没有增长。',
+  forecastFlat: '最近 {span}没有增长。',
   forecastHits: '按最近 {span} 的速度（每小时 {rate}），数据库将在 {time}后写满（{at}）。',
   forecastFull: '数据库已达到配额。',
   forecastNone: '无法预测：配额未知。',

@@ -169,7 +169,7 @@ const zh: Translation<typeof en> = {
   right_write: '只写',
   right_both: '读写',
   reach_one: '单个键',
-  reach_prefix: '具有此前缀的键',
+  reach_prefix: '键前缀',
   reach_from: '从此键开始的所有键',
   reach_range: '键范围',
   reach_all: '所有键',

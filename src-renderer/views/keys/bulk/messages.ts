@@ -48,7 +48,7 @@ const en = {
   leasesCopy: '{n}; the copies have no lease',
   leasesMove: '{n}; they keep their leases',
   leasesLease: '{n} currently',
-  undoText: 'possible for keys that have not changed again, also later from Operations',
+  undoText: 'Available now or later in Operations. Keys that change again are skipped.',
   nothing: 'No keys need to change.',
   sample: 'For example',
   becomes: 'becomes',

@@ -1,4 +1,4 @@
-// Takes the pictures of the manual: the app with a small example, a picture for each view.
+// Takes the manual's screenshots, one for each view, with a small example data set.
 import { join } from 'node:path';
 import { expect, type Locator, type Page, test } from '@playwright/test';
 import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';
@@ -8,7 +8,7 @@ import { Shop } from './shop.ts';
 const PICTURES = join(ROOT, 'docs/pictures');
 const WIDTH = 1280;
 const STORAGE_HEIGHT = 970;
-/** Text stays sharp at this quality, and a picture takes half of what a PNG does. */
+/** Text stays sharp at this quality, and the file is half the size of a PNG. */
 const QUALITY = 90;
 
 const dataDir = tempDir();
@@ -16,7 +16,7 @@ let app: RunningApp;
 let page: Page;
 let shop: Shop | undefined;
 
-// One app for all: each view adds to what the next one shows.
+// The tests share one app, and each builds on the state that the previous test left.
 test.describe.configure({ mode: 'serial' });
 
 test.beforeAll(async () => {
@@ -42,16 +42,16 @@ async function goTo(view: string): Promise<void> {
   await page.getByTestId(`nav-${view}`).click();
 }
 
-/** They go by themselves, perhaps in the moment when somebody would close them. */
+/** Waits for the toasts to expire, because clicking to close them would race with their timeout. */
 async function withoutToasts(): Promise<void> {
   await expect(page.getByTestId('toast')).toHaveCount(0, { timeout: 30_000 });
 }
 
-/** As wide as the manual shows it; as high as the view has something to say. */
+/** Takes a screenshot at the manual's width. `height` should fit the view's content. */
 async function take(name: string, height: number, top?: Locator): Promise<void> {
   await page.setViewportSize({ width: WIDTH, height });
   await top?.evaluate((element) => element.scrollIntoView({ block: 'start' }));
-  // Lists and plots draw anew for the size.
+  // Lists and plots redraw after a resize.
   await page.waitForTimeout(500);
   const path = join(PICTURES, `${name}.webp`);
   await page.screenshot({ path, type: 'webp', quality: QUALITY, animations: 'disabled' });
@@ -82,7 +82,7 @@ test('a remote cluster', async () => {
   await page.getByTestId('connect-name').fill('shop, live');
   await page.getByTestId('connect-ca').fill('/home/mia/certs/ca.pem');
   await page.getByTestId('connect-password').fill('a-long-password');
-  await take('connection', 800);
+  await take('connection', 920);
   await page.getByTestId('rail-shop').click();
 });
 
@@ -119,7 +119,7 @@ test('leases', async () => {
 
 test('storage', async () => {
   await goTo('storage');
-  // High enough for all of it, or a click would scroll.
+  // The whole view must fit, or a click would scroll it.
   await page.setViewportSize({ width: WIDTH, height: STORAGE_HEIGHT });
   const forecast = page.getByTestId('storage-forecast');
   await expect(forecast).toHaveAttribute('data-kind', 'hits', { timeout: 100_000 });

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 
-/** What a small shop keeps in etcd: the example in all pictures of the manual. */
+/** The keys of a small shop, which is the example in all of the manual's screenshots. */
 const KEYS: Record<string, string> = {
   '/shop/config/cart': json({ currency: 'EUR', maxItems: 50, keepDays: 14 }),
   '/shop/config/checkout': checkout(1, 15),
@@ -35,7 +35,7 @@ function checkout(retries: number, timeoutSeconds: number): string {
   return json({ payment: ['card', 'invoice'], retries, timeoutSeconds, currency: 'EUR' });
 }
 
-/** The shop's programs at work, each a client of the cluster. */
+/** Simulates the shop's services as clients of the cluster. */
 export class Shop {
   readonly #client: Etcd3;
   #sold = 0;
@@ -55,7 +55,7 @@ export class Shop {
     await this.#client.put('/shop/config/checkout').value(checkout(1, 30));
     await this.#client.put('/shop/config/checkout').value(checkout(3, 30));
     for (const { name, address, ttlSeconds } of SERVICES) {
-      // The client renews it as long as it is open.
+      // The client renews the lease until it is closed.
       const lease = this.#client.lease(ttlSeconds);
       await lease.put(`/shop/services/${name}/${address}`).value(json({ version: '4.2.0' }));
     }
@@ -64,11 +64,11 @@ export class Shop {
     for (const _ of ITEMS) await this.#sell();
   }
 
-  /** From then on there is always something going on. */
+  /** Writes orders continuously until `close` is called. */
   startSelling(): void {
     const sell = async () => {
       while (this.#isOpen) {
-        // Without a leader nothing is sold.
+        // Writes fail while the cluster has no leader.
         await this.#sell().catch(() => {});
         await sleep(SALE_EVERY_MS);
       }

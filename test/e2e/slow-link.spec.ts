@@ -30,9 +30,11 @@ async function requestsPerMinute(
     }
     return all;
   };
+  const startedAtMs = performance.now();
   const before = await count();
   await after(withinMs);
-  return Math.round(((await count()) - before) * (MINUTE_MS / withinMs));
+  const requests = (await count()) - before;
+  return Math.round(requests * (MINUTE_MS / (performance.now() - startedAtMs)));
 }
 
 test.describe('over a slow link', () => {
@@ -78,6 +80,8 @@ test.describe('over a slow link', () => {
     counts.hidden = await requestsPerMinute(members, 10_000);
     const said = { 'first keys, ms': Math.round(firstKeysMs), 'requests in a minute': counts };
     process.stdout.write(`${JSON.stringify(said, null, 2)}\n`);
-    expect(counts.hidden).toBeLessThan(100);
+    // Ten seconds can contain two or three background polls, and requests from before the window was hidden.
+    // A visible view makes at least 250 requests per minute.
+    expect(counts.hidden).toBeLessThan(150);
   });
 });

@@ -65,10 +65,10 @@ export function buildProgram(
       outputError: (text, write) => write(usageError(text, helpFor(args[0]))),
     })
     .addHelpText('after', EXAMPLES);
-  addApp(program, output, report, isNoWord(args[0]));
+  addApp(program, output, report, isNoCommand(args[0]));
   addServe(program, output, report);
   addUp(program, output, report);
-  addClusters(program, output, report, isNoWord(args[1]));
+  addClusters(program, output, report, isNoCommand(args[1]));
   addNodes(program, output, report);
   addKeys(program, output, report);
   // `run` handles this command before the parser is built. It is listed here only for the help.
@@ -79,7 +79,7 @@ export function buildProgram(
 }
 
 /** The default command applies only if there is no command name, so that a misspelled command is an error. */
-function isNoWord(arg: string | undefined): boolean {
+function isNoCommand(arg: string | undefined): boolean {
   return arg === undefined || arg.startsWith('-');
 }
 

@@ -20,13 +20,13 @@ export function lacksShellPath(platform: NodeJS.Platform, env: NodeJS.ProcessEnv
 
 /** Returns the shell's PATH followed by the current one. */
 export async function fullPath(env: NodeJS.ProcessEnv, timeoutMs = TIMEOUT_MS): Promise<string> {
-  const found = (await askShell(env, timeoutMs)) ?? USUAL;
+  const found = (await readShellPath(env, timeoutMs)) ?? USUAL;
   const folders = `${found}:${env.PATH ?? ''}`.split(':').filter((folder) => folder !== '');
   return [...new Set(folders)].join(':');
 }
 
 /** Resolves with null if the shell prints no PATH in time. */
-function askShell(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string | null> {
+function readShellPath(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string | null> {
   // printenv is used because shells differ in how they format lists.
   const script = `echo '${MARK}'; /usr/bin/printenv PATH; echo '${MARK}'`;
   // In a separate session, startup files cannot prompt the user or block on a terminal.

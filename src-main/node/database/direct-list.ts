@@ -17,7 +17,7 @@ import type { LoadedKey } from './version-rows.ts';
 
 const NO_VALUE: Buffer = Buffer.alloc(0);
 
-export interface Answered extends Walked {
+export interface ListResult extends Walked {
   response: RangeResponse | EncodedRange;
 }
 
@@ -73,7 +73,7 @@ export class DirectList implements KeySink {
   }
 
   /** Throws NOT_LOADED if the response needs more rows than were received. */
-  finish(kv: KvState): Answered {
+  finish(kv: KvState): ListResult {
     const { key, rangeEnd, limit } = this.#request;
     const more = limit > 0 && this.#found > limit;
     if (this.#isLate || (this.isCut && !more)) throw NOT_LOADED;

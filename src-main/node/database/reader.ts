@@ -35,7 +35,7 @@ const BEGIN = { text: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY' };
 /** Registers the rows that a read is likely to need. */
 type Hint = (state: LoadedState) => void;
 /** Builds the result. Throws NOT_LOADED if more rows are needed. */
-type Answer<T> = (state: LoadedState) => T;
+type Responder<T> = (state: LoadedState) => T;
 
 class Read<T = unknown> implements Expiring {
   readonly result: Promise<T>;
@@ -48,7 +48,7 @@ class Read<T = unknown> implements Expiring {
   #answer: (state: LoadedState) => void = nothing;
   #reject: (error: unknown) => void = nothing;
 
-  constructor(hint: Hint, answer: Answer<T>, deadlines: Deadlines) {
+  constructor(hint: Hint, answer: Responder<T>, deadlines: Deadlines) {
     this.hint = hint;
     this.#deadlines = deadlines;
     this.result = new Promise((resolve, reject) => {
@@ -122,7 +122,7 @@ export class Reader {
     this.#deps = deps;
   }
 
-  read<T>(hint: Hint, answer: Answer<T>): Promise<T> {
+  read<T>(hint: Hint, answer: Responder<T>): Promise<T> {
     return this.#add(hint, answer).result;
   }
 
@@ -153,7 +153,7 @@ export class Reader {
     return open;
   }
 
-  #add<T>(hint: Hint, answer: Answer<T>): Read<T> {
+  #add<T>(hint: Hint, answer: Responder<T>): Read<T> {
     const read = new Read(hint, answer, this.#deps.deadlines);
     this.#waiting.push(read);
     this.#callers++;

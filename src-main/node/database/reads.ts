@@ -22,7 +22,7 @@ import type { CallContext } from '../rpc/service.ts';
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
 import { bytesOf, idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
-import { type Answered, DirectList, isFiltered, isPlainList } from './direct-list.ts';
+import { DirectList, isFiltered, isPlainList, type ListResult } from './direct-list.ts';
 import { hintRange, hintRequest } from './hints.ts';
 import type { KeyCache } from './key-cache.ts';
 import type { LoadedState } from './loading.ts';
@@ -109,7 +109,7 @@ export class DatabaseReads implements StateReads {
     return this.#writer.finish({ more: false, count: version === null ? 0 : 1 });
   }
 
-  #answer(state: LoadedState, kv: KvState, request: RangeRequest): Answered {
+  #answer(state: LoadedState, kv: KvState, request: RangeRequest): ListResult {
     const header = this.#deps.header(state.head.revision);
     const present = { ...request, revision: 0 };
     this.#writer.begin(header);

@@ -144,7 +144,7 @@ async function expectCleanEnd(
   dataDir: string,
 ): Promise<void> {
   const exit = await endDuring(app, work, seed, 'SIGINT');
-  expect(exit).toMatchObject({ code: 0, stderr: 'Ctrl-C stops it.\n' });
+  expect(exit).toMatchObject({ code: 0, stderr: 'Press Ctrl-C to stop.\n' });
   expect(await nodePids(dataDir)).toEqual([]);
   await expectWhole(await open(dataDir), dataDir, KEYS);
 }
@@ -294,16 +294,12 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
     },
   );
 
-  atMoments(
-    'as it is told to, while it restores, leaves no node running',
-    { count: 2 },
-    async (seed) => {
-      const dataDir = await emptyFolder();
-      const first = await open(dataDir);
-      const work = first.client.call('clusters.createLocal', copyOf(snapshot));
-      await expectCleanEnd(first, work, seed, dataDir);
-    },
-  );
+  atMoments('on request, while it restores, leaves no node running', { count: 2 }, async (seed) => {
+    const dataDir = await emptyFolder();
+    const first = await open(dataDir);
+    const work = first.client.call('clusters.createLocal', copyOf(snapshot));
+    await expectCleanEnd(first, work, seed, dataDir);
+  });
 
   const setting = { mode: 'revision', retention: '5000' } as const;
   const changes = {
@@ -314,7 +310,7 @@ describe.skipIf(!hasEtcd)('an app that ends', () => {
   };
   for (const [name, change] of Object.entries(changes)) {
     atMoments(
-      `as it is told to, while it ${name}, leaves no node running`,
+      `on request, while it ${name}, leaves no node running`,
       { count: 2 },
       async (seed) => {
         const { dataDir, first, clusterId } = await withSingle();

@@ -193,8 +193,9 @@ describe.skipIf(!hasEtcd)('the app over a remote cluster', () => {
     'follows thousands of leases, and reads the keys of those that are looked at',
     inFull,
     async () => {
-      const [cluster] = await client.call('clusters.list', {});
-      const clusterId = cluster?.id ?? '';
+      // The second tier runs this test without the earlier ones, so it adds its own connection.
+      const profile = { name: 'leases', endpoints: [remote.clientUrl] };
+      const { id: clusterId } = await client.call('clusters.addRemote', profile);
       const total = 2_000;
       const batch = 200;
       for (let i = 0; i < total; i += batch) {

@@ -88,7 +88,7 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     await where(isHealthy, 'it is back');
   });
 
-  it('says that the database is away, and when it is back', inFull, async () => {
+  it('reports a database outage and the recovery', inFull, async () => {
     const following = client.open('cluster.overview', { clusterId });
     await until('it is healthy', () => following.items.find(isHealthy));
     await postgres.kill();
@@ -103,7 +103,9 @@ describe.skipIf(!hasPostgres)('the app over nodes on a database', () => {
     expect(JSON.stringify(failed)).toMatch(/database/);
     expect(JSON.stringify(failed)).not.toMatch(/leader|quorum/);
     await postgres.start();
-    const isBack = (o: ClusterOverview) => o.events[0]?.kind === 'database';
+    // The first contact is also a `database` event, so the outage must precede the one that is awaited.
+    const isBack = ({ events }: ClusterOverview) =>
+      events[0]?.kind === 'database' && events.some(({ kind }) => kind === 'noDatabase');
     const back = await until('it is back', () => following.items.find(isBack));
     const told = back.events.filter(({ kind }) => /database/i.test(kind));
     expect(told.slice(0, 2)).toMatchObject([

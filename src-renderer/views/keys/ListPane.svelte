@@ -25,7 +25,7 @@ import type { ListKind, ListMode } from './list/list-mode.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
 import RowMenu from './list/RowMenu.svelte';
 import type { RowCommands } from './list/row-commands.ts';
-import { type RowTarget, scopeOf, scopeOfListed } from './list/row-target.ts';
+import { type RowTarget, scopeOf } from './list/row-target.ts';
 import TreeList from './list/TreeList.svelte';
 import { keysMessages } from './messages.ts';
 import type { KeyFinder } from './search/key-finder.svelte.ts';
@@ -193,8 +193,8 @@ const commands: RowCommands = {
     onleave={focus}
     onkind={(next) => mode.setKind(next)}
     onfind={() => (finder.isOpen ? leaveFind() : find())}
-    onbulk={(action) => onbulk(action, scopeOfListed(pages.listed))}
-    onfile={(action) => (action === 'export' ? onexport(scopeOfListed(pages.listed)) : onimport())}
+    onbulk={(action) => onbulk(action, browser.typedScope())}
+    onfile={(action) => (action === 'export' ? onexport(browser.typedScope()) : onimport())}
   />
   {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
     <Notice tone="warn" testid="keys-stale">

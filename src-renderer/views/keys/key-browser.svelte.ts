@@ -8,6 +8,7 @@ import { OpenKey } from './detail/open-key.svelte.ts';
 import { KeyPages } from './key-pages.svelte.ts';
 import { oneKey, parseListed } from './list/listed.ts';
 import { isWithin, MarkedFolders } from './list/marked-folders.svelte.ts';
+import { scopeOfListed } from './list/row-target.ts';
 
 /** The debounce delay before a typed prefix is listed. */
 export const SEARCH_DELAY_MS = 150;
@@ -73,6 +74,12 @@ export class KeyBrowser {
     clearTimeout(this.#searchTimer);
     this.#searchTimer = undefined;
     void this.#search();
+  }
+
+  /** Returns the scope of the prefix field. It applies a pending edit first, so that no action uses the former prefix. */
+  typedScope(): BulkScope {
+    this.flushSearch();
+    return scopeOfListed(this.pages.listed);
   }
 
   /** Moves the cursor to a row and opens its key, debounced unless `openNow` is set. */

@@ -13,7 +13,6 @@ import { KeyBrowser } from './key-browser.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
 import { ListMode } from './list/list-mode.svelte.ts';
 import { isEveryKey } from './list/listed.ts';
-import { scopeOfListed } from './list/row-target.ts';
 import { OperationsModel } from './operations/operations-model.svelte.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
@@ -205,7 +204,7 @@ export class KeysModel {
   }
 
   get listedScope(): BulkScope {
-    return scopeOfListed(this.browser.pages.listed);
+    return this.browser.typedScope();
   }
 
   /** Opens the transaction builder. An empty draft is prefilled with the open key. */

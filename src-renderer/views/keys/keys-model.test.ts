@@ -41,6 +41,16 @@ test('a route lists a prefix, opens a key, or both', async () => {
   expect(model.browser.opened.key).toEqual(utf8Encode('/b/\0'));
 });
 
+test('a bulk action uses the prefix that was just typed, not the one still listed', async () => {
+  const { model } = setup();
+  await model.go({});
+  model.browser.type('/old/');
+  model.changeMany();
+  expect(model.dialog).toMatchObject({
+    model: { from: '/old/', scope: { kind: 'prefix', prefix: utf8Encode('/old/') } },
+  });
+});
+
 test.each([
   [{ health: 'stopped' }, 'stopped', 'stopped'],
   [{ health: 'noQuorum', upCount: 1 }, 'stale', 'noQuorum'],

@@ -14,6 +14,7 @@ export function operationTitle(
 ): string {
   const { action, kind, undoes, total } = operation;
   const short = (key: Uint8Array) => displayShort(key, maxChars);
+  const prefixText = (prefix: Uint8Array) => (prefix.length === 0 ? '""' : short(prefix));
   if (kind === 'unreadable') return w('unknown', { id: operation.id });
   if (action === null) {
     if (kind === 'import') return total === 0 ? w('importSome') : w('import', { n: total });
@@ -26,7 +27,7 @@ export function operationTitle(
     return w(isRedone ? 'redoOf' : 'undoOf', { what: operationTitle(w, undone, all, maxChars) });
   }
   if (action.kind === 'move' || action.kind === 'copy') {
-    return w(action.kind, { from: short(action.from), to: short(action.to) });
+    return w(action.kind, { from: prefixText(action.from), to: prefixText(action.to) });
   }
   const what = placesText(w, operation, short);
   if (action.kind === 'delete') return w('delete', { what });

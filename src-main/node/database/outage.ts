@@ -3,12 +3,17 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 
 const LONG_MS = 10_000;
+/** How many different reasons are logged per outage. */
+const MAX_REASONS = 8;
 
-/** Tracks database outages. Periodic tasks fail repeatedly during an outage, so only its start and end are logged. */
+/**
+ * Tracks database outages. Periodic tasks fail repeatedly during an outage, so each reason is logged only once. The
+ * first is often just a broken connection, and a later one names the real cause.
+ */
 export class Outage {
   readonly #logger: Logger;
   readonly #clock: Clock;
-  #reason = '';
+  readonly #reasons = new Set<string>();
   #heardAtMs: number;
 
   constructor(logger: Logger, clock: Clock) {
@@ -24,21 +29,23 @@ export class Outage {
 
   /** True if the last periodic query succeeded. */
   get isOver(): boolean {
-    return this.#reason === '';
+    return this.#reasons.size === 0;
   }
 
   failed(error: unknown): void {
     const reason = errorMessage(error);
-    if (this.#reason === '') this.#logger.warn('the database is not responding', { reason });
-    else if (reason !== this.#reason)
-      this.#logger.debug('the database is still not responding', { reason });
-    this.#reason = reason;
+    if (this.#reasons.has(reason) || this.#reasons.size >= MAX_REASONS) return;
+    const message = this.isOver
+      ? 'the database is not responding'
+      : 'the database is still not responding';
+    this.#logger.warn(message, { reason });
+    this.#reasons.add(reason);
   }
 
   /** Records a successful query. */
   over(): void {
     this.#heardAtMs = this.#clock.nowMs();
-    if (this.#reason !== '') this.#logger.info('the database is responding again');
-    this.#reason = '';
+    if (!this.isOver) this.#logger.info('the database is responding again');
+    this.#reasons.clear();
   }
 }

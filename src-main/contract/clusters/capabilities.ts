@@ -10,6 +10,12 @@ export type Capability =
   | 'watch'
   | 'leases'
   | 'users'
+  /** The size of the database and what fills it can be shown. */
+  | 'usage'
+  /** The data can change while it is shown: leases expire, and members have a health. */
+  | 'live'
+  /** The keys are read from a snapshot file, which the summary's `snapshot` describes. */
+  | 'snapshot'
   /** Compaction, defragmentation, alarms and snapshots. */
   | 'maintenance'
   /** Members can be added, removed and promoted. */
@@ -38,10 +44,15 @@ const ETCD_API: readonly Capability[] = [
   'watch',
   'leases',
   'users',
+  'usage',
+  'live',
   'maintenance',
 ];
 
+const SNAPSHOT: readonly Capability[] = ['history', 'leases', 'usage', 'snapshot'];
+
 export function capabilitiesOf({ kind, engine, store }: ConnectionType): readonly Capability[] {
+  if (kind === 'snapshot') return SNAPSHOT;
   const capabilities = [...ETCD_API];
   if (kind === 'local') capabilities.push('processes');
   if (engine === 'database' || store === 'database') capabilities.push('database');

@@ -1,8 +1,9 @@
 import type { ContractError } from '../errors.ts';
+import type { SnapshotInfo } from '../snapshots/info.ts';
 import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
 
-export type ClusterKind = 'local' | 'remote';
+export type ClusterKind = 'local' | 'remote' | 'snapshot';
 
 export type ClusterHealth =
   | 'healthy'
@@ -67,6 +68,8 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   replacement?: ClusterReplacement | undefined;
   /** Set while one of the addresses is not used because a member of another cluster responds there. */
   wrongCluster?: ContractError | undefined;
+  /** Opened snapshots only. */
+  snapshot?: SnapshotInfo | undefined;
 }
 
 /** All addresses of a connection have started to report a new cluster ID. Both IDs are in hex. */

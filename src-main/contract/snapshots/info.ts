@@ -1,0 +1,44 @@
+// Describes an opened snapshot. This file does not load zod, so the renderer may import its values.
+
+export type ArchiveFormat = 'gz' | 'zip' | 'tar' | 'tar.gz';
+
+/** A database that was copied from a data folder has no checksum. */
+export type ChecksumState = 'checking' | 'verified' | 'mismatch' | 'absent';
+
+/** The parts of a file that cannot be read. Keys may be missing, outdated, or shown although they were deleted. */
+export interface SnapshotDamage {
+  /** The number of bytes that are missing from the end of a truncated file; 0 if it has its full length. */
+  missingBytes: number;
+  /** The number of pages and rows that were skipped. */
+  skipped: number;
+}
+
+export interface SnapshotInfo {
+  /** The absolute path of the file, or only its name if it was uploaded from a browser. */
+  path: string;
+  fileBytes: number;
+  modifiedMs: number;
+  /** Null if the file is not an archive. */
+  archive: ArchiveFormat | null;
+  /** The size of the database, after unpacking. */
+  databaseBytes: number;
+  revision: number;
+  /** History before this revision is not in the file. 0 if the store was never compacted. */
+  compactRevision: number;
+  keys: number;
+  /** The number of retained versions, including deletions. */
+  versions: number;
+  leases: number;
+  /** The cluster version, such as 3.5; null if the file does not record it. */
+  etcdVersion: string | null;
+  /** The names of the members of the cluster that wrote the file. */
+  members: string[];
+  checksum: ChecksumState;
+  /** Null if every page was readable. */
+  damage: SnapshotDamage | null;
+}
+
+/** Returns true if the keys may differ from those that the cluster had, so that a comparison can be wrong. */
+export function isUnreliable(snapshot: SnapshotInfo | undefined): boolean {
+  return snapshot !== undefined && (snapshot.damage !== null || snapshot.checksum === 'mismatch');
+}

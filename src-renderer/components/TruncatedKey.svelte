@@ -1,49 +1,67 @@
 <script lang="ts">
+import { type KeyContext, layoutKey, runsOf, type Span } from '../lib/key-parts.ts';
 import ExactText from './ExactText.svelte';
 
-interface Props {
-  /** The key, as returned by `displayBytes`. */
+interface Props extends KeyContext {
+  /** The key, as returned by `displayBytes`. The other texts have the same form. */
   shown: string;
-  /** A prefix in display form, which is dimmed if the key starts with it. */
-  prefix?: string;
+  /** Ranges of `shown` to highlight. */
+  marks?: readonly Span[] | undefined;
 }
 
-/** Shows a key on one line, truncated in the middle if it does not fit. */
-const { shown, prefix = '' }: Props = $props();
-
-/** Long keys usually differ at the end, so this many characters stay visible when a key is truncated. */
-const TAIL_CHARS = 12;
-const LONG_CHARS = 28;
-
-const dimmed = $derived(
-  shown.startsWith(prefix) && shown.length > prefix.length ? prefix.length : 0,
-);
-const cut = $derived.by(() => {
-  if (shown.length <= LONG_CHARS) return shown.length;
-  const at = Math.max(dimmed, shown.length - TAIL_CHARS);
-  // Do not split a surrogate pair.
-  return /[\uDC00-\uDFFF]/.test(shown.charAt(at)) ? at - 1 : at;
-});
+/** Shows a key on one line of a list. If it does not fit, the parts that it shares with its neighbours go first. */
+const { shown, prefix, above, below, marks = [] }: Props = $props();
+const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, below }));
 </script>
 
 <span class="mono name"
-  ><span class="ell"
-    >{#if dimmed > 0}<span class="faint"><ExactText {shown} to={dimmed} /></span>{/if}<ExactText
-      {shown}
-      from={dimmed}
-      to={cut}
-    /></span
-  >{#if cut < shown.length}<span class="tail"><ExactText {shown} from={cut} /></span>{/if}</span
+  >{#if omitted > 0}<span class="omitted"><ExactText {shown} to={omitted} /></span
+    >{/if}{#each parts as part, index (index)}<span
+      class="ell {part.kind}"
+      class:faint={part.to <= dimmed}
+      style:min-width="{part.minChars}ch"
+      ><bdi dir="ltr"
+        >{#each runsOf(part, dimmed, marks) as { from, to, style }, run (run)}{#if style === 'marked'}<mark
+              ><ExactText {shown} {from} {to} /></mark
+            >{:else}<span class:faint={style === 'dimmed'}><ExactText {shown} {from} {to} /></span
+            >{/if}{/each}</bdi
+      ></span
+    >{/each}</span
 >
 
 <style>
   .name {
+    position: relative;
     display: flex;
     min-width: 0;
     overflow: hidden;
+  }
+  .name > span {
     white-space: pre;
   }
+  /* Screen readers still get the complete key. */
+  .omitted {
+    position: absolute;
+    width: 1px;
+    height: 1px;
+    overflow: hidden;
+    opacity: 0;
+  }
+  /* The factors are so far apart that a part shrinks only after the previous kind has reached its minimum. */
+  .shared {
+    flex-shrink: 1000000000000;
+  }
+  .distinct {
+    flex-shrink: 1000000;
+  }
+  /* Puts the ellipsis at the start. */
+  .shared,
   .tail {
-    flex: none;
+    direction: rtl;
+  }
+  mark {
+    border-radius: 2px;
+    background: var(--warn-soft);
+    color: var(--fg-1);
   }
 </style>

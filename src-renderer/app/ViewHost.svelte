@@ -7,6 +7,7 @@ import Button from '../components/Button.svelte';
 import CopyButton from '../components/CopyButton.svelte';
 import EmptyState from '../components/EmptyState.svelte';
 import Skeleton from '../components/Skeleton.svelte';
+import { setAccess } from '../lib/access.svelte.ts';
 import { setVia, useMessages, useT } from '../lib/context.ts';
 import type { ViewParams, ViewProps } from '../lib/view.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
@@ -26,6 +27,7 @@ const { app, cluster, view, overview, params }: Props = $props();
 const t = useT();
 const w = useMessages(aboutAppMessages);
 setVia(() => cluster?.via);
+setAccess(() => ({ client: app.client, cluster }));
 
 const MAX_MESSAGE_CHARS = 2_000;
 const MAX_STACK_CHARS = 10_000;

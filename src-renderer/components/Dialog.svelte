@@ -7,6 +7,8 @@ interface Props {
   title: string;
   /** One sentence under the title. */
   intro?: string | undefined;
+  /** Shown beside the title: what the dialog acts on. */
+  subject?: Snippet | undefined;
   width?: string | undefined;
   /** Ignores Esc and clicks outside, while an operation runs that cannot be cancelled. */
   locked?: boolean | undefined;
@@ -23,6 +25,7 @@ const {
   open,
   title,
   intro,
+  subject,
   width = '560px',
   locked = false,
   isLeft = false,
@@ -118,7 +121,7 @@ function onmousedown(event: MouseEvent): void {
 <dialog
   bind:this={element}
   aria-labelledby="{id}-title"
-  aria-describedby={intro ? `${id}-intro` : undefined}
+  aria-describedby={[subject && `${id}-subject`, intro && `${id}-intro`].filter(Boolean).join(' ') || undefined}
   data-testid={testid}
   style:width
   {oncancel}
@@ -126,7 +129,10 @@ function onmousedown(event: MouseEvent): void {
 >
   {#if open}
     <header>
-      <h2 id="{id}-title">{title}</h2>
+      <div class="top">
+        <h2 id="{id}-title">{title}</h2>
+        {#if subject}<div class="subject" id="{id}-subject">{@render subject()}</div>{/if}
+      </div>
       {#if intro}<p id="{id}-intro">{intro}</p>{/if}
     </header>
     <div class="body">{@render children()}</div>
@@ -157,6 +163,19 @@ function onmousedown(event: MouseEvent): void {
   header {
     padding: var(--s-4) var(--s-5) var(--s-3);
     flex: none;
+  }
+  .top {
+    display: flex;
+    align-items: flex-start;
+    justify-content: space-between;
+    gap: var(--s-4);
+  }
+  .subject {
+    display: flex;
+    align-items: center;
+    gap: var(--s-1);
+    flex: none;
+    max-width: 50%;
   }
   h2 {
     font-size: var(--text-lg);

@@ -1,6 +1,6 @@
 import { createContext, getContext, setContext } from 'svelte';
 import type { AppInfo } from '../../src-main/contract/app/app.ts';
-import type { Reach } from '../../src-main/contract/clusters/summary.ts';
+import type { ClusterSummary, Reach } from '../../src-main/contract/clusters/summary.ts';
 import type { Shell } from './code/command.ts';
 import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
@@ -41,6 +41,8 @@ export interface FirstSteps {
 
 /** The services that every component can use without a prop. */
 export interface AppContext {
+  /** The cluster of the pane that the component is in. */
+  readonly cluster: ClusterSummary | null;
   /** Null until the main process has responded. */
   readonly info: AppInfo | null;
   readonly i18n: I18n;

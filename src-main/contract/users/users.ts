@@ -30,6 +30,12 @@ export const USER_CALLS = {
     effect: 'read',
     needs: 'users',
   },
+  /** Returns null if authentication is disabled or the connection has no user. */
+  'users.current': {
+    input: inCluster({}),
+    output: gives<CurrentUser | null>(),
+    effect: 'read',
+  },
   /** Logs the app in as this user. Throws Unauthenticated, and then keeps the previous login. */
   'users.logIn': {
     input: inCluster({ name, password }),
@@ -127,6 +133,14 @@ export const USER_CALLS = {
     needs: 'users',
   },
 } as const satisfies Calls;
+
+export interface CurrentUser {
+  name: string;
+  roles: string[];
+  isRoot: boolean;
+  /** The permissions of all the user's roles; empty for root. */
+  permissions: Permission[];
+}
 
 export interface UserTable {
   /** Authentication is enabled. */

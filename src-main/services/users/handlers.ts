@@ -2,10 +2,11 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { removeRole, setRole } from './role-changes.ts';
 import { addUser, removeUser, setRoles } from './user-changes.ts';
-import { userTable } from './users.ts';
+import { currentUser, userTable } from './users.ts';
 
 /** The calls that also change the app's own login are in clusters/handlers.ts. */
-type Names = `users.${'table' | 'add' | 'setRoles' | 'remove' | 'setRole' | 'removeRole'}`;
+type Names =
+  `users.${'table' | 'current' | 'add' | 'setRoles' | 'remove' | 'setRole' | 'removeRole'}`;
 
 export function userHandlers(
   cluster: ClusterLookup<{ etcd: EtcdConnection; user: string | null }>,
@@ -14,6 +15,7 @@ export function userHandlers(
   return {
     calls: {
       'users.table': (input) => userTable(etcd(input), cluster(input).user),
+      'users.current': (input) => currentUser(etcd(input), cluster(input).user),
       'users.add': (input) => done(addUser(etcd(input), input)),
       'users.setRoles': (input) => done(setRoles(etcd(input), input)),
       'users.remove': (input) => done(removeUser(etcd(input), input.name, cluster(input).user)),

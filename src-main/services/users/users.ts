@@ -1,7 +1,7 @@
 /** Reads users, roles and whether authentication is enabled. */
 import { CodedError, errorMessage } from '../../base/errors.ts';
-import type { Right } from '../../contract/users/rights.ts';
-import type { Permission, UserTable } from '../../contract/users/users.ts';
+import { type Right, ROOT } from '../../contract/users/rights.ts';
+import type { CurrentUser, Permission, UserTable } from '../../contract/users/users.ts';
 import {
   AuthRoleListRequest,
   AuthService,
@@ -46,6 +46,19 @@ export async function userTable(etcd: EtcdConnection, me: string | null): Promis
     const roles = await inBatches(own.roles, (name) => findRole(etcd, name));
     return { ...table, isPartial: true, users: [own], roles };
   }
+}
+
+/** Returns the roles and permissions of the connection's own user, which etcd lets every user read. */
+export async function currentUser(
+  etcd: EtcdConnection,
+  name: string | null,
+): Promise<CurrentUser | null> {
+  if (name === null || !(await isEnabled(etcd))) return null;
+  const user = await findUser(etcd, name);
+  if (user === null) return null;
+  const isRoot = user.roles.includes(ROOT);
+  const roles = isRoot ? [] : await inBatches(user.roles, (role) => findRole(etcd, role));
+  return { ...user, isRoot, permissions: roles.flatMap((role) => role.permissions) };
 }
 
 /** Returns whether authentication is enabled. etcd 3.4 has no AuthStatus, but its login error reveals the state. */

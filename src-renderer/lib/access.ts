@@ -1,0 +1,80 @@
+// Decides which keys a set of permissions covers, the way etcd does: adjacent and overlapping ranges add up.
+import type { Permission } from '../../src-main/contract/users/users.ts';
+import { compareBytes, prefixRangeEnd } from './bytes.ts';
+
+/** A single key, or all keys that start with `key`. */
+export interface KeyPlace {
+  key: Uint8Array;
+  isPrefix: boolean;
+}
+
+/** The half-open range [start, end). A null end has no upper bound. */
+export interface Span {
+  start: Uint8Array;
+  end: Uint8Array | null;
+}
+
+const FIRST_KEY = Uint8Array.of(0);
+
+function toSpan(key: Uint8Array, rangeEnd: Uint8Array): Span {
+  const start = key.length === 0 ? FIRST_KEY : key;
+  if (rangeEnd.length === 1 && rangeEnd[0] === 0) return { start, end: null };
+  if (rangeEnd.length > 0) return { start, end: rangeEnd };
+  const end = new Uint8Array(key.length + 1);
+  end.set(key);
+  return { start, end };
+}
+
+export function spanOf({ key, isPrefix }: KeyPlace): Span {
+  return toSpan(key, isPrefix ? prefixRangeEnd(key) : new Uint8Array());
+}
+
+function endsBefore(a: Span['end'], b: Span['end']): boolean {
+  return a !== null && (b === null || compareBytes(a, b) < 0);
+}
+
+/** Returns the disjoint ranges in which the permissions grant `right`, in key order. */
+export function spansWith(permissions: readonly Permission[], right: 'read' | 'write'): Span[] {
+  const sorted = permissions
+    .filter((one) => one.right === right || one.right === 'both')
+    .map(({ key, rangeEnd }) => toSpan(key, rangeEnd))
+    .sort((a, b) => compareBytes(a.start, b.start));
+  const merged: Span[] = [];
+  for (const span of sorted) {
+    const last = merged.at(-1);
+    if (last === undefined || endsBefore(last.end, span.start)) merged.push(span);
+    else if (endsBefore(last.end, span.end)) last.end = span.end;
+  }
+  return merged;
+}
+
+/** Returns the ranges that are in both lists. */
+export function intersect(first: readonly Span[], second: readonly Span[]): Span[] {
+  return first
+    .flatMap((a) =>
+      second.map((b) => ({
+        start: compareBytes(a.start, b.start) < 0 ? b.start : a.start,
+        end: endsBefore(a.end, b.end) ? a.end : b.end,
+      })),
+    )
+    .filter(({ start, end }) => endsBefore(start, end));
+}
+
+/** Returns whether the spans, which must be merged, cover all of `wanted`. */
+export function contains(spans: readonly Span[], wanted: Span): boolean {
+  return spans.some(
+    ({ start, end }) => compareBytes(start, wanted.start) <= 0 && !endsBefore(end, wanted.end),
+  );
+}
+
+/** Returns places that can be read in full: one for each permission, prefixes first, without nested ones. */
+export function readablePlaces(permissions: readonly Permission[]): KeyPlace[] {
+  const spans = spansWith(permissions, 'read');
+  const places = permissions
+    .filter(({ right }) => right !== 'write')
+    .map(({ key }) => ({ key, isPrefix: contains(spans, spanOf({ key, isPrefix: true })) }))
+    .sort((a, b) => Number(b.isPrefix) - Number(a.isPrefix) || compareBytes(a.key, b.key));
+  return places.filter(
+    (place, i) => !contains(places.slice(0, i).map(spanOf), spanOf(place)) && place.key.length > 0,
+  );
+}

@@ -30,8 +30,8 @@ export interface WatchOptions {
 export type WatchReport =
   /** The stream is open. Events from `nextRevision` on follow. */
   | { kind: 'opened'; revision: number; nextRevision: number; endpoint: string }
-  /** Events arrive in revision order, each exactly once. */
-  | { kind: 'events'; events: Event[] }
+  /** Events arrive in revision order, each exactly once. After a fragment, the last revision may have more events. */
+  | { kind: 'events'; events: Event[]; isFragment: boolean }
   | { kind: 'reconnecting'; nextRevision: number; error: RemoteError }
   /** Events before this revision are lost. The watch resumes at this revision. */
   | { kind: 'compacted'; compactRevision: number }
@@ -223,7 +223,7 @@ export class WatchSubscription implements Disposable {
     }
     // Only the last fragment of a response is guaranteed to complete a revision.
     if (!isFragment && this.#deliveredOfNext > 0) this.#advance(this.#nextRevision + 1);
-    if (events.length > 0) this.#onReport({ kind: 'events', events });
+    if (events.length > 0) this.#onReport({ kind: 'events', events, isFragment });
   }
 
   #advance(nextRevision: number): void {

@@ -1,0 +1,105 @@
+/** The types of the usage scan, which measures all retained versions. The renderer can load this file. */
+
+export interface ScanProgress {
+  /** keys: listing the current keys. values: reading what the last compaction kept. history: replaying the rest. */
+  phase: 'keys' | 'values' | 'history';
+  /** Keys, or revisions in the history phase. */
+  done: number;
+  total: number;
+  bytesRead: number;
+}
+
+/** Sizes count the bytes of keys and values, without the storage engine's overhead. */
+export interface UsageTotals {
+  /** The number of keys that exist. */
+  keys: number;
+  /** The number of retained versions, including tombstones. */
+  versions: number;
+  currentBytes: number;
+  /** Replaced versions, and all versions of deleted keys. Compaction removes these. */
+  historyBytes: number;
+  /** Puts and deletions since the compact revision. */
+  writes: number;
+  /** The writes in the period that the app observed; see `UsageScan.observedMs`. */
+  observedWrites: number;
+}
+
+export interface UsageEntry extends UsageTotals {
+  /** A prefix including its slash, or a complete key. */
+  key: Uint8Array;
+  isFolder: boolean;
+  /** The key, or every key with this prefix, has been deleted. */
+  isDeleted: boolean;
+  /** The newest revision that stored a value here, at which a deleted key can be read. */
+  lastPutRevision: number;
+}
+
+export const USAGE_ORDERS = ['bytes', 'writes', 'rate'] as const;
+export type UsageOrder = (typeof USAGE_ORDERS)[number];
+
+/** The four parts add up to `totalBytes`. */
+export interface FileSplit {
+  member: string;
+  totalBytes: number;
+  currentBytes: number;
+  historyBytes: number;
+  /** In use, but neither keys nor values: record headers, indexes, partly filled pages, leases and users. */
+  overheadBytes: number;
+  freeBytes: number;
+}
+
+export interface UsageScan {
+  /** The scanned prefix; empty for all keys. */
+  prefix: Uint8Array;
+  revision: number;
+  compactRevision: number;
+  atMs: number;
+  /** The period of `observedWrites`. null if the app has not monitored the cluster, because etcd stores no times. */
+  observedMs: number | null;
+  totals: UsageTotals;
+  /** null if only a prefix was scanned, the size is unknown, or a SQL database compresses the values. */
+  file: FileSplit | null;
+  /** Small entries were dropped to bound memory, so an entry may be this many bytes larger than reported. */
+  maxErrorBytes: number;
+}
+
+export interface UsageReport {
+  scan: UsageScan;
+  /** The requested prefix, extended through folders that have only one subfolder. */
+  prefix: Uint8Array;
+  totals: UsageTotals;
+  /** The top folders and keys directly below the prefix. */
+  children: UsageEntry[];
+  /** The remainder, so that the children add up to `totals`. */
+  others: UsageTotals;
+  /** The top single keys at any depth below the prefix. */
+  topKeys: UsageEntry[];
+}
+
+/** What a scan would read. */
+export interface UsagePlan {
+  keys: number;
+  /** The number of revisions since the last compaction. */
+  revisions: number;
+  /** The bytes in use, which limit what is read. null if unknown. */
+  maxBytes: number | null;
+  /** null if the scan is not paced. */
+  bytesPerSecond: number | null;
+  /** The history is so long that replaying it puts a noticeable load on etcd. */
+  isHeavy: boolean;
+}
+
+export function retainedBytes({ currentBytes, historyBytes }: UsageTotals): number {
+  return currentBytes + historyBytes;
+}
+
+/** Returns the number by which an order ranks. */
+export function rankedValue(totals: UsageTotals, order: UsageOrder): number {
+  if (order === 'bytes') return retainedBytes(totals);
+  return order === 'writes' ? totals.writes : totals.observedWrites;
+}
+
+/** Returns writes per minute, or null without an observed period. */
+export function writesPerMinute(totals: UsageTotals, { observedMs }: UsageScan): number | null {
+  return observedMs === null ? null : (totals.observedWrites * 60_000) / observedMs;
+}

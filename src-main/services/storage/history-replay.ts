@@ -1,0 +1,113 @@
+/**
+ * Replays a span of revisions through watches. etcd serves a watch that is catching up 1,000 revisions per round, and
+ * reads all newer history in every round. A long span is therefore divided among several watches, which share rounds.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { storageMessage } from '../../messages/storage.ts';
+import type { Event } from '../../proto/etcd/kv.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { clusterReplaced } from '../../remote/errors.ts';
+import { type WatchReport, WatchSubscription } from '../../remote/watch.ts';
+import { failure } from '../shared/errors.ts';
+
+const MIN_REVISIONS_PER_WATCH = 4_000;
+const MAX_WATCHES = 16;
+const STALL_TIMEOUT_MS = 60_000;
+
+export interface Replay {
+  key: Buffer;
+  rangeEnd: Buffer;
+  first: number;
+  /** The range must have an event at this revision, because that event ends the replay. */
+  last: number;
+  clock: Clock;
+  signal: AbortSignal;
+  /** Receives each event once, in no particular order. Returns how many milliseconds to pause. */
+  onEvents(events: readonly Event[], revisionsDone: number): number;
+}
+
+/** The revisions of one watch. Those before `next` have been delivered. */
+interface Segment {
+  next: number;
+  last: number;
+}
+
+/** Resolves when all events have been delivered. Throws Compacted if a compaction overtakes the replay. */
+export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promise<void> {
+  const { key, rangeEnd, clock, signal } = replay;
+  signal.throwIfAborted();
+  if (replay.last < replay.first) return;
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const watches = new Map<Segment, WatchSubscription>();
+  let revisionsDone = 0;
+  let cancelTimer = () => {};
+
+  const awaitEvents = () => {
+    for (const watch of watches.values()) watch.resume();
+    cancelTimer = clock.setTimer(STALL_TIMEOUT_MS, () => reject(stalled()));
+  };
+  const onEvents = (segment: Segment, events: readonly Event[], isFragment: boolean) => {
+    const newest = events.at(-1)?.kv?.modRevision ?? 0;
+    // A fragment may end in the middle of a revision.
+    const next = Math.min(segment.last + 1, isFragment ? newest : newest + 1);
+    revisionsDone += next - segment.next;
+    segment.next = next;
+    const own = events.filter(({ kv }) => (kv?.modRevision ?? 0) <= segment.last);
+    const pauseMs = replay.onEvents(own, revisionsDone);
+    if (next > segment.last) {
+      watches.get(segment)?.dispose();
+      watches.delete(segment);
+    }
+    cancelTimer();
+    if (watches.size === 0) return resolve();
+    if (pauseMs <= 0) return awaitEvents();
+    for (const watch of watches.values()) watch.pause();
+    cancelTimer = clock.setTimer(pauseMs, awaitEvents);
+  };
+  const onReport = (segment: Segment, report: WatchReport) => {
+    try {
+      if (report.kind === 'events') onEvents(segment, report.events, report.isFragment);
+      else throwIfBroken(report);
+    } catch (error) {
+      reject(error);
+    }
+  };
+  const onAbort = () => reject(signal.reason);
+
+  signal.addEventListener('abort', onAbort);
+  try {
+    for (const segment of segmentsOf(replay)) {
+      const options = { key, rangeEnd, startRevision: segment.next, prevKv: false };
+      const listener = (report: WatchReport) => onReport(segment, report);
+      watches.set(segment, new WatchSubscription(etcd, options, listener, clock));
+    }
+    awaitEvents();
+    await promise;
+  } finally {
+    signal.removeEventListener('abort', onAbort);
+    cancelTimer();
+    for (const watch of watches.values()) watch.dispose();
+  }
+}
+
+function segmentsOf({ first, last }: Replay): Segment[] {
+  const size = Math.max(MIN_REVISIONS_PER_WATCH, Math.ceil((last - first + 1) / MAX_WATCHES));
+  const segments: Segment[] = [];
+  for (let next = first; next <= last; next += size) {
+    segments.push({ next, last: Math.min(last, next + size - 1) });
+  }
+  return segments;
+}
+
+function throwIfBroken(report: WatchReport): void {
+  if (report.kind === 'replaced') throw clusterReplaced();
+  if (report.kind === 'compacted')
+    throw failure('Compacted', storageMessage('scanCompacted', { n: 1 }));
+  if (report.kind === 'failed')
+    throw failure('Unavailable', storageMessage('replayFailed', { reason: report.error }));
+}
+
+function stalled(): Error {
+  const text = storageMessage('scanStalled', { seconds: STALL_TIMEOUT_MS / 1_000 });
+  return failure('Timeout', text, storageMessage('scanSnapshot'));
+}

@@ -1,0 +1,210 @@
+/**
+ * Reads every version that a store retains, each value once. etcd has no call for that, so the scan has three phases:
+ * it lists the current keys, reads the versions that survived the last compaction, and replays the history since.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
+import type { ScanProgress } from '../../contract/storage/usage.ts';
+import { storageMessage } from '../../messages/storage.ts';
+import { Event_EventType, type KeyValue } from '../../proto/etcd/kv.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { replayDeletions } from '../keys/deletion-replay.ts';
+import { historyBounds } from '../keys/history-bounds.ts';
+import { listedRange } from '../keys/key-list.ts';
+import { scanPages } from '../keys/paged-scan.ts';
+import { failure } from '../shared/errors.ts';
+import { CurrentRevisions } from './current-revisions.ts';
+import { replayHistory } from './history-replay.ts';
+
+/** The read rate of a paced scan. */
+export const PACE_BYTES_PER_SECOND = 32 * 1024 * 1024;
+/** A row costs the server more than its bytes, so the pace counts it as this much larger. */
+const ROW_COST_BYTES = 256;
+/** Shorter pauses are deferred, because timers are too coarse for them. */
+const MIN_PAUSE_MS = 10;
+const MAX_ATTEMPTS = 3;
+/** The revision of an empty store, which has no event. */
+const EMPTY_REVISION = 1;
+
+export interface RetainedVersion {
+  /** Both buffers are views into a whole response. Copy them to keep them. */
+  key: Buffer;
+  /** Empty for a deletion. */
+  value: Buffer;
+  revision: number;
+  /** The version is the tombstone of a deletion. */
+  isDeletion: boolean;
+  /** The version is the key's value at the scan's revision. */
+  isCurrent: boolean;
+  /** The key does not exist at the scan's revision. */
+  isKeyDeleted: boolean;
+}
+
+/** The scanned history. Versions after `compactRevision` are the writes of that period. */
+export interface ScanBounds {
+  /** 0 if the store was never compacted. */
+  compactRevision: number;
+  revision: number;
+}
+
+export interface VersionCollector {
+  /** Receives each version once, in no particular order. */
+  add(version: RetainedVersion): void;
+}
+
+export interface VersionScanOptions {
+  /** Empty for all keys. */
+  prefix: Uint8Array;
+  /** Limits the read rate, to protect a live cluster. */
+  isPaced: boolean;
+  clock: Clock;
+  signal: AbortSignal;
+  /** Called for every response. */
+  onProgress?: (progress: ScanProgress) => void;
+}
+
+/** Returns the filled collector. If a compaction overtakes the scan, it starts again with a new collector. */
+export async function scanVersions<Collector extends VersionCollector>(
+  etcd: EtcdConnection,
+  options: VersionScanOptions,
+  createCollector: (bounds: ScanBounds) => Collector,
+): Promise<ScanBounds & { collector: Collector }> {
+  const { prefix, signal } = options;
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    try {
+      const { compactedAt, newest } = await historyBounds(etcd, null, { signal }, prefix);
+      const bounds = { compactRevision: compactedAt, revision: newest };
+      const collector = createCollector(bounds);
+      await new VersionScan(etcd, options, bounds, collector).run();
+      return { ...bounds, collector };
+    } catch (error) {
+      if (!(error instanceof CodedError) || error.code !== 'Compacted') throw explained(error);
+    }
+  }
+  const text = storageMessage('scanCompacted', { n: MAX_ATTEMPTS });
+  throw failure('Compacted', text, storageMessage('scanSnapshot'));
+}
+
+/** Adds the next step to a permission error. */
+export function explained(error: unknown): unknown {
+  if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') return error;
+  return failure('PermissionDenied', storageMessage('scanDenied'), storageMessage('scanPrefix'));
+}
+
+class VersionScan {
+  readonly #etcd: EtcdConnection;
+  readonly #options: VersionScanOptions;
+  readonly #bounds: ScanBounds;
+  readonly #collector: VersionCollector;
+  readonly #current = new CurrentRevisions();
+  #newestPut = 0;
+  #bytesRead = 0;
+  /** The time at which the pace allows the next read. */
+  #dueAtMs = 0;
+
+  constructor(
+    etcd: EtcdConnection,
+    options: VersionScanOptions,
+    bounds: ScanBounds,
+    collector: VersionCollector,
+  ) {
+    this.#etcd = etcd;
+    this.#options = options;
+    this.#bounds = bounds;
+    this.#collector = collector;
+  }
+
+  async run(): Promise<void> {
+    const { compactRevision, revision } = this.#bounds;
+    await this.#readPages('keys', revision, ({ key, modRevision }) => {
+      this.#current.set(key, modRevision);
+      this.#newestPut = Math.max(this.#newestPut, modRevision);
+    });
+    if (compactRevision > 0) {
+      await this.#readPages('values', compactRevision, (row) => this.#collect(row, false));
+    }
+    await this.#replay(Math.max(compactRevision, EMPTY_REVISION) + 1);
+  }
+
+  async #readPages(
+    phase: 'keys' | 'values',
+    revision: number,
+    onRow: (row: KeyValue) => void,
+  ): Promise<void> {
+    const { prefix, signal, clock } = this.#options;
+    const range = { prefix, keysOnly: phase === 'keys', revision, mayMix: false };
+    let done = 0;
+    for await (const { rows, remaining } of scanPages(this.#etcd, range, signal)) {
+      for (const row of rows) onRow(row);
+      const pauseMs = this.#account(rows, phase, done + rows.length, done + remaining);
+      done += rows.length;
+      if (pauseMs > 0) await sleep(pauseMs, clock);
+      signal.throwIfAborted();
+    }
+  }
+
+  async #replay(first: number): Promise<void> {
+    if (first > this.#bounds.revision) return;
+    const { prefix, signal, clock } = this.#options;
+    const { key, end: rangeEnd } = listedRange({ prefix });
+    const last = await this.#lastChange(key, rangeEnd, first);
+    await replayHistory(this.#etcd, {
+      ...{ key, rangeEnd, first, last, clock, signal },
+      onEvents: (events, revisionsDone) => {
+        const rows: KeyValue[] = [];
+        for (const { kv, type } of events) {
+          if (kv === undefined) continue;
+          this.#collect(kv, type === Event_EventType.DELETE);
+          rows.push(kv);
+        }
+        return this.#account(rows, 'history', revisionsDone, last - first + 1);
+      },
+    });
+  }
+
+  /** Returns the revision of the last change in the range: the newest put, or a deletion after it. */
+  async #lastChange(key: Buffer, rangeEnd: Buffer, first: number): Promise<number> {
+    const { prefix, signal, clock } = this.#options;
+    const { revision } = this.#bounds;
+    // Every revision changes some key.
+    if (prefix.length === 0 || this.#newestPut === revision) return revision;
+    let last = Math.max(this.#newestPut, first - 1);
+    const onDeletion = ({ modRevision }: KeyValue) => {
+      if (modRevision <= revision) last = Math.max(last, modRevision);
+    };
+    const range = { key, rangeEnd, after: last };
+    await replayDeletions(this.#etcd, range, onDeletion, { signal }, clock);
+    return last;
+  }
+
+  #collect({ key, value, modRevision }: KeyValue, isDeletion: boolean): void {
+    const current = this.#current.get(key);
+    this.#collector.add({
+      key,
+      value,
+      revision: modRevision,
+      isDeletion,
+      isCurrent: current === modRevision,
+      isKeyDeleted: current === 0,
+    });
+  }
+
+  /** Reports progress, and returns how many milliseconds to pause before the next read. */
+  #account(
+    rows: readonly KeyValue[],
+    phase: ScanProgress['phase'],
+    done: number,
+    total: number,
+  ): number {
+    const { isPaced, clock, onProgress } = this.#options;
+    const bytes = rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    this.#bytesRead += bytes;
+    onProgress?.({ phase, done, total, bytesRead: this.#bytesRead });
+    if (!isPaced) return 0;
+    const nowMs = clock.nowMs();
+    const costMs = (1_000 * (bytes + rows.length * ROW_COST_BYTES)) / PACE_BYTES_PER_SECOND;
+    // The time spent waiting for this response counts, but earlier idle time earns no burst.
+    this.#dueAtMs = Math.max(this.#dueAtMs + costMs, nowMs);
+    return this.#dueAtMs - nowMs < MIN_PAUSE_MS ? 0 : this.#dueAtMs - nowMs;
+  }
+}

@@ -37,7 +37,11 @@ export async function replayHistory(etcd: EtcdConnection, replay: Replay): Promi
   const { key, rangeEnd, clock, signal } = replay;
   signal.throwIfAborted();
   if (replay.last < replay.first) return;
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  let resolve: () => void;
+  let reject: (error: unknown) => void;
+  const promise = new Promise<void>((...settlers) => {
+    [resolve, reject] = settlers;
+  });
   const watches = new Map<Segment, WatchSubscription>();
   let revisionsDone = 0;
   let cancelTimer = () => {};

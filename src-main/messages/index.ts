@@ -6,6 +6,7 @@ import { featuresMessage } from './features.ts';
 import { keysMessage } from './keys.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
+import { storageMessage } from './storage.ts';
 import { supervisorMessage } from './supervisor.ts';
 import { tunnelMessage } from './tunnels.ts';
 
@@ -18,6 +19,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...keysMessage.templates,
   ...remoteMessage.templates,
   ...rendererMessage.templates,
+  ...storageMessage.templates,
   ...supervisorMessage.templates,
   ...tunnelMessage.templates,
 };

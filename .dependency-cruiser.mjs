@@ -100,7 +100,7 @@ const LAYERS = {
     ['notes/experiments', 'raft/scenarios'],
     ['clusters/*'],
     ['clusters/secrets'],
-    ['database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
+    ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
     ['keys/*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
     ['overview/*', 'session/*'],
     ['shared/*'],

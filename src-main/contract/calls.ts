@@ -1,6 +1,7 @@
 /** All calls that a client can make to the main process. Each feature declares its own in its folder. */
 import type { z } from 'zod';
 import { APP_CALLS } from './app/app.ts';
+import { BACKUP_CALLS } from './backups/backups.ts';
 import { CLUSTER_CALLS, NODE_CALLS } from './clusters/clusters.ts';
 import { KUBERNETES_CALLS } from './clusters/kubernetes.ts';
 import { LOCAL_CLUSTER_CALLS } from './clusters/local.ts';
@@ -50,6 +51,7 @@ export const CALLS = {
   ...MEMBER_CALLS,
   ...USER_CALLS,
   ...STORAGE_CALLS,
+  ...BACKUP_CALLS,
   ...DATABASE_CALLS,
   ...FAULT_CALLS,
   ...SCENARIO_CALLS,

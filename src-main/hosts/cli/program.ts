@@ -3,6 +3,7 @@ import { DEFAULT_NODES, MAX_NODES } from '../../supervisor/limits.ts';
 import { addKeys } from './keys/program.ts';
 import { DATA_DIR_HELP, folder, integer } from './options.ts';
 import type { Output } from './output.ts';
+import { addBackup } from './program-backup.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
 import { addClusterOptions, type ClusterFlags, clusterSettings } from './up-options.ts';
 import { packageVersion } from './version.ts';
@@ -16,6 +17,7 @@ Examples:
   raftdeck node --name n1           run one node with etcd's flags
   raftdeck clusters                 list the local clusters
   raftdeck keys list /app/          list keys in a local or remote cluster
+  raftdeck backup --to DIR          save a verified snapshot, for cron
 
 Exit codes: 0 success, 1 failure, 2 invalid usage.`;
 
@@ -71,6 +73,7 @@ export function buildProgram(
   addClusters(program, output, report, isNoCommand(args[1]));
   addNodes(program, output, report);
   addKeys(program, output, report);
+  addBackup(program, output, report);
   // `run` handles this command before the parser is built. It is listed here only for the help.
   program
     .command('node')
@@ -155,7 +158,7 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
   });
 }
 
-const COMMANDS = ['app', 'serve', 'up', 'clusters', 'nodes', 'keys'];
+const COMMANDS = ['app', 'serve', 'up', 'clusters', 'nodes', 'keys', 'backup'];
 
 function helpFor(first: string | undefined): string {
   return first !== undefined && COMMANDS.includes(first)

@@ -1,3 +1,4 @@
+import { backupHandlers } from '../backups/handlers.ts';
 import type { Cluster } from '../clusters/cluster.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
@@ -16,6 +17,7 @@ import { storageHandlers } from '../storage/handlers.ts';
 import { userHandlers } from '../users/handlers.ts';
 import { watchHandlers } from '../watch/handlers.ts';
 import { type AppServices, appHandlers } from './app-handlers.ts';
+import { packageRoot } from './package-root.ts';
 
 export interface Services extends AppServices, NoteServices {
   scenarios: ScenarioService;
@@ -27,6 +29,7 @@ export function createHandlers(services: Services): Handlers {
   const cluster: ClusterLookup<Cluster> = ({ clusterId }) => clusters.get(clusterId);
   return merge([
     appHandlers(services),
+    backupHandlers(cluster, services.info.dataDir, packageRoot()),
     clusterHandlers(clusters),
     databaseHandlers(cluster),
     bulkHandlers(cluster),

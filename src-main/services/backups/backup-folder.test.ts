@@ -1,0 +1,61 @@
+import { spawnSync } from 'node:child_process';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { BackupFolder } from './backup-folder.ts';
+
+const DAY_MS = 86_400_000;
+let dir = '';
+
+beforeEach(async () => {
+  dir = await mkdtemp(join(tmpdir(), 'raftdeck-backups-'));
+});
+afterEach(() => rm(dir, { recursive: true }));
+
+async function add(folder: BackupFolder, day: number): Promise<string> {
+  const partial = await folder.prepare(Date.now());
+  await writeFile(partial, 'data');
+  return folder.publish(partial, day * DAY_MS);
+}
+
+it('expires only the oldest backups of its own series', async () => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const first = await add(folder, 1);
+  await add(new BackupFolder(dir, 'prod', 'bb'), 0);
+  await add(new BackupFolder(dir, 'prod-2', 'aa'), 0);
+  await writeFile(`${first}.gz`, '');
+  await writeFile(first.replace('.db', ' copy.db'), '');
+  await mkdir(first.replace('19700102', '19690102'));
+  const second = await add(folder, 2);
+  const latest = await add(folder, 3);
+  expect(await folder.expired(latest, 1)).toEqual([first, second]);
+  expect(await folder.expired(latest, 2)).toEqual([first]);
+  expect(await folder.expired(latest, 9)).toEqual([]);
+});
+
+it('keeps the new backup and later ones if the clock went back or another run finished later', async () => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const old = await add(folder, 1);
+  await add(folder, 8);
+  await add(folder, 9);
+  expect(await folder.expired(await add(folder, 5), 1)).toEqual([old]);
+});
+
+it('keeps labels apart that differ only in unsafe characters', async () => {
+  const one = await add(new BackupFolder(dir, '../a:1', 'aa'), 1);
+  const other = await add(new BackupFolder(dir, '../a/1', 'aa'), 1);
+  expect((await readdir(dir)).sort()).toEqual([basename(one), basename(other)].sort());
+});
+
+it('deletes the downloads of dead processes, and those of other hosts after an hour', async () => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const running = await folder.prepare(Date.now());
+  const dead = running.replace(`.${process.pid}.`, `.${spawnSync('true').pid}.`);
+  const foreign = dead.replace(/\.[0-9a-f]{8}(\.\d+\.)/, '.00000000$1');
+  for (const path of [running, dead, foreign]) await writeFile(path, '');
+  await folder.prepare(Date.now());
+  expect((await readdir(dir)).sort()).toEqual([basename(foreign), basename(running)].sort());
+  await folder.prepare(Date.now() + DAY_MS);
+  expect(await readdir(dir)).toEqual([]);
+});

@@ -1,0 +1,81 @@
+/**
+ * The backups of one cluster in a folder that may hold other files too. A backup is written under a hidden name and
+ * renamed once it is verified, so every file with a backup's name is complete.
+ *
+ *     raftdeck-SERIES-20261226T030000.000Z.db          a backup
+ *     .raftdeck-SERIES.HOST.PID.RANDOM.partial         a download in progress
+ */
+import { createHash, randomBytes } from 'node:crypto';
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { isAlive } from '../../base/fs/process-stat.ts';
+import { syncFolder } from '../../base/fs/sync-folder.ts';
+import { retryWhileHeld } from '../../base/held-file.ts';
+
+const BACKUP_SUFFIX = /^\d{8}T\d{6}\.\d{3}Z\.db$/;
+const PARTIAL_SUFFIX = /^([0-9a-f]{8})\.(\d{1,9})\.[0-9a-f]{8}\.partial$/;
+/** A download on another host cannot be checked by its pid. It counts as abandoned after this long without a write. */
+const ABANDONED_MS = 3_600_000;
+const MAX_LABEL_CHARS = 48;
+
+const shortHash = (text: string): string =>
+  createHash('sha256').update(text).digest('hex').slice(0, 8);
+
+export class BackupFolder {
+  readonly #dir: string;
+  readonly #stem: string;
+  readonly #host = shortHash(hostname());
+
+  /**
+   * The series includes etcd's cluster ID, so that backups of a different cluster under the same name, such as an empty
+   * replacement, never displace these.
+   */
+  constructor(dir: string, label: string, etcdClusterId: string) {
+    const readable = label.replace(/[^A-Za-z0-9_.-]+/g, '-').slice(0, MAX_LABEL_CHARS);
+    this.#dir = dir;
+    this.#stem = `raftdeck-${readable}-${shortHash(`${label}\n${etcdClusterId}`)}`;
+  }
+
+  /** Creates the folder, deletes the downloads of killed runs, and returns the path for a new download. */
+  async prepare(nowMs: number): Promise<string> {
+    await mkdir(this.#dir, { recursive: true, mode: 0o700 });
+    const prefix = `.${this.#stem}.`;
+    for (const name of await this.#files(prefix, PARTIAL_SUFFIX)) {
+      const [, host, pid] = PARTIAL_SUFFIX.exec(name.slice(prefix.length)) ?? [];
+      const path = join(this.#dir, name);
+      const writtenMs = (await stat(path).catch(() => null))?.mtimeMs ?? nowMs;
+      const isDead = host === this.#host && !isAlive(Number(pid));
+      if (isDead || nowMs - writtenMs > ABANDONED_MS) await rm(path, { force: true });
+    }
+    const unique = `${this.#host}.${process.pid}.${randomBytes(4).toString('hex')}`;
+    return join(this.#dir, `${prefix}${unique}.partial`);
+  }
+
+  /** Gives a verified download its final name, durably. Returns the path. */
+  async publish(partial: string, atMs: number): Promise<string> {
+    const time = new Date(atMs).toISOString().replace(/[-:]/g, '');
+    const path = join(this.#dir, `${this.#stem}-${time}.db`);
+    await retryWhileHeld(() => rename(partial, path));
+    await syncFolder(this.#dir);
+    return path;
+  }
+
+  /**
+   * Returns the backups that `keep` does not cover. Only backups older than `latest` qualify, so that neither a clock
+   * that was set back nor a concurrent run can remove the backup that was just made.
+   */
+  async expired(latest: string, keep: number): Promise<string[]> {
+    const names = await this.#files(`${this.#stem}-`, BACKUP_SUFFIX);
+    const paths = names.sort().map((name) => join(this.#dir, name));
+    return paths.slice(0, -keep).filter((path) => path < latest);
+  }
+
+  async #files(prefix: string, suffix: RegExp): Promise<string[]> {
+    const entries = await readdir(this.#dir, { withFileTypes: true });
+    const names = entries.filter((entry) => entry.isFile()).map(({ name }) => name);
+    return names.filter(
+      (name) => name.startsWith(prefix) && suffix.test(name.slice(prefix.length)),
+    );
+  }
+}

@@ -1,0 +1,39 @@
+import { stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { outlivesApp } from '../../supervisor/node-runtime.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { backupRecordFile, readBackupRecord } from './backup-record.ts';
+
+/** `root` is the folder of package.json. */
+export function backupHandlers(
+  cluster: ClusterLookup<{ id: string }>,
+  dataDir: string,
+  root: string,
+): FeatureHandlers<`backups.${string}`> {
+  return {
+    calls: {
+      'backups.status': async (input) => {
+        const record = await readBackupRecord(backupRecordFile(dataDir, cluster(input).id));
+        const { last } = record;
+        const size = last && (await stat(last.file).catch(() => null))?.size;
+        return {
+          ...record,
+          isMissing: last !== null && size !== last.bytes,
+          folder: last === null ? join(homedir(), 'etcd-backups') : dirname(last.file),
+          program: commandLineProgram(root),
+        };
+      },
+    },
+    streams: {},
+  };
+}
+
+/** Falls back to the plain name where no path is stable: in an AppImage, and in Electron run from a checkout. */
+function commandLineProgram(root: string): string[] {
+  if (process.versions.electron === undefined) {
+    return [process.execPath, join(root, 'bin', 'raftdeck')];
+  }
+  if (!root.endsWith('.asar') || !outlivesApp()) return ['raftdeck'];
+  return [join(dirname(root), 'bin', process.platform === 'win32' ? 'raftdeck.cmd' : 'raftdeck')];
+}

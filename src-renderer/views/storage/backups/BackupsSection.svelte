@@ -1,0 +1,98 @@
+<script lang="ts">
+import { onMount } from 'svelte';
+import type { BackupStatus } from '../../../../src-main/contract/backups/backups.ts';
+import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
+import { type ContractClient, errorText } from '../../../api/client.ts';
+import Segments from '../../../components/Segments.svelte';
+import { useApp, useMessages } from '../../../lib/context.ts';
+import { formatBytes, formatDuration } from '../../../lib/format.ts';
+import { backupMessages } from './messages.ts';
+import RestoreCommands from './RestoreCommands.svelte';
+import ScheduleCommands from './ScheduleCommands.svelte';
+
+/** Another process makes the backups, so their state is polled. */
+const POLL_MS = 5_000;
+
+const { cluster, client }: { cluster: ClusterSummary; client: ContractClient } = $props();
+const app = useApp();
+const w = useMessages(backupMessages);
+
+let status = $state.raw<BackupStatus | null>(null);
+let error = $state.raw<unknown>(null);
+let shown = $state<'schedule' | 'restore'>('schedule');
+
+const age = (atMs: number): string =>
+  formatDuration(Math.max(1_000, app.nowMs - atMs), app.i18n.language);
+
+async function load(): Promise<void> {
+  try {
+    status = await client.call('backups.status', { clusterId: cluster.id });
+    error = null;
+  } catch (caught) {
+    error = caught;
+  }
+}
+
+onMount(() => {
+  void load();
+  const timer = setInterval(() => document.hidden || void load(), POLL_MS);
+  return () => clearInterval(timer);
+});
+</script>
+
+<section aria-labelledby="storage-backups" data-testid="storage-backups">
+  <div class="section-head">
+    <h2 id="storage-backups">{w('title')}</h2>
+    <span class="acts">
+      <Segments
+        bind:value={shown}
+        label={w('show')}
+        size="sm"
+        options={[
+          { value: 'schedule', label: w('schedule') },
+          { value: 'restore', label: w('restore') },
+        ]}
+      />
+    </span>
+  </div>
+  {#if status !== null}
+    {@const { last, failure } = status}
+    <div data-testid="backup-state">
+      {#if last === null}
+        <p class="dim">{w('none')}</p>
+      {:else}
+        <p class:t-danger={status.isMissing}>
+          {status.isMissing
+            ? w('missing', { age: age(last.atMs) })
+            : w('last', { age: age(last.atMs), size: formatBytes(last.bytes) })}
+        </p>
+        <p class="mono sm dim">{last.file}</p>
+      {/if}
+      {#if failure !== null}
+        <p class="t-danger">{w('failed', { age: age(failure.atMs), error: failure.message })}</p>
+      {/if}
+    </div>
+    {#if shown === 'schedule'}
+      <ScheduleCommands {cluster} {status} />
+    {:else}
+      <RestoreCommands {cluster} {client} {last} />
+    {/if}
+  {:else if error !== null}
+    <p class="t-danger">{w('loadFailed', { error: errorText(error) })}</p>
+  {/if}
+</section>
+
+<style>
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s-2);
+  }
+  .section-head {
+    align-items: center;
+    margin-bottom: 0;
+  }
+  p {
+    overflow-wrap: anywhere;
+  }
+</style>

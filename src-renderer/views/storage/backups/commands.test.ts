@@ -1,0 +1,43 @@
+import { execFileSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { backupWords, restoreCommands, scheduleCommand } from './commands.ts';
+
+const plan = { program: ['raftdeck'], clusterId: 'prod', dataDir: '/data', folder: '/b', keep: 7 };
+
+it("passes an awkward folder through cron's escapes and sh unchanged", () => {
+  const awkward = { ...plan, program: ['printf', '%s|'], folder: "/100% o'clock/$HOME/备份" };
+  const line = scheduleCommand(awkward)('bash') as string;
+  expect(line).not.toMatch(/(?<!\\)%/);
+  const command = line.replace('0 3 * * * ', '').replaceAll('\\%', '%');
+  const words = execFileSync('sh', ['-c', command], { encoding: 'utf8' }).split('|');
+  expect(words.slice(0, -1)).toEqual(backupWords(awkward).slice(2));
+});
+
+it('offers no line that the scheduler would misread', () => {
+  expect(scheduleCommand({ ...plan, folder: '/a\nb' })('bash')).toBeNull();
+  expect(scheduleCommand({ ...plan, folder: "C:\\o'clock" })('cmd')).toBeNull();
+  expect(scheduleCommand({ ...plan, folder: `C:\\${'x'.repeat(261)}` })('cmd')).toBeNull();
+});
+
+it('quotes a Windows path with spaces inside the task', () => {
+  expect(scheduleCommand({ ...plan, folder: 'C:\\My Backups' })('cmd')).toBe(
+    `schtasks /Create /SC DAILY /ST 03:00 /TN "Raftdeck backup prod" /TR "raftdeck backup --cluster prod --to 'C:\\My Backups' --keep 7 --data-dir /data"`,
+  );
+});
+
+it('restores the started voters with all their peer URLs', () => {
+  const member = (name: string, isLearner: boolean, ...peerUrls: string[]) => ({
+    ...{ name, isLearner, peerUrls, version: '3.7.4' },
+  });
+  const members = [
+    member('a', false, 'http://a:1', 'http://a:2'),
+    member('b', false, 'http://b:1'),
+    member('c', true, 'http://c:1'),
+    member('', false, 'http://d:1'),
+  ];
+  const commands = restoreCommands(members, 'x.db', { token: 't', bumpsRevision: true });
+  expect(commands.map(({ name }) => name)).toEqual(['a', 'b']);
+  expect(commands[0]?.command('bash')).toBe(
+    'etcdutl snapshot restore x.db --name=a --data-dir=a.restored --initial-cluster=a=http://a:1,a=http://a:2,b=http://b:1 --initial-cluster-token=t --initial-advertise-peer-urls=http://a:1,http://a:2 --bump-revision=1000000000 --mark-compacted',
+  );
+});

@@ -1,0 +1,78 @@
+/** Generates the commands that schedule a backup and restore one. */
+import type { MemberRow } from '../../../../src-main/contract/members/members.ts';
+import { commandFor, inShell, type ShellText } from '../../../lib/code/command.ts';
+
+/** The limit of schtasks for the command of a task. */
+const MAX_TASK_CHARS = 261;
+/** Far more revisions than a cluster writes between two backups. */
+const REVISION_BUMP = 1_000_000_000;
+
+export interface BackupPlan {
+  program: readonly string[];
+  clusterId: string;
+  /** Always passed, because a scheduler lacks the variables that select the default. */
+  dataDir: string;
+  folder: string;
+  keep: number;
+}
+
+export function backupWords({ program, clusterId, dataDir, folder, keep }: BackupPlan): string[] {
+  const target = ['--cluster', clusterId, '--to', folder, '--keep', `${keep}`];
+  return [...program, 'backup', ...target, '--data-dir', dataDir];
+}
+
+/** Returns a crontab line for bash and zsh, and a Task Scheduler command for the Windows shells. Both run at 03:00. */
+export function scheduleCommand(plan: BackupPlan): ShellText {
+  const words = backupWords(plan);
+  return (shell) => {
+    if (shell === 'bash' || shell === 'zsh') return cronLine(words);
+    // schtasks turns single quotes into double quotes, and has no escape for either.
+    const task = words.map((word) => (/^[\w:\\./-]+$/.test(word) ? word : `'${word}'`)).join(' ');
+    if (words.some((word) => /['"%]|\\$/.test(word)) || task.length > MAX_TASK_CHARS) return null;
+    const when = ['/SC', 'DAILY', '/ST', '03:00', '/TN', `Raftdeck backup ${plan.clusterId}`];
+    return commandFor(shell, { words: ['schtasks', '/Create', ...when, '/TR', task] });
+  };
+}
+
+/** cron runs /bin/sh, which may lack $'…', and takes an unescaped % as the end of the command. */
+function cronLine(words: readonly string[]): string | null {
+  const isPortable = (word: string) =>
+    !commandFor('bash', { words: [word] })?.startsWith("$'") && !word.includes('\\%');
+  const line = commandFor('bash', { words });
+  if (line === null || !words.every(isPortable)) return null;
+  return `0 3 * * * ${line.replaceAll('%', '\\%')}`;
+}
+
+type Member = Pick<MemberRow, 'name' | 'isLearner' | 'peerUrls' | 'version'>;
+
+/** etcd 3.4 has no etcdutl, and cannot bump the revision in most releases. */
+export function needsEtcdctl(members: readonly Member[]): boolean {
+  return members.some(({ version }) => /^3\.[0-4]\./.test(version ?? ''));
+}
+
+/** Returns the command to run on each voting member's host. Learners must be added again afterwards. */
+export function restoreCommands(
+  members: readonly Member[],
+  file: string,
+  { token, bumpsRevision }: { token: string; bumpsRevision: boolean },
+): { name: string; command: ShellText }[] {
+  const voters = members.filter(({ name, isLearner }) => name !== '' && !isLearner);
+  const peers = voters.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`));
+  const isOld = needsEtcdctl(members);
+  const bump =
+    bumpsRevision && !isOld ? [`--bump-revision=${REVISION_BUMP}`, '--mark-compacted'] : [];
+  return voters.map(({ name, peerUrls }) => ({
+    name,
+    command: inShell({
+      words: [
+        ...[isOld ? 'etcdctl' : 'etcdutl', 'snapshot', 'restore', file],
+        `--name=${name}`,
+        `--data-dir=${name}.restored`,
+        `--initial-cluster=${peers.join(',')}`,
+        `--initial-cluster-token=${token}`,
+        `--initial-advertise-peer-urls=${peerUrls.join(',')}`,
+        ...bump,
+      ],
+    }),
+  }));
+}

@@ -1,0 +1,56 @@
+import type { Catalogue, Messages, Translation } from '../../../lib/i18n/catalogue.ts';
+
+const en = {
+  title: 'Backups',
+  none: 'No backup of this cluster has been made with raftdeck backup.',
+  last: 'The last good backup is {age} old ({size}).',
+  missing: 'The last good backup, made {age} ago, is no longer in its folder.',
+  failed: 'The latest attempt failed {age} ago: {error}',
+  loadFailed: 'Cannot read the backup state: {error}',
+  show: 'Commands',
+  schedule: 'Schedule',
+  restore: 'Restore',
+  folder: 'Folder',
+  keep: 'Backups to keep',
+  folderProblem: 'Enter an absolute path.',
+  keepProblem: 'Enter 1 or more.',
+  now: 'Back up now:',
+  cron: 'To back up every day at 03:00, add this line with crontab -e:',
+  task: 'To back up every day at 03:00, create a scheduled task:',
+  secrets:
+    'While the app is closed, the job needs ETCDCTL_PASSWORD or RAFTDECK_PASSPHRASE_FILE in its environment.',
+  restoreLocal: 'Restore the backup as a new local cluster:',
+  restoreSteps:
+    'To restore into etcd, stop every member and copy the backup to each host. Run the member’s command there, and start etcd with the new data folder. Writes made after the backup are lost.',
+  restoreLearners: 'Learners are not restored. Add them again afterwards.',
+  restoreUnknown: 'The member list is not available, so the commands cannot be generated.',
+  bump: 'Raise the revision, so that Kubernetes and other watchers reload their caches',
+} as const satisfies Catalogue;
+
+const zh: Translation<typeof en> = {
+  title: '备份',
+  none: '尚未使用 raftdeck backup 备份过此集群。',
+  last: '最近一次成功的备份在 {age}前（{size}）。',
+  missing: '最近一次成功的备份（{age}前）已不在其文件夹中。',
+  failed: '最近一次备份在 {age}前失败：{error}',
+  loadFailed: '无法读取备份状态：{error}',
+  show: '命令',
+  schedule: '定时备份',
+  restore: '恢复',
+  folder: '文件夹',
+  keep: '保留的备份数',
+  folderProblem: '请输入绝对路径。',
+  keepProblem: '请输入不小于 1 的整数。',
+  now: '立即备份：',
+  cron: '要在每天 03:00 备份，请用 crontab -e 添加此行：',
+  task: '要在每天 03:00 备份，请创建计划任务：',
+  secrets: '应用关闭时，定时任务需要环境变量 ETCDCTL_PASSWORD 或 RAFTDECK_PASSPHRASE_FILE。',
+  restoreLocal: '将备份恢复为新的本地集群：',
+  restoreSteps:
+    '要恢复到 etcd，请停止所有成员，并将备份复制到每台主机。在主机上运行该成员的命令，然后使用新的数据目录启动 etcd。备份之后的写入将会丢失。',
+  restoreLearners: '学习者不会被恢复，请在之后重新添加。',
+  restoreUnknown: '无法获取成员列表，因此无法生成命令。',
+  bump: '提升修订版本，使 Kubernetes 和其他监听方重新加载缓存',
+};
+
+export const backupMessages: Messages<typeof en> = { en, zh };

@@ -1,0 +1,86 @@
+import { readdir, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { seededRandom } from '../../src-main/base/prng.ts';
+import { freePorts } from '../../src-main/base/testing/free-ports.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { checkSnapshotFile } from '../../src-main/services/clusters/snapshot-file.ts';
+import { startMember, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
+import { trials } from '../support/trials.ts';
+import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+
+describe.skipIf(!hasEtcd)('raftdeck backup', () => {
+  let etcd: TestMember;
+
+  beforeAll(async () => {
+    requireBuild();
+    etcd = await startMember('etcd');
+    await etcd.client.put('/a', '1');
+  });
+  afterAll(() => etcd.dispose());
+
+  async function folder() {
+    const dir = await tempDir();
+    const to = join(dir, 'backups');
+    const start = (endpoint: string, ...flags: string[]) => {
+      const where = ['--endpoints', endpoint, '--to', to, '--data-dir', join(dir, 'data')];
+      return raftdeck(['backup', ...where, '--json', ...flags]);
+    };
+    const run = async (endpoint: string, ...flags: string[]) => {
+      const { code, stdout } = await start(endpoint, ...flags).exit;
+      return { code, ...JSON.parse(stdout) };
+    };
+    return { to, start, run, names: async () => (await readdir(to)).sort() };
+  }
+
+  it('replaces its own old backup and no other file', async () => {
+    const { to, run, names } = await folder();
+    const first = await run(etcd.address);
+    await writeFile(join(to, 'notes.db'), '');
+    const second = await run(etcd.address, '--keep', '1');
+    expect(second).toMatchObject({ code: 0, ok: true, deleted: [first.file], warnings: [] });
+    expect(await names()).toEqual(['notes.db', basename(second.file)]);
+    await checkSnapshotFile(second.file, true);
+  });
+
+  it('deletes nothing if the cluster is unreachable or hangs', inFull, async () => {
+    const { run, names } = await folder();
+    await run(etcd.address);
+    await run(etcd.address);
+    const before = await names();
+    const [closed] = await freePorts(1);
+    const refused = await run(`127.0.0.1:${closed}`, '--keep', '1');
+    expect(refused).toMatchObject({ code: 1, ok: false, error: { code: 'Unavailable' } });
+    etcd.signal('SIGSTOP');
+    const hung = await run(etcd.address, '--keep', '1', '--timeout', '1').finally(() =>
+      etcd.signal('SIGCONT'),
+    );
+    expect(hung).toMatchObject({ code: 1, ok: false, error: { code: 'Timeout' } });
+    expect(await names()).toEqual(before);
+  });
+
+  it('always leaves complete backups when it is killed at a random moment', inFull, async () => {
+    for (let i = 0; i < 20; i++) await etcd.client.put(`/large/${i}`, 'v'.repeat(1_000_000));
+    const { to, start, run, names } = await folder();
+    const { durationMs } = await run(etcd.address);
+    await run(etcd.address);
+    const random = seededRandom(7);
+    const isPartial = (name: string) => name.endsWith('.partial');
+    for (let trial = 0; trial < trials(8); trial++) {
+      const before = await names();
+      const backup = start(etcd.address, '--keep', '2');
+      await until('a new file', async () => (await names()).some((name) => !before.includes(name)));
+      await delay(random.below(1 + random.below(durationMs)));
+      backup.process.kill('SIGKILL');
+      await backup.exit;
+      const backups = (await names()).filter((name) => !isPartial(name));
+      expect(backups.length).toBeGreaterThanOrEqual(2);
+      for (const name of backups) await checkSnapshotFile(join(to, name), true);
+    }
+    await run(etcd.address, '--keep', '2');
+    expect((await names()).map(isPartial)).toEqual([false, false]);
+  });
+});

@@ -1,0 +1,55 @@
+import { execFileSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
+import { removeDir, TestCluster, tempDir } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
+import { stumbles } from './a11y.ts';
+import { addRemote, expect, goTo, inShell, screenshots, test } from './fixtures.ts';
+
+test(
+  'the cron line makes a backup, and the restore commands bring it back',
+  inFull,
+  async ({ page }) => {
+    test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
+    const dir = tempDir();
+    const etcd = await TestCluster.start({ engine: 'etcd', count: 2, fastElections: true });
+    try {
+      await etcd.at(0).client.put('/kept', 'yes');
+      await addRemote(page, etcd.endpoints.join(','));
+      await goTo(page, 'storage');
+      const state = page.getByTestId('backup-state');
+      await expect(state).toContainText('No backup');
+      await page.getByTestId('backup-folder').fill(join(dir, 'my backups'));
+      const line = await page.getByTestId('backup-schedule').locator('code').innerText();
+      // cron provides almost no environment.
+      execFileSync('/bin/sh', ['-c', line.replace('0 3 * * * ', '')], { env: {} });
+      await expect(state).toContainText('The last good backup is');
+      await state.scrollIntoViewIfNeeded();
+      await screenshots(page, 'backups');
+
+      await page.getByTestId('storage-backups').getByRole('radio', { name: 'Restore' }).click();
+      const commands = page.getByTestId('backup-restore').locator('code');
+      await expect(commands).toHaveCount(2);
+      expect(await stumbles(page, '[data-testid=storage-backups]')).toEqual([]);
+      await screenshots(page, 'backups-restore');
+      const lines = await commands.allInnerTexts();
+      await etcd.at(0).client.put('/kept', 'changed after the backup');
+      for (const command of lines) inShell(command, dir);
+      rmSync(join(dir, 'my backups'), { recursive: true });
+      await expect(state).toContainText('no longer in its folder');
+
+      await etcd.kill();
+      for (const [i, member] of etcd.members.entries()) {
+        member.setFlag('data-dir', join(dir, `m${i}.restored`));
+      }
+      await etcd.start();
+      await expect(async () => {
+        expect(`${(await etcd.at(1).client.get('/kept')).kvs[0]?.value}`).toBe('yes');
+      }).toPass();
+    } finally {
+      await etcd.dispose();
+      removeDir(dir);
+    }
+  },
+);

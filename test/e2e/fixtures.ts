@@ -249,7 +249,7 @@ export async function screenshots(page: Page, name: string): Promise<void> {
   for (const theme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme: theme });
     for (const [width, height] of [
-      [1280, 800],
+      [1000, 800],
       [1920, 1080],
     ] as const) {
       await page.setViewportSize({ width, height });

@@ -75,8 +75,8 @@ async function backUp(
   }
   const { cluster, clusterIdHex } = overview;
   const addresses = () => byAddress.split(',').map((url) => parseEndpoint(url).address);
-  const label = savedId ?? (addresses().sort()[0] as string);
-  const folder = new BackupFolder(to, label, clusterIdHex ?? '');
+  const label = savedId === undefined ? (addresses().sort()[0] as string) : cluster.name;
+  const folder = new BackupFolder(to, label, `${savedId ?? ''} ${clusterIdHex ?? ''}`);
   let partial: string | undefined;
   try {
     partial = await folder.prepare(Date.now());

@@ -28,13 +28,13 @@ export class BackupFolder {
   readonly #host = shortHash(hostname());
 
   /**
-   * The series includes etcd's cluster ID, so that backups of a different cluster under the same name, such as an empty
+   * `identity` includes etcd's cluster ID, so that backups of a different cluster under the same label, such as an empty
    * replacement, never displace these.
    */
-  constructor(dir: string, label: string, etcdClusterId: string) {
+  constructor(dir: string, label: string, identity: string) {
     const readable = label.replace(/[^A-Za-z0-9_.-]+/g, '-').slice(0, MAX_LABEL_CHARS);
     this.#dir = dir;
-    this.#stem = `raftdeck-${readable}-${shortHash(`${label}\n${etcdClusterId}`)}`;
+    this.#stem = `raftdeck-${readable}-${shortHash(`${label}\n${identity}`)}`;
   }
 
   /** Creates the folder, deletes the downloads of killed runs, and returns the path for a new download. */

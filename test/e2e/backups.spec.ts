@@ -25,7 +25,7 @@ test(
       // cron provides almost no environment.
       execFileSync('/bin/sh', ['-c', line.replace('0 3 * * * ', '')], { env: {} });
       await expect(state).toContainText('The last good backup is');
-      await state.scrollIntoViewIfNeeded();
+      await page.getByTestId('backup-now').scrollIntoViewIfNeeded();
       await screenshots(page, 'backups');
 
       await page.getByTestId('storage-backups').getByRole('radio', { name: 'Restore' }).click();

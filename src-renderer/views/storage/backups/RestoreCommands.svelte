@@ -27,12 +27,12 @@ const clusterId = $derived(cluster.id);
 const hasMembers = $derived(can(cluster, 'members'));
 const file = $derived(last?.file ?? 'snapshot.db');
 /** A new token gives the restored cluster a new ID, so that a surviving old member cannot join it. */
-const token = $derived(`${clusterId}-restored-${last?.atMs ?? 1}`);
+const token = $derived(`restored-${last?.atMs ?? 1}`);
 const table = $derived<Promise<MemberTable | null>>(
   hasMembers ? client.call('members.list', { clusterId }).catch(() => null) : Promise.resolve(null),
 );
 const localWords = $derived([
-  ...['raftdeck', 'clusters', 'restore', file, `${clusterId}-restored`],
+  ...['raftdeck', 'clusters', 'restore', file, 'restored'],
   ...(app.info === null || app.info.isDefaultDataDir ? [] : ['--data-dir', app.info.dataDir]),
 ]);
 </script>

@@ -1,0 +1,119 @@
+// Splits a protobuf message into its fields, without a schema.
+
+export const VARINT = 0;
+export const FIXED64 = 1;
+export const LENGTH = 2;
+const FIXED32 = 5;
+const MAX_FIELD_NUMBER = 2 ** 29 - 1;
+const MAX_VARINT_BYTES = 10;
+
+/** The payload of a field is `bytes[start, end)`. */
+export interface WireField {
+  number: number;
+  wireType: number;
+  bytes: Buffer;
+  start: number;
+  end: number;
+  /** The input ended inside the payload. Only the last field of a message can be truncated. */
+  isTruncated: boolean;
+}
+
+export interface WireMessage {
+  fields: WireField[];
+  /** The bytes from the first one that is not part of a field, or null if there are none. */
+  rest: Buffer | null;
+}
+
+export function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
+/** Returns the offset after the varint at `start`, or -1 if it does not end in time. */
+function varintEnd(bytes: Buffer, start: number, end: number): number {
+  const limit = Math.min(end, start + MAX_VARINT_BYTES);
+  for (let at = start; at < limit; at++) if ((bytes[at] as number) < 0x80) return at + 1;
+  return -1;
+}
+
+/** Exact up to 2^53. */
+function varintValue(bytes: Buffer, start: number, end: number): number {
+  let value = 0;
+  for (let at = end - 1; at >= start; at--) value = value * 128 + ((bytes[at] as number) & 0x7f);
+  return value;
+}
+
+function readField(bytes: Buffer, at: number, limit: number): WireField | null {
+  let start = varintEnd(bytes, at, limit);
+  if (start < 0) return null;
+  const tag = varintValue(bytes, at, start);
+  const number = Math.floor(tag / 8);
+  const wireType = tag % 8;
+  let end = -1;
+  if (wireType === FIXED64) end = start + 8;
+  else if (wireType === FIXED32) end = start + 4;
+  else if (wireType === VARINT || wireType === LENGTH) end = varintEnd(bytes, start, limit);
+  if (end < 0 || end > limit || number === 0 || number > MAX_FIELD_NUMBER) return null;
+  if (wireType === LENGTH) {
+    const length = varintValue(bytes, start, end);
+    start = end;
+    end += length;
+  }
+  return { number, wireType, bytes, start, end: Math.min(end, limit), isTruncated: end > limit };
+}
+
+export type Span = Pick<WireField, 'bytes' | 'start' | 'end'>;
+
+export function readMessage({ bytes, start, end }: Span): WireMessage {
+  const fields: WireField[] = [];
+  for (let at = start; at < end; ) {
+    const field = readField(bytes, at, end);
+    if (field === null) return { fields, rest: bytes.subarray(at, end) };
+    fields.push(field);
+    at = field.end;
+  }
+  return { fields, rest: null };
+}
+
+export function isIntact({ fields, rest }: WireMessage): boolean {
+  return rest === null && fields.at(-1)?.isTruncated !== true;
+}
+
+/** Splits a packed list of varints. Returns null if the last one is incomplete. */
+export function unpackVarints(field: WireField): WireField[] | null {
+  const items: WireField[] = [];
+  for (let start = field.start; start < field.end; ) {
+    const end = varintEnd(field.bytes, start, field.end);
+    if (end < 0) return null;
+    items.push({ ...field, wireType: VARINT, start, end });
+    start = end;
+  }
+  return items;
+}
+
+/** Reads a varint as an int64. It is a number if that is exact. */
+export function integerOf({ bytes, start, end }: Span): number | bigint {
+  if (end - start <= 7) return varintValue(bytes, start, end);
+  let value = 0n;
+  for (let at = end - 1; at >= start; at--) {
+    value = (value << 7n) | BigInt((bytes[at] as number) & 0x7f);
+  }
+  const signed = BigInt.asIntN(64, value);
+  return Number.isSafeInteger(Number(signed)) ? Number(signed) : signed;
+}
+
+export function textOf(field: Span | undefined, encoding: BufferEncoding = 'utf8'): string {
+  return field === undefined ? '' : field.bytes.toString(encoding, field.start, field.end);
+}
+
+export function payloadOf({ bytes, start, end }: Span): Buffer {
+  return bytes.subarray(start, end);
+}
+
+/** Returns the last occurrence of a field, which is the one that counts in protobuf. */
+export function findField(
+  { fields }: WireMessage,
+  number: number,
+  wireType: number = LENGTH,
+): WireField | undefined {
+  return fields.findLast((field) => field.number === number && field.wireType === wireType);
+}

@@ -4,6 +4,7 @@ import { databaseMessage } from './database.ts';
 import { experimentsMessage } from './experiments.ts';
 import { featuresMessage } from './features.ts';
 import { keysMessage } from './keys.ts';
+import { kubernetesCodecMessage } from './kubernetes-codec.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
 import { storageMessage } from './storage.ts';
@@ -17,6 +18,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...experimentsMessage.templates,
   ...featuresMessage.templates,
   ...keysMessage.templates,
+  ...kubernetesCodecMessage.templates,
   ...remoteMessage.templates,
   ...rendererMessage.templates,
   ...storageMessage.templates,

@@ -1,5 +1,5 @@
 import { fromBase64, isPlainText, utf8Decode } from '../../../lib/bytes.ts';
-import { checkJson } from './json-text.ts';
+import { checkJson } from '../../../lib/json-text.ts';
 import { isKubernetes } from './kubernetes.ts';
 import { type LegacyEncoding, legacyEncodingOf } from './legacy-text.ts';
 import { messagePackText } from './message-pack.ts';

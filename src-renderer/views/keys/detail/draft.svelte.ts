@@ -1,10 +1,10 @@
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { MAX_PUT_BYTES } from '../../../../src-main/contract/keys/size.ts';
 import { equalBytes, fromBase64, toBase64, utf8Encode } from '../../../lib/bytes.ts';
+import { parseHexText, toHexText } from '../../../lib/hex.ts';
+import { checkJson, formatJson, minifyJson } from '../../../lib/json-text.ts';
 import { countChanged, diffLines, splitLines } from '../../../lib/line-diff.ts';
 import { inspectContent, type LineEnding, type ViewKind } from './content.ts';
-import { parseHexText, toHexText } from './hex.ts';
-import { checkJson, formatJson, minifyJson } from './json-text.ts';
 import { format, type Language } from './languages.ts';
 
 /** The notations in which a value can be edited. */

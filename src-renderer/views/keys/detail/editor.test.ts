@@ -3,10 +3,10 @@ import type { CallInput } from '../../../../src-main/contract/calls.ts';
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { MAX_PUT_BYTES } from '../../../../src-main/contract/keys/size.ts';
 import { ContractCallError } from '../../../api/client.ts';
+import { formatJson } from '../../../lib/json-text.ts';
 import { FakeClient } from '../../../testing/fake-client.ts';
 import { Draft } from './draft.svelte.ts';
 import { Editor, MAX_DRAFTS } from './editor.svelte.ts';
-import { formatJson } from './json-text.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const text = (bytes: Uint8Array | undefined) => new TextDecoder().decode(bytes);

@@ -1,8 +1,8 @@
 /** Renders a value for a viewer as text, as bytes, or as the reason that the viewer cannot show it. */
 import { fromBase64, toBase64, utf8Decode } from '../../../lib/bytes.ts';
+import { toHexText } from '../../../lib/hex.ts';
+import { checkJson, formatJson } from '../../../lib/json-text.ts';
 import { inspectContent, type ViewKind } from './content.ts';
-import { toHexText } from './hex.ts';
-import { checkJson, formatJson } from './json-text.ts';
 import { decodeKubernetes } from './kubernetes.ts';
 import { format, type Language } from './languages.ts';
 import { decodeLegacy } from './legacy-text.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hexRow, hexRowCount, parseHexText, toHexText } from './hex.ts';
-import { checkJson, formatJson, minifyJson } from './json-text.ts';
+import { hexRow, hexRowCount, parseHexText, toHexText } from '../../../lib/hex.ts';
+import { checkJson, formatJson, minifyJson } from '../../../lib/json-text.ts';
 
 describe('JSON', () => {
   test('formatting moves white space only', () => {

@@ -1,0 +1,37 @@
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { messageTypesOf, type ValueDecoder } from './value-decoder.ts';
+
+export function valueHandlers(
+  decoder: ClusterLookup<ValueDecoder>,
+): FeatureHandlers<`values.${string}`> {
+  return {
+    calls: {
+      'values.decode': (input) => decoder(input).decode(input.items, input),
+      'values.preview': (input) => decoder(input).previews(input.items),
+      'values.match': async (input) => {
+        const text = input.text.toLowerCase();
+        const values = await decoder(input).searchable(input.items);
+        return values.map((value) => new TextDecoder().decode(value).toLowerCase().includes(text));
+      },
+      'values.encode': async (input) => ({
+        value: await decoder(input).encode(input.type, input.json, input.base),
+      }),
+      'values.settings': (input) => decoder(input).settings(),
+      'values.schemaFiles': (input) => decoder(input).schemaFiles(),
+      'values.messageTypes': ({ files }) => messageTypesOf(files),
+      'values.setSchemas': async (input) => {
+        await decoder(input).setSchemas(input.files, input.assignments);
+        return decoder(input).settings();
+      },
+      'values.loadDecryptionKeys': async (input) => {
+        decoder(input).loadDecryptionKeys(input.configuration);
+        return decoder(input).settings();
+      },
+      'values.forgetDecryptionKeys': (input) => {
+        decoder(input).forgetDecryptionKeys();
+        return decoder(input).settings();
+      },
+    },
+    streams: {},
+  };
+}

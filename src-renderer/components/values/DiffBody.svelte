@@ -1,0 +1,40 @@
+<script lang="ts">
+import { useMessages } from '../../lib/context.ts';
+import { formatBytes } from '../../lib/format.ts';
+import DiffView from '../DiffView.svelte';
+import DecodeNotes from './DecodeNotes.svelte';
+import { type DecodedDiff, MAX_SHOWN_BYTES } from './decoded-text.ts';
+import { valueMessages } from './messages.ts';
+
+interface Props {
+  diff: DecodedDiff;
+  label: string;
+  testid: string;
+  isInline?: boolean;
+  /** Replaces the sentence for equal values. */
+  equalText?: string | undefined;
+}
+
+const { diff, label, testid, isInline = false, equalText }: Props = $props();
+const w = useMessages(valueMessages);
+</script>
+
+<DecodeNotes values={diff.sides.map(({ decoded }) => decoded)} />
+{#if diff.sides.some(({ isCut }) => isCut)}
+  <p class="sm t-warn">{w('cut', { size: formatBytes(MAX_SHOWN_BYTES) })}</p>
+{/if}
+{#if diff.gaveUp}<p class="sm dim">{w('coarse')}</p>{/if}
+{#if diff.added + diff.removed > 0}
+  <DiffView rows={diff.rows} {label} {isInline} {testid} />
+{:else if diff.isSame}
+  <p class="sm dim">{equalText ?? w('equal')}</p>
+{:else}
+  <p class="sm dim">{diff.sides.some(({ isWithheld }) => isWithheld) ? w('maskedText') : w('equalDecoded')}</p>
+{/if}
+
+<style>
+  p {
+    flex: none;
+    padding: var(--s-2) var(--edge, var(--gutter));
+  }
+</style>

@@ -1,0 +1,21 @@
+<script lang="ts">
+import { useMessages } from '../../lib/context.ts';
+import Button from '../Button.svelte';
+import { valueMessages } from './messages.ts';
+
+interface Props {
+  isRevealed: boolean;
+  onchange: (isRevealed: boolean) => void;
+}
+
+const { isRevealed, onchange }: Props = $props();
+const w = useMessages(valueMessages);
+</script>
+
+<Button
+  size="sm"
+  icon={isRevealed ? 'shieldOff' : 'shield'}
+  title={isRevealed ? undefined : w('masked')}
+  testid="value-reveal"
+  onclick={() => onchange(!isRevealed)}
+>{isRevealed ? w('hide') : w('reveal')}</Button>

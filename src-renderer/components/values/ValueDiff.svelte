@@ -1,0 +1,90 @@
+<script lang="ts">
+import type { StoredValue } from '../../../src-main/contract/values/decoded.ts';
+import { type ContractClient, errorText } from '../../api/client.ts';
+import { useMessages } from '../../lib/context.ts';
+import DiffBody from './DiffBody.svelte';
+import { decodedDiff } from './decoded-text.ts';
+import { decoderOf } from './decoder-client.svelte.ts';
+import { Latest } from './latest.svelte.ts';
+import { valueMessages } from './messages.ts';
+import RevealButton from './RevealButton.svelte';
+
+/** Null for a key that does not exist on that side. */
+type Side = (StoredValue & { clusterId: string }) | null;
+
+interface Props {
+  client: ContractClient;
+  before: Side;
+  after: Side;
+  label: string;
+  testid: string;
+  /** Grows to fit its lines and scrolls with its parent. */
+  isInline?: boolean;
+  /** Replaces the sentence for equal values. */
+  equalText?: string | undefined;
+}
+
+const { client, before, after, label, testid, isInline = false, equalText }: Props = $props();
+const w = useMessages(valueMessages);
+
+const pair = $derived([before, after]);
+let revealed = $state.raw<object | null>(null);
+const reveal = $derived(revealed === pair);
+const diff = new Latest(() => {
+  const [from = null, to = null] = pair.map(
+    (side) => side && { ...side, decoder: decoderOf(client, side.clusterId) },
+  );
+  void [from?.decoder.settings, to?.decoder.settings];
+  return decodedDiff(from, to, { reveal });
+});
+const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isSensitive));
+</script>
+
+<div class="value-diff" class:inline={isInline}>
+  <p class="counts sm">
+    {#if diff.value !== undefined}
+      <span class="added">+{diff.value.added}</span>
+      <span class="t-danger">−{diff.value.removed}</span>
+    {/if}
+    <span class="state dim ell">{isSensitive && !reveal ? w('masked') : ''}</span>
+    {#if isSensitive}
+      <RevealButton isRevealed={reveal} onchange={(on) => (revealed = on ? pair : null)} />
+    {/if}
+  </p>
+  {#if diff.error !== undefined}
+    <p class="failed sm t-danger" role="alert">{w('failed', { error: errorText(diff.error) })}</p>
+  {:else if diff.value !== undefined}
+    <DiffBody diff={diff.value} {label} {testid} {isInline} {equalText} />
+  {/if}
+</div>
+
+<style>
+  .value-diff {
+    display: flex;
+    flex-direction: column;
+    flex: 1;
+    min-width: 0;
+    min-height: 0;
+  }
+  .inline {
+    flex: none;
+  }
+  .counts {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+    flex: none;
+    height: 32px;
+    padding: 0 var(--s-3) 0 var(--gutter);
+  }
+  .added {
+    color: var(--put);
+  }
+  .state {
+    flex: 1;
+    text-align: right;
+  }
+  .failed {
+    padding: var(--s-2) var(--gutter);
+  }
+</style>

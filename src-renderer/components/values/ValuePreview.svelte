@@ -1,0 +1,35 @@
+<script lang="ts">
+import { plainPreview, type ValuePreview } from '../../../src-main/contract/values/preview.ts';
+import type { ContractClient } from '../../api/client.ts';
+import { decoderOf } from './decoder-client.svelte.ts';
+import PreviewText from './PreviewText.svelte';
+
+interface Props {
+  client: ContractClient;
+  clusterId: string;
+  key: Uint8Array;
+  /** The complete value. */
+  value: Uint8Array;
+}
+
+const { client, clusterId, key, value }: Props = $props();
+
+const decoder = $derived(decoderOf(client, clusterId));
+const item = $derived({ key, value });
+const isPlain = $derived(!decoder.needs(key, value));
+let decoded = $state.raw<{ of: object; preview: ValuePreview } | null>(null);
+
+$effect(() => {
+  void decoder.settings;
+  const of = item;
+  if (!isPlain) return decoder.preview(of, (preview) => (decoded = { of, preview }));
+});
+</script>
+
+{#if isPlain}
+  <PreviewText preview={plainPreview(key, value)} />
+{:else if decoded?.of === item}
+  <PreviewText preview={decoded.preview} />
+{:else}
+  <span class="faint">…</span>
+{/if}

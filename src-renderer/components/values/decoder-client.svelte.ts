@@ -1,0 +1,185 @@
+import {
+  type Assignment,
+  assignmentOf,
+  type DecodedValue,
+  type DecodeOptions,
+  type DecoderSettings,
+  MAX_DECODED_VALUES,
+  type SchemaFile,
+  type StoredValue,
+} from '../../../src-main/contract/values/decoded.ts';
+import { plainPreview, type ValuePreview } from '../../../src-main/contract/values/preview.ts';
+import { isSensitive, mayBeKubernetes } from '../../../src-main/contract/values/sensitive.ts';
+import type { ContractClient } from '../../api/client.ts';
+
+/** The size at which a list of values is split into several calls. */
+const MAX_CALL_BYTES = 4 * 1024 * 1024;
+
+interface PreviewRequest {
+  item: StoredValue;
+  deliver: (preview: ValuePreview) => void;
+}
+
+const decoders = new WeakMap<ContractClient, Map<string, DecoderClient>>();
+
+/** Returns the decoder client of a cluster, which all views share. */
+export function decoderOf(client: ContractClient, clusterId: string): DecoderClient {
+  const ofClient = decoders.get(client) ?? new Map<string, DecoderClient>();
+  decoders.set(client, ofClient);
+  const decoder = ofClient.get(clusterId) ?? new DecoderClient(client, clusterId);
+  ofClient.set(clusterId, decoder);
+  return decoder;
+}
+
+/**
+ * The renderer's side of a cluster's decoder. Decoding runs in the main process, because the protobuf parser compiles
+ * code at run time and the decryption keys must stay there. Ordinary values never cause a call.
+ */
+export class DecoderClient {
+  readonly #client: ContractClient;
+  readonly #clusterId: string;
+  #settings = $state.raw<DecoderSettings>({ assignments: [], decryptionKeys: [] });
+  #loading: Promise<void> | null = null;
+  readonly #waiting = new Set<PreviewRequest>();
+  #isPreviewing = false;
+
+  constructor(client: ContractClient, clusterId: string) {
+    this.#client = client;
+    this.#clusterId = clusterId;
+  }
+
+  /** Reactive. It changes whenever values may decode differently, and is empty until it has loaded. */
+  get settings(): DecoderSettings {
+    void this.ready();
+    return this.#settings;
+  }
+
+  ready(): Promise<void> {
+    return this.#loading ?? this.refresh();
+  }
+
+  /** Reads the settings again, because another window may have changed them. */
+  refresh(): Promise<void> {
+    this.#loading = Promise.resolve()
+      .then(() => this.#client.call('values.settings', { clusterId: this.#clusterId }))
+      .then((next) => {
+        if (JSON.stringify(next) !== JSON.stringify(this.#settings)) this.#settings = next;
+      })
+      // Without the settings, Kubernetes objects still decode and messages appear as raw fields.
+      .catch(() => {});
+    return this.#loading;
+  }
+
+  /** Returns whether the main process must decode a value. Reactive. */
+  needs(key: Uint8Array, value: Uint8Array): boolean {
+    const isAssigned = assignmentOf(this.settings.assignments, key) !== undefined;
+    return isAssigned || mayBeKubernetes(value) || isSensitive(key, value);
+  }
+
+  /** Returns null for an ordinary value. */
+  async decode(item: StoredValue, options: DecodeOptions = {}): Promise<DecodedValue | null> {
+    return (await this.decodeAll([item], options))[0] ?? null;
+  }
+
+  async decodeAll(
+    items: readonly StoredValue[],
+    options: DecodeOptions = {},
+  ): Promise<(DecodedValue | null)[]> {
+    await this.ready();
+    const needed = items.filter(({ key, value }) => this.needs(key, value));
+    const decoded = await inCalls(needed, (part) =>
+      this.#client.call('values.decode', { clusterId: this.#clusterId, items: part, ...options }),
+    );
+    const byItem = new Map(needed.map((item, i) => [item, decoded[i]]));
+    return items.map((item) => byItem.get(item) ?? null);
+  }
+
+  /** Returns for each value whether its decoded and masked text contains `text`. */
+  match(items: readonly StoredValue[], text: string): Promise<boolean[]> {
+    return inCalls(items, (part) =>
+      this.#client.call('values.match', { clusterId: this.#clusterId, items: part, text }),
+    );
+  }
+
+  /**
+   * Requests a preview, and returns a function that withdraws the request. Only one call is in flight, so rows that
+   * scroll past meanwhile are never decoded.
+   */
+  preview(item: StoredValue, deliver: (preview: ValuePreview) => void): () => void {
+    const request = { item, deliver };
+    this.#waiting.add(request);
+    if (!this.#isPreviewing) void this.#sendPreviews();
+    return () => {
+      this.#waiting.delete(request);
+      request.deliver = () => {};
+    };
+  }
+
+  async #sendPreviews(): Promise<void> {
+    this.#isPreviewing = true;
+    // The other rows of this frame join the call meanwhile.
+    await Promise.resolve();
+    while (this.#waiting.size > 0) {
+      const requests = [...this.#waiting];
+      this.#waiting.clear();
+      const previews = await inCalls(
+        requests.map(({ item }) => item),
+        (items) => this.#client.call('values.preview', { clusterId: this.#clusterId, items }),
+      ).catch(() => []);
+      for (const [i, { item, deliver }] of requests.entries()) {
+        deliver(previews[i] ?? plainPreview(item.key, item.value));
+      }
+    }
+    this.#isPreviewing = false;
+  }
+
+  async encode(type: string, json: string, base: Uint8Array): Promise<Uint8Array> {
+    const input = { clusterId: this.#clusterId, type, json, base };
+    return (await this.#client.call('values.encode', input)).value;
+  }
+
+  schemaFiles(): Promise<SchemaFile[]> {
+    return this.#client.call('values.schemaFiles', { clusterId: this.#clusterId });
+  }
+
+  messageTypes(files: SchemaFile[]): Promise<string[]> {
+    return this.#client.call('values.messageTypes', { clusterId: this.#clusterId, files });
+  }
+
+  async setSchemas(files: SchemaFile[], assignments: Assignment[]): Promise<void> {
+    const input = { clusterId: this.#clusterId, files, assignments };
+    this.#settings = await this.#client.call('values.setSchemas', input);
+  }
+
+  async loadDecryptionKeys(configuration: string): Promise<void> {
+    const input = { clusterId: this.#clusterId, configuration };
+    this.#settings = await this.#client.call('values.loadDecryptionKeys', input);
+  }
+
+  async forgetDecryptionKeys(): Promise<void> {
+    const input = { clusterId: this.#clusterId };
+    this.#settings = await this.#client.call('values.forgetDecryptionKeys', input);
+  }
+}
+
+/** Sends a list in as many calls as its size requires, one after the other. */
+async function inCalls<T>(
+  items: readonly StoredValue[],
+  call: (part: StoredValue[]) => Promise<T[]>,
+): Promise<T[]> {
+  const results: T[] = [];
+  let part: StoredValue[] = [];
+  let bytes = 0;
+  for (const [i, { key, value, modRevision }] of items.entries()) {
+    // IPC sends the entire buffer behind a view, which for a watch event is its whole batch.
+    const copy = { key: new Uint8Array(key), value: new Uint8Array(value) };
+    part.push(modRevision === undefined ? copy : { ...copy, modRevision });
+    bytes += key.length + value.length;
+    if (i < items.length - 1 && bytes < MAX_CALL_BYTES && part.length < MAX_DECODED_VALUES)
+      continue;
+    results.push(...(await call(part)));
+    part = [];
+    bytes = 0;
+  }
+  return results;
+}

@@ -26,6 +26,10 @@ interface Waiting {
 export class ContractClient {
   /** The name of a guarded cluster, sent with every call and stream to confirm destructive ones. */
   confirm: string | undefined;
+  /** Runs before each call and stream. If it returns a promise, the request waits for it. */
+  beforeRequest:
+    | ((name: CallName | StreamName, input: unknown) => Promise<unknown> | undefined)
+    | undefined;
   readonly #send: (frame: ClientFrame) => void;
   readonly #close: () => void;
   readonly #waiting = new Map<number, Waiting>();
@@ -37,7 +41,9 @@ export class ContractClient {
     this.#close = close;
   }
 
-  call<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
+  async call<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
+    const before = this.beforeRequest?.(name, input);
+    if (before !== undefined) await before;
     return this.#request(
       (id) => ({ t: 'call', id, name, input, confirm: this.confirm }),
       (frame, resolve, reject) => {
@@ -56,6 +62,8 @@ export class ContractClient {
     input: StreamInput<N>,
     take: (item: StreamItem<N>) => boolean | Promise<boolean>,
   ): Promise<boolean> {
+    const before = this.beforeRequest?.(name, input);
+    if (before !== undefined) await before;
     let taking: Promise<boolean> = Promise.resolve(false);
     let streamId = 0;
     return this.#request<boolean>(

@@ -12,7 +12,9 @@ import type { AppState } from '../app-state.svelte.ts';
 import ConnectFields from './ConnectFields.svelte';
 import { ConnectForm } from './connect-form.svelte.ts';
 import { connectMessages } from './messages.ts';
+import { offerMessages } from './offer-messages.ts';
 import type { Pasted } from './paste.ts';
+import { markOffered } from './read-only-offer.svelte.ts';
 import TryResult from './TryResult.svelte';
 
 interface Props {
@@ -24,6 +26,7 @@ interface Props {
 const { app, clusterId }: Props = $props();
 const t = useT();
 const w = useMessages(connectMessages);
+const offer = useMessages(offerMessages);
 const form = untrack(() => new ConnectForm(app.client, () => app.clusters.list, clusterId));
 
 let pasted = $state('');
@@ -110,6 +113,8 @@ async function save(force = false): Promise<void> {
   const saved = await form.save(force);
   if (saved === null) return;
   if (clusterId !== null) app.toasts.done(w('saved', { name: clusterLabel(saved, app.i18n) }));
+  if (form.isKubernetesStore) markOffered(saved);
+  if (form.isKubernetesStore && saved.readOnly) app.toasts.done(offer('connected'));
   app.router.toView(saved.id, 'overview');
 }
 </script>
@@ -152,7 +157,12 @@ async function save(force = false): Promise<void> {
       {/if}
       <ConnectFields {form} {sshHosts} />
     </div>
-    <div class="result" bind:this={result}><TryResult {form} /></div>
+    <div class="result" bind:this={result}>
+      <TryResult {form} />
+      {#if form.isKubernetesStore}
+        <p class="store sm" data-testid="connect-kubernetes-store"><b class="med">{offer('store')}</b> {offer('preselected')}</p>
+      {/if}
+    </div>
   </div>
   <div class="foot-bar">
     <span class="faint ell">{keepsSecrets && app.secrets !== null ? w(`kept_${app.secrets.keeping}`) : ''}</span>
@@ -203,6 +213,9 @@ async function save(force = false): Promise<void> {
     padding: var(--s-2) var(--s-3);
     border-bottom: 0;
     border-radius: var(--r-1);
+  }
+  .store {
+    margin-top: var(--s-3);
   }
   .fields p + p {
     margin-top: var(--s-2);

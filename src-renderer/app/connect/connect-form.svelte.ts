@@ -10,6 +10,8 @@ import { ConnectionFields } from './connection-fields.svelte.ts';
 import { ConnectionTest } from './connection-test.svelte.ts';
 import { type Pasted, readPasted } from './paste.ts';
 
+type WriteAccess = 'free' | 'guarded' | 'readOnly';
+
 const DEFAULT_PORT = '2379';
 
 /** Names, tests and saves the connection to a remote cluster. The settings themselves are in `fields`. */
@@ -19,13 +21,13 @@ export class ConnectForm {
   readonly fields: ConnectionFields;
   readonly test: ConnectionTest;
   name = $state('');
-  /** The write access of a new connection. */
-  changes = $state<'free' | 'guarded' | 'readOnly'>('free');
   saving = $state(false);
   failure = $state<string | null>(null);
   /** Validation errors are shown only after the first attempt to test or save. */
   touched = $state(false);
 
+  /** Null until the user chooses. */
+  #changes = $state<WriteAccess | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
   readonly #others: () => readonly ClusterSummary[];
   /** Set once the cluster exists, so that a retry edits it instead of adding a duplicate. */
@@ -47,6 +49,21 @@ export class ConnectForm {
     this.test = new ConnectionTest(client, this.fields, clusterId, (domain) => {
       if (this.name.trim() === '') this.name = freeName(domain, this.#others());
     });
+  }
+
+  /** The write access of a new connection. It defaults to read-only for a Kubernetes store. */
+  get changes(): WriteAccess {
+    return this.#changes ?? (this.isKubernetesStore ? 'readOnly' : 'free');
+  }
+
+  set changes(access: WriteAccess) {
+    this.#changes = access;
+  }
+
+  /** True if the test of a new connection found Kubernetes objects. */
+  get isKubernetesStore(): boolean {
+    const { passed, results } = this.test;
+    return this.clusterId === null && passed && results.some((one) => one.isKubernetesStore);
   }
 
   /** The name used if the field is left empty. It is not taken by another cluster. */

@@ -1,0 +1,73 @@
+/** Calls for an etcd that stores the objects of Kubernetes. contract/clusters/kubernetes.ts is about reaching an etcd. */
+import { z } from 'zod';
+import { type Calls, gives } from '../define.ts';
+import { inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import type { InventoryItem } from './inventory.ts';
+import type { ManifestItem } from './manifests.ts';
+import type { KubernetesStore } from './store.ts';
+
+const MAX_MANIFEST_KEYS = 100_000;
+const segment = z.string().regex(/^[^/]{1,253}$/, 'expected a name without a slash');
+const storePrefix = z.string().min(1).max(1_024);
+
+const manifestScope = z.discriminatedUnion('kind', [
+  /** Each key is read at its own revision if it has one. */
+  z.strictObject({
+    kind: z.literal('keys'),
+    keys: z
+      .array(z.strictObject({ key: nonEmptyKey, revision: revision.optional() }))
+      .min(1)
+      .max(MAX_MANIFEST_KEYS),
+  }),
+  z.strictObject({ kind: z.literal('prefix'), prefix: keyBytes, rangeEnd: keyBytes.optional() }),
+  z.strictObject({
+    kind: z.literal('objects'),
+    /** Required if the cluster has several stores. */
+    store: storePrefix.optional(),
+    namespace: segment.optional(),
+    /** A kind, a plural name with or without its group, or a folder of the store. Case is ignored. */
+    resource: z.string().min(1).max(512).optional(),
+    name: segment.optional(),
+  }),
+]);
+
+export type ManifestScope = z.output<typeof manifestScope>;
+
+export const KUBERNETES_STORE_CALLS = {
+  /** Searches for a store now. The cluster's summary has the result of the latest search. */
+  'kubernetesStore.find': {
+    input: inCluster({}),
+    output: gives<KubernetesStore | null>(),
+    effect: 'read',
+  },
+} as const satisfies Calls;
+
+export const KUBERNETES_STORE_STREAMS = {
+  /** Scans the retained versions of all objects below a prefix. Closing the stream cancels the scan. */
+  'kubernetesStore.inventory': {
+    input: inCluster({ store: storePrefix }),
+    output: gives<InventoryItem>(),
+    effect: 'read',
+  },
+  /**
+   * Exports objects as YAML for `kubectl apply`. Without a revision, a deleted key or namespace is read as it was before
+   * its deletion. Closing the stream cancels the export.
+   */
+  'kubernetesStore.manifests': {
+    input: inCluster({
+      scope: manifestScope,
+      revision: revision.optional(),
+      /** Writes Secrets in clear text. Otherwise they are skipped. */
+      secrets: z.boolean().default(false),
+      /** Also exports the objects that a cluster would re-create or that have finished. */
+      generated: z.boolean().default(false),
+      /** The text of an EncryptionConfiguration, used for this export instead of the cluster's loaded keys. */
+      encryptionConfig: z
+        .string()
+        .max(1024 * 1024)
+        .optional(),
+    }),
+    output: gives<ManifestItem>(),
+    effect: 'read',
+  },
+} as const satisfies Calls;

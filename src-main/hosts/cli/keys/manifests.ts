@@ -1,0 +1,114 @@
+/** Implements `raftdeck keys manifests`. */
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { CodedError, errorMessage } from '../../../base/errors.ts';
+import type { ManifestScope } from '../../../contract/kubernetes/kubernetes-store.ts';
+import {
+  describeNote,
+  LOSSES,
+  type ManifestNote,
+  type ManifestReport,
+} from '../../../contract/kubernetes/manifests.ts';
+import { withNewFile } from '../new-file.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
+import { type ClusterFlags, withCluster } from './cluster.ts';
+import { jsonLine } from './read.ts';
+import { parseArgument, type Spelling } from './spelling.ts';
+
+export interface ManifestFlags extends ClusterFlags, Spelling {
+  json?: true;
+  namespace?: string;
+  kind?: string;
+  name?: string;
+  prefix?: string;
+  store?: string;
+  rev?: number;
+  /** Undefined if the user made no choice. Skipped Secrets are then a failure. */
+  secrets?: boolean;
+  generated?: true;
+  encryptionConfig?: string;
+  output?: string;
+}
+
+const NEXT_STEPS: Partial<Record<ManifestNote['id'], string>> = {
+  skippedSecret: ' Add --secrets to include them, or --no-secrets to accept this.',
+  skippedEncrypted: ' Pass it in --encryption-config.',
+  skippedOwned: ' Add --generated to include them.',
+};
+
+/** Resolves with exit code 1 if an object was skipped that the cluster will not re-create. */
+export async function exportManifests(
+  args: readonly string[],
+  flags: ManifestFlags,
+  output: Output,
+): Promise<number> {
+  if (flags.json === true && flags.output === undefined) {
+    throw new UsageError('--json prints a report instead of the manifests', 'add --output FILE');
+  }
+  const input = {
+    scope: scopeOf(args, flags),
+    revision: flags.rev,
+    secrets: flags.secrets === true,
+    generated: flags.generated === true,
+    encryptionConfig: await readConfiguration(flags.encryptionConfig),
+  };
+  return withCluster({ ...flags, isLong: true }, output, async ({ client, clusterId }) => {
+    /** `write` resolves with false once the reader has gone. */
+    const exportTo = async (write: (text: string) => Promise<boolean>) => {
+      let report: ManifestReport | undefined;
+      await client.follow('kubernetesStore.manifests', { clusterId, ...input }, async (item) => {
+        if (item.kind === 'chunk') return !(await write(item.text));
+        report = item.report;
+        return false;
+      });
+      if (report === undefined) return undefined;
+      for (const note of report.notes) {
+        const isAccepted = note.id === 'skippedSecret' && flags.secrets === false;
+        output.err(`${describeNote(note)}${isAccepted ? '' : (NEXT_STEPS[note.id] ?? '')}\n`);
+      }
+      if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
+      return report;
+    };
+    const file = flags.output === undefined ? undefined : resolve(flags.output);
+    const report = await (file === undefined
+      ? exportTo((text) => output.write(text))
+      : withNewFile(file, (handle) => exportTo((text) => handle.writeFile(text).then(() => true))));
+    if (report === undefined) return EXIT_OK;
+    if (file === undefined) output.err(`${summaryOf(report)}\n`);
+    else if (flags.json === true) output.out(jsonLine({ file, ...report }));
+    else output.out(`${summaryOf(report)}, written to ${file}\n`);
+    const isLost = ({ id }: ManifestNote): boolean =>
+      LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
+    return report.notes.some(isLost) ? EXIT_FAILURE : EXIT_OK;
+  });
+}
+
+function scopeOf(args: readonly string[], flags: ManifestFlags): ManifestScope {
+  const { namespace, kind, name, prefix, store } = flags;
+  const isByName = [namespace, kind, name, store].some((flag) => flag !== undefined);
+  if ([args.length > 0, prefix !== undefined, isByName].filter(Boolean).length !== 1) {
+    throw new UsageError(
+      'select the objects in exactly one way',
+      'give --namespace or --kind (or both), --prefix, or full keys',
+    );
+  }
+  if (prefix !== undefined) return { kind: 'prefix', prefix: parseArgument(prefix, flags) };
+  if (!isByName)
+    return { kind: 'keys', keys: args.map((arg) => ({ key: parseArgument(arg, flags) })) };
+  if (name !== undefined && kind === undefined) {
+    throw new UsageError('--name needs --kind', 'add a kind, such as --kind Deployment');
+  }
+  return { kind: 'objects', store, namespace, resource: kind, name };
+}
+
+async function readConfiguration(file: string | undefined): Promise<string | undefined> {
+  if (file === undefined) return undefined;
+  return readFile(file, 'utf8').catch((error: unknown) => {
+    throw new CodedError('FileUnreadable', errorMessage(error));
+  });
+}
+
+function summaryOf({ objects, revision, isBeforeDeletion }: ManifestReport): string {
+  const count = objects === 1 ? '1 object' : `${objects} objects`;
+  return `${count} as of revision ${revision}${isBeforeDeletion ? ' (before the deletion)' : ''}`;
+}

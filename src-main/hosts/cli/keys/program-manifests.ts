@@ -1,0 +1,42 @@
+/** Defines the flags of `raftdeck keys manifests`. */
+import type { Command } from 'commander';
+import { integer, nonEmpty } from '../options.ts';
+import type { Output } from '../output.ts';
+import type { ManifestFlags } from './manifests.ts';
+
+const HELP = `
+Without --rev, a deleted namespace or object is exported as it was before its deletion.
+
+Examples:
+  raftdeck keys manifests --namespace shop --secrets -o shop.yaml
+  raftdeck keys manifests --namespace shop --kind Deployment --name web | kubectl apply -f -`;
+
+/** `command` already has the flags that select a cluster. */
+export function addManifests(
+  command: Command,
+  output: Output,
+  report: (exitCode: number) => void,
+): void {
+  command
+    .description('export Kubernetes objects as YAML for kubectl apply')
+    .argument('[keys...]', 'full keys')
+    .option('-n, --namespace <name>', 'the objects in this namespace', nonEmpty)
+    .option('--kind <kind>', 'a kind or its plural name, such as Deployment', nonEmpty)
+    .option('--name <name>', 'one object of that kind', nonEmpty)
+    .option('--prefix <prefix>', 'the objects whose keys have this prefix')
+    .option('--store <prefix>', "the API server's --etcd-prefix (default: detected)", nonEmpty)
+    .option('--rev <revision>', 'read at this revision', integer(1, Number.MAX_SAFE_INTEGER))
+    .option('--secrets', 'write Secrets in clear text')
+    .option('--no-secrets', 'skip Secrets without failing')
+    .option(
+      '--generated',
+      'include objects that the cluster re-creates, and finished Jobs and Pods',
+    )
+    .option('--encryption-config <file>', "the API server's EncryptionConfiguration", nonEmpty)
+    .option('-o, --output <file>', 'a new file with mode 0600 (default: standard output)', nonEmpty)
+    .addHelpText('after', HELP)
+    .action(async (args: string[], flags: ManifestFlags) => {
+      const { exportManifests } = await import('./manifests.ts');
+      report(await exportManifests(args, flags, output));
+    });
+}

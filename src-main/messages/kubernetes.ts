@@ -1,0 +1,125 @@
+// Messages about a Kubernetes store, and the notes of an export as manifests.
+import { defineMessages } from '../base/message.ts';
+
+export const kubernetesMessage = defineMessages('kubernetes', {
+  noStore: {
+    en: 'no Kubernetes objects were found in this cluster',
+    zh: '未在此集群中找到 Kubernetes 对象',
+  },
+  noStoreHint: {
+    en: 'If the API server uses an unusual --etcd-prefix, pass it to raftdeck keys manifests --store.',
+    zh: '如果 API 服务器使用了特殊的 --etcd-prefix，请通过 raftdeck keys manifests --store 指定。',
+  },
+  severalStores: {
+    en: 'this cluster has several Kubernetes stores: {prefixes}',
+    zh: '此集群包含多个 Kubernetes 存储：{prefixes}',
+  },
+  severalStoresHint: { en: 'Choose one with --store.', zh: '请使用 --store 选择其中一个。' },
+  noResource: {
+    en: 'no objects of the kind {name} exist at revision {revision}',
+    zh: '修订版本 {revision} 中不存在 {name} 类型的对象',
+  },
+  noResourceHint: {
+    en: 'Use a kind or its plural name, such as Deployment or widgets.example.com, or choose an earlier revision.',
+    zh: '请使用类型名或其复数名称（如 Deployment 或 widgets.example.com），或选择更早的修订版本。',
+  },
+  noObjects: {
+    en: 'no matching Kubernetes objects exist at revision {revision} or in the retained history',
+    zh: '修订版本 {revision} 及保留的历史中均无匹配的 Kubernetes 对象',
+  },
+  noObjectsAt: {
+    en: 'no matching Kubernetes objects exist at revision {revision}',
+    zh: '修订版本 {revision} 中没有匹配的 Kubernetes 对象',
+  },
+  noObjectsHint: {
+    en: 'Check the names, choose another revision, or open a snapshot from before the deletion.',
+    zh: '请检查名称、选择其他修订版本，或打开删除之前的快照。',
+  },
+  deletionCompacted: {
+    en: 'the history from before the deletion of the namespace {name} has been compacted',
+    zh: '命名空间 {name} 删除之前的历史已被压缩',
+  },
+  deletionCompactedHint: {
+    en: 'Open a snapshot from before the deletion, or give a revision to export what remains.',
+    zh: '请打开删除之前的快照，或指定修订版本以导出剩余的对象。',
+  },
+
+  skippedSecret: {
+    en: 'Skipped Secrets, which would be written in clear text',
+    zh: '已跳过 Secret，因为它们将以明文写出',
+  },
+  skippedEncrypted: {
+    en: "Skipped objects that are encrypted at rest and need the cluster's EncryptionConfiguration",
+    zh: '已跳过静态加密的对象，解密需要集群的 EncryptionConfiguration',
+  },
+  skippedUndecoded: {
+    en: 'Skipped objects that cannot be decoded completely',
+    zh: '已跳过无法完整解码的对象',
+  },
+  skippedMissing: {
+    en: 'Skipped keys that have no retained version',
+    zh: '已跳过没有保留版本的键',
+  },
+  skippedDenied: {
+    en: 'Skipped any objects that this user has no permission to read',
+    zh: '已跳过当前用户无权读取的对象（如有）',
+  },
+  skippedInternal: {
+    en: "Skipped the API server's internal records",
+    zh: '已跳过 API 服务器的内部记录',
+  },
+  skippedOwned: {
+    en: 'Skipped objects that their controllers re-create',
+    zh: '已跳过将由其控制器重新创建的对象',
+  },
+  skippedGenerated: {
+    en: 'Skipped events, leases and other objects that the cluster generates',
+    zh: '已跳过事件、租约及其他由集群生成的对象',
+  },
+  skippedFinished: {
+    en: 'Skipped finished Jobs and Pods, which would run again',
+    zh: '已跳过已结束的 Job 和 Pod，否则它们会再次运行',
+  },
+  removedOwners: {
+    en: 'Removed owner references that would make the garbage collector delete the object',
+    zh: '已移除会导致对象被垃圾回收的属主引用',
+  },
+  removedDeletion: { en: 'Removed the deletion timestamp', zh: '已移除删除时间戳' },
+  removedClusterIp: { en: 'Removed the allocated cluster IP', zh: '已移除自动分配的集群 IP' },
+  removedNodePorts: { en: 'Removed the allocated node ports', zh: '已移除自动分配的节点端口' },
+  removedJobSelector: {
+    en: 'Removed the generated selector and its labels',
+    zh: '已移除自动生成的选择器及其标签',
+  },
+  removedScheduling: {
+    en: 'Removed the assigned node and the fields that admission adds to a Pod',
+    zh: '已移除分配的节点以及准入控制添加到 Pod 的字段',
+  },
+  removedBinding: { en: 'Removed the volume binding annotations', zh: '已移除卷绑定注解' },
+  removedClaimUid: {
+    en: "Removed the claim's UID, so that a new claim of the same name can bind",
+    zh: '已移除申领的 UID，以便同名的新申领可以绑定',
+  },
+  removedToken: {
+    en: 'Removed the service account token, which the cluster issues again',
+    zh: '已移除服务账号令牌，集群会重新签发',
+  },
+  keptVolumeName: {
+    en: "Kept spec.volumeName. Clear that volume's spec.claimRef.uid to bind it again, or remove the field to get an empty volume",
+    zh: '已保留 spec.volumeName。清除该卷的 spec.claimRef.uid 即可重新绑定；删除此字段则会得到一个空卷',
+  },
+  runsAgain: {
+    en: 'Finished Jobs and Pods run again when they are applied',
+    zh: '已结束的 Job 和 Pod 在应用后会再次运行',
+  },
+  needsServerSide: {
+    en: 'Large objects need kubectl apply --server-side',
+    zh: '较大的对象需要使用 kubectl apply --server-side',
+  },
+  addedNamespace: { en: 'Added the namespace of the objects', zh: '已添加对象所在的命名空间' },
+  addedDefinition: {
+    en: 'Added the definitions of custom resources. Remove those that the cluster has; for the others, run kubectl apply twice',
+    zh: '已添加自定义资源的定义。请删除集群中已有的定义；如有缺失的定义，需运行两次 kubectl apply',
+  },
+  clearSecret: { en: 'Secrets are in clear text', zh: 'Secret 为明文' },
+});

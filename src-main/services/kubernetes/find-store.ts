@@ -1,0 +1,133 @@
+/**
+ * Finds the prefixes of Kubernetes stores with a bounded number of requests. It samples the first keys of each folder,
+ * and reads the value of a key whose name looks like an object's.
+ */
+import { compareBytes, prefixEnd, successor } from '../../base/bytes.ts';
+import type { RangeRequest, RangeResponse } from '../../proto/etcd/rpc.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
+import { BUILT_IN_KINDS, type ObjectPath, possiblePrefixes } from './object-keys.ts';
+import { below, hasCode, intersect, type KeyRange, readableRanges } from './readable-ranges.ts';
+
+const DEFAULT_STORE = below('/registry/');
+/** The API server puts a slash before every prefix. */
+const ANY_STORE = below('/');
+const PAGE_KEYS = 50;
+const MAX_PAGES = 64;
+const MAX_VALUES = 32;
+/** etcd counts the rest of the range for every page. The search stops once it has caused this much counting. */
+const MAX_COUNTED_KEYS = 3_000_000;
+/** After this many pages without a store, the rest of a top-level folder is skipped. */
+const MAX_PAGES_PER_FOLDER = 4;
+
+/** Returns the prefixes in order. A restricted user's search covers the ranges that the user may read. */
+export async function findPrefixes(
+  etcd: EtcdConnection,
+  user: string | null,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const search = new Search((request) =>
+    etcd.range({ ...request, serializable: true }, { signal, requireLeader: false }),
+  );
+  // The default prefix comes first, so that other folders cannot use up the limits.
+  const searchAll = async (ranges: readonly KeyRange[]): Promise<void> => {
+    for (const range of ranges.flatMap((one) => intersect(one, DEFAULT_STORE))) {
+      await search.walk(range);
+    }
+    for (const range of ranges) await search.walk(range);
+  };
+  try {
+    await searchAll([ANY_STORE]);
+  } catch (error) {
+    if (!hasCode(error, 'PermissionDenied')) throw error;
+    if (user !== null)
+      await searchAll((await readableRanges(etcd, user, ANY_STORE, signal)).ranges);
+  }
+  return search.prefixes.sort();
+}
+
+class Search {
+  readonly prefixes: string[] = [];
+  readonly #read: (request: Partial<RangeRequest>) => Promise<RangeResponse>;
+  /** Folders of which one value has been read. */
+  readonly #checked = new Set<string>();
+  #pages = 0;
+  #countedKeys = 0;
+
+  constructor(read: (request: Partial<RangeRequest>) => Promise<RangeResponse>) {
+    this.#read = read;
+  }
+
+  async walk({ key, end }: KeyRange): Promise<void> {
+    const misses = new Map<string, number>();
+    let from = key;
+    while (compareBytes(from, end) < 0) {
+      if (this.#pages++ >= MAX_PAGES || this.#countedKeys >= MAX_COUNTED_KEYS) return;
+      const page = await this.#read({ key: from, rangeEnd: end, limit: PAGE_KEYS, keysOnly: true });
+      this.#countedKeys += page.count;
+      for (const row of page.kvs) await this.#check(row.key);
+      const last = page.kvs.at(-1)?.key;
+      if (last === undefined || !page.more) return;
+      const store = this.#storeOf(last);
+      if (store !== undefined) {
+        from = prefixEnd(Buffer.from(store));
+        continue;
+      }
+      const top = folderOf(last, 1)?.toString('latin1') ?? '';
+      misses.set(top, (misses.get(top) ?? 0) + 1);
+      const isGivenUp = (misses.get(top) ?? 0) >= MAX_PAGES_PER_FOLDER;
+      const skipped = (isGivenUp ? null : folderOf(last, 2)) ?? folderOf(last, 1);
+      // Keys directly below the root have no folder, so all that share the first character are skipped.
+      const first = isGivenUp ? prefixEnd(last.subarray(0, 2)) : successor(last);
+      from = skipped === null ? first : prefixEnd(skipped);
+    }
+  }
+
+  #storeOf(key: Buffer): string | undefined {
+    const name = key.toString();
+    return this.prefixes.find((prefix) => name.startsWith(prefix));
+  }
+
+  async #check(key: Buffer): Promise<void> {
+    if (this.#storeOf(key) !== undefined || this.#checked.size >= MAX_VALUES) return;
+    const candidates = possiblePrefixes(key.toString());
+    const [first] = candidates;
+    const folder = `${first?.prefix}${first?.path.resource}`;
+    if (first === undefined || this.#checked.has(folder)) return;
+    this.#checked.add(folder);
+    const value = (await this.#read({ key })).kvs[0]?.value;
+    if (value === undefined) return;
+    // An encrypted value cannot tell `/kubernetes.io/` + `secrets/a/b` from `/` + a custom resource.
+    const isBuiltIn = ({ path }: { path: ObjectPath }) => BUILT_IN_KINDS.has(path.resource);
+    const ordered = [...candidates.filter(isBuiltIn), ...candidates];
+    const found = ordered.find(({ path }) => isStoredAt(path, value));
+    if (found !== undefined) this.prefixes.push(found.prefix);
+  }
+}
+
+/** A manifest that another application keeps in etcd has no UID, or is not where the API server would put it. */
+function isStoredAt({ resource, namespace, name }: ObjectPath, value: Uint8Array): boolean {
+  if (recognize(value) === 'encrypted') return true;
+  const object = summarize(value);
+  if (!object?.uid || object.name !== name || (object.namespace ?? '') !== namespace) return false;
+  const kind = BUILT_IN_KINDS.get(resource);
+  if (kind !== undefined) return kind === object.kind;
+  return object.apiVersion.split('/')[0] === resource.split('/')[0];
+}
+
+/** Returns the folder at a depth below the root, with its slash, or null if the key is not that deep. */
+function folderOf(key: Buffer, depth: number): Buffer | null {
+  let slash = 0;
+  for (let level = 0; level < depth && slash !== -1; level++) slash = key.indexOf('/', slash + 1);
+  return slash === -1 ? null : key.subarray(0, slash + 1);
+}
+
+/** Like findPrefixes, for a connection test: a search that fails or takes too long finds nothing. */
+export async function isKubernetesStore(
+  etcd: EtcdConnection,
+  user: string | null,
+  timeoutMs: number,
+): Promise<boolean> {
+  const prefixes = await findPrefixes(etcd, user, AbortSignal.timeout(timeoutMs)).catch(() => []);
+  return prefixes.length > 0;
+}

@@ -1,0 +1,87 @@
+import type { Clock } from '../../base/clock.ts';
+import { type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
+import type { ManifestItem } from '../../contract/kubernetes/manifests.ts';
+import type { StreamParsed } from '../../contract/streams.ts';
+import { readerOf } from '../keys/stale-reads.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { pausable } from '../session/pausable.ts';
+import type { Decrypter } from './read-object.ts';
+import type { StoreFinder, StoreSource } from './store-finder.ts';
+
+interface StoreCluster extends StoreSource {
+  readonly kubernetes: StoreFinder;
+  readonly values: Decrypter;
+  readonly description: ConnectionType;
+  readonly times: { clock: Clock };
+}
+
+/** The scan and the export are loaded on first use, because most clusters are not Kubernetes stores. */
+export function kubernetesStoreHandlers(
+  cluster: ClusterLookup<StoreCluster>,
+): FeatureHandlers<`kubernetesStore.${string}`> {
+  return {
+    calls: {
+      'kubernetesStore.find': (input) => cluster(input).kubernetes.find(),
+    },
+    streams: {
+      'kubernetesStore.inventory': {
+        mode: 'latest',
+        open: (input, sink) => {
+          const source = cluster(input);
+          return pausable(sink, async function* (signal) {
+            const { takeInventory } = await import('./inventory.ts');
+            const inventory = await takeInventory(source, input.store, {
+              isPaced: can(source.description, 'live'),
+              clock: source.times.clock,
+              signal,
+              onProgress: (progress) => sink.push({ kind: 'progress', progress }),
+            });
+            yield { kind: 'done', inventory } as const;
+          });
+        },
+      },
+      'kubernetesStore.manifests': {
+        mode: 'queue',
+        weigh: (item) => ({ count: 1, bytes: item.kind === 'chunk' ? 2 * item.text.length : 0 }),
+        open: (input, sink) => {
+          const source = cluster(input);
+          return pausable(sink, (signal) => exportManifests(source, input, signal));
+        },
+      },
+    },
+  };
+}
+
+async function* exportManifests(
+  cluster: StoreCluster,
+  input: StreamParsed<'kubernetesStore.manifests'>,
+  signal: AbortSignal,
+): AsyncGenerator<ManifestItem, undefined> {
+  const { scope, revision = 0, secrets, generated, encryptionConfig } = input;
+  const [{ ManifestExport }, { select }, { StoreReader }, { decrypterOf, objectReader }] =
+    await Promise.all([
+      import('./manifests.ts'),
+      import('./selection.ts'),
+      import('./store-reader.ts'),
+      import('./read-object.ts'),
+    ]);
+  const { etcd, user, kubernetes, times, values } = cluster;
+  const decrypter = encryptionConfig === undefined ? values : decrypterOf(encryptionConfig);
+  const readObject = await objectReader(decrypter);
+  const reader = new StoreReader({
+    etcd,
+    keys: readerOf(cluster),
+    user,
+    readObject,
+    ...times,
+    signal,
+  });
+  const named = scope.kind === 'objects' ? scope.store?.replace(/\/?$/, '/') : undefined;
+  const stores = named
+    ? [named]
+    : ((kubernetes.store ?? (await kubernetes.find()))?.prefixes ?? []);
+  const selection = await select(reader, stores, scope, revision);
+  const isLive = can(cluster.description, 'live');
+  const options = { secrets, generated, isLive, hasRevision: revision > 0 };
+  return yield* new ManifestExport(reader, selection, options).run();
+}

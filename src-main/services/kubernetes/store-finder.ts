@@ -1,0 +1,93 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/disposable.ts';
+import type { KubernetesStore } from '../../contract/kubernetes/store.ts';
+import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import { findPrefixes } from './find-store.ts';
+
+/** The pause between searches doubles from the first value to the second. */
+const FIRST_PAUSE_MS = 2_000;
+const MAX_PAUSE_MS = 300_000;
+
+export interface StoreSource {
+  readonly etcd: EtcdConnection;
+  readonly monitor: ClusterMonitor;
+  readonly user: string | null;
+}
+
+/** Remembers whether a cluster is a Kubernetes store. It searches while the cluster is monitored and its keys change. */
+export class StoreFinder implements Disposable {
+  #store: KubernetesStore | undefined;
+  readonly #source: StoreSource;
+  readonly #clock: Clock;
+  readonly #observer: Disposable;
+  #abort = new AbortController();
+  #searching: Promise<KubernetesStore | null> | null = null;
+  /** The revision of the last successful search in the background. */
+  #revision: number | null | undefined;
+  #nextAtMs = Number.NEGATIVE_INFINITY;
+  #pauseMs = FIRST_PAUSE_MS;
+
+  constructor(source: StoreSource, clock: Clock) {
+    this.#source = source;
+    this.#clock = clock;
+    this.#observer = source.monitor.observe((overview) => this.#searchIfDue(overview));
+  }
+
+  /** The result of the latest search. */
+  get store(): KubernetesStore | undefined {
+    return this.#store;
+  }
+
+  /** Searches now, or joins the running search. Throws RemoteError. */
+  find(): Promise<KubernetesStore | null> {
+    if (this.#searching !== null) return this.#searching;
+    const search = this.#search().finally(() => {
+      if (this.#searching === search) this.#searching = null;
+    });
+    this.#searching = search;
+    return search;
+  }
+
+  /** Makes the next search due immediately. Call it after the user, the addresses or the cluster have changed. */
+  expire(): void {
+    this.#abort.abort();
+    this.#abort = new AbortController();
+    this.#searching = null;
+    this.#revision = undefined;
+    this.#nextAtMs = Number.NEGATIVE_INFINITY;
+    this.#pauseMs = FIRST_PAUSE_MS;
+  }
+
+  dispose(): void {
+    this.#observer.dispose();
+    this.#abort.abort();
+  }
+
+  async #search(): Promise<KubernetesStore | null> {
+    const { etcd, user, monitor } = this.#source;
+    const prefixes = await findPrefixes(etcd, user, this.#abort.signal);
+    if (prefixes.join('\n') !== (this.#store?.prefixes.join('\n') ?? '')) {
+      this.#store = prefixes.length === 0 ? undefined : { prefixes };
+      monitor.poke();
+    }
+    return this.#store ?? null;
+  }
+
+  #searchIfDue({ cluster, revision }: ClusterOverview): void {
+    const isEmpty = revision === 1 && this.#store === undefined;
+    const isReachable = cluster.upCount > 0 && cluster.refusedUser === undefined;
+    if (!isReachable || isEmpty || revision === this.#revision || this.#searching !== null) return;
+    if (this.#clock.nowMs() < this.#nextAtMs) return;
+    this.#nextAtMs = this.#clock.nowMs() + this.#pauseMs;
+    this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
+    this.find().then(
+      () => {
+        this.#revision = revision;
+      },
+      // The overview reports an unreachable cluster, and the search is repeated after the pause.
+      () => {},
+    );
+  }
+}

@@ -1,0 +1,50 @@
+<!-- Offers once to make the connection to a Kubernetes store read-only. -->
+<script lang="ts">
+import { untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { errorText } from '../../api/errors.ts';
+import Button from '../../components/Button.svelte';
+import Notice from '../../components/Notice.svelte';
+import { useMessages } from '../../lib/context.ts';
+import type { AppState } from '../app-state.svelte.ts';
+import { offerMessages } from './offer-messages.ts';
+import { markOffered, wasOffered } from './read-only-offer.svelte.ts';
+
+const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const w = useMessages(offerMessages);
+const isOpen = $derived(
+  can(cluster, 'kubernetes') && can(cluster, 'write') && !wasOffered(cluster),
+);
+
+// A user who later allows writes again has made a choice too.
+$effect(() => {
+  if (isOpen && cluster.readOnly) untrack(() => markOffered(cluster));
+});
+
+function accept(): void {
+  app.client
+    .call('clusters.setReadOnly', { clusterId: cluster.id, readOnly: true })
+    .catch((error: unknown) => app.toasts.failed(errorText(error)));
+}
+</script>
+
+{#if isOpen && !cluster.readOnly}
+  <Notice testid="read-only-offer">
+    <b class="med">{w('store')}</b>
+    {w('offer')}
+    {#snippet action()}
+      <span class="buttons">
+        <Button size="sm" variant="primary" testid="read-only-accept" onclick={accept}>{w('accept')}</Button>
+        <Button size="sm" testid="read-only-decline" onclick={() => markOffered(cluster)}>{w('decline')}</Button>
+      </span>
+    {/snippet}
+  </Notice>
+{/if}
+
+<style>
+  .buttons {
+    display: flex;
+    gap: var(--s-2);
+  }
+</style>

@@ -1,0 +1,60 @@
+import type { Translation } from '../lib/i18n/catalogue.ts';
+
+const en = {
+  bypass: 'This change bypasses the Kubernetes API server.',
+  mayBypass: 'Changes below {prefix} bypass the Kubernetes API server.',
+  bypassText: 'No validation, admission or finalizers run. Use kubectl if you can.',
+
+  open: 'Export as manifests…',
+  title: 'Export as manifests',
+  intro: 'Saves YAML for kubectl apply, so that the API server validates and creates the objects.',
+  reading: { one: 'Exporting: {n} object', other: 'Exporting: {n} objects' },
+  result: {
+    one: '{n} object as of revision {revision}',
+    other: '{n} objects as of revision {revision}',
+  },
+  resultBefore: {
+    one: '{n} object as of revision {revision}, before the deletion',
+    other: '{n} objects as of revision {revision}, before the deletion',
+  },
+  notes: 'What was changed or skipped',
+  preview: 'Preview',
+  previewCut: '# The preview ends here. The file has all objects.',
+  previewSecret: '# This Secret is in the file, but not in the preview.',
+  secrets: 'Include Secrets in clear text',
+  secretsInBrowser:
+    'The browser sets the permissions of the file. Delete the file after you apply it.',
+  generated: 'Include generated and finished objects',
+  encryptionHint: 'Open an encrypted key to load the configuration, then export again.',
+  save: 'Save YAML',
+  copy: 'Copy',
+  close: 'Close',
+  apply: 'Apply the file with:',
+} as const;
+
+const zh: Translation<typeof en> = {
+  bypass: '此更改会绕过 Kubernetes API 服务器。',
+  mayBypass: '对 {prefix} 下的更改会绕过 Kubernetes API 服务器。',
+  bypassText: '不会执行校验、准入控制和终结器。请尽量使用 kubectl。',
+
+  open: '导出为清单…',
+  title: '导出为清单',
+  intro: '保存供 kubectl apply 使用的 YAML，由 API 服务器校验并创建对象。',
+  reading: '正在导出：{n} 个对象',
+  result: '修订版本 {revision} 时的 {n} 个对象',
+  resultBefore: '删除之前（修订版本 {revision}）的 {n} 个对象',
+  notes: '已更改或跳过的内容',
+  preview: '预览',
+  previewCut: '# 预览到此结束，文件中包含全部对象。',
+  previewSecret: '# 此 Secret 会写入文件，但不在预览中显示。',
+  secrets: '以明文包含 Secret',
+  secretsInBrowser: '文件权限由浏览器决定。应用后请删除该文件。',
+  generated: '包含自动生成及已结束的对象',
+  encryptionHint: '请打开一个加密的键以加载该配置，然后重新导出。',
+  save: '保存 YAML',
+  copy: '复制',
+  close: '关闭',
+  apply: '使用以下命令应用该文件：',
+};
+
+export const kubernetesMessages = { en, zh };

@@ -1,0 +1,192 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { InventoryObject } from '../../../src-main/contract/kubernetes/inventory.ts';
+import type { ManifestScope } from '../../../src-main/contract/kubernetes/kubernetes-store.ts';
+import { errorText } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import EmptyState from '../../components/EmptyState.svelte';
+import ManifestsDialog from '../../components/ManifestsDialog.svelte';
+import Meter from '../../components/Meter.svelte';
+import Notice from '../../components/Notice.svelte';
+import Select from '../../components/Select.svelte';
+import Skeleton from '../../components/Skeleton.svelte';
+import Tabs from '../../components/Tabs.svelte';
+import TextField from '../../components/TextField.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { formatBytes, formatDuration, formatInteger } from '../../lib/format.ts';
+import type { ViewProps } from '../../lib/view.ts';
+import GroupTable from './GroupTable.svelte';
+import { kindOf, type Slice } from './groups.ts';
+import { InventoryModel, type Tab } from './inventory-model.svelte.ts';
+import { inventoryMessages } from './messages.ts';
+import ObjectTable from './ObjectTable.svelte';
+import RecoverDialog from './RecoverDialog.svelte';
+
+const { cluster, overview, client }: ViewProps = $props();
+const app = useApp();
+const w = useMessages(inventoryMessages);
+const panelId = $props.id();
+
+/** A larger live database is scanned only on request. */
+const MAX_UNASKED_BYTES = 64 * 1024 * 1024;
+const TABS: readonly Tab[] = ['kinds', 'namespaces', 'largest', 'rewritten', 'undecoded'];
+
+const model = untrack(() =>
+  app.keep(cluster.id, 'kubernetes', () => new InventoryModel(client, cluster.id)),
+);
+let recovering = $state.raw<Slice | null>(null);
+let exporting = $state.raw<ManifestScope | null>(null);
+
+const prefixes = $derived(cluster.kubernetes?.prefixes ?? []);
+const store = $derived(
+  model.store ?? prefixes.find((one) => one === '/registry/') ?? prefixes[0] ?? '',
+);
+const { inventory, progress, within } = $derived(model);
+const isGrouped = $derived(model.tab === 'kinds' || model.tab === 'namespaces');
+const summary = $derived.by((): string => {
+  if (inventory === null) return w('stored', { prefix: displayText(store) });
+  const sum = (field: 'count' | 'currentBytes' | 'historyBytes') =>
+    inventory.cells.reduce((total, cell) => total + cell[field], 0);
+  return w('summary', {
+    n: sum('count'),
+    current: formatBytes(sum('currentBytes')),
+    history: formatBytes(sum('historyBytes')),
+    revision: inventory.revision,
+  });
+});
+const withinName = $derived.by((): string => {
+  const { resource, namespace } = within ?? {};
+  if (resource !== undefined)
+    return displayText(kindOf(inventory?.kinds ?? {}, resource)) || w('otherKeys');
+  return namespace === null
+    ? w('otherNamespaces')
+    : displayText(namespace ?? '') || w('clusterScoped');
+});
+
+$effect(() => {
+  if (model.store !== null || store === '') return;
+  const sizes = (overview?.nodes ?? []).flatMap(({ dbSizeBytes }) => dbSizeBytes ?? []);
+  const isSmall = sizes.length > 0 && Math.max(...sizes) <= MAX_UNASKED_BYTES;
+  if (isSmall || !can(cluster, 'live')) untrack(() => model.scan(store));
+});
+
+$effect(() =>
+  app.offer(() => [
+    {
+      id: 'kubernetes.scan',
+      label: () => w('rescan'),
+      icon: 'refresh',
+      run: () => model.scan(store),
+    },
+    { id: 'kubernetes.export', label: () => w('export'), icon: 'download', run: recover },
+  ]),
+);
+
+function recover(): void {
+  recovering = within ?? {};
+}
+
+function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
+  exporting = {
+    kind: 'keys',
+    keys: [{ key, revision: count === 0 ? lastPutRevision : undefined }],
+  };
+}
+</script>
+
+<div class="view" data-testid="kubernetes-view" aria-busy={progress !== null}>
+  <header class="view-head">
+    <h1>{w('title')}</h1>
+    <p class="say ell" data-testid="kubernetes-summary">{summary}</p>
+    <div class="acts">
+      {#if prefixes.length > 1}
+        <Select
+          value={store}
+          label={w('store')}
+          hideLabel
+          options={prefixes.map((value) => ({ value, label: displayText(value) }))}
+          onchange={(value) => model.scan(value)}
+          testid="kubernetes-store"
+        />
+      {/if}
+      {#if inventory !== null}
+        <Button icon="refresh" disabled={progress !== null} testid="kubernetes-rescan" onclick={() => model.scan(store)}>{w('rescan')}</Button>
+      {/if}
+      <Button icon="download" haspopup="dialog" testid="kubernetes-export" onclick={recover}>{w('export')}</Button>
+    </div>
+  </header>
+
+  {#if model.error !== null}
+    <Notice tone="danger" testid="kubernetes-failed"><b class="med">{w('failed')}.</b> {errorText(model.error)}</Notice>
+  {/if}
+  {#if inventory === null && progress !== null}
+    <div class="rows"><Skeleton label={w('scan_values')} /></div>
+  {:else if inventory === null}
+    <EmptyState title={w('idle')} text={w('idleText')}>
+      <Button variant="primary" testid="kubernetes-scan" onclick={() => model.scan(store)}>{w('scan')}</Button>
+    </EmptyState>
+  {:else}
+    {#if inventory.isRestricted}<Notice testid="kubernetes-restricted">{w('restricted')}</Notice>{/if}
+    <Tabs
+      bind:value={model.tab}
+      label={w('tabs')}
+      {panelId}
+      tabs={TABS.map((value) => ({
+        value,
+        label: w(value),
+        count: value === 'undecoded' && inventory.undecodedCount > 0 ? formatInteger(inventory.undecodedCount) : '',
+      }))}
+      onchange={() => model.open(null)}
+    >
+      {#snippet end()}
+        <TextField bind:value={model.filter} label={w('filter')} hideLabel placeholder={w('filter')} icon="filter" size="sm" width="180px" testid="kubernetes-filter" />
+      {/snippet}
+    </Tabs>
+    {#if within !== null}
+      <div class="bar">
+        <Button size="sm" icon="left" testid="kubernetes-back" onclick={() => model.open(null)}>
+          {w(model.tab === 'kinds' ? 'back_kinds' : 'back_namespaces')}
+        </Button>
+        <h2 class="med ell">{withinName}</h2>
+      </div>
+    {/if}
+    <div class="rows" id={panelId} role="tabpanel" aria-label={w(model.tab)}>
+      {#if isGrouped}
+        <GroupTable {model} {inventory} {store} onexport={(slice) => (recovering = slice)} />
+      {:else}
+        <ObjectTable {model} {inventory} {store} onexport={exportObject} />
+      {/if}
+    </div>
+  {/if}
+
+  {#if progress !== null}
+    <div class="foot-bar" data-testid="kubernetes-progress">
+      <Meter value={progress.total === 0 ? 0 : progress.done / progress.total} label={w('scan')} tone="plot" width="160px" />
+      <span class="dim grow ell">{w('scanning', { phase: w(`scan_${progress.phase}`), done: progress.done, total: progress.total })}</span>
+      <Button size="sm" testid="kubernetes-cancel" onclick={() => model.cancel()}>{w('cancel')}</Button>
+    </div>
+  {:else if inventory !== null && model.tab !== 'undecoded'}
+    <div class="foot-bar">
+      <span class="faint ell">
+        {inventory.historyMs === null ? w('writesNote') : w('rateNote', { span: formatDuration(inventory.historyMs, app.i18n.language) })}
+      </span>
+    </div>
+  {/if}
+</div>
+
+{#if recovering !== null}
+  <RecoverDialog {client} {cluster} {store} {inventory} slice={recovering} onclose={() => (recovering = null)} />
+{/if}
+{#if exporting !== null}
+  <ManifestsDialog {client} {cluster} scope={exporting} onclose={() => (exporting = null)} />
+{/if}
+
+<style>
+  .rows {
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+  }
+</style>

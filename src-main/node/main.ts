@@ -2,6 +2,7 @@ import { type Clock, systemClock } from '../base/clock.ts';
 import { CodedError, errorMessage } from '../base/errors.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
 import type { Logger } from '../base/logger.ts';
+import { SNAPSHOT_MODE } from '../base/snapshot-reports.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
@@ -32,6 +33,7 @@ const STOP_GRACE_MS = 1_000;
 
 /** Runs one node in the foreground until SIGINT or SIGTERM. Resolves with the exit code. */
 export async function runNode(args: string[], clock: Clock = systemClock): Promise<number> {
+  if (args[0] === SNAPSHOT_MODE) return (await import('./snapshot/main.ts')).serveSnapshot(args);
   let config: NodeConfig | undefined;
   let logger: Logger;
   try {

@@ -34,7 +34,7 @@ export class PortForwarder implements Disposable {
 
   /** Returns the path of the local socket for a member's host:port. */
   path(address: string): string {
-    return this.#listener(address).path;
+    return this.#tunnel.socketPath ?? this.#listener(address).path;
   }
 
   /** Opens a connection through the tunnel, without a local socket. Throws the tunnel's error. */

@@ -3,6 +3,8 @@ import type { Disposable } from '../base/disposable.ts';
 
 /** Reaches members that are not routable from this machine, through SSH, a proxy or Kubernetes. */
 export interface Tunnel extends Disposable {
+  /** Set if one local socket already leads to every member, so that nothing has to be forwarded. */
+  readonly socketPath?: string;
   /** Connects to a host and port of the cluster's network. Throws an error with a hint. */
   open(host: string, port: number): Promise<Duplex>;
   /**

@@ -8,7 +8,8 @@ import type { ClusterSummary } from './summary.ts';
 
 export const CLUSTER_CALLS = {
   'clusters.list': {
-    input: none,
+    /** Opened snapshots are listed only on request, because older callers take every entry for a cluster. */
+    input: z.object({ snapshots: z.boolean().optional() }).strict(),
     output: gives<ClusterSummary[]>(),
     effect: 'app',
   },
@@ -16,18 +17,21 @@ export const CLUSTER_CALLS = {
     input: inCluster({ name: clusterName }),
     output: gives<ClusterSummary>(),
     effect: 'app',
+    needs: 'live',
   },
   /** Marks the cluster read-only, so that every call that changes it is rejected. */
   'clusters.setReadOnly': {
     input: inCluster({ readOnly: z.boolean() }),
     output: gives<ClusterSummary>(),
     effect: 'app',
+    needs: 'live',
   },
   /** Requires the cluster's name as confirmation for every destructive call, including `clusters.unguard`. */
   'clusters.guard': {
     input: inCluster({}),
     output: gives<ClusterSummary>(),
     effect: 'app',
+    needs: 'live',
   },
   'clusters.unguard': {
     input: inCluster({}),

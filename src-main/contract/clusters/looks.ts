@@ -19,6 +19,7 @@ export const CLUSTER_LOOK_CALLS = {
     input: z.object({ clusterIds: z.array(clusterId).max(1_000) }).strict(),
     output: gives<Record<string, never>>(),
     effect: 'app',
+    needs: 'live',
   },
   'clusters.setLook': {
     input: inCluster({ color: clusterColor.nullable(), group: clusterGroup.nullable() }),

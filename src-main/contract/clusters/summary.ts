@@ -60,7 +60,7 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   certificates?: ClientCertificates | undefined;
   /** Set while TLS and authentication are being enabled or disabled; local clusters only. */
   securing?: 'on' | 'off' | undefined;
-  /** Why the cluster failed to start with the app. Cleared by the next start or stop; local clusters only. */
+  /** Why the cluster failed to start with the app. Cleared by the next start or stop. For a snapshot, why its server exited. */
   startFailure?: ContractError | undefined;
   /** The etcd cluster ID in hex, once a member has responded; remote clusters only. */
   etcdClusterId?: string | undefined;

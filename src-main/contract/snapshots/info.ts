@@ -20,6 +20,8 @@ export interface SnapshotInfo {
   modifiedMs: number;
   /** Null if the file is not an archive. */
   archive: ArchiveFormat | null;
+  /** The name of the snapshot inside a zip or tar file. */
+  archiveEntry?: string | null;
   /** The size of the database, after unpacking. */
   databaseBytes: number;
   revision: number;
@@ -42,3 +44,13 @@ export interface SnapshotInfo {
 export function isUnreliable(snapshot: SnapshotInfo | undefined): boolean {
   return snapshot !== undefined && (snapshot.damage !== null || snapshot.checksum === 'mismatch');
 }
+
+export interface OpenProgress {
+  phase: 'unpacking' | 'indexing';
+  /** From 0 to 1, within the phase. */
+  fraction: number;
+}
+
+/** The limit on the unpacked size of an archive, and on an upload. It is twice etcd's largest recommended quota. */
+export const MAX_UNPACKED_GIB = 16;
+export const UPLOAD_CHUNK_BYTES = 1024 * 1024;

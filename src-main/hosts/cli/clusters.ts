@@ -17,8 +17,8 @@ import {
 import { type DataFolderOptions, withDataFolder } from './data-folder.ts';
 import { shellQuote } from './environment.ts';
 import type { CredentialFlags } from './keys/credentials.ts';
-import { withNewFile } from './new-file.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
+import { writeSnapshot } from './write-snapshot.ts';
 
 export interface CommonOptions extends DataFolderOptions {
   json?: true;
@@ -119,14 +119,25 @@ export async function createCluster(
 ): Promise<number> {
   const { nodes, basePort, start, restoreFrom, tls } = options;
   const overview = await withDataFolder(options, async (client) => {
-    const { id } = await client.call('clusters.createLocal', {
+    const input = {
       name,
       nodes: nodes as CallInput<'clusters.createLocal'>['nodes'],
       start,
       ...(basePort === undefined ? {} : { basePort }),
       ...(restoreFrom === undefined ? {} : { restoreFrom }),
       ...(tls === true ? { secure: true } : {}),
-    });
+    };
+    const { id } = await client
+      .call(
+        'clusters.createLocal',
+        restoreFrom === undefined ? input : { ...input, checkedOnly: true },
+      )
+      .catch((error: unknown) => {
+        const hasNoChecksum = error instanceof CodedError && error.code === 'Conflict';
+        if (restoreFrom === undefined || !hasNoChecksum) throw error;
+        output.err(`Warning: ${error.message}.\n`);
+        return client.call('clusters.createLocal', input);
+      });
     const made = await (start ? waitForLeader(client, id, id) : overviewOf(client, id));
     if (start && restoreFrom !== undefined) await warnAboutLogin(client, id, output);
     return made;
@@ -206,26 +217,6 @@ export async function saveSnapshot(
   const summary = `Saved ${saved.bytes} bytes from ${saved.node} to ${path}\nSHA-256 ${saved.sha256}\n`;
   output.out(options.json ? jsonLine({ file: path, ...saved }) : summary);
   return EXIT_OK;
-}
-
-async function writeSnapshot(
-  client: ContractClient,
-  from: { clusterId: string; node?: string },
-  path: string,
-): Promise<{ node: string; bytes: number; sha256: string }> {
-  let node = '';
-  let result: { node: string; bytes: number; sha256: string } | undefined;
-  return withNewFile(path, async (file) => {
-    await client.follow('storage.snapshot', from, async (item) => {
-      if (item.kind === 'opened') node = item.node;
-      else if (item.kind === 'chunk') await file.writeFile(item.bytes);
-      else if (item.isVerified) result = { node, bytes: item.totalBytes, sha256: item.sha256 };
-      return false;
-    });
-    if (result !== undefined) return result;
-    const message = 'the snapshot is corrupt: its checksum does not match';
-    throw new CodedError<ContractErrorCode>('Unavailable', message, { hint: 'try again' });
-  });
 }
 
 export type NodeVerb = 'start' | 'stop' | 'kill' | 'pause' | 'resume' | 'restart';

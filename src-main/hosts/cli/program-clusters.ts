@@ -132,7 +132,7 @@ function addMakers(clusters: Command, output: Output, report: Report): void {
     });
   maker(clusters.command('restore'))
     .description('create a cluster from a snapshot and start it')
-    .argument('<file>', 'a snapshot from etcd or Raftdeck')
+    .argument('<file>', 'a snapshot from etcd or Raftdeck, also in a .gz, .zip or .tar.gz file')
     .argument('<name>', 'name of the new cluster')
     .action(async (file: string, name: string, options: CreateOptions) => {
       const restoreFrom = resolve(file);

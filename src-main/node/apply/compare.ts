@@ -38,7 +38,7 @@ function rowHolds(kv: KvState, compare: Compare, row: Buffer | undefined): boole
   return row !== undefined && holds(compare, orderOf(compare, kv.versionOf(row)));
 }
 
-function holds({ result }: Compare, order: number): boolean {
+export function holds({ result }: Compare, order: number): boolean {
   switch (result) {
     case Result.EQUAL:
       return order === 0;
@@ -79,7 +79,7 @@ function orderOf({ target, targetUnion: union }: Compare, row: Buffer | undefine
 const EMPTY: Buffer = Buffer.alloc(0);
 
 /** JavaScript compares a number and a bigint by their mathematical values. */
-function sign(actual: number | bigint | undefined, wanted: bigint): number {
+export function sign(actual: number | bigint | undefined, wanted: bigint): number {
   const value = actual ?? 0;
   if (value < wanted) return -1;
   return value > wanted ? 1 : 0;

@@ -1,6 +1,11 @@
 /* Pages of a bbolt file. README.md in this folder has the layout and a worked example. */
 
 export const PAGE_BYTES = 4096;
+/** The page sizes that are read. bbolt uses the memory page size of the machine that created the file. */
+export const MIN_PAGE_BYTES = 512;
+const PAGE_SIZES = Array.from({ length: 8 }, (_, i) => MIN_PAGE_BYTES << i);
+/** Every offset at which a meta page can be. All are tried, because the first one, which gives the size, may be corrupt. */
+export const META_POSITIONS: readonly number[] = [0, ...PAGE_SIZES];
 export const PAGE_HEADER_BYTES = 16;
 /** The size of a leaf or branch element. */
 export const ELEMENT_BYTES = 16;
@@ -94,6 +99,19 @@ export function decodeMetaPage(page: Buffer): Meta | undefined {
     pages: readPageNumber(body, 40),
     transaction: readPageNumber(body, 48),
   };
+}
+
+/** Returns the newer valid meta page, given the bytes at each of META_POSITIONS. */
+export function newestMeta(heads: readonly Buffer[]): Meta | undefined {
+  let best: Meta | undefined;
+  for (const [i, head] of heads.entries()) {
+    const meta = decodeMetaPage(head);
+    if (meta === undefined || !PAGE_SIZES.includes(meta.pageBytes)) continue;
+    // At any other offset, an apparent meta page is part of a row's value.
+    if (i !== 0 && META_POSITIONS[i] !== meta.pageBytes) continue;
+    if (best === undefined || meta.transaction > best.transaction) best = meta;
+  }
+  return best;
 }
 
 export function encodeBucket(rootPage: number): Buffer {

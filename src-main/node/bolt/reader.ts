@@ -7,20 +7,19 @@ import {
   BRANCH_PAGE,
   BUCKET_BYTES,
   BUCKET_FLAG,
-  decodeMetaPage,
   ELEMENT_BYTES,
   LEAF_PAGE,
   META_BYTES,
+  META_POSITIONS,
   type Meta,
+  MIN_PAGE_BYTES,
+  newestMeta,
   PAGE_HEADER_BYTES,
   readPageHeader,
   readPageNumber,
 } from './format.ts';
 import type { BoltRow } from './tree-writer.ts';
 
-/** The accepted page sizes. bbolt uses the memory page size of the machine that created the file. */
-const MIN_PAGE_BYTES = 512;
-const MAX_PAGE_BYTES = 65_536;
 /** A page whose overflow makes it larger than this is rejected as corrupt before memory is allocated. */
 const MAX_NODE_BYTES = 256 * 1024 * 1024;
 /** Far deeper than any real tree. */
@@ -220,29 +219,16 @@ export class BoltFile {
   }
 }
 
-/**
- * Returns the newer valid meta page. Every page size is tried, because the first meta page, which gives the size, may
- * be corrupt.
- */
 async function readMeta(file: FileHandle, path: string): Promise<Meta> {
-  let best: Meta | undefined;
-  const candidates = [0];
-  for (let size = MIN_PAGE_BYTES; size <= MAX_PAGE_BYTES; size *= 2) candidates.push(size);
-  for (const position of candidates) {
+  const heads: Buffer[] = [];
+  for (const position of META_POSITIONS) {
     const bytes = Buffer.alloc(PAGE_HEADER_BYTES + META_BYTES);
     await readFull(file, bytes, position);
-    const meta = decodeMetaPage(bytes);
-    if (meta === undefined || !isPageSize(meta.pageBytes)) continue;
-    // At any other offset, an apparent meta page is part of a row's value.
-    if (position !== 0 && position !== meta.pageBytes) continue;
-    if (best === undefined || meta.transaction > best.transaction) best = meta;
+    heads.push(bytes);
   }
-  if (best === undefined) throw boltInvalid(path, 'it is not a bbolt database');
-  return best;
-}
-
-function isPageSize(bytes: number): boolean {
-  return bytes >= MIN_PAGE_BYTES && bytes <= MAX_PAGE_BYTES && (bytes & (bytes - 1)) === 0;
+  const meta = newestMeta(heads);
+  if (meta === undefined) throw boltInvalid(path, 'it is not a bbolt database');
+  return meta;
 }
 
 async function readFull(file: FileHandle, bytes: Buffer, position: number): Promise<number> {

@@ -116,7 +116,7 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
   return { more: found > limit, count };
 }
 
-function filterOf(request: RangeRequest): Scan['accepts'] {
+export function filterOf(request: RangeRequest): Scan['accepts'] {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   if ((minModRevision || maxModRevision || minCreateRevision || maxCreateRevision) === 0) {
     return undefined;

@@ -8,6 +8,8 @@ export interface ListenAddress {
   port: number;
   /** Whether the address uses TLS. */
   secure?: boolean;
+  /** A local socket to listen on instead of the host and port. */
+  path?: string;
 }
 
 /**
@@ -88,14 +90,14 @@ export class SniffingListener {
     });
   }
 
-  #bind({ host, port, secure = false }: ListenAddress): Promise<ListenAddress> {
+  #bind({ host, port, path, secure = false }: ListenAddress): Promise<ListenAddress> {
     const server = this.#createServer(secure).prependListener('connection', (socket) =>
       this.#track(socket),
     );
     return new Promise((resolve, reject) => {
       server.once('error', (error) => reject(listenError(host, port, error)));
       // Bind exclusively, so that even a cluster worker cannot silently share the port.
-      server.listen({ host, port, exclusive: true }, () => {
+      server.listen(path === undefined ? { host, port, exclusive: true } : { path }, () => {
         const address = server.address();
         this.#servers.push(server);
         server.removeAllListeners('error');

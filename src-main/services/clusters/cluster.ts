@@ -38,7 +38,7 @@ interface SavedId {
   onChange: (clusterId: bigint, previous: bigint | undefined) => void;
 }
 
-/** One local or remote cluster, with its connection and the services that work on it. */
+/** One local or remote cluster or opened snapshot, with its connection and the services that work on it. */
 export class Cluster implements Disposable {
   readonly id: string;
   readonly kind: ClusterKind;
@@ -77,7 +77,8 @@ export class Cluster implements Disposable {
     const { id, traits, endpoints, supervisor, access, saved } = identity;
     this.id = id;
     this.times = times;
-    this.kind = supervisor === null ? 'remote' : 'local';
+    const isSnapshot = traits().snapshot !== undefined;
+    this.kind = supervisor !== null ? 'local' : isSnapshot ? 'snapshot' : 'remote';
     this.supervisor = supervisor;
     this.#access = this.#disposables.add(access);
     this.#endpoints = endpoints;
@@ -159,6 +160,7 @@ export class Cluster implements Disposable {
     return new Cluster(identity, operationsDir, times);
   }
 
+  /** Also creates the entry of a snapshot, whose traits describe the file. */
   static remote(
     profile: { id: string; endpoints: string[]; access: Access; saved?: SavedId },
     traits: () => ClusterTraits,

@@ -3,6 +3,7 @@ import { Sequencer } from '../../base/sequencer.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import type { ClusterSummary } from '../../contract/clusters/summary.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
+import { unsupported } from '../session/protection.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
 import type { ClusterContext, ClusterEnvironment } from './cluster-context.ts';
@@ -12,6 +13,7 @@ import { ClusterPreferences, type Marks } from './cluster-preferences.ts';
 import { ClusterSet } from './cluster-set.ts';
 import { ClusterStartup } from './cluster-startup.ts';
 import { type ExtraSettings, LocalClusters } from './local-clusters.ts';
+import { OpenedSnapshots } from './opened-snapshots.ts';
 import { RemoteProfiles } from './profiles.ts';
 import { RemoteClusters } from './remote-clusters.ts';
 import { RunState } from './run-state.ts';
@@ -26,6 +28,7 @@ export interface ClustersOptions extends ClusterEnvironment, SecretsOptions {
 export class ClustersService {
   readonly local: LocalClusters;
   readonly remote: RemoteClusters;
+  readonly snapshots: OpenedSnapshots;
   readonly startup: ClusterStartup;
   readonly preferences: ClusterPreferences;
   readonly logins: ClusterLogins;
@@ -47,6 +50,7 @@ export class ClustersService {
     const context: ClusterContext = { ...options, clusters, preferences, profiles, logins, idLock };
     this.local = new LocalClusters(context, runState);
     this.remote = new RemoteClusters(context, clusterIds);
+    this.snapshots = new OpenedSnapshots(context);
     this.startup = new ClusterStartup(context, this.local, runState);
     this.preferences = preferences;
     this.logins = logins;
@@ -106,12 +110,14 @@ export class ClustersService {
 
   async rename(id: string, name: string): Promise<ClusterSummary> {
     const cluster = this.get(id);
+    if (cluster.kind === 'snapshot') throw unsupported(cluster.name, 'live');
     return this[cluster.kind].rename(cluster, name);
   }
 
   async remove(id: string, deleteData: boolean): Promise<void> {
     const cluster = this.get(id);
-    await this[cluster.kind].remove(cluster, deleteData);
+    if (cluster.kind === 'snapshot') await this.snapshots.close(id);
+    else await this[cluster.kind].remove(cluster, deleteData);
   }
 
   /**
@@ -122,6 +128,7 @@ export class ClustersService {
     const aborted = this.local.abortTasks();
     for (const cluster of this.all()) cluster.disconnect();
     this.ssh.dispose();
+    await this.snapshots.closeAll();
     await Promise.allSettled([aborted, ...this.all().map(({ members }) => members.idle)]);
     try {
       await this.local.close(nodes);

@@ -1,3 +1,4 @@
+import { can } from '../../contract/clusters/capabilities.ts';
 import { discover } from '../../remote/discovery.ts';
 import { sshHosts } from '../../remote/ssh/ssh-hosts.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
@@ -25,7 +26,8 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
   const { local, remote, preferences, startup } = clusters;
   return {
     calls: {
-      'clusters.list': () => clusters.list(),
+      'clusters.list': ({ snapshots }) =>
+        clusters.list().filter((cluster) => snapshots || !can(cluster, 'snapshot')),
       'clusters.createLocal': (input) => clusters.createLocal(input),
       'clusters.clone': (input) => local.clone(input),
       'engines.look': (input) => inspectEngine(input.path),

@@ -21,6 +21,7 @@ import { ClusterSecurity } from './cluster-security.ts';
 import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
 import { type NewClusterSettings, newCluster } from './new-cluster.ts';
 import type { RunState } from './run-state.ts';
+import { prepareRestore, untilRestored } from './snapshot-file.ts';
 import { dropOldPorts, moveOffTakenPorts } from './taken-ports.ts';
 
 /** Settings of a cluster definition that the contract does not offer. */
@@ -96,6 +97,12 @@ export class LocalClusters {
   ): Promise<ClusterSummary> {
     return this.runTask(async () => {
       const settings = await newCluster(input, this.#context.engine);
+      const { restoreFrom: path, checkedOnly = false } = input;
+      if (path !== undefined) {
+        const { dataDir } = this.#context.registry;
+        const { signal } = this.#closing;
+        settings.restoreFrom = await prepareRestore({ path, checkedOnly, dataDir, signal });
+      }
       return this.#create({ ...settings, ...extra }, input.start);
     });
   }
@@ -215,9 +222,22 @@ export class LocalClusters {
       await profiles.keepDatabasePassword(id, settings.databasePassword);
     }
     const cluster = await this.open(definition);
-    if (shouldStart) await this.start(id);
+    if (shouldStart && settings.restoreFrom !== undefined) await this.#startRestored(cluster);
+    else if (shouldStart) await this.start(id);
     if (shouldStart && can(cluster.description, 'database')) await this.#verifyDatabase(cluster);
     return cluster.monitor.summary();
+  }
+
+  /** Removes a new cluster again if its nodes cannot load their snapshot, so that its name and ports are free. */
+  async #startRestored(cluster: Cluster): Promise<void> {
+    try {
+      await this.start(cluster.id);
+      await untilRestored(cluster.requireSupervisor());
+    } catch (error) {
+      // After a shutdown, the next start of the app completes the restore.
+      if (!this.isClosing) await this.remove(cluster, true);
+      throw error;
+    }
   }
 
   /** Removes a new cluster again if its nodes cannot use their database. */

@@ -3,7 +3,6 @@ import type { EtcdBinary } from '../../contract/clusters/local.ts';
 import { databaseOf, type Engine, TIMINGS } from '../../supervisor/definition.ts';
 import { findEtcd, inspectEtcd } from '../../supervisor/etcd-binary.ts';
 import type { CreateCluster } from '../../supervisor/registry.ts';
-import { checkSnapshotFile } from './snapshot-file.ts';
 
 export interface NewClusterSettings extends CreateCluster {
   /** Stored with the secrets, not in the cluster definition. */
@@ -18,17 +17,15 @@ export async function newCluster(
   input: CallParsed<'clusters.createLocal'>,
   defaultEngine: Engine | undefined,
 ): Promise<NewClusterSettings> {
-  const { name, nodes, timing, restoreFrom } = input;
+  const { name, nodes, timing } = input;
   const { strictCapability = false, v2Api = false, throwAway = false, secure = false } = input;
   const { engine, databasePassword } = splitPassword(
     input.engine ?? defaultEngine ?? { kind: 'bundled' },
   );
   if (engine.kind === 'binary') await inspectEtcd(engine.path);
-  if (restoreFrom !== undefined) await checkSnapshotFile(restoreFrom, input.checkedOnly);
   return {
     ...{ name, nodes, engine, databasePassword, strictCapability, v2Api, throwAway, secure },
     ...(timing === undefined ? {} : { timing: TIMINGS[timing] }),
-    ...(restoreFrom === undefined ? {} : { restoreFrom }),
     ...(input.basePort === undefined ? {} : { basePort: input.basePort }),
     ...(input.quotaBytes === undefined ? {} : { quotaBytes: input.quotaBytes }),
     ...(input.autoCompaction === undefined ? {} : { autoCompaction: input.autoCompaction }),

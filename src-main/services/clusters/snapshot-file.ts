@@ -1,60 +1,116 @@
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
-import { isAbsolute } from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
+// Checks a snapshot before a cluster is created from it. A node would reject it only after the cluster exists.
+import { type FileHandle, open } from 'node:fs/promises';
 import { clustersMessage } from '../../messages/clusters.ts';
+import { snapshotsMessage } from '../../messages/snapshots.ts';
+import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
+import { describeExit } from '../../supervisor/node-state.ts';
 import { failure } from '../shared/errors.ts';
+import {
+  DIGEST_BYTES,
+  explainFullDisk,
+  isBolt,
+  notASnapshot,
+  openFile,
+  PAGE_BYTES,
+  readAt,
+} from '../snapshots/files.ts';
+import { loadSnapshot } from '../snapshots/load.ts';
+import { isArchive, unpack } from '../snapshots/unpack.ts';
 import { TrailingDigest } from '../storage/snapshot-download.ts';
+import { newSnapshotPath } from './cluster-clone.ts';
 
-const PAGE_BYTES = 512;
-const DIGEST_BYTES = 32;
-/** bbolt's magic number, which follows the header of the first page. */
-const MAGIC = 0xed0cdaed;
-const MAGIC_AT = 16;
+/** The offsets of the page size and the page count in the first meta page. */
+const PAGE_SIZE_AT = 24;
+const PAGE_COUNT_AT = 56;
+const CHUNK_BYTES = 256 * 1024;
 
 /**
- * Validates a snapshot before a cluster is created from it; a node would reject it only after the cluster exists.
- * Throws NotFound and InvalidArgument. With `checkedOnly`, throws Conflict for a file without a checksum, such as a
- * database copied from a data folder.
+ * Verifies the length and checksum of an unpacked snapshot. Throws NotFound and InvalidArgument. With `checkedOnly`,
+ * throws Conflict for a file without a checksum, such as a database copied from a data folder.
  */
 export async function checkSnapshotFile(path: string, checkedOnly = false): Promise<void> {
-  if (!isAbsolute(path)) throw failure('InvalidArgument', clustersMessage('notAbsolute', { path }));
-  const { size, file } = await statFile(path);
-  if (!file) throw failure('InvalidArgument', clustersMessage('notAFile', { path }));
-  const rest = size % PAGE_BYTES;
-  const digest = new TrailingDigest();
-  let isBolt = false;
-  for await (const chunk of createReadStream(path)) {
-    const bytes: Buffer = chunk;
-    if (digest.totalBytes === 0 && bytes.length >= MAGIC_AT + 4) {
-      isBolt = bytes.readUInt32LE(MAGIC_AT) === MAGIC;
+  const file = await openFile(path);
+  const hasChecksum = await verify(file, path).finally(() => file.close());
+  if (checkedOnly && !hasChecksum) throw noChecksum(path);
+}
+
+export interface RestoreRequest {
+  path: string;
+  checkedOnly: boolean;
+  /** An archive is unpacked into this folder, where `deleteUnusedSnapshots` finds it later. */
+  dataDir: string;
+  signal: AbortSignal;
+}
+
+/** Returns the path of an intact snapshot for the nodes to read. Throws like `checkSnapshotFile` and `unpack`. */
+export async function prepareRestore(request: RestoreRequest): Promise<string> {
+  const { path, checkedOnly, dataDir, signal } = request;
+  const given = await openFile(path);
+  let file = given;
+  let restoreFrom = path;
+  try {
+    let isDamaged = false;
+    if (await isArchive(given)) {
+      restoreFrom = newSnapshotPath(dataDir);
+      file = await open(restoreFrom, 'wx+', 0o600);
+      ({ isDamaged } = await unpack(given, file, { path, signal }));
     }
-    digest.push(bytes);
-  }
-  if (!isBolt || (rest !== 0 && rest !== DIGEST_BYTES)) {
-    throw failure(
-      'InvalidArgument',
-      clustersMessage('notASnapshot', { path }),
-      clustersMessage('notASnapshotHint'),
-    );
-  }
-  if (rest === 0 && checkedOnly) {
-    throw failure('Conflict', clustersMessage('snapshotNoChecksum', { path }));
-  }
-  if (rest === DIGEST_BYTES && !digest.finish().isVerified) {
-    throw failure(
-      'InvalidArgument',
-      clustersMessage('snapshotCorrupt', { path }),
-      clustersMessage('snapshotCorruptHint'),
-    );
+    if (await verify(file, path)) return restoreFrom;
+    // Without a checksum, only reading every page can reveal damage.
+    const { server, info } = await loadSnapshot({ file, path, isPrivate: true, signal });
+    await server.stop();
+    if (isDamaged || info.damage !== null) throw unusable('damaged', path);
+    if (checkedOnly) throw noChecksum(path);
+    return restoreFrom;
+  } catch (error) {
+    throw explainFullDisk(error, path, dataDir);
+  } finally {
+    await given.close();
+    await file.close();
   }
 }
 
-async function statFile(path: string): Promise<{ size: number; file: boolean }> {
-  try {
-    const found = await stat(path);
-    return { size: found.size, file: found.isFile() };
-  } catch (error) {
-    throw failure('NotFound', clustersMessage('cannotRead', { path, cause: errorMessage(error) }));
-  }
+/** Waits while the nodes of a new cluster load their snapshot. Throws FailedPrecondition if all of them exit. */
+export async function untilRestored(supervisor: ClusterSupervisor): Promise<void> {
+  await supervisor.waitFor(
+    ({ nodes }) =>
+      nodes.some(({ state }) => state === 'running') ||
+      nodes.every(({ state }) => state !== 'starting'),
+  );
+  const { nodes } = supervisor.snapshot();
+  const exit = nodes[0]?.lastExit;
+  if (!exit || !nodes.every(({ state }) => state === 'crashed' || state === 'backoff')) return;
+  const cause = exit.reason.replace(/^raftdeck node: /, '') || describeExit(exit);
+  throw failure('FailedPrecondition', snapshotsMessage('restoreFailed', { cause }));
+}
+
+/** Returns false if the file has no checksum. */
+async function verify(file: FileHandle, path: string): Promise<boolean> {
+  const { size } = await file.stat();
+  const head = await readAt(file, 0, PAGE_BYTES);
+  if (!isBolt(head)) throw notASnapshot(path);
+  const rest = size % PAGE_BYTES;
+  const isComplete =
+    head.length === PAGE_BYTES &&
+    size >= head.readUInt32LE(PAGE_SIZE_AT) * Number(head.readBigUInt64LE(PAGE_COUNT_AT));
+  if (!isComplete || (rest > 0 && rest < DIGEST_BYTES)) throw unusable('truncated', path);
+  if (rest === 0) return false;
+  if (rest !== DIGEST_BYTES) throw unusable('damaged', path);
+  const digest = new TrailingDigest();
+  for (let at = 0; at < size; at += CHUNK_BYTES) digest.push(await readAt(file, at, CHUNK_BYTES));
+  if (digest.finish().isVerified) return true;
+  throw failure(
+    'InvalidArgument',
+    clustersMessage('snapshotCorrupt', { path }),
+    snapshotsMessage('salvageHint'),
+  );
+}
+
+function unusable(reason: 'truncated' | 'damaged', path: string): Error {
+  const message = snapshotsMessage(reason, { path });
+  return failure('InvalidArgument', message, snapshotsMessage('salvageHint'));
+}
+
+function noChecksum(path: string): Error {
+  return failure('Conflict', clustersMessage('snapshotNoChecksum', { path }));
 }

@@ -28,10 +28,13 @@ import {
 } from './own-connection.ts';
 import { separateAccess } from './saved-access.ts';
 import { clusterAt, isAnySaved, onlyCluster } from './saved-clusters.ts';
+import { withSnapshot } from './snapshot.ts';
 
 export interface ClusterFlags extends OwnConnectionOptions, AddressFlags {
   /** Id or name. */
   cluster?: string;
+  /** A snapshot file to read instead of a cluster. */
+  snapshot?: string;
   /** Reject a `cluster` that is remote. */
   isLocalOnly?: boolean;
 }
@@ -63,6 +66,7 @@ export async function withCluster<T>(
 ): Promise<T> {
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
+  if (flags.snapshot !== undefined) return withSnapshot(flags.snapshot, output, work);
   const command = { flags, given: credentialsOf(flags, process.env), output, work };
   const addresses = flags.cluster === undefined ? await addressOf(flags, process.env) : null;
   if (addresses !== null && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {

@@ -137,7 +137,7 @@ async function requireSameAccess(
 }
 
 /** A command that keeps nothing does not have to wait for the lock of a shared folder. */
-async function inTemporaryFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
+export async function inTemporaryFolder<T>(work: (dataDir: string) => Promise<T>): Promise<T> {
   const dataDir = await makeScratchFolder();
   const shutdown = new Shutdown();
   void shutdown.requested.then(() => {

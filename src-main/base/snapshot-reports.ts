@@ -1,0 +1,36 @@
+/** What the app and its snapshot server, a child process, exchange. The app sends no messages. */
+
+/** The first argument that makes the node serve a snapshot. */
+export const SNAPSHOT_MODE = '--serve-snapshot';
+/** The child inherits the open database under this descriptor. */
+export const DATABASE_FD = 4;
+/** With this second argument, the file may be in use, and the child copies what it reads to COPY_FD. */
+export const COPY_FLAG = '--copy';
+export const COPY_FD = 5;
+/** The address under which the app knows the server. It is never resolved, because the app dials the socket. */
+export const SNAPSHOT_ENDPOINT = 'http://snapshot.invalid:2379';
+
+export interface SnapshotContents {
+  databaseBytes: number;
+  revision: number;
+  compactRevision: number;
+  keys: number;
+  versions: number;
+  leases: number;
+  etcdVersion: string | null;
+  members: string[];
+  hasChecksum: boolean;
+  missingBytes: number;
+  /** The number of unreadable pages and rows. */
+  skipped: number;
+}
+
+/** busy: a running member changed the file too often. */
+export type SnapshotFailure = 'notBolt' | 'notEtcd' | 'truncated' | 'damaged' | 'busy' | 'other';
+
+export type SnapshotReport =
+  | { kind: 'progress'; fraction: number }
+  | { kind: 'ready'; socketPath: string; contents: SnapshotContents }
+  /** May come before or after 'ready'. */
+  | { kind: 'checksum'; matches: boolean }
+  | { kind: 'failed'; reason: SnapshotFailure; details: string };

@@ -1,0 +1,93 @@
+// The node's snapshot mode. The app starts it with the descriptors that base/snapshot-reports.ts describes.
+import { randomUUID } from 'node:crypto';
+import { fstatSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CodedError, errorMessage } from '../../base/errors.ts';
+import { silentLogger } from '../../base/logger.ts';
+import {
+  COPY_FD,
+  COPY_FLAG,
+  DATABASE_FD,
+  type SnapshotFailure,
+  type SnapshotReport,
+} from '../../base/snapshot-reports.ts';
+import { MIN_PAGE_BYTES } from '../bolt/format.ts';
+import { createH2Server } from '../rpc/h2/server.ts';
+import { DIGEST_BYTES, matchesChecksum } from './checksum.ts';
+import { scanDatabase, scanFailure } from './scan.ts';
+import { snapshotService } from './services.ts';
+import { SnapshotStore } from './store.ts';
+
+const MAX_REQUEST_BYTES = 16 * 1024 * 1024;
+const REASONS: readonly string[] = ['notBolt', 'notEtcd', 'truncated', 'damaged', 'busy'];
+
+/** Serves the inherited file until the parent disconnects, which also happens if the parent is killed. */
+export async function serveSnapshot(args: string[]): Promise<number> {
+  if (process.send === undefined) return 2;
+  const disconnected = new Promise<number>((resolve) => {
+    if (!process.connected) resolve(0);
+    for (const event of ['disconnect', 'SIGTERM', 'SIGINT']) process.once(event, () => resolve(0));
+  });
+  serve(args.includes(COPY_FLAG) ? COPY_FD : undefined).catch((error: unknown) => {
+    const isKnown = error instanceof CodedError && REASONS.includes(error.code);
+    const reason = isKnown ? (error.code as SnapshotFailure) : 'other';
+    report({ kind: 'failed', reason, details: errorMessage(error) });
+  });
+  return disconnected;
+}
+
+async function serve(copyFd: number | undefined): Promise<void> {
+  const fd = DATABASE_FD;
+  const { size } = fstatSync(fd);
+  const rest = size % MIN_PAGE_BYTES;
+  if (rest === DIGEST_BYTES) {
+    void matchesChecksum(fd, size).then((matches) => report({ kind: 'checksum', matches }));
+  }
+  let percent = 0;
+  const onProgress = (fraction: number) => {
+    if (Math.floor(fraction * 100) !== percent) report({ kind: 'progress', fraction });
+    percent = Math.floor(fraction * 100);
+  };
+  const scanned = await scanDatabase({ fd, copyFd, onProgress });
+  const { meta, versions, skipped } = scanned;
+  const databaseBytes = meta.pages * meta.pageBytes;
+  // A file in use may have grown, so its size is read again.
+  const lostPageBytes = Math.max(0, databaseBytes - fstatSync(fd).size);
+  const missingBytes = lostPageBytes || (rest > 0 && rest < DIGEST_BYTES ? DIGEST_BYTES - rest : 0);
+  if (versions.count === 0 && skipped > 0) {
+    throw scanFailure(missingBytes > 0 ? 'truncated' : 'damaged');
+  }
+  const store = new SnapshotStore(scanned, copyFd ?? fd);
+  const socketPath = privateSocketPath();
+  await createH2Server({
+    services: [snapshotService(store, scanned)],
+    listen: [{ host: '', port: 0, path: socketPath }],
+    maxReceiveBytes: MAX_REQUEST_BYTES,
+    logger: silentLogger,
+  }).start();
+  const { revision, compactRevision } = store;
+  const contents = {
+    ...{ databaseBytes, revision, compactRevision, missingBytes, skipped },
+    keys: store.count(store.all, revision),
+    versions: versions.count,
+    leases: scanned.leases.size,
+    etcdVersion: scanned.etcdVersion,
+    members: scanned.members.sort(),
+    hasChecksum: rest === DIGEST_BYTES && lostPageBytes === 0,
+  };
+  report({ kind: 'ready', socketPath, contents });
+}
+
+/** A snapshot holds secrets and needs no login, so only this user may reach the socket. */
+function privateSocketPath(): string {
+  if (process.platform === 'win32') return `\\\\.\\pipe\\raftdeck-${randomUUID()}`;
+  const folder = mkdtempSync(join(tmpdir(), 'raftdeck-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return join(folder, 'snapshot');
+}
+
+function report(message: SnapshotReport): void {
+  // The callback receives the error if the parent is gone; the disconnect event then ends the process.
+  process.send?.(message, undefined, undefined, () => {});
+}

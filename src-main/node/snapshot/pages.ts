@@ -1,0 +1,186 @@
+// Reads the pages of a bbolt file that may be damaged. Unlike bolt/reader.ts, it reports a bad page and continues.
+import { readSync } from 'node:fs';
+import {
+  BRANCH_PAGE,
+  BUCKET_BYTES,
+  BUCKET_FLAG,
+  ELEMENT_BYTES,
+  LEAF_PAGE,
+  META_BYTES,
+  META_POSITIONS,
+  type Meta,
+  newestMeta,
+  PAGE_HEADER_BYTES,
+  readPageNumber,
+} from '../bolt/format.ts';
+
+/** Consecutive pages are read in blocks of this size. */
+const READ_AHEAD_BYTES = 256 * 1024;
+/** A page whose overflow makes it larger than this counts as damaged. */
+const MAX_PAGE_BYTES = 256 * 1024 * 1024;
+const MAX_DEPTH = 32;
+const TWO_TO_32 = 2 ** 32;
+
+/** A page in `bytes`, from `start` to `end`. It is valid only until the next page is read. */
+export interface Page {
+  bytes: Buffer;
+  start: number;
+  end: number;
+  /** The file offset of `start`. */
+  position: number;
+  isLeaf: boolean;
+  count: number;
+}
+
+/** The root page of a bucket, or the page itself if the bucket is inline. */
+export type Bucket = number | Page;
+
+/** The location of a leaf's row in the page's bytes. */
+export interface RowSpan {
+  keyAt: number;
+  valueAt: number;
+  end: number;
+  isBucket: boolean;
+}
+
+/** Returns null if the row extends beyond its page. */
+export function rowOf({ bytes, start, end: pageEnd }: Page, index: number): RowSpan | null {
+  const at = start + PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
+  const keyAt = at + bytes.readUInt32LE(at + 4);
+  const valueAt = keyAt + bytes.readUInt32LE(at + 8);
+  const end = valueAt + bytes.readUInt32LE(at + 12);
+  if (end > pageEnd || keyAt === valueAt) return null;
+  return { keyAt, valueAt, end, isBucket: ((bytes[at] as number) & BUCKET_FLAG) !== 0 };
+}
+
+/** Returns the newer valid meta page, or undefined if the file is not a bbolt database. */
+export function readMeta(fd: number): Meta | undefined {
+  const heads = META_POSITIONS.map((position) => {
+    const bytes = Buffer.alloc(PAGE_HEADER_BYTES + META_BYTES);
+    readSync(fd, bytes, 0, bytes.length, position);
+    return bytes;
+  });
+  return newestMeta(heads);
+}
+
+/** Reads the pages of one transaction. */
+export class PageReader {
+  readonly meta: Meta;
+  /** The total size of the pages that were read. */
+  readBytes = 0;
+  readonly #fd: number;
+  #block = Buffer.allocUnsafeSlow(READ_AHEAD_BYTES);
+  #blockStart = 0;
+  #blockEnd = 0;
+
+  constructor(fd: number, meta: Meta) {
+    this.#fd = fd;
+    this.meta = meta;
+  }
+
+  /** Returns null unless the page is a complete leaf or branch. */
+  page(id: number): Page | null {
+    const { pageBytes, pages } = this.meta;
+    const position = id * pageBytes;
+    // The negated form also rejects NaN.
+    if (!(id >= 2 && id < pages) || !this.#load(position, pageBytes)) return null;
+    const at = position - this.#blockStart;
+    if (this.#block.readUInt32LE(at) + this.#block.readUInt32LE(at + 4) * TWO_TO_32 !== id) {
+      return null;
+    }
+    const overflow = this.#block.readUInt32LE(at + 12);
+    const length = (overflow + 1) * pageBytes;
+    if (id + overflow >= pages || length > MAX_PAGE_BYTES) return null;
+    if (!this.#load(position, length)) return null;
+    this.readBytes += length;
+    const start = position - this.#blockStart;
+    return pageIn(this.#block, start, start + length, position);
+  }
+
+  /** Yields the leaves of a bucket in order, and null for each unreadable subtree. `from` skips earlier leaves. */
+  *leaves(bucket: Bucket, from?: Buffer): Generator<Page | null, undefined> {
+    const branches = new Set<Bucket>();
+    const path: Bucket[][] = [[bucket]];
+    for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
+      const next = top.pop();
+      if (next === undefined) {
+        path.pop();
+        continue;
+      }
+      const page = typeof next === 'number' ? this.page(next) : next;
+      if (page === null || page.isLeaf) yield page;
+      else if (branches.has(next) || path.length >= MAX_DEPTH || page.count === 0) yield null;
+      else {
+        branches.add(next);
+        path.push(childrenOf(page, from).reverse());
+      }
+    }
+    return undefined;
+  }
+
+  /** Returns the buckets by name, and the number of unreadable pages and rows in their directory. */
+  buckets(): { buckets: Map<string, Bucket>; skipped: number } {
+    const buckets = new Map<string, Bucket>();
+    const skipped = this.eachRow(this.meta.rootPage, (page, row) => {
+      const { keyAt, valueAt, end } = row;
+      if (!row.isBucket || end - valueAt < BUCKET_BYTES) return false;
+      const inlineAt = valueAt + BUCKET_BYTES;
+      const inline = Buffer.from(page.bytes.subarray(inlineAt, end));
+      const bucket =
+        readPageNumber(page.bytes, valueAt) ||
+        pageIn(inline, 0, inline.length, page.position + inlineAt - page.start);
+      if (bucket !== null) buckets.set(page.bytes.toString('latin1', keyAt, valueAt), bucket);
+      return bucket !== null;
+    });
+    return { buckets, skipped };
+  }
+
+  /** Returns the number of unreadable pages, and of rows that were unreadable or for which `take` returned false. */
+  eachRow(bucket: Bucket, take: (page: Page, row: RowSpan) => boolean): number {
+    let skipped = 0;
+    for (const page of this.leaves(bucket)) {
+      if (page === null) skipped++;
+      for (let i = 0; page !== null && i < page.count; i++) {
+        const row = rowOf(page, i);
+        if (row === null || !take(page, row)) skipped++;
+      }
+    }
+    return skipped;
+  }
+
+  /** Returns false if the file ends too early. */
+  #load(position: number, length: number): boolean {
+    if (position >= this.#blockStart && position + length <= this.#blockEnd) return true;
+    const isSequential = Math.abs(position - this.#blockEnd) <= READ_AHEAD_BYTES / 8;
+    const wanted = isSequential ? Math.max(length, READ_AHEAD_BYTES) : length;
+    if (wanted > this.#block.length) this.#block = Buffer.allocUnsafeSlow(wanted);
+    const got = readSync(this.#fd, this.#block, 0, wanted, position);
+    this.#blockStart = position;
+    this.#blockEnd = position + got;
+    return got >= length;
+  }
+}
+
+function pageIn(bytes: Buffer, start: number, end: number, position: number): Page | null {
+  if (end - start < PAGE_HEADER_BYTES) return null;
+  const flags = bytes.readUInt16LE(start + 8);
+  const count = bytes.readUInt16LE(start + 10);
+  if (flags !== LEAF_PAGE && flags !== BRANCH_PAGE) return null;
+  if (start + PAGE_HEADER_BYTES + count * ELEMENT_BYTES > end) return null;
+  return { bytes, start, end, position, isLeaf: flags === LEAF_PAGE, count };
+}
+
+/** Returns the children that can hold keys at or after `from`. */
+function childrenOf({ bytes, start, count }: Page, from: Buffer | undefined): number[] {
+  const children: number[] = [];
+  for (let i = 0; i < count; i++) {
+    const at = start + PAGE_HEADER_BYTES + i * ELEMENT_BYTES;
+    if (from !== undefined) {
+      const keyAt = at + bytes.readUInt32LE(at);
+      const firstKey = bytes.subarray(keyAt, keyAt + bytes.readUInt32LE(at + 4));
+      if (firstKey.compare(from) <= 0) children.length = 0;
+    }
+    children.push(readPageNumber(bytes, at + 8));
+  }
+  return children;
+}

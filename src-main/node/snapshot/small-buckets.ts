@@ -1,0 +1,64 @@
+// Reads everything but the keys from etcd's buckets, which bolt/README.md lists.
+import { LeaseRecord } from '../../proto/raftdeck/internal.ts';
+import { readU64 } from '../storage/schema/numbers.ts';
+import type { Bucket, PageReader } from './pages.ts';
+
+export const KEY_BUCKET = 'key';
+
+export interface SmallBuckets {
+  leases: Map<bigint, LeaseRecord>;
+  scheduledCompaction: number;
+  finishedCompaction: number;
+  appliedIndex: number;
+  etcdVersion: string | null;
+  members: string[];
+  /** The number of unreadable pages and rows. */
+  skipped: number;
+}
+
+export function readSmallBuckets(reader: PageReader, buckets: Map<string, Bucket>): SmallBuckets {
+  const found: SmallBuckets = {
+    leases: new Map(),
+    scheduledCompaction: 0,
+    finishedCompaction: 0,
+    appliedIndex: 0,
+    etcdVersion: null,
+    members: [],
+    skipped: 0,
+  };
+  for (const [name, bucket] of buckets) {
+    if (name === KEY_BUCKET) continue;
+    const skipped = reader.eachRow(bucket, ({ bytes }, { keyAt, valueAt, end }) => {
+      try {
+        takeRow(
+          found,
+          name,
+          bytes.toString('latin1', keyAt, valueAt),
+          bytes.subarray(valueAt, end),
+        );
+        return true;
+      } catch {
+        return false;
+      }
+    });
+    found.skipped += skipped;
+  }
+  return found;
+}
+
+/** Throws if the row is malformed. */
+function takeRow(found: SmallBuckets, bucket: string, key: string, value: Buffer): void {
+  if (bucket === 'lease') {
+    const lease = LeaseRecord.decode(value);
+    found.leases.set(lease.id, lease);
+  } else if (bucket === 'members') {
+    const { name } = JSON.parse(value.toString()) as { name?: unknown };
+    found.members.push(typeof name === 'string' && name !== '' ? name : key);
+  } else if (bucket === 'cluster' && key === 'clusterVersion') {
+    found.etcdVersion = /^\d+\.\d+/.exec(value.toString())?.[0] ?? null;
+  } else if (bucket === 'meta') {
+    if (key === 'scheduledCompactRev') found.scheduledCompaction = readU64(value, 0);
+    if (key === 'finishedCompactRev') found.finishedCompaction = readU64(value, 0);
+    if (key === 'consistent_index') found.appliedIndex = readU64(value, 0);
+  }
+}

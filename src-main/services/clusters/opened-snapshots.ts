@@ -1,0 +1,150 @@
+import { createHash } from 'node:crypto';
+import type { FileHandle } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { SNAPSHOT_ENDPOINT } from '../../base/snapshot-reports.ts';
+import type { CallParsed } from '../../contract/calls.ts';
+import type { ClusterSummary, ClusterTraits } from '../../contract/clusters/summary.ts';
+import type { ContractError } from '../../contract/errors.ts';
+import { shownName } from '../../contract/escapes.ts';
+import type { OpenProgress } from '../../contract/snapshots/info.ts';
+import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { Access } from '../../remote/access.ts';
+import { failure, toContractError } from '../shared/errors.ts';
+import { openFile } from '../snapshots/files.ts';
+import { type Loaded, loadSnapshot } from '../snapshots/load.ts';
+import { Uploads } from '../snapshots/uploads.ts';
+import { Cluster } from './cluster.ts';
+import { type ClusterContext, operationsDir } from './cluster-context.ts';
+
+/** Each snapshot has a process and an index in memory. */
+const MAX_SNAPSHOTS = 16;
+/** A sort or a count over millions of keys delays the other requests. */
+const TIMEOUT_MS = 30_000;
+
+interface Opened extends Loaded {
+  cluster: Cluster;
+  /** Resolves once `info.checksum` is final. */
+  verified: Promise<void>;
+  crash?: ContractError;
+}
+
+type OpenInput = CallParsed<'snapshots.open'>;
+
+/** Opens snapshot files as entries of the cluster list. Nothing about them is stored, so they close with the app. */
+export class OpenedSnapshots {
+  readonly uploads = new Uploads();
+  readonly #context: ClusterContext;
+  readonly #opened = new Map<string, Opened>();
+  /** The loads in progress. */
+  readonly #loading = new Map<AbortController, Promise<unknown>>();
+
+  constructor(context: ClusterContext) {
+    this.#context = context;
+  }
+
+  /** Throws NotFound, InvalidArgument, TooLarge, NoSpace, FailedPrecondition, Unavailable, AbortError. */
+  async open(
+    input: OpenInput,
+    signal: AbortSignal,
+    onProgress: (progress: OpenProgress) => void = () => {},
+  ): Promise<ClusterSummary> {
+    const { path, upload } = input;
+    const file = upload === undefined ? await openFile(path) : this.uploads.take(upload.id);
+    const controller = new AbortController();
+    if (signal.aborted) controller.abort();
+    signal.addEventListener('abort', () => controller.abort(), { once: true });
+    const loading = this.#load(file, input, controller.signal, onProgress);
+    this.#loading.set(controller, loading);
+    const opened = await loading.finally(() => {
+      this.#loading.delete(controller);
+      return file.close();
+    });
+    if (input.verify) await opened.verified;
+    return opened.cluster.monitor.summary();
+  }
+
+  /** Throws NotFound. */
+  async close(id: string): Promise<void> {
+    const opened = this.#opened.get(id);
+    if (opened === undefined) {
+      const { name } = this.#context.clusters.get(id);
+      throw failure('NotFound', snapshotsMessage('notOpen', { name }));
+    }
+    this.#opened.delete(id);
+    this.#context.clusters.delete(id);
+    opened.cluster.dispose();
+    await opened.server.stop();
+  }
+
+  async closeAll(): Promise<void> {
+    for (const controller of this.#loading.keys()) controller.abort();
+    await Promise.allSettled(this.#loading.values());
+    await Promise.all([...this.#opened.keys()].map((id) => this.close(id)));
+    await this.uploads.close();
+  }
+
+  async #load(
+    file: FileHandle,
+    { path, upload }: OpenInput,
+    signal: AbortSignal,
+    onProgress: (progress: OpenProgress) => void,
+  ): Promise<Opened> {
+    const { size, mtimeMs } = await file.stat();
+    const modifiedMs = upload?.modifiedMs ?? mtimeMs;
+    const identity = JSON.stringify([path, size, modifiedMs, upload?.id]);
+    // The ids of other clusters have no underscore.
+    const id = `snapshot_${createHash('sha256').update(identity).digest('hex').slice(0, 12)}`;
+    if (this.#opened.get(id)?.crash !== undefined) await this.close(id);
+    const known = this.#opened.get(id);
+    if (known !== undefined) return known;
+    if (this.#opened.size + this.#loading.size > MAX_SNAPSHOTS) {
+      const message = snapshotsMessage('tooMany', { max: MAX_SNAPSHOTS });
+      throw failure('FailedPrecondition', message, snapshotsMessage('tooManyHint'));
+    }
+    const isPrivate = upload !== undefined;
+    const { server, info } = await loadSnapshot({ file, path, isPrivate, signal, onProgress });
+    // The same file was opened twice at once.
+    const first = this.#opened.get(id);
+    if (first === undefined) return this.#add(id, { server, info: { ...info, modifiedMs } });
+    await server.stop();
+    return first;
+  }
+
+  #add(id: string, { server, info }: Loaded): Opened {
+    const { clusters, registry, times, logger } = this.#context;
+    const name = this.#freeName(shownName(basename(info.path)));
+    const traits = (): ClusterTraits => ({
+      ...{ name, engine: null, throwAway: false, readOnly: true, guarded: false },
+      ...{ color: null, group: null, snapshot: { ...info } },
+      startFailure: this.#opened.get(id)?.crash,
+    });
+    const access = new Access({ tunnel: server.tunnel, timeoutMs: TIMEOUT_MS }, times.clock);
+    const target = { id, endpoints: [SNAPSHOT_ENDPOINT], access };
+    const cluster = Cluster.remote(target, traits, operationsDir(registry, id), times);
+    const publish = () => {
+      if (clusters.find(id) === cluster) clusters.changed(cluster);
+    };
+    const verify = async () => {
+      if (info.checksum !== 'checking') return;
+      const matches = await server.checksum;
+      if (matches !== null) info.checksum = matches ? 'verified' : 'mismatch';
+      publish();
+    };
+    const opened: Opened = { server, info, cluster, verified: verify() };
+    void server.exited.then((error) => {
+      opened.crash = toContractError(error, logger);
+      publish();
+    });
+    this.#opened.set(id, opened);
+    clusters.add(cluster);
+    return opened;
+  }
+
+  /** Files from different folders often have the same name, such as snapshot.db. */
+  #freeName(name: string): string {
+    const taken = new Set(this.#context.clusters.all().map((cluster) => cluster.name));
+    let free = name;
+    for (let n = 2; taken.has(free); n++) free = `${name} (${n})`;
+    return free;
+  }
+}

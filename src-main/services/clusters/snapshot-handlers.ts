@@ -1,0 +1,43 @@
+import type { AppCommand } from '../../contract/app/app.ts';
+import { done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import type { OpenedSnapshots } from './opened-snapshots.ts';
+
+export function snapshotHandlers(
+  snapshots: OpenedSnapshots,
+  window: { commands: { send(command: AppCommand): void }; showWindow(): void },
+): FeatureHandlers<`snapshots.${string}`> {
+  const open: OpenedSnapshots['open'] = async (input, signal, onProgress) => {
+    const cluster = await snapshots.open(input, signal, onProgress);
+    if (input.show) {
+      window.commands.send({ name: 'cluster', clusterId: cluster.id });
+      window.showWindow();
+    }
+    return cluster;
+  };
+  return {
+    calls: {
+      'snapshots.open': (input, { signal }) => open(input, signal),
+      'snapshots.close': ({ clusterId }) => done(snapshots.close(clusterId)),
+      'snapshots.upload': async ({ id, bytes }, { sessionEnded }) => ({
+        id: await snapshots.uploads.append(id, bytes, sessionEnded),
+      }),
+      'snapshots.cancelUpload': ({ id }) => done(snapshots.uploads.discard(id)),
+    },
+    streams: {
+      'snapshots.load': {
+        mode: 'latest',
+        open(input, sink) {
+          const controller = new AbortController();
+          open(input, controller.signal, (progress) => sink.push(progress)).then(
+            (cluster) => {
+              sink.push({ phase: 'opened', cluster });
+              sink.end();
+            },
+            (error: unknown) => sink.end(error),
+          );
+          return { dispose: () => controller.abort() };
+        },
+      },
+    },
+  };
+}

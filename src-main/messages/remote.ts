@@ -82,8 +82,8 @@ export const remoteMessage = defineMessages('remote', {
     zh: '权限不足：该用户没有允许此操作的角色',
   },
   permissionDeniedHint: {
-    en: 'The root user can grant permissions under Users and roles. Membership changes, snapshots and compaction require root.',
-    zh: 'root 用户可以在“用户与角色”中授予权限。成员变更、快照和压缩需要 root 权限。',
+    en: 'Switch to another user under Users and roles, or ask an administrator for access.',
+    zh: '请在“用户与角色”中切换用户，或向管理员申请权限。',
   },
   noReason: { en: 'the server gave no reason', zh: '服务器未说明原因' },
 

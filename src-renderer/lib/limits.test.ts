@@ -14,6 +14,8 @@ it('has the contract’s own limits', () => {
   expect(limits.MAX_KEY_BYTES).toBe(MAX_KEY_BYTES);
   expect(limits.MAX_IMPORT_CHUNK_BYTES).toBe(transfer.MAX_IMPORT_CHUNK_BYTES);
   expect(limits.MAX_OPERATIONS_KEPT).toBe(operations.MAX_OPERATIONS_KEPT);
+  expect(limits.MAX_EDITS_KEPT).toBe(operations.MAX_EDITS_KEPT);
+  expect(limits.MAX_EDIT_BYTES_KEPT).toBe(operations.MAX_EDIT_BYTES_KEPT);
   expect(limits.MAX_TXN_ROWS).toBe(txn.MAX_TXN_ROWS);
   expect(limits.MAX_OWN_NOTE_CHARS).toBe(notes.MAX_OWN_NOTE_CHARS);
   expect(limits.MAX_LOOKED_AT).toBe(leases.MAX_LOOKED_AT);

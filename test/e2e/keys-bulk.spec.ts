@@ -110,7 +110,7 @@ test.describe('bulk operations', () => {
     await page.getByTestId('keys-tree').press('Delete');
     await expect(page.getByTestId('bulk-does')).toContainText('4 keys will be deleted');
     await page.getByTestId('bulk-run').click();
-    await expect(outcome).toContainText('4 keys changed');
+    await expect(outcome).toContainText('4 keys deleted');
     expect(count('/tree/')).toBe(3);
     // The undo command can be copied too. It skips a key that was created since.
     await client.put('/tree/b/1', 'made since');

@@ -79,7 +79,7 @@ test.describe('keys in files', () => {
       await expect(page.getByTestId('import-adds')).toContainText(`${KEYS + 1} keys`);
       await expectAccessible(page, 'import-dialog');
       await page.getByTestId('import-run').click();
-      await expect(page.getByTestId('bulk-outcome')).toContainText(`${KEYS + 1} keys changed`);
+      await expect(page.getByTestId('bulk-outcome')).toContainText(`${KEYS + 1} keys written`);
       await page.getByTestId('import-close').click();
       expect(values()).toEqual(before);
     }
@@ -117,7 +117,7 @@ test.describe('keys in files', () => {
       await page.getByTestId('import-overwrite').check();
       await keepSecond();
       await page.getByTestId('import-run').click();
-      await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys changed');
+      await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys written');
       expect(imported()).toEqual(['from file', 'value 2', 'from file']);
       if (way === 'code') {
         await runCode(page, 'import-undo-code', 'raftdeck', dirname(path));

@@ -11,6 +11,12 @@ export const MAX_HISTORY_PAGE = 100;
 /** The half-open range [key, rangeEnd). Without rangeEnd it is one key; a single zero byte means no upper bound. */
 const range = { key: keyBytes, rangeEnd: keyBytes.optional() };
 
+/**
+ * Records the change as an operation, whose id `keys.bulkUndo` takes. It needs `expectModRevision`. The result has no
+ * `undoId` if the record could not be written.
+ */
+const undoable = z.boolean().optional();
+
 export const KEY_CALLS = {
   'keys.list': {
     input: inCluster({
@@ -53,8 +59,9 @@ export const KEY_CALLS = {
        * the same revision.
        */
       expectValue: bytes(MAX_PUT_BYTES).optional(),
+      undoable,
     }),
-    output: gives<{ revision: number }>(),
+    output: gives<{ revision: number; undoId?: string }>(),
     effect: 'write',
     needs: 'write',
   },
@@ -70,8 +77,9 @@ export const KEY_CALLS = {
       keys: z.array(keyBytes).min(1).max(1_000),
       /** For a single key: delete it only if it is still at this revision. */
       expectModRevision: revision.optional(),
+      undoable,
     }),
-    output: gives<{ deleted: number; revision: number }>(),
+    output: gives<{ deleted: number; revision: number; undoId?: string }>(),
     effect: 'destroy',
     needs: 'write',
   },

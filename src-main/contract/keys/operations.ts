@@ -1,10 +1,15 @@
-/** Calls on recorded bulk operations, which stay on disk until the user dismisses them. */
+/** Calls on recorded operations, which stay on disk until the user dismisses them. */
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
 import { type BulkAction, type BulkLeftAlone, type BulkProgress, bulkId, stays } from './bulk.ts';
 
-/** The number of finished operations that are kept per cluster. */
+/** The number of finished bulk operations that are kept per cluster. */
 export const MAX_OPERATIONS_KEPT = 10;
+/** Changes to single keys, and their undos, have their own limits, so that they never displace a bulk operation. */
+export const MAX_EDITS_KEPT = 50;
+export const MAX_EDIT_BYTES_KEPT = 16 * 1024 * 1024;
+
+export type EditVerb = 'create' | 'save' | 'delete';
 
 export const KEY_OPERATION_CALLS = {
   /** Deletes an operation and its undo data. Throws FailedPrecondition while it is running. */
@@ -38,12 +43,18 @@ export interface KeyOperation {
   /**
    * unreadable: the journal is corrupt or from a later version. `error` has the cause, and it can only be dismissed.
    */
-  kind: BulkAction['kind'] | 'import' | 'undo' | 'unreadable';
-  /** null for an import or an undo. */
+  kind: BulkAction['kind'] | 'import' | 'edit' | 'undo' | 'unreadable';
+  /** null for an import, an edit or an undo. */
   action: BulkAction | null;
   /** The first few of the `placeCount` folders and keys that the operation covers. */
   places: { key: Uint8Array; isPrefix: boolean }[];
   placeCount: number;
+  /** Set for a change to a single key, and for its undos and redos. */
+  edit?: { verb: EditVerb; key: Uint8Array };
+  /** The name of an imported file, if it is known. */
+  file?: string;
+  /** Set for an undo that applies the original change again. */
+  isRedo?: boolean;
   /** For an undo: the operation that it reverts. */
   undoes: string | null;
   startedAtMs: number;

@@ -9,13 +9,14 @@ import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { historyBounds } from './history-bounds.ts';
+import { type EditCluster, editKey, removeKeys } from './key-edit.ts';
 import { keyDeletions, keyHistory } from './key-history.ts';
 import { countFolders, keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
 import { openSearch, weighSearch } from './key-search.ts';
 import { keyTrash } from './key-trash.ts';
 import { runTxn } from './key-txn.ts';
-import { countKeys, deleteKeyRange, deleteKeys, getKey, putKey } from './keys.ts';
+import { countKeys, deleteKeyRange, getKey } from './keys.ts';
 import type { PageEnds } from './page-ends.ts';
 import { addSampleKeys } from './sample-keys.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
@@ -27,8 +28,7 @@ type Names = keyof (typeof KEY_CALLS &
   typeof KEY_TRASH_CALLS &
   typeof KEY_TXN_CALLS);
 
-interface KeysCluster {
-  etcd: EtcdConnection;
+interface KeysCluster extends EditCluster {
   monitor: ClusterMonitor;
   pageEnds: PageEnds;
   times: { clock: Clock };
@@ -54,8 +54,8 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.get': (input, context) => getKey(reader(input), input, context),
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
       'keys.addSamples': (input) => addSampleKeys(etcd(input)),
-      'keys.put': (input) => putKey(etcd(input), input, {}),
-      'keys.delete': (input) => deleteKeys(etcd(input), input, {}),
+      'keys.put': (input) => editKey(cluster(input), input),
+      'keys.delete': (input) => removeKeys(cluster(input), input),
       'keys.deleteRange': (input) => deleteKeyRange(etcd(input), input, {}),
       'keys.history': (input, context) => keyHistory(reader(input), input, context),
       'keys.deletions': (input, context) => keyDeletions(etcd(input), input, context, clock(input)),

@@ -4,9 +4,11 @@ import { errorText } from '../../api/client.ts';
 import ActionCode from '../../components/ActionCode.svelte';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
+import { writeMessages } from '../../components/write-messages.ts';
+import { useAccess } from '../../lib/access.svelte.ts';
 import { hasTypedBytes } from '../../lib/bytes.ts';
 import { putIf } from '../../lib/code/actions.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
@@ -28,12 +30,19 @@ interface Props {
 
 const { form, reach, oncreated, onopen, onclose }: Props = $props();
 const w = useMessages(keysMessages);
+const writeText = useMessages(writeMessages);
+const access = useAccess();
 
 /** Above this size the equivalent command is too long to paste, so it is hidden. */
 const MAX_COMMAND_BYTES = 2_000;
 let element: HTMLFormElement | undefined = $state();
 
+const isDenied = $derived(form.key !== '' && !access.canWrite(form.keyBytes));
 const keyError = $derived.by(() => {
+  // The key is not called forbidden while the user may still be typing a permitted prefix.
+  if (isDenied && (form.tried || !access.canWriteSome(form.keyBytes))) {
+    return writeText('notAllowed', { user: access.user?.name ?? '' });
+  }
   const problem = form.problem('key');
   if (problem?.field !== 'key') return null;
   if (problem.kind === 'empty') return form.tried ? w('keyEmpty') : null;
@@ -52,7 +61,8 @@ const canCommand = $derived(
 async function submit(event: SubmitEvent): Promise<void> {
   event.preventDefault();
   const key = form.keyBytes;
-  if ((await form.submit()) === 'created') oncreated(key);
+  if (isDenied) form.tried = true;
+  else if ((await form.submit()) === 'created') oncreated(key);
 }
 
 async function attach(key: Uint8Array): Promise<void> {
@@ -66,7 +76,7 @@ function onkeydown(event: KeyboardEvent): void {
 }
 </script>
 
-<Dialog open title={w('createTitle')} locked={form.saving} testid="create-dialog" {onclose}>
+<WriteDialog places={[{ key: form.keyBytes, isPrefix: false }]} open title={w('createTitle')} locked={form.saving} testid="create-dialog" {onclose}>
   <form bind:this={element} onsubmit={submit}>
     <TextField
       bind:value={form.key}
@@ -143,7 +153,7 @@ function onkeydown(event: KeyboardEvent): void {
       onclick={() => element?.requestSubmit()}
     >{w('createSubmit')}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   form {

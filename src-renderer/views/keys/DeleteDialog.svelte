@@ -4,9 +4,9 @@ import { asCallError, errorText } from '../../api/client.ts';
 import ActionCode from '../../components/ActionCode.svelte';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import Notice from '../../components/Notice.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { deleteIf } from '../../lib/code/actions.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
@@ -38,7 +38,8 @@ async function run(): Promise<void> {
 }
 </script>
 
-<Dialog
+<WriteDialog
+  places={[{ key: row.key, isPrefix: false }]}
   open
   title={w('deleteTitle')}
   intro={w('deleteGuard', { revision: row.modRevision })}
@@ -79,4 +80,4 @@ async function run(): Promise<void> {
       onclick={() => void run()}
     >{w('deleteButton')}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>

@@ -2,9 +2,11 @@
 import { tick } from 'svelte';
 import { displayShort, equalBytes } from '../../lib/bytes.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
+import { undoAction } from '../../lib/undo-edit.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import BulkDialog from './bulk/BulkDialog.svelte';
 import CreateDialog from './CreateDialog.svelte';
+import type { CreateForm } from './create-form.svelte.ts';
 import DeleteDialog from './DeleteDialog.svelte';
 import type { DeletePlan } from './delete-plan.svelte.ts';
 import type { KeysDialog, KeysModel } from './keys-model.svelte.ts';
@@ -24,7 +26,7 @@ interface Props {
 }
 
 const { model, dialog, cluster, onfocus }: Props = $props();
-const { browser, finder } = $derived(model);
+const { browser } = $derived(model);
 const app = useApp();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
@@ -54,26 +56,32 @@ async function open(key: Uint8Array): Promise<void> {
   browser.openKey(key);
 }
 
-async function created(key: Uint8Array): Promise<void> {
-  await open(key);
-  app.toasts.done(w('created', { revision: browser.pages.revision }));
+/** The toast outlives this component, so the action must not read its props. */
+function undoOf(undoId: string | undefined): ReturnType<typeof undoAction> {
+  const keys = model;
+  const { client, clusterId } = keys.operations;
+  return undoAction(app, client, clusterId, undoId, () => void keys.reload());
 }
 
-async function deleted({ row }: DeletePlan, revision: number): Promise<void> {
+async function created({ written }: CreateForm, key: Uint8Array): Promise<void> {
+  const undo = undoOf(written?.undoId);
+  await open(key);
+  app.toasts.done(w('created', { revision: written?.revision ?? 0 }), undo);
+}
+
+async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<void> {
   onclose();
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
-  finder.forget(isIt);
-  app.toasts.done(w('deleted', { revision }));
-  // During a search, open the next match instead of the next row of the hidden list.
-  if (finder.isOpen) browser.cursor = -1;
+  app.toasts.done(w('deleted', { revision }), undoOf(undoId));
   await browser.deleted(isIt, revision);
-  const next = finder.isOpen ? finder.hits[finder.cursor] : undefined;
-  if (next !== undefined) browser.openKey(next.row.key);
 }
 
-function restored({ old, revision }: RestorePlan): void {
+function restored({ old, revision, undoId }: RestorePlan): void {
   onclose();
-  app.toasts.done(pastMessages('restored', { key: displayShort(old.key, 40), revision }));
+  app.toasts.done(
+    pastMessages('restored', { key: displayShort(old.key, 40), revision }),
+    undoOf(undoId),
+  );
 }
 
 function refresh(): void {
@@ -91,10 +99,11 @@ async function changed(hasWritten: boolean, renamedTo: Uint8Array | null = null)
 </script>
 
 {#if dialog.kind === 'create'}
+  {@const { form } = dialog}
   <CreateDialog
-    form={dialog.form}
+    {form}
     reach={cluster}
-    oncreated={(key) => void created(key)}
+    oncreated={(key) => void created(form, key)}
     onopen={(key) => void open(key)}
     {onclose}
   />

@@ -23,6 +23,8 @@ export class CreateForm {
   error = $state.raw<unknown>(null);
   /** Whether the user has tried to submit. The empty-key error is hidden until then. */
   tried = $state(false);
+  /** Set by a successful write. */
+  written: { revision: number; undoId?: string } | null = null;
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #firstKey: string;
@@ -70,7 +72,7 @@ export class CreateForm {
       if (there === null) return false;
       const { value, modRevision: expectModRevision } = there;
       const put = { key, value, expectModRevision, expectValue: value, lease: this.leaseHex };
-      await this.#client.call('keys.put', { clusterId, ...put });
+      this.written = await this.#client.call('keys.put', { clusterId, ...put, undoable: true });
       this.#isDone = true;
       return true;
     } catch (error) {
@@ -90,11 +92,12 @@ export class CreateForm {
     this.error = null;
     this.existing = null;
     try {
-      await this.#client.call('keys.put', {
+      this.written = await this.#client.call('keys.put', {
         clusterId: this.#clusterId,
         key,
         value: this.valueBytes,
         expectModRevision: 0,
+        undoable: true,
         lease: this.leaseHex === '' ? undefined : this.leaseHex,
       });
       this.#isDone = true;

@@ -6,6 +6,8 @@ export class DeletePlan {
   readonly row: KeyRow;
   isRunning = $state(false);
   error = $state.raw<unknown>(null);
+  /** The operation that undoes the deletion. */
+  undoId: string | undefined;
   readonly #client: ContractClient;
   readonly #clusterId: string;
 
@@ -23,7 +25,9 @@ export class DeletePlan {
     try {
       const { key, modRevision } = this.row;
       const input = { clusterId: this.#clusterId, keys: [key], expectModRevision: modRevision };
-      return (await this.#client.call('keys.delete', input)).revision;
+      const deleted = await this.#client.call('keys.delete', { ...input, undoable: true });
+      this.undoId = deleted.undoId;
+      return deleted.revision;
     } catch (error) {
       this.error = error;
       return null;

@@ -4,9 +4,9 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
 import { useMessages } from '../../lib/context.ts';
 import { GrantForm } from './grant-form.svelte.ts';
@@ -53,7 +53,7 @@ async function submit(event: SubmitEvent): Promise<void> {
 }
 </script>
 
-<Dialog
+<WriteDialog
   open
   title={w('grantTitle')}
   intro={w('grantText')}
@@ -95,7 +95,7 @@ async function submit(event: SubmitEvent): Promise<void> {
       onclick={() => element?.requestSubmit()}
     >{w('grant')}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   form {

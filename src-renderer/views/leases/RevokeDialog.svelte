@@ -4,10 +4,10 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { linesOf } from '../../lib/code/command.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
@@ -46,7 +46,8 @@ async function run(): Promise<void> {
 }
 </script>
 
-<Dialog
+<WriteDialog
+  places={plan.sample.map(({ key }) => ({ key, isPrefix: false }))}
   open
   {title}
   intro={isChecked ? w('revokeChecked') : w('revokeChecking')}
@@ -121,7 +122,7 @@ async function run(): Promise<void> {
       </Button>
     {/if}
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .tbl {

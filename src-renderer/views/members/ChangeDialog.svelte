@@ -7,9 +7,9 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import TextField from '../../components/TextField.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { changeCommand, parseUrls, startCommand } from './commands.ts';
 import type { ChangeInput, ChangeKind } from './members-model.svelte.ts';
@@ -126,7 +126,7 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<Dialog open title={texts.title} intro={texts.text} locked={running} testid="member-dialog" {onclose}>
+<WriteDialog open title={texts.title} intro={texts.text} locked={running} testid="member-dialog" {onclose}>
   <div class="parts">
     {#if kind === 'add' && !managesNodes}
       <TextField bind:value={name} label={w('fieldName')} width="240px" testid="member-name" />
@@ -201,7 +201,7 @@ async function submit(): Promise<void> {
       onclick={() => void submit()}
     >{texts.button}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .parts {

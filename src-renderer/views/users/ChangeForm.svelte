@@ -3,7 +3,7 @@ import type { Snippet } from 'svelte';
 import { asCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
-import Dialog from '../../components/Dialog.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { useMessages, useT } from '../../lib/context.ts';
 import { usersMessages } from './messages.ts';
 
@@ -62,7 +62,7 @@ async function submit(event?: Event): Promise<void> {
 }
 </script>
 
-<Dialog open {title} {intro} {width} locked={running} testid="users-dialog" {onclose}>
+<WriteDialog open {title} {intro} {width} locked={running} testid="users-dialog" {onclose}>
   <form class="fields" onsubmit={submit}>
     {@render children?.()}
     {#if failure !== ''}
@@ -85,7 +85,7 @@ async function submit(event?: Event): Promise<void> {
       testid="users-do"
       onclick={() => void submit()}>{action}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .fields {

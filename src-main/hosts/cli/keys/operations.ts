@@ -18,6 +18,8 @@ import { formatBytes, type Spelling } from './spelling.ts';
 
 export interface OperationFlags extends ClusterFlags, Spelling {
   json?: true;
+  /** Includes changes to single keys, which would otherwise displace the operation that a script has just run. */
+  edits?: true;
 }
 
 const WHY: Readonly<Record<LeftKey['why'], string>> = {
@@ -34,7 +36,7 @@ export function listOperations(
 ): Promise<number> {
   return withCluster({ ...flags, keeps: true }, output, async (target) => {
     if (id !== undefined) return listSkipped(target, id, flags, output);
-    const all = await operationsOf(target);
+    const all = (await operationsOf(target)).filter(({ edit }) => flags.edits || !edit);
     if (flags.json === true) output.out(all.map((one) => operationLine(one)).join(''));
     else if (all.length === 0) output.err(nothingDone(target));
     else
@@ -101,10 +103,11 @@ export function cancelOperation(
 
 export function undoOperation(id: string, flags: OperationFlags, output: Output): Promise<number> {
   return withCluster({ ...flags, isLong: true, keeps: true }, output, async (target) => {
-    const { kind, progress, writesPerKey: places } = await operation(target, id);
+    const { kind, isRedo, progress, writesPerKey: places } = await operation(target, id);
     // The app refuses an unreadable operation, which must not look like one that changed nothing.
     const total = kind === 'unreadable' ? {} : { total: progress.changed };
-    const plan: OperationPlan = { ...total, places, done: 'restored', kept: 0 };
+    const done = kind === 'undo' && !isRedo ? 'changed again' : 'restored';
+    const plan: OperationPlan = { ...total, places, done, kept: 0 };
     const input = { clusterId: target.clusterId, id };
     return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
@@ -167,7 +170,9 @@ function rowOf(flags: Spelling): (operation: KeyOperation) => string[] {
       ({ key, isPrefix }) => `${formatBytes(key, flags)}${isPrefix ? '…' : ''}`,
     );
     const more = placeCount > 1 ? ` and ${placeCount - 1} more` : '';
-    const what = [kind, undoes ?? first].filter((part) => part !== undefined).join(' ') + more;
+    const verb = one.isRedo ? 'redo' : undoes === null ? (one.edit?.verb ?? kind) : kind;
+    const what =
+      [verb, undoes ?? first ?? one.file].filter((part) => part !== undefined).join(' ') + more;
     const begun = new Date(startedAtMs).toISOString().slice(0, 19).replace('T', ' ');
     const changed = String(progress.changed / one.writesPerKey);
     return [id, what, changed, begun, stateOf(one)];
@@ -189,5 +194,6 @@ function operationLine(one: KeyOperation): string {
   const places = one.places.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
   const figures = { looked, total, changed, conflicts };
   const state = { isRunning, canGoOn, canUndo, error };
-  return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state });
+  const names = { edit: one.edit?.verb, file: one.file };
+  return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state, ...names });
 }

@@ -1,5 +1,6 @@
 /** Implements `raftdeck keys put`. */
 import { buffer } from 'node:stream/consumers';
+import { CodedError } from '../../../base/errors.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, withCluster } from './cluster.ts';
 import { jsonLine } from './read.ts';
@@ -9,9 +10,14 @@ export interface PutFlags extends ClusterFlags, Spelling {
   json?: true;
   /** null detaches the key from its lease. If absent, the key keeps its lease. */
   lease?: string | null;
+  /** Grants a lease of this many seconds for the key. */
+  ttl?: number;
   /** 0 means that the key must not exist. */
   ifRev?: number;
 }
+
+/** After these errors the key was certainly not written. */
+const REFUSALS = ['Conflict', 'PermissionDenied', 'TooLarge', 'InvalidArgument'];
 
 /** Without a value argument, writes standard input byte for byte. */
 export async function putKey(
@@ -22,14 +28,27 @@ export async function putKey(
 ): Promise<number> {
   const key = parseArgument(word, flags);
   const bytes = value === undefined ? await readStandardInput() : parseArgument(value, flags);
-  const { lease, ifRev } = flags;
+  const { ttl, ifRev } = flags;
   return withCluster(flags, output, async ({ client, clusterId }) => {
-    const { revision } = await client.call('keys.put', {
+    const granted =
+      ttl === undefined ? null : await client.call('leases.grant', { clusterId, ttl });
+    const lease = granted?.id ?? flags.lease;
+    const input = {
       ...{ clusterId, key, value: bytes },
       ...(lease === undefined ? {} : { lease }),
       ...(ifRev === undefined ? {} : { expectModRevision: ifRev }),
+    };
+    const { revision } = await client.call('keys.put', input).catch(async (error: unknown) => {
+      // After any other error the key may have been written, and revoking the lease would delete it.
+      if (granted !== null && error instanceof CodedError && REFUSALS.includes(error.code)) {
+        await client.call('leases.revoke', { clusterId, ids: [granted.id] }).catch(() => {});
+      }
+      throw error;
     });
-    output.out(flags.json === true ? jsonLine({ revision }) : `Written at revision ${revision}\n`);
+    const leased = granted === null ? {} : { lease: granted.id, ttl: granted.ttl };
+    const expiry = granted === null ? '' : `; lease ${granted.id} expires in ${granted.ttl} s`;
+    const text = `Written at revision ${revision}${expiry}\n`;
+    output.out(flags.json === true ? jsonLine({ revision, ...leased }) : text);
     return EXIT_OK;
   });
 }

@@ -4,15 +4,27 @@
  */
 import { z } from 'zod';
 import type { BulkAction, BulkScope } from '../../../contract/keys/bulk.ts';
-import type { LeftKey } from '../../../contract/keys/operations.ts';
+import type { EditVerb, LeftKey } from '../../../contract/keys/operations.ts';
 import { RecordFile } from '../../shared/record-file.ts';
-import type { BulkStep } from './bulk-change.ts';
+import type { UndoPlan } from '../edit-undo.ts';
+import type { BulkChange, BulkStep } from './bulk-change.ts';
 import { type Attempt, type BulkJournal, NOTHING_DONE, type RunProgress } from './bulk-runner.ts';
 
 /** The version of the entries. A journal of another version is reported as unreadable. */
 const VERSION = 1;
 
+/** Describes a change to the single key `place`. Its undos and redos carry a copy. */
+export interface EditInfo extends UndoPlan {
+  verb: EditVerb;
+  /** The size of the key and of both values. */
+  bytes: number;
+  /** True for an undo; false for the edit itself and for a redo. */
+  isReverted: boolean;
+}
+
 export type Work =
+  /** `revision` is the key's mod revision before the edit. */
+  | { kind: 'edit'; revision: number; edit: EditInfo }
   | { kind: 'bulk'; scope: BulkScope; action: BulkAction; revision: number }
   | {
       kind: 'import';
@@ -21,12 +33,37 @@ export type Work =
       overwrite: boolean;
       except: readonly Uint8Array[];
       revision: number;
+      fileName?: string | undefined;
       /** Number of entries in the file. */
       count: number;
       /** A bitmap of the entries whose keys did not exist at the time of the preview. */
       isNew?: Uint8Array | undefined;
     }
-  | { kind: 'undo'; of: string; writesPerKey: 1 | 2 };
+  | { kind: 'undo'; of: string; writesPerKey: 1 | 2; edit?: EditInfo };
+
+/** Returns null for bulk operations and their undos. */
+export function editOf(work: Work): EditInfo | null {
+  return work.kind === 'edit' || work.kind === 'undo' ? (work.edit ?? null) : null;
+}
+
+/** Applies the plan of an edit's undo to the inverse steps. Those of a bulk operation pass unchanged. */
+export async function* adjustUndo(
+  steps: AsyncIterable<BulkStep>,
+  plan: UndoPlan | undefined,
+): AsyncGenerator<BulkStep> {
+  for await (const step of steps) {
+    yield plan ? { ...step, changes: step.changes.map((change) => adjusted(change, plan)) } : step;
+  }
+}
+
+function adjusted(change: BulkChange, { restoredAt, dropsLease }: UndoPlan): BulkChange {
+  let { expectModRevision, put } = change;
+  if (change.old !== null) expectModRevision = restoredAt ?? expectModRevision;
+  // The later deletion was the user's own undo.
+  else if (expectModRevision === restoredAt) expectModRevision = 0;
+  if (dropsLease && put !== null && put !== 'stays') put = { ...put, lease: 0n };
+  return { ...change, expectModRevision, put };
+}
 
 export interface OperationHeader {
   startedAtMs: number;
@@ -58,6 +95,7 @@ const listedFields = z.object({
     work: z.discriminatedUnion('kind', [
       z.object({ kind: z.literal('bulk'), scope, action: z.object({ kind: z.string() }) }),
       z.object({ kind: z.literal('import') }),
+      z.object({ kind: z.literal('edit'), edit: z.object({ bytes: z.number() }) }),
       z.object({ kind: z.literal('undo'), of: z.string(), writesPerKey: z.number() }),
     ]),
   }),

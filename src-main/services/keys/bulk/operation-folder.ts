@@ -1,5 +1,5 @@
 /**
- * Stores the bulk operations of one cluster on disk:
+ * Stores the operations of one cluster on disk:
  *
  *     b3.journal   the operation, see operation-file.ts
  *     b3.import    the keys of an unfinished import
@@ -8,11 +8,19 @@
 import { copyFile, link, lstat, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CodedError, errorMessage } from '../../../base/errors.ts';
-import { MAX_OPERATIONS_KEPT } from '../../../contract/keys/operations.ts';
+import { Sequencer } from '../../../base/sequencer.ts';
+import {
+  MAX_EDIT_BYTES_KEPT,
+  MAX_EDITS_KEPT,
+  MAX_OPERATIONS_KEPT,
+} from '../../../contract/keys/operations.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import type { RunProgress } from './bulk-runner.ts';
-import { OperationFile, type OperationHeader } from './operation-file.ts';
+import { planUndo } from '../edit-undo.ts';
+import type { AppliedEdit } from '../key-edit.ts';
+import type { PlanEtcd } from './bulk-plan.ts';
+import { type Attempt, NOTHING_DONE, progressAfter, type RunProgress } from './bulk-runner.ts';
+import { type EditInfo, editOf, OperationFile, type OperationHeader } from './operation-file.ts';
 
 export interface StoredOperation {
   id: string;
@@ -33,6 +41,9 @@ export class OperationFolder {
   readonly #path: string;
   /** Oldest first. Loaded on first use. */
   #stored: Promise<Operations> | null = null;
+
+  /** An edit can be recorded while another operation starts, and each needs its own id. */
+  readonly #creations = new Sequencer();
 
   constructor(path: string) {
     this.#path = path;
@@ -59,11 +70,81 @@ export class OperationFolder {
   }
 
   /** Creates a journal. `file` holds the keys of an import; it is hard-linked, so it must not change afterwards. */
-  async create(
+  create(begun: OperationHeader, file?: string): Promise<{ id: string; journal: OperationFile }> {
+    return this.#creations.take(async () => {
+      const stored = await this.#all();
+      const { id, journal } = await this.#createJournal(begun, file);
+      stored.set(id, { id, begun, now: journal.now });
+      return { id, journal };
+    });
+  }
+
+  /** Records a change to one key as a finished operation of one transaction, and returns its id. */
+  async addEdit({ etcdId, key, before, after, revision }: AppliedEdit): Promise<string> {
+    const expectModRevision = before?.modRevision ?? 0;
+    const old = before === null ? null : { value: before.value, lease: before.lease };
+    const attempt: Attempt = {
+      steps: [{ changes: [{ key, expectModRevision, put: after, old }], at: 0 }],
+      left: { keys: [], size: 0 },
+      reach: { at: 0, behind: 0, total: 1 },
+    };
+    const edit: EditInfo = {
+      verb: before === null ? 'create' : after === null ? 'delete' : 'save',
+      bytes: key.length + (before?.value.length ?? 0) + (after?.value.length ?? 0),
+      isReverted: false,
+    };
+    const work = { kind: 'edit', revision: expectModRevision, edit } as const;
+    const now: RunProgress = { ...progressAfter(NOTHING_DONE, attempt, revision), ended: 'done' };
+    const begun = { startedAtMs: Date.now(), etcdId, place: key, work };
+    const id = await this.#addFinished(begun, attempt, now);
+    await this.prune();
+    return id;
+  }
+
+  /** Returns the fields that the undo of an edit adds to its work; none for a bulk operation. Throws Conflict. */
+  async planEditUndo(etcd: PlanEtcd, undone: StoredOperation): Promise<{ edit?: EditInfo }> {
+    const info = editOf(undone.begun.work);
+    if (info === null) return {};
+    const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
+    const journal = await this.open(undone.id);
+    const last = await journal.lastDone().finally(() => journal.close());
+    const change = last?.steps[0]?.changes[0];
+    if (last === null || change === undefined || change.put === 'stays') return { edit };
+    const undos = (await this.all()).filter(
+      ({ begun: { work, place } }) => work.kind === 'undo' && work.edit && change.key.equals(place),
+    );
+    const plan = await planUndo(etcd, {
+      key: change.key,
+      revision: last.revision,
+      written: change.put?.value ?? null,
+      formerLease: change.old?.lease ?? 0n,
+      lastUndoRevision: Math.max(0, ...undos.map(({ now }) => now.revision)),
+    });
+    return { edit: { ...edit, ...plan } };
+  }
+
+  #addFinished(begun: OperationHeader, attempt: Attempt, now: RunProgress): Promise<string> {
+    return this.#creations.take(async () => {
+      const stored = await this.#all();
+      const { id, journal } = await this.#createJournal(begun);
+      try {
+        await journal.tried(attempt);
+        await journal.answered(now.revision, [], now);
+      } catch (error) {
+        await journal.close();
+        await rm(this.#journalPath(id), { force: true });
+        throw error;
+      }
+      await journal.close();
+      stored.set(id, { id, begun, now });
+      return id;
+    });
+  }
+
+  async #createJournal(
     begun: OperationHeader,
     file?: string,
   ): Promise<{ id: string; journal: OperationFile }> {
-    const stored = await this.#all();
     await mkdir(this.#path, { recursive: true, mode: 0o700 });
     const id = `b${Math.max(0, ...(await readdir(this.#path)).map(numberOf)) + 1}`;
     try {
@@ -72,9 +153,7 @@ export class OperationFolder {
         // Some file systems do not support hard links.
         await link(file, path).catch(() => copyFile(file, path));
       }
-      const journal = await OperationFile.create(this.#journalPath(id), begun);
-      stored.set(id, { id, begun, now: journal.now });
-      return { id, journal };
+      return { id, journal: await OperationFile.create(this.#journalPath(id), begun) };
     } catch (error) {
       await this.removeImport(id);
       throw error;
@@ -121,14 +200,15 @@ export class OperationFolder {
     stored.delete(id);
   }
 
-  /** Deletes completed operations beyond the newest MAX_OPERATIONS_KEPT, except those that an unfinished undo needs. */
+  /** Deletes completed operations beyond the limits, except those that an unfinished undo needs. */
   async prune(): Promise<void> {
     const all = await this.all();
-    const isOpen = ({ now }: StoredOperation) => now.ended !== 'done';
+    const isOpen = ({ begun, now }: StoredOperation) =>
+      now.ended !== 'done' && begun.work.kind !== 'edit';
     const needed = new Set(
       all.filter(isOpen).flatMap(({ begun }) => (begun.work.kind === 'undo' ? begun.work.of : [])),
     );
-    const old = all.slice(MAX_OPERATIONS_KEPT).filter((one) => !isOpen(one) && !needed.has(one.id));
+    const old = beyondLimits(all).filter((one) => !isOpen(one) && !needed.has(one.id));
     for (const { id } of old) await this.remove(id);
   }
 
@@ -182,6 +262,17 @@ export class OperationFolder {
   #journalPath(id: string): string {
     return join(this.#path, `${id}.journal`);
   }
+}
+
+/** Takes the operations newest first. Edits and bulk operations are counted separately. */
+function beyondLimits(all: readonly StoredOperation[]): StoredOperation[] {
+  let [bulks, edits, bytes] = [0, 0, 0];
+  return all.filter(({ begun }) => {
+    const edit = editOf(begun.work);
+    if (edit === null) return ++bulks > MAX_OPERATIONS_KEPT;
+    bytes += edit.bytes;
+    return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);
+  });
 }
 
 /** Returns the number in an id or in the name of an operation's file, and 0 for other names. */

@@ -2,7 +2,7 @@
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation } from '../../../contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-runner.ts';
-import type { Work } from './operation-file.ts';
+import { editOf, type Work } from './operation-file.ts';
 import type { StoredOperation, UnreadableOperation } from './operation-folder.ts';
 
 type All = readonly StoredOperation[];
@@ -21,9 +21,17 @@ function isUndone({ id }: StoredOperation, all: All): boolean {
   return all.some((one) => undoneOf(one) === id);
 }
 
+function isRedo(stored: StoredOperation, all: All): boolean {
+  const { work } = stored.begun;
+  if (work.kind !== 'undo') return false;
+  if (work.edit !== undefined) return !work.edit.isReverted;
+  const undone = all.find(({ id }) => id === work.of);
+  return undone !== undefined && undoneOf(undone) !== null && !isRedo(undone, all);
+}
+
 /** An unfinished operation can be resumed unless an undo of it has started. */
 export function canResume(stored: StoredOperation, all: All): boolean {
-  return stored.now.ended !== 'done' && !isUndone(stored, all);
+  return stored.begun.work.kind !== 'edit' && stored.now.ended !== 'done' && !isUndone(stored, all);
 }
 
 export function toProgress(stored: StoredOperation, all: All): BulkProgress {
@@ -31,13 +39,16 @@ export function toProgress(stored: StoredOperation, all: All): BulkProgress {
   const { changed, uncertain } = progress;
   const undone = all.find(({ id }) => id === undoneOf(stored));
   const left = undone === undefined ? {} : { left: undone.now.changed - passed };
-  return { ...progress, ...left, id: stored.id, canUndo: changed + uncertain > 0 };
+  const lease = editOf(stored.begun.work)?.dropsLease ? { isLeaseDropped: true } : {};
+  return { ...progress, ...left, ...lease, id: stored.id, canUndo: changed + uncertain > 0 };
 }
 
 export function toView(stored: StoredOperation, all: All, isRunning: boolean): KeyOperation {
   const { id, begun, now } = stored;
   const { work, startedAtMs } = begun;
-  const places = work.kind === 'bulk' ? placesOf(work.scope) : [];
+  const edit = editOf(work);
+  const edited = work.kind === 'edit' ? [{ key: begun.place, isPrefix: false }] : [];
+  const places = work.kind === 'bulk' ? placesOf(work.scope) : edited;
   const undone = all.find((one) => one.id === undoneOf(stored));
   const total = undone?.now.changed ?? now.total;
   const progress = toProgress(stored, all);
@@ -47,6 +58,9 @@ export function toView(stored: StoredOperation, all: All, isRunning: boolean): K
     action: work.kind === 'bulk' ? work.action : null,
     places: places.slice(0, MAX_BULK_SAMPLE),
     placeCount: places.length,
+    ...(edit === null ? {} : { edit: { verb: edit.verb, key: begun.place } }),
+    ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
+    ...(isRedo(stored, all) ? { isRedo: true } : {}),
     undoes: undoneOf(stored),
     startedAtMs,
     looked: undone === undefined ? total - now.behind : now.passed,

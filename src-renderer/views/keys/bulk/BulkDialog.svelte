@@ -26,14 +26,15 @@ const w = useMessages(keysBulkMessages);
 
 const TITLE_CHARS = 60;
 const { phase, check, isOver, isWriting } = $derived(model);
-const title = $derived.by(() => {
+const what = $derived.by(() => {
   const { scope, only } = model;
-  if (only !== undefined) return w('titleOne', { key: displayShort(only, TITLE_CHARS) });
-  if (scope.kind === 'keys') return w('titleKeys', { n: scope.keys.length });
-  if (scope.kind === 'several') return w('titleSeveral');
-  if (isEveryKey(scope)) return w('titleAll');
-  return w('titlePrefix', { prefix: listedText(scope, TITLE_CHARS) });
+  if (only !== undefined) return displayShort(only, TITLE_CHARS);
+  if (scope.kind === 'keys') return w('whatKeys', { n: scope.keys.length });
+  if (scope.kind === 'several') return w('whatSeveral');
+  if (isEveryKey(scope)) return w('whatAll');
+  return w('whatPrefix', { prefix: listedText(scope, TITLE_CHARS) });
 });
+const title = $derived(w(`title_${model.kind}`, { what }));
 const intro = $derived.by(() => {
   if (isOver || isWriting) return '';
   return check !== null && phase === 'checked'
@@ -78,6 +79,8 @@ function choose(kind: BulkKind): void {
   checkFailed={(error) => w('checkFailed', { error })}
   isSmall={model.only !== undefined && model.kind !== 'delete'}
   {place}
+  places={model.places}
+  verb={model.kind === 'lease' ? 'change' : model.kind}
   {onclose}
 >
   {#if !isOver && !isWriting}

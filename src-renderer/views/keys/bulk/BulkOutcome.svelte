@@ -4,25 +4,27 @@ import type { ContractClient } from '../../../api/client.ts';
 import Notice from '../../../components/Notice.svelte';
 import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
-import { keysBulkMessages } from './messages.ts';
+import { keysBulkMessages, type OutcomeVerb } from './messages.ts';
 import SkippedKeysList from './SkippedKeysList.svelte';
 
 interface Props {
   progress: BulkProgress;
-  isUndone: boolean;
+  verb: OutcomeVerb;
   writesPerKey: number;
   client: ContractClient;
   clusterId: string;
 }
 
-const { progress, isUndone, writesPerKey, client, clusterId }: Props = $props();
+const { progress, verb, writesPerKey, client, clusterId }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
+const isUndone = $derived(verb === 'undo');
 const summary = $derived.by(() => {
   const { changed, revision } = progress;
   const n = changed / writesPerKey;
   if (n === 0) return w(isUndone ? 'undoneNone' : 'doneNone');
-  return isUndone ? w('undone', { n }) : w('done', { n, revision });
+  if (verb === 'undo' || verb === 'redo') return w(`done_${verb}`, { n });
+  return w('doneAt', { done: w(`done_${verb}`, { n }), revision });
 });
 const left = $derived((progress.left ?? 0) / writesPerKey);
 /** Whether any keys may have been skipped. Listing them is slow after a large operation, so it is avoided otherwise. */
@@ -35,6 +37,7 @@ const hasLeft = $derived(
   {summary}
   {#if progress.ended === 'cancelled'}{w(isUndone ? 'cancelledBack' : 'cancelled')}{/if}
 </p>
+{#if progress.isLeaseDropped}<p>{w('leaseDropped')}</p>{/if}
 {#if left > 0}<p data-testid="bulk-left-over">{w('left', { n: left })}</p>{/if}
 {#if progress.uncertain > 0}
   <Notice tone="warn">

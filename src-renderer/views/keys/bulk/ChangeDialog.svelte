@@ -3,15 +3,16 @@ import { onDestroy, type Snippet } from 'svelte';
 import { errorText } from '../../../api/client.ts';
 import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
-import Dialog from '../../../components/Dialog.svelte';
 import Meter from '../../../components/Meter.svelte';
 import Notice from '../../../components/Notice.svelte';
+import WriteDialog from '../../../components/WriteDialog.svelte';
+import type { KeyPlace } from '../../../lib/access.ts';
 import { type CommandPlace, undoCommand } from '../../../lib/code/raftdeck.ts';
 import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import BulkOutcome from './BulkOutcome.svelte';
 import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
-import { keysBulkMessages } from './messages.ts';
+import { keysBulkMessages, type OutcomeVerb } from './messages.ts';
 
 interface Props {
   run: ChangeRun<ChangeCheck>;
@@ -25,6 +26,9 @@ interface Props {
   /** If true, Enter also runs the change after its preview. */
   isSmall?: boolean;
   place: CommandPlace;
+  /** The keys and prefixes that the change writes. */
+  places: readonly KeyPlace[];
+  verb: OutcomeVerb;
   onclose: () => void;
   /** The form and the preview. */
   children: Snippet;
@@ -41,6 +45,8 @@ const {
   checkFailed,
   isSmall = false,
   place,
+  places,
+  verb,
   onclose,
   children,
   actions,
@@ -57,7 +63,7 @@ function submit(event: SubmitEvent): void {
 }
 </script>
 
-<Dialog open {title} {intro} width="620px" testid="{name}-dialog" {onclose}>
+<WriteDialog places={isOver ? [] : places} open {title} {intro} width="620px" testid="{name}-dialog" {onclose}>
   <form class="stack" onsubmit={submit} data-phase={phase} data-testid="{name}-form">
     {@render children()}
     {#if phase === 'reading' || phase === 'checking' || isWriting}
@@ -75,7 +81,7 @@ function submit(event: SubmitEvent): void {
     {:else if isOver && run.progress !== null}
       <BulkOutcome
         progress={run.progress}
-        isUndone={phase === 'undone'}
+        verb={phase === 'undone' ? 'undo' : verb}
         writesPerKey={run.writesPerKey}
         client={run.client}
         clusterId={run.clusterId}
@@ -115,7 +121,7 @@ function submit(event: SubmitEvent): void {
       {@render actions()}
     {/if}
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .stack {

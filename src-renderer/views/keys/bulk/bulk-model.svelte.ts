@@ -1,5 +1,6 @@
 import type { BulkAction, BulkCheck, BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 import type { ContractClient, StreamHandle, StreamHandlers } from '../../../api/client.ts';
+import type { KeyPlace } from '../../../lib/access.ts';
 import { typedBytes } from '../../../lib/bytes.ts';
 import { ChangeRun } from './change-run.svelte.ts';
 
@@ -30,6 +31,19 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   get only(): Uint8Array | undefined {
     const { scope } = this;
     return scope.kind === 'keys' && scope.keys.length === 1 ? scope.keys[0] : undefined;
+  }
+
+  /** The keys and prefixes that are written. A copy only reads its source. */
+  get places(): KeyPlace[] {
+    const { scope, kind } = this;
+    const ranges = scope.kind === 'several' ? scope.ranges : scope.kind === 'prefix' ? [scope] : [];
+    const source = [
+      ...ranges.map(({ prefix: key }) => ({ key, isPrefix: true })),
+      ...(scope.kind === 'prefix' ? [] : scope.keys).map((key) => ({ key, isPrefix: false })),
+    ];
+    if (kind === 'delete' || kind === 'lease') return source;
+    const target = { key: typedBytes(this.to), isPrefix: this.only === undefined };
+    return kind === 'copy' ? [target] : [...source, target];
   }
 
   /** The new name of the single key, once it has been moved. */

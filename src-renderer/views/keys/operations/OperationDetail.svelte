@@ -7,11 +7,11 @@ import Meter from '../../../components/Meter.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
-import { formatDateTime } from '../../../lib/format.ts';
-import { MAX_OPERATIONS_KEPT } from '../../../lib/limits.ts';
+import { formatBytes, formatDateTime } from '../../../lib/format.ts';
+import { MAX_EDIT_BYTES_KEPT, MAX_EDITS_KEPT, MAX_OPERATIONS_KEPT } from '../../../lib/limits.ts';
 import BulkOutcome from '../bulk/BulkOutcome.svelte';
 import { keysOperationsMessages } from './messages.ts';
-import { operationTitle } from './operation-title.ts';
+import { operationTitle, outcomeVerb } from './operation-title.ts';
 import type { OperationsModel } from './operations-model.svelte.ts';
 
 interface Props {
@@ -24,11 +24,17 @@ const { model, operation, refusal }: Props = $props();
 const w = useMessages(keysOperationsMessages);
 
 /** Keys are truncated in the title. Their full names appear below it. */
-const TITLE_CHARS = 32;
+const TITLE_CHARS = 48;
 const { id, action, places, placeCount, progress, isRunning } = $derived(operation);
 const { looked, total } = $derived(model.progressOf(operation));
 const state = $derived(model.stateOf(operation));
 const title = $derived(operationTitle(w, operation, model.all ?? [], TITLE_CHARS));
+const verb = $derived(outcomeVerb(operation));
+const retention = $derived.by(() => {
+  if (state === 'unreadable') return w('unreadableKept');
+  if (operation.edit === undefined) return w('kept', { max: MAX_OPERATIONS_KEPT });
+  return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
+});
 const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? action : null);
 const isAllOfFrom = $derived(
   placeCount === 1 && renaming !== null && equalBytes(places[0]?.key ?? renaming.to, renaming.from),
@@ -48,7 +54,7 @@ const isAllOfFrom = $derived(
         title={refusal ?? ''}
         testid="operation-undo"
         onclick={() => model.undo(id)}
-      >{w('undo')}</Button>
+      >{w(verb === 'undo' ? 'redo' : 'undo')}</Button>
     {/if}
     {#if operation.canGoOn}
       <Button
@@ -83,7 +89,13 @@ const isAllOfFrom = $derived(
     <dl class="kv">
       <dt>{w(state === 'unreadable' ? 'modified' : 'begun')}</dt>
       <dd>{formatDateTime(operation.startedAtMs)}</dd>
-      {#if places.length > 0 && !isAllOfFrom}
+      {#if operation.edit !== undefined}
+        <dt>{w('key')}</dt>
+        <dd class="mono key"><ExactText shown={displayBytes(operation.edit.key)} /></dd>
+      {:else if operation.file !== undefined}
+        <dt>{w('file')}</dt>
+        <dd class="key">{operation.file}</dd>
+      {:else if places.length > 0 && !isAllOfFrom}
         <dt>{w('place')}</dt>
         <dd>
           {#each places as { key, isPrefix }, index (index)}
@@ -105,7 +117,7 @@ const isAllOfFrom = $derived(
       {#if state !== 'unreadable'}
         <BulkOutcome
           {progress}
-          isUndone={operation.kind === 'undo'}
+          {verb}
           writesPerKey={operation.writesPerKey}
           client={model.client}
           clusterId={model.clusterId}
@@ -116,9 +128,7 @@ const isAllOfFrom = $derived(
         <Button testid="operation-put-away" onclick={() => void model.forget(id)}>
           {w('forget')}
         </Button>
-        <p class="sm faint">
-          {state === 'unreadable' ? w('unreadableKept') : w('kept', { max: MAX_OPERATIONS_KEPT })}
-        </p>
+        <p class="sm faint">{retention}</p>
       </footer>
     {/if}
   </div>

@@ -24,7 +24,7 @@ const app = useApp();
 const w = useMessages(keysOperationsMessages);
 
 const ROW_PX = 44;
-const TITLE_CHARS = 28;
+const TITLE_CHARS = 32;
 const all = $derived(model.all ?? []);
 const chosenAt = $derived(model.chosen === null ? -1 : all.indexOf(model.chosen));
 let list: VirtualList | undefined = $state();

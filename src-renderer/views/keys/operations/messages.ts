@@ -1,19 +1,23 @@
 import type { Messages, Translation } from '../../../lib/i18n/catalogue.ts';
 
-/** Messages for the list of bulk operations. */
+/** Messages for the list of operations. */
 const en = {
   open: 'Operations',
-  status: 'Bulk operations to monitor, resume or undo',
+  status: 'Your recent changes, to undo or resume',
   close: 'Back to keys',
   none: 'No operations yet',
   noneText:
-    'Bulk moves, copies, deletions, lease changes and imports appear here, and you can undo them.',
+    'The keys that you save, create, delete, move or import appear here, and you can undo each change.',
   delete: 'Delete {what}',
   move: 'Move {from} → {to}',
   copy: 'Copy {from} → {to}',
   lease: 'Attach {what} to lease {lease}',
   leaseOff: 'Detach {what} from their leases',
   import: { one: 'Import {n} key', other: 'Import {n} keys' },
+  importFile: 'Import {file}',
+  edit_create: 'Create {key}',
+  edit_save: 'Save {key}',
+  edit_delete: 'Delete {key}',
   importSome: 'Import keys',
   undoOf: 'Undo: {what}',
   redoOf: 'Redo: {what}',
@@ -49,24 +53,33 @@ const en = {
   refused: 'The action failed: {error}',
   resume: 'Resume',
   undo: 'Undo',
+  redo: 'Redo',
+  file: 'File',
+  key: 'Key',
+  keptEdit:
+    'The values are stored on this machine for undo, for your last {max} edits and up to {size}.',
   cancel: 'Cancel remaining',
   show: 'Show',
   forget: 'Remove from list',
-  kept: 'The previous values are stored on this machine for undo, until you remove this operation or {max} newer ones finish.',
+  kept: 'The previous values are stored on this machine for undo, until you remove this operation or {max} newer bulk operations finish.',
 } as const;
 
 const zh: Translation<typeof en> = {
-  open: '批量操作',
-  status: '可查看、继续或撤销的批量操作',
+  open: '操作记录',
+  status: '最近的更改，可撤销或继续',
   close: '返回键列表',
-  none: '还没有批量操作',
-  noneText: '批量移动、复制、删除、导入和租约更改会列在这里，并可撤销。',
+  none: '还没有操作记录',
+  noneText: '保存、创建、删除、移动或导入键的操作会列在这里，并可逐一撤销。',
   delete: '删除 {what}',
   move: '移动 {from} → {to}',
   copy: '复制 {from} → {to}',
   lease: '将 {what}绑定到租约 {lease}',
   leaseOff: '解除 {what}与租约的绑定',
   import: '导入 {n} 个键',
+  importFile: '导入 {file}',
+  edit_create: '创建 {key}',
+  edit_save: '保存 {key}',
+  edit_delete: '删除 {key}',
   importSome: '导入键',
   undoOf: '撤销：{what}',
   redoOf: '重做：{what}',
@@ -101,10 +114,14 @@ const zh: Translation<typeof en> = {
   refused: '操作失败：{error}',
   resume: '继续',
   undo: '撤销',
+  redo: '重做',
+  file: '文件',
+  key: '键',
+  keptEdit: '为便于撤销，最近 {max} 次编辑的值保存在本机，总计不超过 {size}。',
   cancel: '取消其余部分',
   show: '查看',
   forget: '从列表中移除',
-  kept: '为便于撤销，键的原有内容保存在本机，直到你将其移除，或有 {max} 个更新的操作完成。',
+  kept: '为便于撤销，键的原有内容保存在本机，直到你将其移除，或有 {max} 个更新的批量操作完成。',
 };
 
 export const keysOperationsMessages: Messages<typeof en> = { en, zh };

@@ -1,6 +1,7 @@
 import type { KeyOperation } from '../../../../src-main/contract/keys/operations.ts';
-import { displayShort } from '../../../lib/bytes.ts';
+import { displayBytes } from '../../../lib/bytes.ts';
 import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { OutcomeVerb } from '../bulk/messages.ts';
 import type { keysOperationsMessages } from './messages.ts';
 
 type W = MessageLookup<typeof keysOperationsMessages.en>;
@@ -13,9 +14,14 @@ export function operationTitle(
   maxChars: number,
 ): string {
   const { action, kind, undoes, total } = operation;
-  const short = (key: Uint8Array) => displayShort(key, maxChars);
+  const short = (key: Uint8Array) => endOf(displayBytes(key), maxChars);
   const prefixText = (prefix: Uint8Array) => (prefix.length === 0 ? '""' : short(prefix));
   if (kind === 'unreadable') return w('unknown', { id: operation.id });
+  if (operation.edit !== undefined) {
+    const what = w(`edit_${operation.edit.verb}`, { key: short(operation.edit.key) });
+    return kind === 'edit' ? what : w(operation.isRedo ? 'redoOf' : 'undoOf', { what });
+  }
+  if (operation.file !== undefined) return w('importFile', { file: operation.file });
   if (action === null) {
     if (kind === 'import') return total === 0 ? w('importSome') : w('import', { n: total });
     let [isRedone, undone] = [false, all.find(({ id }) => id === undoes)];
@@ -34,6 +40,23 @@ export function operationTitle(
   return action.lease === null
     ? w('leaseOff', { what })
     : w('lease', { what, lease: action.lease });
+}
+
+/** Shortens a key at its start, because its end distinguishes it. The cut is at a slash where possible. */
+function endOf(key: string, maxChars: number): string {
+  const chars = [...key];
+  if (chars.length <= maxChars) return key;
+  const end = chars.slice(-maxChars).join('');
+  const slash = end.indexOf('/');
+  return `…${slash >= 0 && slash < maxChars / 2 ? end.slice(slash) : end}`;
+}
+
+/** Returns what an operation did to its keys. */
+export function outcomeVerb({ kind, edit, isRedo }: KeyOperation): OutcomeVerb {
+  if (kind === 'undo') return isRedo ? 'redo' : 'undo';
+  if (kind === 'delete' || kind === 'copy' || kind === 'move') return kind;
+  if (edit?.verb === 'delete') return 'delete';
+  return kind === 'import' || kind === 'edit' ? 'write' : 'change';
 }
 
 function placesText(

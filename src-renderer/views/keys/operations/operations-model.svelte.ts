@@ -13,7 +13,7 @@ export type OperationState =
   | 'undoneInPart'
   | 'unreadable';
 
-/** The bulk operations of one cluster, and the actions on them. */
+/** The operations of one cluster, and the actions on them. */
 export class OperationsModel {
   /** The operations, newest first, or null until the list has loaded. */
   all = $state.raw<readonly KeyOperation[] | null>(null);
@@ -43,7 +43,8 @@ export class OperationsModel {
   readonly announced: KeyOperation | null = $derived.by(() => {
     const all = this.all ?? [];
     const isInPart = (one: KeyOperation) => one.progress.canUndo && this.stateOf(one) === 'cutOff';
-    return all.find(({ isRunning }) => isRunning) ?? all.find(isInPart) ?? null;
+    // The undo of an edit is over before a notice could be read.
+    return all.find(({ isRunning, edit }) => isRunning && !edit) ?? all.find(isInPart) ?? null;
   });
 
   readonly chosen: KeyOperation | null = $derived(

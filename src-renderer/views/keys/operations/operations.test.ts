@@ -150,8 +150,8 @@ it('names an operation by what it does, and to which keys', () => {
   const move = operation('b1', 'done', { action: { kind: 'move', from, to, replace: false } });
   expect(title(operation('b1'))).toBe('Delete 5,000 keys under /a/');
   expect(title(operation('b1', null, { total: 0 }))).toBe('Delete keys under /a/');
-  expect(title(move)).toBe('Move /m/ → /a/ver…lder/');
-  expect(title(undoing('b2', 'b1'), move)).toBe('Undo: Move /m/ → /a/ver…lder/');
+  expect(title(move)).toBe('Move /m/ → …/folder/');
+  expect(title(undoing('b2', 'b1'), move)).toBe('Undo: Move /m/ → …/folder/');
   expect(title(undoing('b3', 'b2'), undoing('b2', 'b1'), operation('b1'))).toMatch(/^Redo: Delete/);
   expect(title(undoing('b2', 'b1'))).toBe('Undo an operation that was removed from the list');
   const places = [

@@ -5,10 +5,10 @@ import { errorText } from '../../../api/client.ts';
 import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
 import CancelButton from '../../../components/CancelButton.svelte';
-import Dialog from '../../../components/Dialog.svelte';
 import DiffView from '../../../components/DiffView.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
+import WriteDialog from '../../../components/WriteDialog.svelte';
 import { displayShort } from '../../../lib/bytes.ts';
 import { putIf } from '../../../lib/code/actions.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
@@ -41,7 +41,8 @@ async function run(): Promise<void> {
 }
 </script>
 
-<Dialog
+<WriteDialog
+  places={[{ key: plan.old.key, isPrefix: false }]}
   open
   title={w('restoreTitle', { key: displayShort(plan.old.key, 60) })}
   intro={w('restoreIntro', { revision: plan.revision })}
@@ -85,7 +86,7 @@ async function run(): Promise<void> {
       onclick={() => void run()}
     >{w('restoreDo')}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .diff {

@@ -20,6 +20,8 @@ export class RestorePlan {
   /** Whether the key changed between the preview and the write. */
   hasConflict = $state(false);
   error = $state.raw<unknown>(null);
+  /** The operation that undoes the restore. */
+  undoId: string | undefined;
   readonly #view: ViewKind;
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -68,13 +70,15 @@ export class RestorePlan {
     this.hasConflict = false;
     this.error = null;
     try {
-      await this.#client.call('keys.put', {
+      const written = await this.#client.call('keys.put', {
         clusterId: this.#clusterId,
         key: this.old.key,
         value: this.old.value,
         expectModRevision: present.detail?.modRevision ?? 0,
         expectValue: present.detail?.value,
+        undoable: true,
       });
+      this.undoId = written.undoId;
       return true;
     } catch (error) {
       if (asCallError(error).code === 'Conflict') {

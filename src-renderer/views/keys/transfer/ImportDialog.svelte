@@ -53,6 +53,8 @@ function ondrop(event: DragEvent): void {
   {progressText}
   checkFailed={(error) => w('unreadable', { error })}
   {place}
+  places={[{ key: typedBytes(run.prefix), isPrefix: true }]}
+  verb="write"
   {onclose}
 >
   <input

@@ -133,9 +133,9 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): StreamHandle {
-    const { clusterId, overwrite, skipFaults } = this;
+    const { clusterId, overwrite, skipFaults, fileName } = this;
     const choice = { overwrite, except: [...this.except], skipFaults };
-    const input = { clusterId, id: this.#id, ...choice, revision, stays: true };
+    const input = { clusterId, id: this.#id, ...choice, revision, fileName, stays: true };
     return this.client.open('keys.importRun', input, handlers);
   }
 }

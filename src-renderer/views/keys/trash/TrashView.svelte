@@ -16,6 +16,7 @@ import { putIf } from '../../../lib/code/actions.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
+import { undoAction } from '../../../lib/undo-edit.ts';
 import CopyAs from '../detail/CopyAs.svelte';
 import { keysMessages } from '../messages.ts';
 import { keysTrashMessages } from './messages.ts';
@@ -72,7 +73,10 @@ function choose(index: number): void {
 
 async function restore(): Promise<void> {
   const name = model.chosen === null ? '' : displayShort(model.chosen.key, 60);
-  if (await model.restore()) app.toasts.done(w('restored', { key: name }));
+  if (!(await model.restore())) return;
+  const { client, clusterId, undoId } = model;
+  const undo = undoAction(app, client, clusterId, undoId, () => void model.readAgain());
+  app.toasts.done(w('restored', { key: name }), undo);
 }
 </script>
 

@@ -17,15 +17,17 @@ export class TrashModel {
   last = $state.raw<Last>({ kind: 'none' });
   isRestoring = $state(false);
   restoreError = $state.raw<unknown>(null);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
+  /** The operation that undoes the last restore. */
+  undoId: string | undefined;
+  readonly client: ContractClient;
+  readonly clusterId: string;
   #prefix: Uint8Array = new Uint8Array();
   #abort = new AbortController();
   #valueAbort = new AbortController();
 
   constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    this.client = client;
+    this.clusterId = clusterId;
   }
 
   /** Loads the deleted keys under a prefix. */
@@ -37,8 +39,8 @@ export class TrashModel {
     this.isReading = true;
     this.error = null;
     try {
-      const input = { clusterId: this.#clusterId, prefix };
-      const found = await this.#client.call('keys.trash', input, { signal });
+      const input = { clusterId: this.clusterId, prefix };
+      const found = await this.client.call('keys.trash', input, { signal });
       if (!signal.aborted) this.found = found;
     } catch (error) {
       if (!signal.aborted) this.error = error;
@@ -62,8 +64,8 @@ export class TrashModel {
     this.last = { kind: 'loading' };
     try {
       const { key, deletedRevision } = one;
-      const input = { clusterId: this.#clusterId, key, revision: deletedRevision - 1 };
-      const detail = await this.#client.call('keys.get', input, { signal });
+      const input = { clusterId: this.clusterId, key, revision: deletedRevision - 1 };
+      const detail = await this.client.call('keys.get', input, { signal });
       if (signal.aborted) return;
       this.last =
         detail === null
@@ -81,12 +83,14 @@ export class TrashModel {
     this.isRestoring = true;
     this.restoreError = null;
     try {
-      await this.#client.call('keys.put', {
-        clusterId: this.#clusterId,
+      const written = await this.client.call('keys.put', {
+        clusterId: this.clusterId,
         key: chosen.key,
         value: last.detail.value,
         expectModRevision: 0,
+        undoable: true,
       });
+      this.undoId = written.undoId;
       this.#forget(chosen);
       return true;
     } catch (error) {

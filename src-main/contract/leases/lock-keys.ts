@@ -1,0 +1,22 @@
+// Recognises the keys of locks and elections. It has no schemas, so that the renderer can use it.
+
+const SLASH = 0x2f;
+/** The length of a 64-bit number in decimal, with its sign. */
+const MAX_ID_CHARS = 20;
+
+/**
+ * Returns whether a key ends in a slash and the ID of its own lease, which is given in hex. etcd's Go client, etcdctl
+ * and the v3lock and v3election services write the ID in hex; the Node.js client writes it in decimal for elections.
+ */
+export function isLockKey(key: Uint8Array, lease: string | null): boolean {
+  const at = key.lastIndexOf(SLASH);
+  if (lease === null || at < 0 || key.length - at - 1 > MAX_ID_CHARS) return false;
+  const written = String.fromCharCode(...key.subarray(at + 1));
+  const id = BigInt.asIntN(64, BigInt(`0x${lease}`));
+  return [id.toString(16), id.toString(16).padStart(16, '0'), id.toString()].includes(written);
+}
+
+/** Returns the name that clients pass to lock or campaign: the key without its last slash and the lease ID. */
+export function lockNameOf(key: Uint8Array): Uint8Array {
+  return key.subarray(0, key.lastIndexOf(SLASH));
+}

@@ -1,0 +1,21 @@
+// Messages about undoing a change to one key.
+import { defineMessages } from '../base/message.ts';
+
+export const editsMessage = defineMessages('edits', {
+  changedLater: {
+    en: 'the key was written again later, and that value is kept',
+    zh: '该键之后又被写入，已保留较新的值',
+  },
+  deletedLater: {
+    en: 'the key was deleted later, and stays deleted',
+    zh: '该键之后已被删除，将保持删除状态',
+  },
+  seeHistory: {
+    en: 'Undo the later change first, or restore a version from the history of the key.',
+    zh: '请先撤销之后的更改，或从该键的历史中恢复某个版本。',
+  },
+  lockExpired: {
+    en: 'the key belongs to a lock or election whose lease has expired, so nothing would ever release it',
+    zh: '该键属于租约已过期的锁或选举，恢复后将永远不会被释放',
+  },
+});

@@ -1,0 +1,52 @@
+/** Decides whether a change to one key can be undone. */
+import { isLockKey } from '../../contract/leases/lock-keys.ts';
+import { editsMessage } from '../../messages/edits.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import { failure } from '../shared/errors.ts';
+import { leaseToHex } from '../shared/ids.ts';
+
+interface RecordedEdit {
+  key: Buffer;
+  /** The revision of the change. */
+  revision: number;
+  /** The value that was written, or null if the key was deleted. */
+  written: Buffer | null;
+  /** The key's lease before the change, or 0. */
+  formerLease: bigint;
+  /** The revision at which any edit of this key was last undone or redone, or 0. */
+  lastUndoRevision: number;
+}
+
+export interface UndoPlan {
+  /** The revision at which the undo of a later edit returned the key to the state that this undo expects. */
+  restoredAt?: number;
+  /** The key's former lease has expired, so it is restored without one. */
+  dropsLease?: boolean;
+}
+
+/**
+ * Throws Conflict if the key has changed since. The undo's transaction would skip such a key too, but it would use up
+ * the undo, and the user may want to try again after undoing the later edit.
+ */
+export async function planUndo(
+  etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
+  { key, revision, written, formerLease, lastUndoRevision }: RecordedEdit,
+): Promise<UndoPlan> {
+  const plan: UndoPlan = lastUndoRevision > revision ? { restoredAt: lastUndoRevision } : {};
+  const current = (await etcd.range({ key }, {})).kvs[0];
+  const hint = editsMessage('seeHistory');
+  if (current === undefined) {
+    if (written !== null) throw failure('Conflict', editsMessage('deletedLater'), hint);
+  } else {
+    const isOwn = [revision, plan.restoredAt].includes(current.modRevision);
+    if (!isOwn || !written?.equals(current.value)) {
+      throw failure('Conflict', editsMessage('changedLater'), hint);
+    }
+  }
+  if (formerLease === 0n || (await etcd.leaseTimeToLive(formerLease, false)).TTL >= 0) return plan;
+  // Without its lease, a lock would never be released.
+  if (isLockKey(key, leaseToHex(formerLease))) {
+    throw failure('FailedPrecondition', editsMessage('lockExpired'));
+  }
+  return { ...plan, dropsLease: true };
+}

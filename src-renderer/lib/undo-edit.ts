@@ -1,0 +1,44 @@
+import type { BulkProgress } from '../../src-main/contract/keys/bulk.ts';
+import { asCallError, type ContractClient, errorText } from '../api/client.ts';
+import type { AppContext } from './context.ts';
+import type { Toast } from './toasts.svelte.ts';
+import { undoMessages } from './undo-messages.ts';
+
+/**
+ * Returns the toast action that undoes a change to one key, or undefined if the change was not recorded. `onundone` is
+ * called after the key has been written, also by a redo.
+ */
+export function undoAction(
+  app: Pick<AppContext, 'toasts' | 'i18n'>,
+  client: ContractClient,
+  clusterId: string,
+  undoId: string | undefined,
+  onundone: () => void = () => {},
+): Toast['action'] {
+  const w = app.i18n.messages(undoMessages);
+  const action = (id: string, isRedo: boolean) => ({
+    label: w(isRedo ? 'redo' : 'undo'),
+    run: () => run(id, isRedo),
+  });
+
+  function run(id: string, isRedo: boolean): void {
+    let last: BulkProgress | undefined;
+    const onItems = (items: readonly BulkProgress[]) => {
+      last = items.at(-1) ?? last;
+    };
+    const onEnd = (error: unknown) => {
+      if (error !== null && asCallError(error).code === 'Cancelled') return;
+      if (error !== null || last === undefined || last.changed === 0) {
+        const cause = error === null ? w('skipped') : errorText(error);
+        app.toasts.failed(w(isRedo ? 'redoFailed' : 'undoFailed', { error: cause }));
+        return;
+      }
+      const done = last.isLeaseDropped ? 'leaseDropped' : isRedo ? 'redone' : 'undone';
+      app.toasts.done(w(done, { revision: last.revision }), action(last.id, !isRedo));
+      onundone();
+    };
+    client.open('keys.bulkUndo', { clusterId, id, stays: true }, { onItems, onEnd });
+  }
+
+  return undoId === undefined ? undefined : action(undoId, false);
+}

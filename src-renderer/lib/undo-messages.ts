@@ -1,0 +1,26 @@
+import type { Messages } from './i18n/catalogue.ts';
+
+const en = {
+  undo: 'Undo',
+  redo: 'Redo',
+  undone: 'Undone at revision {revision}.',
+  redone: 'Redone at revision {revision}.',
+  leaseDropped: 'Restored at revision {revision} without its lease, which has expired.',
+  skipped: 'The key or its lease has changed since.',
+  undoFailed: 'Cannot undo: {error}',
+  redoFailed: 'Cannot redo: {error}',
+} as const;
+
+export const undoMessages: Messages<typeof en> = {
+  en,
+  zh: {
+    undo: '撤销',
+    redo: '重做',
+    undone: '已撤销，修订版本 {revision}。',
+    redone: '已重做，修订版本 {revision}。',
+    leaseDropped: '已在修订版本 {revision} 恢复；原租约已过期，因此不带租约。',
+    skipped: '该键或其租约之后已发生变化。',
+    undoFailed: '无法撤销：{error}',
+    redoFailed: '无法重做：{error}',
+  },
+};

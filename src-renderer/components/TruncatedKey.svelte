@@ -19,7 +19,7 @@ const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, be
     >{/if}{#each parts as part, index (index)}<span
       class="ell {part.kind}"
       class:faint={part.to <= dimmed}
-      style:min-width="{part.minChars}ch"
+      style:min-width={part.kind === 'tail' ? undefined : `${part.minChars}ch`}
       ><bdi dir="ltr"
         >{#each runsOf(part, dimmed, marks) as { from, to, style }, run (run)}{#if style === 'marked'}<mark
               ><ExactText {shown} {from} {to} /></mark
@@ -47,17 +47,20 @@ const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, be
     overflow: hidden;
     opacity: 0;
   }
-  /* The factors are so far apart that a part shrinks only after the previous kind has reached its minimum. */
+  /* The factors are so far apart that a part shrinks only after the previous one has reached its minimum. */
   .shared {
     flex-shrink: 1000000000000;
+    /* Puts the ellipsis at the start. */
+    direction: rtl;
   }
   .distinct {
     flex-shrink: 1000000;
   }
-  /* Puts the ellipsis at the start. */
-  .shared,
+  .distinct + .distinct {
+    flex-shrink: 1;
+  }
   .tail {
-    direction: rtl;
+    flex: none;
   }
   mark {
     border-radius: 2px;

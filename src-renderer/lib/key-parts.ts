@@ -12,7 +12,7 @@ export interface KeyContext {
 }
 
 export interface KeyPart {
-  /** `shared` is elided first, from its start. `distinct` is elided next, from its end. `tail` is elided last. */
+  /** `shared` is elided first, from its start. `distinct` parts are elided next, from their ends, and `tail` never. */
   kind: 'shared' | 'distinct' | 'tail';
   from: number;
   to: number;
@@ -28,8 +28,8 @@ export interface KeyLayout {
   parts: KeyPart[];
 }
 
-/** Long keys often differ at the end, so the last characters stay visible. */
-const TAIL_CHARS = 10;
+/** Long keys often differ at the end, so up to this many final characters stay visible. */
+const TAIL_CHARS = 12;
 /** The most context that stays visible before the first differing character. */
 const LEAD_CHARS = 12;
 /** The characters that stay visible from the first differing one, including the ellipsis. */
@@ -59,9 +59,10 @@ export function layoutKey(shown: string, { prefix = '', above, below }: KeyConte
     const at = Math.max(omitted, Math.min(difference, shown.length - 1));
     split('distinct', Math.max(omitted, wordStart(shown, at)), at + DIFFERENCE_CHARS);
   }
-  const tail = characterStart(shown, shown.length - TAIL_CHARS);
+  const tail = tailStart(shown);
   const isTailShared = others.length > 0 && others.every((key) => key.endsWith(shown.slice(tail)));
-  if (tail > omitted && !isTailShared) split('tail', tail, tail);
+  // A key in more than three pieces is hard to read.
+  if (parts.length === 2 && tail > omitted && !isTailShared) split('tail', tail, shown.length);
 
   const repeated = above === undefined ? 0 : Math.min(sharedStart(shown, above), shown.length - 1);
   return {
@@ -109,6 +110,13 @@ function wordStart(text: string, at: number): number {
   return separator < 0
     ? characterStart(text, at - LEAD_CHARS / 2)
     : at - LEAD_CHARS + separator + 1;
+}
+
+/** Returns the start of the last segment if that is short, or else of the last words. */
+function tailStart(text: string): number {
+  const from = characterStart(text, text.length - TAIL_CHARS);
+  const separator = text.slice(from, -1).search(text.includes('/', from) ? /\// : /[-_.: ]/);
+  return separator < 0 ? from : from + separator;
 }
 
 /** Moves a position back so that it splits neither a surrogate pair nor a \xNN escape. */

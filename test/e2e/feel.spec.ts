@@ -279,7 +279,6 @@ test(
       ['x', 'txn-view'],
       ['b', 'trash-view'],
       ['o', 'operations-view'],
-      ['f', 'find-bar'],
     ] as const) {
       await goTo(page, 'keys');
       await page.keyboard.press(key);
@@ -357,7 +356,6 @@ test('while Japanese is typed, Esc belongs to the conversion', inFull, async ({ 
   await goTo(page, 'keys');
   for (const [key, field] of [
     ['/', 'keys-search'],
-    ['f', 'find-text'],
     ['n', 'create-key'],
   ] as const) {
     await page.getByRole('main').press(key);

@@ -125,15 +125,10 @@ test(
     await enter('/b/');
     await expect(page.getByTestId('key-pane')).toContainText('wanted');
     await expect(page.getByTestId('keys-tree')).toBeFocused();
-    await page.keyboard.press('f');
-    await page.getByTestId('find-text').fill('first');
-    await page.keyboard.press('Enter');
-    await expect(page.getByTestId('find-hit')).toHaveCount(1);
-    await enter('/none/');
-    await expect(page.getByTestId('find-text')).toBeFocused();
-    await enter('/a/');
+    await enter('first a/');
     await expect(page.getByTestId('key-pane')).toContainText('former');
-    await expect(page.getByTestId('find-list')).toBeFocused();
+    await expect(page.getByTestId('keys-list')).toBeFocused();
+    await page.keyboard.press('t');
 
     // The field keeps the focus if the user continues typing before the keys load.
     const release = await holdBack(page, 'keys.list');
@@ -197,16 +192,16 @@ test(
 );
 
 test(
-  'a search is begun, cancelled and left before the list is there',
+  'a search is begun, cancelled and cleared before its first result',
   inFull,
   async ({ page, target: { client } }) => {
     await client.put('/slow', 'link');
-    const release = await holdBack(page, 'keys.list', 'keys.search');
+    const release = await holdBack(page, 'keys.search');
     await page.reload();
     await healthy(page);
     await goTo(page, 'keys');
     await page.getByRole('main').press('f');
-    await expect(page.getByTestId('find-text')).toBeFocused();
+    await expect(page.getByTestId('keys-search')).toBeFocused();
     await page.keyboard.type('slow');
     await page.keyboard.press('Enter');
     await expect(page.getByTestId('find-status')).toHaveText('Searching…');
@@ -214,8 +209,10 @@ test(
     await page.keyboard.press('Escape');
     await expect(page.getByTestId('find-status')).toHaveText('Cancelled.');
     await page.keyboard.press('Escape');
-    await expect(page.getByTestId('find-bar')).toBeHidden();
+    await expect(page.getByTestId('find-status')).toBeHidden();
     release();
+    await expect(page.getByTestId('key-row')).toHaveCount(1);
+    await page.keyboard.press('Escape');
     await expect(page.getByTestId('keys-list')).toBeFocused();
   },
 );

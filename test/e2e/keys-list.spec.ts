@@ -1,5 +1,6 @@
 import type { Page } from '@playwright/test';
 import type { Etcd3 } from 'etcd3';
+import { stumbles } from './a11y.ts';
 import {
   asProgram,
   copied,
@@ -164,7 +165,52 @@ async function workOnRows(page: Page, client: Etcd3): Promise<void> {
   await page.keyboard.press('Escape');
 }
 
+/** Tests the columns, sorting, the divider and stars, and that they survive a reload. */
+async function arrange(page: Page, client: Etcd3): Promise<void> {
+  const folder = '/registry/deployments/team-billing-';
+  await client.put(`${folder}production/checkout-service-frontend`).value('x'.repeat(300));
+  await client.put(`${folder}staging/checkout-service-frontend`).value('short');
+  const rows = page.getByTestId('key-row');
+  const list = page.getByTestId('keys-list');
+  const width = async () => (await list.boundingBox())?.width ?? 0;
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-search').fill('/registry/deployments/');
+  await expect(page.getByTestId('keys-say')).toContainText('2 keys start with');
+  for (const column of ['value', 'size']) {
+    await page.getByTestId('keys-more').click();
+    await page.getByTestId(`menu-column-${column}`).click();
+  }
+  await expect(rows).toHaveText([/production.*xxx.*300\sB/s, /staging.*short.*5\sB/s]);
+  await list.getByRole('button', { name: 'Mod rev' }).click();
+  await expect(rows).toHaveText([/staging/, /production/]);
+  await list.getByRole('button', { name: 'Size' }).click();
+  await expect(rows).toHaveText([/production/, /staging/]);
+
+  const full = await width();
+  await rows.last().click();
+  await page.keyboard.press('s');
+  await expect.poll(width).toBeCloseTo(full / 2, -1);
+  await page.getByTestId('divider').hover();
+  await page.mouse.down();
+  await page.mouse.move(((await list.boundingBox())?.x ?? 0) + full * 0.6, 400);
+  await page.mouse.up();
+  await page.getByTestId('divider').press('ArrowRight');
+  await expect.poll(width).toBeCloseTo(full * 0.65, -1);
+  await list.press('Escape');
+  await expect.poll(width).toBe(full);
+
+  await page.reload();
+  await healthy(page);
+  await page.getByTestId('keys-bookmarks').click();
+  await expect(page.getByTestId('keys-recent')).toContainText('staging');
+  expect(await stumbles(page, '[data-testid=keys-view]')).toEqual([]);
+  await page.getByTestId('keys-starred').getByRole('button').first().click();
+  await expect(page.getByTestId('key-name')).toContainText('staging');
+  await expect.poll(width).toBeCloseTo(full * 0.65, -1);
+}
+
 test.describe('keys', () => {
+  test('are sorted, starred and given room', ({ page, etcd3 }) => arrange(page, etcd3));
   test('are browsed as a tree', ({ page, etcd3 }) => browseAsTree(page, etcd3));
   test('are marked and worked on', ({ page, etcd3 }) => workOnRows(page, etcd3));
 });

@@ -83,6 +83,12 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
       await measure('Home', `press('keys-list', 'Home')`, text('key-row', nameOf(0)));
       await scroll(page, told, slow);
       await measure('prefix', `type('/load/150/')`, text('key-row', nameOf(150 * KEYS_PER_FOLDER)));
+      await measure('broad prefix', `type('/lo')`, text('key-row', nameOf(0)));
+      await measure(
+        'narrow prefix',
+        `type('/load/150/user-0004')`,
+        text('key-row', '150/user-0004'),
+      );
       await measure('all again', `type('')`, text('key-row', nameOf(0)));
       await measure(
         'tree',
@@ -98,13 +104,24 @@ test.describe(`${KEYS.toLocaleString('en')} keys`, () => {
         `rows('tree-row').find((row) => row.textContent.includes('007/')).click()`,
         text('tree-row', 'user-000000'),
       );
-      await page.getByTestId('keys-find').click();
-      await page.getByTestId('find-text').fill(`199/user-${nameOf(KEYS - 1).slice(-6)}`);
-      await measure('search through all', `one('find-run').click()`, text('find-hit', last));
-      await page.getByTestId('find-values').check();
-      await page.getByTestId('find-text').fill(`of ${KEYS - 1}`);
-      const inValue = text('find-hit', `of ${KEYS - 1}`);
-      await measure('and through all values', `one('find-run').click()`, inValue);
+      await page.getByTestId('keys-kind').getByRole('radio').first().click();
+      const enter = `press('keys-search', 'Enter')`;
+      const isDone = `one('find-status')?.dataset.state === 'done'`;
+      await measure(
+        'sort by revision',
+        `one('keys-list').querySelector('[aria-sort] button').click()`,
+        isDone,
+      );
+      await expect(page.getByTestId('key-row').first()).toContainText('/load/199/');
+      await page.getByTestId('keys-list').getByRole('button', { name: 'Key', exact: true }).click();
+      await measure('5,000 matches', `type('user'); ${enter}`, isDone);
+      await page.getByTestId('keys-search').fill(`199/ ${last}`);
+      // Typing alone does not scan a large cluster.
+      await expect(page.getByTestId('find-waiting')).toBeVisible();
+      await measure('search through all', enter, `${isDone} && ${text('key-row', last)}`);
+      await page.getByTestId('keys-search').fill(`"of ${KEYS - 1}"`);
+      const inValue = text('key-row', `of ${KEYS - 1}`);
+      await measure('and through all values', `one('find-values').click()`, inValue);
     } finally {
       console.log([`${KEYS} keys, load ${loadavg()[0]?.toFixed(1)}`, ...told].join('\n  '));
     }

@@ -14,25 +14,37 @@ test.describe('key search', () => {
     await expect(page.getByTestId('keys-list')).toBeVisible();
     await page.getByTestId('keys-list').focus();
     await page.keyboard.press('f');
-    const text = page.getByTestId('find-text');
+    const text = page.getByTestId('keys-search');
     await expect(text).toBeFocused();
-    const status = page.getByTestId('find-status');
-    const hits = page.getByTestId('find-hit');
+    const hits = page.getByTestId('key-row');
 
-    // Search for text, ignoring case and then matching it.
-    await text.fill('USERS/0000');
-    await page.keyboard.press('Enter');
-    await expect(status).toHaveAttribute('data-state', 'done');
+    // Words match anywhere, in any order and case, without Enter.
+    await text.fill('/0000 USERS');
     await expect(hits).toHaveCount(3);
-    await expect(hits.first().locator('mark')).toHaveText('Users/0000');
-    await page.getByTestId('find-fold').uncheck();
-    await page.getByTestId('find-run').click();
-    await expect(page.getByTestId('find-none')).toContainText(`${KEYS.toLocaleString('en')} keys`);
+    expect((await hits.first().locator('mark').allTextContents()).join('')).toBe('Users/0000');
+
+    // Keys that start with the text come first, and only those are the scope of the menu.
+    await client.put('carts/0000', 'x');
+    await text.fill('carts/0000');
+    await expect(hits).toHaveText([/^\s*carts/, /app.carts/, /app.carts/, /app.carts/]);
+    await page.getByTestId('keys-more').click();
+    await expect(page.getByTestId('keys-more-menu')).toContainText(
+      'only to the keys that start with carts/0000',
+    );
+    await page.keyboard.press('Escape');
+
+    // A toggle searches again.
+    await text.fill('needle');
+    await expect(page.getByTestId('keys-none')).toContainText('5,001 keys');
+    await page.getByTestId('find-values').click();
+    await expect(hits).toHaveText([/Users.01234.*"a Needle in here/s]);
+    await screenshots(page, 'find-values');
+    await page.getByTestId('find-values').click();
+    await expect(page.getByTestId('keys-none')).toBeVisible();
 
     // Search for a pattern and open the result by keyboard.
-    await page.getByTestId('find-mode').getByRole('radio', { name: 'Regex' }).click();
     await text.fill('/0123[0-4]$');
-    await text.press('Enter');
+    await page.getByTestId('find-regex').click();
     await expect(hits).toHaveCount(5);
     await text.press('ArrowDown');
     await page.keyboard.press('End');
@@ -42,42 +54,23 @@ test.describe('key search', () => {
       page.getByTestId('key-pane').getByRole('textbox', { name: /value/i }),
     ).toBeFocused();
     await page.keyboard.press('Escape');
-    await expect(page.getByTestId('find-list')).toBeFocused();
-    await screenshots(page, 'find-regex');
+    await expect(page.getByTestId('keys-list')).toBeFocused();
 
-    // The search is limited to the list's prefix.
-    await page.getByTestId('keys-search').fill('/app/orders/');
+    // A leading folder limits the search.
+    await text.fill('/app/orders/ /0123[0-4]$');
     await expect(hits).toHaveCount(2);
-    await page.getByTestId('keys-search').fill('');
-    await expect(hits).toHaveCount(5);
-
-    // An invalid pattern is reported, and a runaway pattern is aborted.
     await text.fill('(unclosed');
-    await text.press('Enter');
     await expect(page.getByTestId('find-failed')).toContainText('Invalid regular expression');
-    await client.put(`/slow/${'a'.repeat(60)}!`, 'x');
-    await text.fill('^/slow/(a+)+$');
-    await text.press('Enter');
-    await expect(page.getByTestId('find-failed')).toContainText('The pattern timed out');
-
-    // Values are searched on request.
-    await page.getByTestId('find-mode').getByRole('radio', { name: 'Text' }).click();
-    await text.fill('Needle');
-    await text.press('Enter');
-    await expect(page.getByTestId('find-none')).toBeVisible();
-    await page.getByTestId('find-values').check();
-    await text.press('Enter');
-    await expect(hits).toHaveCount(1);
-    await expect(hits.first()).toContainText('/app/Users/01234');
-    await expect(hits.first().locator('mark')).toHaveText('Needle');
-    await expect(page.getByRole('gridcell', { name: /^…note":"a Needle/ })).toBeVisible();
-    await screenshots(page, 'find-values');
-
-    // Escape cancels a running search. After a finished search, it returns to the list.
-    await expect(status).toHaveAttribute('data-state', 'done');
     await text.press('Escape');
     await expect(page.getByTestId('keys-list')).toContainText('/app/Users/00001');
-    await expect(page.getByTestId('find-bar')).toHaveCount(0);
+  });
+
+  test('a runaway pattern is aborted', inFull, async ({ page, target: { client } }) => {
+    await client.put(`/slow/${'a'.repeat(60)}!`, 'x');
+    await goTo(page, 'keys');
+    await page.getByTestId('find-regex').click();
+    await page.getByTestId('keys-search').fill('^/slow/(a+)+$');
+    await expect(page.getByTestId('find-failed')).toContainText('The pattern timed out');
   });
 
   test(
@@ -87,9 +80,8 @@ test.describe('key search', () => {
       await putMany(client, 8, (i) => [`/${i}/${i % 2 === 0 ? 'old' : 'new'}`, 'x']);
       await goTo(page, 'keys');
       await page.keyboard.press('f');
-      await page.getByTestId('find-text').fill('old');
-      await page.keyboard.press('Enter');
-      const hits = page.getByTestId('find-hit');
+      await page.getByTestId('keys-search').fill('old');
+      const hits = page.getByTestId('key-row');
       await expect(hits).toHaveCount(4);
       await page.keyboard.press('ArrowDown');
       await page.keyboard.press('Delete');
@@ -99,7 +91,7 @@ test.describe('key search', () => {
       await page.keyboard.press('F2');
       await expect(page.getByTestId('bulk-to')).toHaveValue('/2/old');
       await page.keyboard.press('Escape');
-      await expect(page.getByTestId('find-list')).toBeFocused();
+      await expect(page.getByTestId('keys-list')).toBeFocused();
       await page.keyboard.press('Shift+ArrowDown');
       await expect(page.getByTestId('keys-marked')).toContainText('2 selected');
       // The menu of a selected row applies to the whole selection.
@@ -107,6 +99,16 @@ test.describe('key search', () => {
       await page.getByTestId('menu-row-delete').click();
       await page.getByTestId('bulk-run').click();
       await page.getByTestId('bulk-close').click();
+      await expect(hits).toHaveText([/6\/old/]);
+      // Without a selection, the list's menu applies to exactly the matches.
+      await page.getByTestId('keys-search').fill('new');
+      await expect(hits).toHaveCount(4);
+      await page.getByTestId('keys-more').click();
+      await expect(page.getByTestId('keys-more-menu')).toContainText('apply to the 4 matches');
+      await page.getByTestId('menu-bulk-delete').click();
+      await page.getByTestId('bulk-run').click();
+      await page.getByTestId('bulk-close').click();
+      await page.getByTestId('keys-search').fill('');
       await expect(hits).toHaveText([/6\/old/]);
     },
   );
@@ -117,7 +119,7 @@ test.describe('key search', () => {
     async ({ page, target: { client } }) => {
       await client.put('/shop/config/payments/limits', '3');
       await goTo(page, 'overview');
-      const hits = page.getByTestId('find-hit');
+      const hits = page.getByTestId('key-row');
       // Until the search finishes, Esc would only cancel it.
       const isDone = () =>
         expect(page.getByTestId('find-status')).toHaveAttribute('data-state', 'done');
@@ -128,51 +130,26 @@ test.describe('key search', () => {
       await page.keyboard.press('Enter');
       await expect(hits).toHaveText(/payments\/limits/);
       await isDone();
-      await page.keyboard.press('Escape');
-      await expect(page.getByTestId('keys-list')).toBeFocused();
+      await expect(page.getByTestId('keys-search')).toHaveValue('ments/lim');
 
-      // A prefix with no keys offers a search instead.
+      // Esc clears the box and then leaves it, so letters are shortcuts again.
       await page.keyboard.press('/');
-      await page.keyboard.type('ments/lim');
-      await page.getByTestId('keys-none').getByTestId('find-anywhere').press('Enter');
-      await expect(hits).toHaveText(/payments\/limits/);
-      await expect(page.getByTestId('keys-search')).toHaveValue('');
-      await isDone();
       await page.keyboard.press('Escape');
-
-      // Esc leaves the field, so letters are shortcuts again. The other list gets the focus immediately.
-      await expect(page.getByTestId('keys-list')).toBeFocused();
-      await page.keyboard.press('/');
-      await expect(page.getByTestId('keys-search')).toBeFocused();
+      await expect(page.getByTestId('keys-say')).toContainText('1 key at');
       await page.keyboard.press('Escape');
       await page.keyboard.press('t');
       await expect(page.getByTestId('keys-tree')).toBeFocused();
       await page.keyboard.press('t');
       await expect(page.getByTestId('keys-list')).toBeFocused();
 
-      // The search keeps its state and the focus while the list loads another prefix.
-      await page.keyboard.press('f');
-      await expect(page.getByTestId('find-text')).toBeFocused();
-      const field = await page.getByTestId('find-text').elementHandle();
-      await page.getByTestId('keys-search').fill('/none');
-      await expect(page.getByTestId('find-none')).toBeVisible();
-      await expect(page.getByTestId('keys-search')).toBeFocused();
-      expect(await field?.evaluate((input) => input.isConnected)).toBe(true);
-      await page.getByTestId('find-none').getByTestId('find-anywhere').press('Enter');
-      await expect(hits).toHaveText(/payments\/limits/);
-      await expect(page.getByTestId('find-text')).toBeFocused();
-      await page.getByTestId('keys-search').press('ArrowDown');
-      await expect(page.getByTestId('find-list')).toBeFocused();
-
-      // The same holds if the list fails to load. Otherwise the next letters would trigger shortcuts.
+      // The box keeps the focus if the list fails to load. Otherwise the next letters would trigger shortcuts.
       await page.getByTestId('cluster-menu').click();
       await page.getByTestId('menu-stop').click();
       await page.getByTestId('stop-dialog-do').click();
       await expect(page.getByTestId('keys-stopped')).toBeVisible({ timeout: 30_000 });
-      await page.getByTestId('keys-search').fill('/shop/');
-      await page.getByTestId('find-text').focus();
-      await expect(page.getByTestId('find-failed')).toBeVisible();
-      await expect(page.getByTestId('find-text')).toBeFocused();
+      await page.getByTestId('keys-search').fill('shop limits');
+      await expect(hits).toHaveCount(0);
+      await expect(page.getByTestId('keys-search')).toBeFocused();
     },
   );
 });

@@ -1,36 +1,80 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { inCluster, keyBytes, revision } from '../fields.ts';
+import { inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
+import type { ValuePreview } from '../values/preview.ts';
 import type { KeyRow } from './rows.ts';
 
 /** The maximum number of results. */
 export const MAX_SEARCH_HITS = 5_000;
 /** Longest text or pattern, in UTF-16 units. */
 export const MAX_SEARCH_CHARS = 4_096;
+/** The maximum number of texts in `also`, and of ranges in `moreRanges`. */
+export const MAX_SEARCH_PARTS = 100;
+/** The maximum number of keys in one `keys.previews` call. */
+export const MAX_PREVIEW_KEYS = 100;
+
+/** The key prefix or, with `rangeEnd`, the start of a half-open range. */
+const range = { prefix: keyBytes, rangeEnd: keyBytes.optional() };
+const text = z.string().min(1).max(MAX_SEARCH_CHARS);
+
+const search = {
+  ...range,
+  /** Further ranges to search, in this order. They must not overlap. */
+  moreRanges: z.array(z.object(range).strict()).max(MAX_SEARCH_PARTS).optional(),
+  mode: z.enum(['contains', 'regex']),
+  /** Further texts that must all match too, each in the key or, with `inValues`, in the value. */
+  also: z.array(text).max(MAX_SEARCH_PARTS).optional(),
+  foldCase: z.boolean().default(false),
+  /** Also searches the decoded, masked values, which takes time in proportion to their size. */
+  inValues: z.boolean().default(false),
+  /** Defaults to the current revision. With an explicit revision, the search fails if that is compacted meanwhile. */
+  revision: revision.optional(),
+};
+
+const order = z.object({ by: z.enum(['modRevision', 'size']), isDescending: z.boolean() }).strict();
+export type KeyOrder = z.output<typeof order>;
 
 export const KEY_SEARCH_STREAMS = {
   /** Searches the keys below a prefix, page by page. Closing the stream cancels the search. */
   'keys.search': {
     input: inCluster({
-      /** The key prefix or, with `rangeEnd`, the start of a half-open range. */
-      prefix: keyBytes,
-      rangeEnd: keyBytes.optional(),
-      mode: z.enum(['contains', 'regex']),
-      text: z.string().min(1).max(MAX_SEARCH_CHARS),
-      foldCase: z.boolean().default(false),
-      /** Also searches values, which takes time in proportion to their size. */
-      inValues: z.boolean().default(false),
+      ...search,
+      text,
       /** Returns keys that start with the text first, without waiting for the full scan. */
       beginsFirst: z.boolean().default(false),
-      /**
-       * Defaults to the current revision. With an explicit revision, the search fails if that is compacted meanwhile.
-       */
-      revision: revision.optional(),
+      /** Skips the keys with this prefix, because the caller lists them. */
+      exceptPrefix: keyBytes.optional(),
     }),
     output: gives<SearchProgress>(),
     effect: 'read',
   },
+  /**
+   * Returns the first MAX_SEARCH_HITS of the matching keys in an order, or of all keys if there is no text. The results
+   * follow the last progress report, because any key may come first.
+   */
+  'keys.sort': {
+    input: inCluster({ ...search, text: text.optional(), order }),
+    output: gives<SearchProgress>(),
+    effect: 'read',
+  },
 } as const satisfies Calls;
+
+export const KEY_PREVIEW_CALLS = {
+  /** Returns the size and a masked one-line preview of each key's value, or null if the key does not exist. */
+  'keys.previews': {
+    input: inCluster({
+      keys: z.array(nonEmptyKey).max(MAX_PREVIEW_KEYS),
+      revision: revision.optional(),
+    }),
+    output: gives<{ previews: (KeyPreview | null)[] }>(),
+    effect: 'read',
+  },
+} as const satisfies Calls;
+
+export interface KeyPreview {
+  valueBytes: number;
+  preview: ValuePreview;
+}
 
 /** A match with its surrounding text. */
 export interface TextMatch {

@@ -4,11 +4,15 @@ import { MAX_SEARCH_HITS, type SearchProgress } from '../../contract/keys/search
 import { PutRequest, type RequestOp } from '../../proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { hasEtcd } from '../../remote/testing/etcd.ts';
-import { type KeySearch, openSearch, searchKeys } from './key-search.ts';
+import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import { ValueDecoder } from '../values/value-decoder.ts';
+import { previewKeys } from './key-previews.ts';
+import { type KeySearch, type KeySort, openSearch, searchKeys, sortKeys } from './key-search.ts';
 import type { RangeReader } from './paged-scan.ts';
 
 let server: TestMember;
 let etcd: EtcdConnection;
+const values = new ValueDecoder(null);
 
 async function puts(count: number, pair: (i: number) => [string, string]): Promise<void> {
   for (let at = 0; at < count; at += 100) {
@@ -27,10 +31,13 @@ const query = (more: Partial<KeySearch> & { below?: string }): KeySearch => {
   return { prefix: Buffer.from(below), ...plain, beginsFirst: false, ...rest };
 };
 
-async function search(wanted: KeySearch, reader: RangeReader = etcd) {
+async function search(wanted: KeySearch | KeySort, reader: RangeReader = etcd) {
   const reports: SearchProgress[] = [];
   const { signal } = new AbortController();
-  for await (const report of searchKeys(reader, wanted, signal)) reports.push(report);
+  for await (const report of 'order' in wanted
+    ? sortKeys(reader, wanted, signal, values)
+    : searchKeys(reader, wanted, signal, values))
+    reports.push(report);
   const hits = reports.flatMap((report) => report.hits);
   const names = hits.map(({ row }) => Buffer.from(row.key).toString());
   return { reports, hits, names, last: reports.at(-1) };
@@ -182,5 +189,58 @@ describe.skipIf(!hasEtcd)('a search through keys', () => {
     // The next page may already have been requested, along with the leases of its keys.
     expect(asked - before).toBeLessThanOrEqual(2);
     expect(items).toHaveLength(1);
+  });
+
+  it('needs every word, each in the key or the value, in all given ranges', async () => {
+    const words = { below: '/s/', text: 'GAMMA', also: ['needle'], foldCase: true };
+    expect((await search(query(words))).names).toEqual([]);
+    expect((await search(query({ ...words, inValues: true }))).hits).toMatchObject([
+      { inKey: { match: 'gamma' }, inValue: { match: 'needle' } },
+    ]);
+    const { names, last } = await search(
+      query({
+        ...{ below: '/other/', moreRanges: [{ prefix: Buffer.from('/s/alpha/0000') }] },
+        ...{ text: 'alpha', exceptPrefix: Buffer.from('/s/alpha/00003') },
+      }),
+    );
+    expect(names).toEqual(['/other/alpha', '/s/alpha/00000', '/s/alpha/00006', '/s/alpha/00009']);
+    expect(last).toMatchObject({ looked: 5, total: 5, isDone: true });
+  });
+
+  it('sorts the entire range, and returns only its first keys', async () => {
+    const count = 2 * MAX_SEARCH_HITS + 1_000;
+    const name = (i: number) => `/sort/${String(i).padStart(5, '0')}`;
+    const sizeOf = (i: number) => (i * 7_919) % 101;
+    await puts(count, (i) => [name(i), 'x'.repeat(sizeOf(i))]);
+    const all = { ...query({ below: '/sort/' }), text: undefined };
+    for (const isDescending of [true, false]) {
+      const { names, last } = await search({ ...all, order: { by: 'size', isDescending } });
+      const expected = Array.from({ length: count }, (_, i) => i).sort(
+        (a, b) => (sizeOf(a) - sizeOf(b)) * (isDescending ? -1 : 1),
+      );
+      expect(names).toEqual(expected.slice(0, MAX_SEARCH_HITS).map(name));
+      expect(last).toMatchObject({ looked: count, isCapped: true, isDone: true });
+    }
+    await puts(1, () => [name(57), 'again']);
+    const order = { by: 'modRevision', isDescending: true } as const;
+    const { names, last } = await search({ ...all, text: '0005', order });
+    expect([...names.slice(0, 2), last?.isCapped]).toEqual([name(57), name(10_005), false]);
+  });
+
+  it('searches and previews Kubernetes objects as decoded text, without their secrets', async () => {
+    const objects = storedObjects();
+    for (const { key, value } of objects) await etcd.put({ key: Buffer.from(key), value });
+    const find = (text: string) => search(query({ below: '/registry/', text, inValues: true }));
+    expect((await find('kind: Deployment')).names.join()).toContain('/registry/deployments/');
+    const secret = objects.find(({ key }) => key.startsWith('/registry/secrets/'));
+    const data = Object.values((secret?.object.data ?? {}) as Record<string, string>);
+    const texts = data.flatMap((text) => [text, Buffer.from(text, 'base64').toString()]);
+    const printable = texts.filter((text) => /^[ -~]{6,}$/.test(text));
+    expect(printable.length).toBeGreaterThan(1);
+    for (const text of printable) expect((await find(text)).names).not.toContain(secret?.key);
+    const keys = [secret?.key ?? '', '/missing'].map((key) => Buffer.from(key));
+    const { previews } = await previewKeys(etcd, values, { clusterId: 'c', keys }, {});
+    expect(previews).toMatchObject([{ valueBytes: secret?.value.length }, null]);
+    for (const text of printable) expect(JSON.stringify(previews)).not.toContain(text);
   });
 });

@@ -1,4 +1,4 @@
-/** Searches keys by text or regular expression. etcd has no search, so the whole range is scanned. */
+/** Searches and sorts keys. etcd has no search, so the whole range is scanned. */
 
 import { compareBytes, prefixEnd, startsWith } from '../../base/bytes.ts';
 import {
@@ -7,50 +7,98 @@ import {
   type SearchProgress,
 } from '../../contract/keys/search.ts';
 import type { StreamParsed } from '../../contract/streams.ts';
-import type { KeyValue } from '../../proto/etcd/kv.ts';
-import { responseBytesOf } from '../../remote/range-response.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource, Weight } from '../session/stream.ts';
 import { readAhead } from '../shared/read-ahead.ts';
 import { withLeases } from './key-leases.ts';
 import { listedRange } from './key-list.ts';
-import { createKeyMatcher, type KeyMatcher } from './key-matcher.ts';
+import { KeyRanking } from './key-ranking.ts';
 import { isBefore } from './key-seek.ts';
 import { toRow } from './keys.ts';
 import { PAGE_TIMEOUT_MS, type RangeReader, type ScanPage, scanPages } from './paged-scan.ts';
-import { plainFilter } from './plain-filter.ts';
+import { type Match, RowMatcher, type SearchableValues } from './row-matcher.ts';
 
 /** Approximate size of a hit, excluding its key. */
 const HIT_BYTES = 400;
+/** The number of sorted results per stream item, so that no message blocks the renderer. */
+const SORTED_CHUNK_HITS = 500;
 
 export type KeySearch = Omit<StreamParsed<'keys.search'>, 'clusterId'>;
+export type KeySort = Omit<StreamParsed<'keys.sort'>, 'clusterId'>;
+type Scan = Omit<KeySort, 'order'> & Partial<Pick<KeySearch, 'beginsFirst' | 'exceptPrefix'>>;
 
-/** Throws InvalidArgument for an invalid pattern, and Timeout for a pattern that is too slow. */
+/** A page of a scan with its matches. */
+interface MatchedPage extends Omit<SearchProgress, 'hits' | 'isCapped' | 'isDone'> {
+  matches: Match[];
+  isLast: boolean;
+}
+
+/**
+ * Throws InvalidArgument for an invalid pattern, and Timeout for a pattern that is too slow. Without `values`, the
+ * stored bytes are searched.
+ */
 export async function* searchKeys(
   etcd: RangeReader,
   search: KeySearch,
   signal: AbortSignal,
+  values?: SearchableValues,
 ): AsyncGenerator<SearchProgress, undefined> {
-  const { inValues } = search;
-  const matcher = createKeyMatcher(search);
-  const mayBeIn = plainFilter(search);
-  let looked = 0;
+  const hasValues = search.inValues;
   let found = 0;
+  for await (const page of matchedPages(etcd, search, { hasValues, signal, values })) {
+    const { matches, isLast, ...progress } = page;
+    const reported = matches.slice(0, MAX_SEARCH_HITS - found);
+    found += reported.length;
+    const isCapped = reported.length < matches.length;
+    const hits = await toHits(etcd, reported, page.revision, { hasValues, signal });
+    yield { ...progress, hits, isCapped, isDone: isLast || isCapped };
+    if (isCapped) return;
+  }
+}
+
+/** Sorts here, because etcd loads the entire range into memory to sort it, and cannot sort by size. */
+export async function* sortKeys(
+  etcd: RangeReader,
+  sort: KeySort,
+  signal: AbortSignal,
+  values?: SearchableValues,
+): AsyncGenerator<SearchProgress, undefined> {
+  const hasValues = sort.inValues || sort.order.by === 'size';
+  const ranking = new KeyRanking(sort.order, MAX_SEARCH_HITS);
+  let found = 0;
+  for await (const page of matchedPages(etcd, sort, { hasValues, signal, values })) {
+    const { matches, isLast, ...progress } = page;
+    found += matches.length;
+    const contenders = matches.filter(({ kv }) => ranking.admits(kv.modRevision, kv.value.length));
+    ranking.add(await toHits(etcd, contenders, page.revision, { hasValues, signal }));
+    const isCapped = found > MAX_SEARCH_HITS;
+    const sorted = isLast ? ranking.sorted() : [];
+    do {
+      const hits = sorted.splice(0, SORTED_CHUNK_HITS);
+      yield { ...progress, hits, isCapped, isDone: isLast && sorted.length === 0 };
+    } while (sorted.length > 0);
+  }
+}
+
+interface Reading {
+  hasValues: boolean;
+  signal: AbortSignal;
+  values?: SearchableValues | undefined;
+}
+
+async function* matchedPages(
+  etcd: RangeReader,
+  scan: Scan,
+  reading: Reading,
+): AsyncGenerator<MatchedPage, undefined> {
+  const matcher = new RowMatcher(scan, reading.values);
+  let looked = 0;
   try {
-    for await (const page of readAhead(pagesOf(etcd, search, signal))) {
-      const encoded = responseBytesOf(page.rows);
-      const isNone = mayBeIn !== null && encoded !== undefined && !mayBeIn(encoded);
-      const matches = isNone ? [] : await matchRows(matcher, page.rows, inValues);
+    for await (const page of readAhead(pagesOf(etcd, scan, reading))) {
+      const { rows, revision, isMixed, isLast } = page;
       const total = looked + page.remaining;
-      looked += page.rows.length;
-      const reported = matches.slice(0, MAX_SEARCH_HITS - found);
-      found += reported.length;
-      const isCapped = reported.length < matches.length;
-      const hits = await toHits(etcd, reported, page.revision, { inValues, signal });
-      const { isMixed, isLast } = page;
-      const isDone = isLast || isCapped;
-      yield { hits, looked, total, revision: page.revision, isMixed, isCapped, isDone };
-      if (isDone) return;
+      looked += rows.length;
+      yield { matches: await matcher.match(rows), looked, total, revision, isMixed, isLast };
     }
   } finally {
     await matcher.close();
@@ -60,27 +108,36 @@ export async function* searchKeys(
 /** Yields the keys to search, page by page at one revision. */
 async function* pagesOf(
   etcd: RangeReader,
-  search: KeySearch,
-  signal: AbortSignal,
+  search: Scan,
+  { hasValues, signal }: Reading,
 ): AsyncGenerator<ScanPage, undefined> {
-  const { revision = 0, inValues } = search;
-  const { key, end } = listedRange(search);
-  const scan = { keysOnly: !inValues, mayMix: revision === 0 };
-  const pieces = search.beginsFirst ? piecesOf(search, key, end) : [];
-  if (pieces.length === 0) {
-    yield* scanPages(etcd, { ...scan, prefix: key, rangeEnd: end, revision }, signal);
+  const { revision = 0, moreRanges = [] } = search;
+  const scan = { keysOnly: !hasValues, mayMix: revision === 0 };
+  const first = listedRange(search);
+  const others = moreRanges.map(listedRange);
+  const pieces = [
+    ...piecesOf(search, first.key, first.end),
+    ...others.map(({ key, end }) => [key, end] as const),
+  ];
+  if (pieces.length === 1) {
+    yield* scanPages(etcd, { ...scan, prefix: first.key, rangeEnd: first.end, revision }, signal);
     return;
   }
   const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
-  const all = await etcd.range({ key, rangeEnd: end, revision, countOnly: true }, limits);
-  let at = revision || (all.header?.revision ?? 0);
+  let at = revision;
+  let total = 0;
+  for (const { key, end } of [first, ...others]) {
+    const all = await etcd.range({ key, rangeEnd: end, revision: at, countOnly: true }, limits);
+    at ||= all.header?.revision ?? 0;
+    total += all.count;
+  }
   let looked = 0;
   let isMixed = false;
   for (const [i, [prefix, rangeEnd]] of pieces.entries()) {
     for await (const page of scanPages(etcd, { ...scan, prefix, rangeEnd, revision: at }, signal)) {
       at = page.revision;
       isMixed ||= page.isMixed;
-      const remaining = Math.max(page.remaining, all.count - looked);
+      const remaining = Math.max(page.remaining, total - looked);
       looked += page.rows.length;
       yield { ...page, remaining, isMixed, isLast: page.isLast && i === pieces.length - 1 };
     }
@@ -89,16 +146,17 @@ async function* pagesOf(
 
 /**
  * Splits the range so that keys starting with the search text come first, then the keys before and after them. Returns
- * no pieces if no key in the range can start with the text.
+ * one piece if no key in the range can start with the text.
  */
-function piecesOf({ mode, text, rangeEnd, prefix }: KeySearch, key: Buffer, end: Buffer) {
+function piecesOf(search: Scan, key: Buffer, end: Buffer): (readonly [Buffer, Buffer])[] {
+  const { mode, text = '', rangeEnd, prefix, beginsFirst } = search;
   const named = Buffer.from(text);
   // Inside a folder, the user may type either the full key or the part after the prefix.
   const isWhole = rangeEnd !== undefined || startsWith(named, prefix);
   const from = isWhole ? named : Buffer.concat([prefix, named]);
   const until = prefixEnd(from);
   const isWithin = compareBytes(key, from) <= 0 && isBefore(from, end) && !isBefore(end, until);
-  if (mode !== 'contains' || !isWithin) return [];
+  if (!beginsFirst || mode !== 'contains' || !isWithin) return [[key, end]];
   return [
     [from, until] as const,
     ...(compareBytes(key, from) < 0 ? [[key, from] as const] : []),
@@ -106,47 +164,33 @@ function piecesOf({ mode, text, rangeEnd, prefix }: KeySearch, key: Buffer, end:
   ];
 }
 
-interface Match extends Omit<SearchHit, 'row'> {
-  kv: KeyValue;
-}
-
 async function toHits(
   etcd: RangeReader,
   matches: readonly Match[],
   revision: number,
-  { inValues, signal }: { inValues: boolean; signal: AbortSignal },
+  { hasValues, signal }: Reading,
 ): Promise<SearchHit[]> {
   const found = matches.map(({ kv }) => kv);
   const at = { revision, serializable: true };
   const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
-  const kvs = inValues ? found : await withLeases(etcd, found, at, limits);
+  const kvs = hasValues ? found : await withLeases(etcd, found, at, limits);
   return matches.map(({ kv, ...match }, i) => {
-    return { row: toRow(kvs[i] ?? kv, inValues ? kv.value.length : null), ...match };
-  });
-}
-
-async function matchRows(
-  matcher: KeyMatcher,
-  rows: readonly KeyValue[],
-  inValues: boolean,
-): Promise<Match[]> {
-  if (rows.length === 0) return [];
-  const values = inValues ? rows.map((row) => row.value) : [];
-  const found = await matcher.matchPage([...rows.map((row) => row.key), ...values]);
-  return rows.flatMap((kv, i) => {
-    const inKey = found[i] ?? null;
-    const inValue = inKey === null ? (found[rows.length + i] ?? null) : null;
-    return inKey === null && inValue === null ? [] : [{ kv, inKey, inValue }];
+    return { row: toRow(kvs[i] ?? kv, hasValues ? kv.value.length : null), ...match };
   });
 }
 
 /** Streams a search. Scanning pauses while the consumer applies backpressure. */
 export function openSearch(
   etcd: RangeReader,
-  search: KeySearch,
+  search: KeySearch | KeySort,
   sink: StreamSink<SearchProgress>,
+  values?: SearchableValues,
 ): StreamSource {
-  return pausable(sink, (signal) => searchKeys(etcd, search, signal));
+  return pausable(sink, (signal) =>
+    'order' in search
+      ? sortKeys(etcd, search, signal, values)
+      : searchKeys(etcd, search, signal, values),
+  );
 }
 
 export function weighSearch({ hits }: SearchProgress): Weight {

@@ -1,4 +1,6 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Button from '../../components/Button.svelte';
 import { useMessages } from '../../lib/context.ts';
 import type { KeysActions } from './keys-actions.ts';
@@ -8,11 +10,13 @@ import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
 import { keysOperationsMessages } from './operations/messages.ts';
 import { keysPastMessages } from './past/messages.ts';
+import { keysSearchMessages } from './search/messages.ts';
 import { keysTrashMessages } from './trash/messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
 
 interface Props {
   model: KeysModel;
+  cluster: ClusterSummary;
   actions: KeysActions;
   /** The latest known revision of the cluster. */
   newest: number;
@@ -20,23 +24,34 @@ interface Props {
   refusal: string | null;
 }
 
-const { model, actions, newest, refusal }: Props = $props();
+const { model, cluster, actions, newest, refusal }: Props = $props();
 const w = useMessages(keysMessages);
 const listMessages = useMessages(keysListMessages);
 const operationsMessages = useMessages(keysOperationsMessages);
 const pastMessages = useMessages(keysPastMessages);
+const searchMessages = useMessages(keysSearchMessages);
 const trashMessages = useMessages(keysTrashMessages);
 const txnMessages = useMessages(keysTxnMessages);
 
 const PREFIX_CHARS = 40;
 const { browser, place } = $derived(model);
-const { pages } = $derived(browser);
+const { pages, results } = $derived(browser);
 /** The number of revisions since the list was read. */
 const newer = $derived(
   pages.loaded && browser.past === null ? Math.max(0, newest - pages.revision) : 0,
 );
 const listed = $derived.by(() => {
   const { loaded, count: n, revision } = pages;
+  const { scan, folder } = results;
+  if (
+    results.prefixCount === 0 &&
+    results.query.terms.length > 0 &&
+    (loaded || scan.plan !== null)
+  ) {
+    if (scan.progress === null) return '';
+    const found = { n: scan.hits.length, revision: scan.progress.revision, folder };
+    return searchMessages(folder === '' ? 'status' : 'statusUnder', found);
+  }
   if (!loaded) return pages.problem === null ? w('statusLoading') : '';
   if (pages.isCounting) return w('statusCounting', { revision });
   if (isEveryKey(pages.listed)) {
@@ -92,34 +107,40 @@ const statusText = $derived.by(() => {
       title={trashMessages('open')}
       onclick={actions.trash}
     >{trashMessages('open')}</Button>
-    <Button
-      variant="quiet"
-      icon="list"
-      kbd="O"
-      pressed={place === 'operations'}
-      testid="keys-operations"
-      title={operationsMessages('open')}
-      onclick={actions.operations}
-    >{operationsMessages('open')}</Button>
-    <Button
-      variant="quiet"
-      icon="terminal"
-      kbd="X"
-      pressed={place === 'txn'}
-      testid="keys-txn"
-      title={txnMessages('open')}
-      onclick={actions.txn}
-    >{txnMessages('open')}</Button>
-    <!-- The search and the other panels have their own primary button. -->
-    <Button
-      variant={place === 'list' && !model.finder.isOpen ? 'primary' : 'default'}
-      icon="plus"
-      kbd="N"
-      disabled={refusal !== null}
-      title={refusal ?? ''}
-      testid="keys-new"
-      onclick={actions.create}
-    >{w('newKey')}</Button>
+    {#if model.isWritable}
+      <Button
+        variant="quiet"
+        icon="list"
+        kbd="O"
+        pressed={place === 'operations'}
+        testid="keys-operations"
+        title={operationsMessages('open')}
+        onclick={actions.operations}
+      >{operationsMessages('open')}</Button>
+    {/if}
+    {#if can(cluster, 'transactions')}
+      <Button
+        variant="quiet"
+        icon="terminal"
+        kbd="X"
+        pressed={place === 'txn'}
+        testid="keys-txn"
+        title={txnMessages('open')}
+        onclick={actions.txn}
+      >{txnMessages('open')}</Button>
+    {/if}
+    {#if model.isWritable}
+      <!-- The other panels have their own primary button. -->
+      <Button
+        variant={place === 'list' ? 'primary' : 'default'}
+        icon="plus"
+        kbd="N"
+        disabled={refusal !== null}
+        title={refusal ?? ''}
+        testid="keys-new"
+        onclick={actions.create}
+      >{w('newKey')}</Button>
+    {/if}
   </div>
 </header>
 

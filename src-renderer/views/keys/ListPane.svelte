@@ -1,89 +1,92 @@
 <script lang="ts">
-import { tick, untrack } from 'svelte';
-import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import { type Snippet, untrack } from 'svelte';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import { asCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
-import CopyButton from '../../components/CopyButton.svelte';
-import IconButton from '../../components/IconButton.svelte';
+import Divider from '../../components/Divider.svelte';
 import Notice from '../../components/Notice.svelte';
 import type { Anchor } from '../../components/Popover.svelte';
-import { readsInShell } from '../../lib/code/reads.ts';
+import { writeMessages } from '../../components/write-messages.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { afterLastRow } from '../../lib/last-row.svelte.ts';
 import { focusPart, isFocusLost } from '../../lib/lost-focus.ts';
-import BulkMenuButton from './bulk/BulkMenuButton.svelte';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
-import { keysBulkMessages } from './bulk/messages.ts';
-import type { KeyBrowser } from './key-browser.svelte.ts';
+import type { KeysModel } from './keys-model.svelte.ts';
 import FlatList from './list/FlatList.svelte';
-import type { KeyTree } from './list/key-tree.svelte.ts';
 import ListEmpty from './list/ListEmpty.svelte';
 import ListHeads from './list/ListHeads.svelte';
 import ListToolbar from './list/ListToolbar.svelte';
-import type { ListKind, ListMode } from './list/list-mode.svelte.ts';
+import { type Columns, DEFAULT_SHARE } from './list/list-mode.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
+import ReadableBar from './list/ReadableBar.svelte';
 import RowMenu from './list/RowMenu.svelte';
 import type { RowCommands } from './list/row-commands.ts';
 import { type RowTarget, scopeOf } from './list/row-target.ts';
+import SelectionBar from './list/SelectionBar.svelte';
 import TreeList from './list/TreeList.svelte';
 import { keysMessages } from './messages.ts';
-import type { KeyFinder } from './search/key-finder.svelte.ts';
-import SearchPane from './search/SearchPane.svelte';
+import ScanStatus from './search/ScanStatus.svelte';
 
 interface Props {
-  browser: KeyBrowser;
-  tree: KeyTree;
-  mode: ListMode;
-  finder: KeyFinder;
-  reach: Reach;
+  model: KeysModel;
+  cluster: ClusterSummary;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  isStopped: boolean;
-  oncreate: () => void;
-  onbulk: (kind: BulkKind, scope: BulkScope) => void;
-  onexport: (scope: BulkScope) => void;
-  onimport: () => void;
   /** Called when Enter is pressed on the open key. */
   onedit: () => void;
-  /** Searches the names of all keys for a text. */
-  onfindanywhere: (text: string) => void;
+  /** The detail pane, which is shown beside the list while a key is open. */
+  children: Snippet;
 }
 
-const {
-  browser,
-  tree,
-  mode,
-  finder,
-  reach,
-  refusal,
-  isStopped,
-  oncreate,
-  onbulk,
-  onexport,
-  onimport,
-  onedit,
-  onfindanywhere,
-}: Props = $props();
+const { model, cluster, refusal, onedit, children }: Props = $props();
 const app = useApp();
 const w = useMessages(keysMessages);
-const bulkMessages = useMessages(keysBulkMessages);
 const listMessages = useMessages(keysListMessages);
-const pages = $derived(browser.pages);
+const writeText = useMessages(writeMessages);
+const { browser, tree, mode } = $derived(model);
+const { pages, results } = $derived(browser);
+const { scan } = $derived(results);
+
+const NARROW_PX = 480;
 
 let root: HTMLElement | undefined = $state();
+let widthPx = $state(0);
 let toolbar: ListToolbar | undefined = $state();
 let list: FlatList | TreeList | undefined = $state();
-let finding: SearchPane | undefined = $state();
-/** True if the search was closed while the list was loading. The list gets the focus once it renders. */
-let isListAwaited = $state(false);
-/** Set when Enter is pressed in the prefix field. The focus moves to the list once the rows have loaded. */
-let entering = $state.raw<{ text: string; field: Element | null } | null>(null);
+/** Set when the focus is to move from the search box to the list, which it does once the rows have loaded. */
+let entering = $state.raw<{ text: string; field: Element | null; maySearch: boolean } | null>(null);
 let menu = $state.raw<{ target: RowTarget; anchor: Anchor } | null>(null);
 
-/** A range has no folders, so it is always shown flat. */
-const kind = $derived<ListKind>(pages.listed.rangeEnd === undefined ? mode.kind : 'flat');
-const withSize = $derived((pages.row(0)?.valueBytes ?? null) !== null);
+const isOpen = $derived(browser.opened.key !== null);
+/** A range, matches and sorted keys have no folders, so they are always shown flat. */
+const isTree = $derived(
+  mode.kind === 'tree' &&
+    pages.listed.rangeEnd === undefined &&
+    results.order === null &&
+    scan.hits.length === 0,
+);
+/** In a narrow list the keys need the space, and the detail pane shows the numbers of the open key. */
+const isNarrow = $derived(isOpen && widthPx < NARROW_PX);
+const columns = $derived<Columns>({
+  value:
+    !isTree && (mode.columns.value || (results.query.inValues && scan.plan?.inValues === true)),
+  size: !isTree && mode.columns.size && (!isNarrow || results.order?.by === 'size'),
+  modRevision: !isNarrow || results.order?.by === 'modRevision',
+  version: !isTree && !isOpen,
+});
+const template = $derived(
+  [
+    '14px minmax(0, 3fr)',
+    isTree && '72px',
+    columns.value && 'minmax(0, 2fr)',
+    columns.size && '64px',
+    columns.modRevision && '72px',
+    columns.version && '56px',
+  ]
+    .filter(Boolean)
+    .join(' '),
+);
 const isCompacted = $derived(
   pages.problem !== null && asCallError(pages.problem).code === 'Compacted',
 );
@@ -93,71 +96,47 @@ export function focusSearch(): void {
 }
 
 export function focus(): void {
-  if (finding) finding.focusFound();
-  else if (list) list.focus();
+  if (list) list.focus();
   else if (root) focusPart(root);
 }
 
-afterLastRow(() => pages.loaded && pages.count > 0, focusSearch, {
-  isReading: () => !pages.loaded,
+afterLastRow(() => results.count > 0, focusSearch, {
+  isReading: () => results.isAwaited,
   back: focus,
 });
 
-/** Opens or focuses the search. Opening it clears the selection, which would otherwise be hidden. */
-export function find(): void {
-  if (finder.isOpen) finding?.focus();
-  else {
-    browser.clearMarks();
-    finder.isOpen = true;
-  }
-}
-
-function leaveFind(): void {
-  browser.clearMarks();
-  finder.close();
-  isListAwaited = !pages.loaded;
-  void tick().then(() => list?.focus());
-}
-
+// The focus rests on the pane while there is no list, and is lost when the tree and the flat list replace each other.
+let hadList = false;
 $effect(() => {
-  if (!isListAwaited || !list) return;
-  isListAwaited = false;
-  if (isFocusLost()) list.focus();
+  if (list && (document.activeElement === root || (hadList && isFocusLost()))) list.focus();
+  hadList = Boolean(list);
 });
 
-/** Whether the rows for the current prefix are still loading. */
-const isReading = $derived.by(() => {
-  if (finder.isOpen) return finder.isAwaited(pages.listed);
-  if (!pages.loaded) return pages.problem === null;
-  return kind === 'tree' && pages.count > 0 && !tree.shows(pages.prefix);
-});
+/** Whether the rows for the current text are still loading. */
+const isReading = $derived(
+  results.isAwaited || (isTree && results.count > 0 && !tree.shows(pages.prefix)),
+);
 
-/** Moves the focus to the list after the new rows load, so that no key of the previous prefix is opened. */
-function enter(): void {
+/** Moves the focus to the list after the new rows load, so that no key of the previous text is opened. */
+function enter(maySearch: boolean): void {
   browser.flushSearch();
-  entering = { text: browser.prefixText, field: document.activeElement };
+  entering = { text: browser.text, field: document.activeElement, maySearch };
 }
 
 $effect(() => {
-  if (entering === null || isReading) return;
-  const isWanted =
-    entering.text === browser.prefixText && entering.field === document.activeElement;
+  if (entering === null) return;
+  const { text, field, maySearch } = entering;
+  // Enter on a prefix that has keys opens the first one, and does not scan a large cluster.
+  const isScanWanted =
+    maySearch && (results.count === 0 || results.query.inValues || results.order !== null);
+  if (isReading || (isScanWanted && results.isPlanning)) return;
+  const isWanted = text === browser.text && field === document.activeElement;
+  if (isWanted && isScanWanted && ['waiting', 'cancelled', 'failed'].includes(scan.state)) {
+    // The focus stays in the box, where Esc cancels the scan and typing refines it.
+    untrack(() => void results.runScan());
+  } else if (isWanted) untrack(() => list?.enter());
   entering = null;
-  if (isWanted) untrack(() => (finding ?? list)?.enter());
 });
-
-const selectionText = $derived.by(() => {
-  const { folders, marked } = browser;
-  if (folders.count === 0) return w('marked', { count: marked.size });
-  const parts = [listMessages('folders', { n: folders.count })];
-  if (folders.outCount > 0) parts.push(listMessages('leftOut', { n: folders.outCount }));
-  if (marked.size > 0) parts.push(listMessages('keys', { n: marked.size }));
-  return parts.reduce((some, next) => listMessages('markedSome', { some, next }));
-});
-
-function markedCommands(): string {
-  return readsInShell(browser.markedScope, reach)(app.shell) ?? '';
-}
 
 /** Returns the keys that an action on a row applies to: the entire selection if the row is part of it. */
 function scopeAt(target: RowTarget): BulkScope {
@@ -168,8 +147,9 @@ function scopeAt(target: RowTarget): BulkScope {
 
 /** Starts a bulk action. A shortcut has no tooltip, so a toast explains why the action is disabled. */
 function change(action: BulkKind, scope: BulkScope): void {
-  if (refusal === null) onbulk(action, scope);
-  else app.toasts.failed(refusal);
+  if (refusal !== null) app.toasts.failed(refusal);
+  else if (model.offers(action, scope)) model.change(action, scope);
+  else app.toasts.failed(writeText('notAllowed', { user: model.access.user?.name ?? '' }));
 }
 
 const commands: RowCommands = {
@@ -182,108 +162,90 @@ const commands: RowCommands = {
 };
 </script>
 
-<section bind:this={root} class="pane" aria-label={w('listLabel')}>
-  <ListToolbar
-    bind:this={toolbar}
-    {browser}
-    {kind}
-    isFinding={finder.isOpen}
-    {refusal}
-    onenter={enter}
-    onleave={focus}
-    onkind={(next) => mode.setKind(next)}
-    onfind={() => (finder.isOpen ? leaveFind() : find())}
-    onbulk={(action) => onbulk(action, browser.typedScope())}
-    onfile={(action) => (action === 'export' ? onexport(browser.typedScope()) : onimport())}
-  />
-  {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
-    <Notice tone="warn" testid="keys-stale">
-      {isCompacted
-        ? w('compacted', { revision: pages.revision })
-        : w('staleFailed', { error: errorText(pages.problem), revision: pages.revision })}
-      {#snippet action()}
-        <Button size="sm" onclick={() => void (isCompacted ? browser.refresh() : pages.retry())}>
-          {isCompacted ? w('refresh') : w('retry')}
-        </Button>
-      {/snippet}
-    </Notice>
+{#snippet heads()}
+  <ListHeads {mode} {isTree} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
+{/snippet}
+
+<div class="browser" hidden={model.place !== 'list'}>
+  <ListToolbar bind:this={toolbar} {model} {refusal} onenter={enter} onleave={focus} />
+  {#if model.access.readable.length > 0}
+    <ReadableBar {model} />
   {/if}
-  {#if finder.isOpen}
-    <SearchPane
-      bind:this={finding}
-      {finder}
-      {browser}
-      {commands}
-      {onfindanywhere}
-      onclose={leaveFind}
-    />
-  {:else if !pages.loaded || pages.count === 0}
-    <ListEmpty {browser} {reach} {refusal} {isStopped} {oncreate} {onfindanywhere} />
-  {:else}
-    {#snippet heads()}<ListHeads {mode} isTree={kind === 'tree'} {withSize} />{/snippet}
-    {#if kind === 'tree'}
-      <TreeList bind:this={list} {heads} {browser} {tree} separator={mode.separator} {commands} />
-    {:else}
-      <FlatList bind:this={list} {heads} {browser} {withSize} {commands} />
+  <div class="split" class:beside={isOpen} style:--share="{mode.share * 100}%">
+    <section bind:this={root} bind:clientWidth={widthPx} class="pane" style:--key-columns={template} aria-label={w('listLabel')}>
+      {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
+        <Notice tone="warn" testid="keys-stale">
+          {isCompacted
+            ? w('compacted', { revision: pages.revision })
+            : w('staleFailed', { error: errorText(pages.problem), revision: pages.revision })}
+          {#snippet action()}
+            <Button size="sm" onclick={() => void (isCompacted ? browser.refresh() : pages.retry())}>
+              {isCompacted ? w('refresh') : w('retry')}
+            </Button>
+          {/snippet}
+        </Notice>
+      {/if}
+      {#if results.count === 0}
+        <ListEmpty {model} reach={cluster} {refusal} />
+      {:else if isTree}
+        <TreeList bind:this={list} {heads} {browser} {tree} {columns} separator={mode.separator} {commands} />
+      {:else}
+        <FlatList bind:this={list} {heads} {model} {columns} {commands} />
+      {/if}
+      {#if scan.plan !== null}<ScanStatus {results} plan={scan.plan} />{/if}
+      {#if browser.markedCount > 0}<SelectionBar {model} {cluster} {refusal} />{/if}
+    </section>
+    <!-- It stays mounted, because it restores unsaved edits. -->
+    <div class="detail" hidden={!isOpen}>{@render children()}</div>
+    {#if isOpen}
+      <Divider
+        share={mode.share}
+        usual={DEFAULT_SHARE}
+        label={listMessages('divider')}
+        onchange={(share) => mode.setShare(share)}
+      />
     {/if}
-  {/if}
-  {#if browser.markedCount > 0}
-    <div class="foot-bar" data-testid="keys-marked">
-      <span class="med grow ell">
-        {selectionText}
-      </span>
-      <CopyButton text={markedCommands} label={w('copyCommand')} withLabel />
-      <Button
-        size="sm"
-        variant="danger"
-        disabled={refusal !== null}
-        title={refusal ?? ''}
-        onclick={commands.deleteMarked}
-      >{w('deleteMarked')}</Button>
-      <BulkMenuButton
-        label={bulkMessages('open')}
-        size="sm"
-        {refusal}
-        testid="keys-marked-more"
-        onbulk={(action) => onbulk(action, browser.markedScope)}
-        onexport={() => onexport(browser.markedScope)}
-      />
-      <IconButton
-        icon="close"
-        size="sm"
-        label={w('clearMarks')}
-        onclick={() => browser.clearMarks()}
-      />
-    </div>
-  {/if}
-</section>
+  </div>
+</div>
 <RowMenu
   target={menu?.target ?? null}
   anchor={menu?.anchor}
-  {reach}
+  {model}
+  {cluster}
   {refusal}
-  onbulk={commands.change}
-  onexport={(target) => onexport(scopeAt(target))}
+  {scopeAt}
   onclose={() => (menu = null)}
 />
 
 <style>
+  .browser,
   .pane {
     display: flex;
     flex-direction: column;
+    flex: 1;
     min-width: 0;
     min-height: 0;
+  }
+  .pane {
     overflow: hidden;
   }
+  .split,
+  .detail {
+    position: relative;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    flex: 1;
+    min-height: 0;
+  }
+  .beside {
+    grid-template-columns: var(--share) minmax(0, 1fr);
+  }
+  [hidden] {
+    display: none;
+  }
   .pane :global(.key-columns) {
-    grid-template-columns: 14px minmax(0, 1fr) 72px 56px;
+    grid-template-columns: var(--key-columns);
     column-gap: var(--s-3);
     padding: 0 var(--s-4) 0 var(--gutter);
-  }
-  .pane :global(.key-columns.tree) {
-    grid-template-columns: 14px minmax(0, 1fr) 72px 72px;
-  }
-  .pane :global(.key-columns.sized) {
-    grid-template-columns: 14px minmax(0, 1fr) 72px 56px 60px;
   }
 </style>

@@ -1,7 +1,11 @@
 <script lang="ts">
 import { onDestroy, tick, untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
+import { writeMessages } from '../../components/write-messages.ts';
+import { useAccess } from '../../lib/access.svelte.ts';
 import { displayBytes } from '../../lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
 import { acceptFiles } from '../../lib/file-drop.ts';
@@ -10,9 +14,11 @@ import type { ViewProps } from '../../lib/view.ts';
 import KeyPane from './detail/KeyPane.svelte';
 import KeysDialogs from './KeysDialogs.svelte';
 import KeysHead from './KeysHead.svelte';
-import { type KeysActions, useKeysActions } from './keys-actions.ts';
+import { type KeysActions, useKeysActions, WRITE_ACTIONS } from './keys-actions.ts';
 import { KeysModel, type Refusal } from './keys-model.svelte.ts';
 import ListPane from './ListPane.svelte';
+import { MAX_MARKED } from './list/marked-folders.svelte.ts';
+import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
 import OperationsNotice from './operations/OperationsNotice.svelte';
 import OperationsView from './operations/OperationsView.svelte';
@@ -28,19 +34,24 @@ const t = useT();
 const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const trashMessages = useMessages(keysTrashMessages);
+const listMessages = useMessages(keysListMessages);
+const writeText = useMessages(writeMessages);
+const access = useAccess();
 
-const model = untrack(() => new KeysModel(client, () => cluster));
-const { browser, tree, mode, finder } = model;
-const { pages } = browser;
+const model = untrack(() => new KeysModel(client, () => cluster, access));
+const { browser, mode } = model;
+const { pages, opened } = browser;
 const { place, outage } = $derived(model);
 let list: ListPane | undefined = $state();
 let pane: KeyPane | undefined = $state();
 
 const refusal = $derived(textOf(model.refusal));
+const isKeyDenied = $derived(opened.key !== null && !access.canWrite(opened.key));
 
 function textOf(why: Refusal | null): string | null {
   if (why === 'stopped') return w('refuseStopped');
   if (why === 'readOnly') return t('cluster.readOnlyWhy');
+  if (why === 'denied') return writeText('notAllowed', { user: access.user?.name ?? '' });
   if (why === 'noQuorum') return w('refuseNoQuorum');
   if (why === 'noDatabase') return t('cluster.noDatabase');
   if (why === 'unreachable') return t('cluster.unreachableWhy');
@@ -59,23 +70,35 @@ $effect(() => {
   const now = outage;
   untrack(() => model.follow(now));
 });
+$effect(() => {
+  if (access.readable.length > 0) untrack(() => model.land());
+});
+$effect(() => {
+  const { detail } = opened;
+  if (detail !== null) untrack(() => browser.results.scan.renew(detail));
+});
 $effect(() => model.retryLater());
 onDestroy(() => model.dispose());
 
 const actions: KeysActions = {
-  focusSearch: () => list?.focusSearch(),
+  focusSearch: () => {
+    if (place === 'list') return list?.focusSearch();
+    model.leave();
+    // The box can take the focus only after the list is shown again.
+    void tick().then(() => list?.focusSearch());
+  },
   create: () => model.create(),
-  refresh: () => void browser.refresh(),
-  find: () => {
-    if (place !== 'list') leave();
-    list?.find();
+  refresh: () => void model.reload(),
+  star: () => {
+    const isDone = opened.key === null || model.bookmarks.toggleStar(opened.key);
+    if (!isDone) app.toasts.failed(listMessages('starLimit'));
   },
   past: () => (model.past === null ? model.openPast() : leave()),
   trash: () => (place === 'trash' ? leave() : model.openTrash()),
   operations: () => (place === 'operations' ? leave() : model.openOperations()),
   txn: () => (place === 'txn' ? leave() : model.openTxn()),
   kind: () => {
-    mode.setKind(mode.kind === 'flat' ? 'tree' : 'flat');
+    model.setKind(mode.kind === 'flat' ? 'tree' : 'flat');
     // Switching the mode replaces the list component, which loses the focus.
     void tick().then(() => {
       if (isFocusLost()) list?.focus();
@@ -83,8 +106,8 @@ const actions: KeysActions = {
   },
   edit: () => pane?.edit(),
   save: () => void pane?.save(),
-  bulk: () => model.changeMany(),
-  exportKeys: () => model.export(model.listedScope),
+  bulk: () => withScope((scope) => model.change('move', scope)),
+  exportKeys: () => withScope((scope) => model.export(scope)),
   importKeys: () => model.import(),
 };
 const { shortcuts, palette } = useKeysActions(actions);
@@ -99,7 +122,20 @@ const back = {
   run: leave,
 };
 $effect(() => registerAll(app.shortcuts, [...shortcuts, back]));
-$effect(() => app.offer(() => palette));
+const offered = $derived(
+  palette.filter(({ id }) =>
+    id === 'keys.txn'
+      ? can(cluster, 'transactions')
+      : model.isWritable || !WRITE_ACTIONS.includes(id),
+  ),
+);
+$effect(() => app.offer(() => offered));
+
+function withScope(run: (scope: BulkScope) => void): void {
+  const scope = model.currentScope;
+  if (scope !== null) run(scope);
+  else app.toasts.failed(listMessages('scopeUnknown', { max: MAX_MARKED }));
+}
 
 /** Starts an import when a file is dropped on the view. */
 function ondrop(event: DragEvent): void {
@@ -127,7 +163,7 @@ function leave(): void {
   ondragover={acceptFiles}
   {ondrop}
 >
-  <KeysHead {model} {actions} newest={overview?.revision ?? 0} {refusal} />
+  <KeysHead {model} {cluster} {actions} newest={overview?.revision ?? 0} {refusal} />
   {#if outage !== null && pages.loaded}
     <Notice
       tone={outage === 'stopped' ? 'plain' : 'warn'}
@@ -145,7 +181,7 @@ function leave(): void {
     <TrashView
       model={model.trash}
       users={model.browser.users}
-      prefix={displayBytes(pages.prefix)}
+      prefix={displayBytes(browser.results.prefix)}
       reach={cluster}
       {refusal}
       onclose={leave}
@@ -163,54 +199,23 @@ function leave(): void {
       onclose={leave}
     />
   {/if}
-  <div
-    class="split beside"
-    hidden={place !== 'list'}
-    style:--upper={finder.isOpen ? '75%' : undefined}
-  >
-    <ListPane
-      bind:this={list}
-      {browser}
-      {tree}
-      {mode}
-      {finder}
-      reach={cluster}
-      {refusal}
-      isStopped={outage === 'stopped'}
-      oncreate={actions.create}
-      onbulk={(kind, scope) => model.change(kind, scope)}
-      onexport={(scope) => model.export(scope)}
-      onimport={actions.importKeys}
-      onedit={actions.edit}
-      onfindanywhere={(text) => void model.findAnywhere(text)}
-    />
+  <ListPane bind:this={list} {model} {cluster} {refusal} onedit={actions.edit}>
     <KeyPane
       bind:this={pane}
       {browser}
       {client}
       clusterId={cluster.id}
       reach={cluster}
-      {refusal}
-      restoreRefusal={textOf(model.presentRefusal)}
+      isWritable={model.isWritable && !isKeyDenied}
+      refusal={isKeyDenied ? textOf('denied') : refusal}
+      restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
       ondelete={(row) => model.delete(row)}
       onback={() => list?.focus()}
       onrestore={(detail, view) => model.restore(detail, view)}
     />
-  </div>
+  </ListPane>
 </div>
 
 {#if model.dialog !== null}
   <KeysDialogs {model} dialog={model.dialog} {cluster} onfocus={() => list?.focus()} />
 {/if}
-
-<style>
-  .split[hidden] {
-    display: none;
-  }
-  .split {
-    display: grid;
-    grid-template-columns: minmax(420px, 41%) minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
-</style>

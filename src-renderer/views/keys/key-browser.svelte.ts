@@ -1,30 +1,43 @@
 import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
+import type { KeyOrder } from '../../../src-main/contract/keys/search.ts';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
-import { asCallError, type ContractClient } from '../../api/client.ts';
+import type { ContractClient } from '../../api/client.ts';
 import { equalBytes, toHex } from '../../lib/bytes.ts';
 import { Editor } from './detail/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
-import { KeyPages } from './key-pages.svelte.ts';
-import { oneKey, parseListed } from './list/listed.ts';
-import { isWithin, MarkedFolders } from './list/marked-folders.svelte.ts';
-import { scopeOfListed } from './list/row-target.ts';
+import type { KeyPages } from './key-pages.svelte.ts';
+import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';
+import type { Listed } from './list/listed.ts';
+import { isWithin, MAX_MARKED, MarkedFolders } from './list/marked-folders.svelte.ts';
+import { KeyResults } from './search/key-results.svelte.ts';
+import { parseQuery, type QueryOptions } from './search/query.ts';
 
-/** The debounce delay before a typed prefix is listed. */
-export const SEARCH_DELAY_MS = 150;
+/** The debounce delay before the typed text is listed. */
+export const SEARCH_DELAY_MS = 100;
 /** The debounce delay before the key under the cursor is read, so that fast scrolling sends no requests. */
 export const OPEN_DELAY_MS = 70;
-/** The maximum number of selected keys, which is the limit of one delete call. */
-export const MAX_MARKED = 1_000;
 
-/** The state of the key browser: the prefix, its keys, the cursor, the open key and the selection (`marked`). */
+interface BrowserHost {
+  /** Returns the ranges that a restricted user can read, and nothing for other users. */
+  readable?: () => readonly Listed[];
+  separator?: () => string;
+  /** Called for a key that the user chose, but not for one that the cursor only passed. */
+  onchosen?: (key: Uint8Array) => void;
+}
+
+/** The state of the key browser: the search box, its rows, the cursor, the open key and the selection (`marked`). */
 export class KeyBrowser {
+  readonly results: KeyResults;
   readonly pages: KeyPages;
   readonly opened: OpenKey;
   readonly editor: Editor;
   /** Reads the users and roles, to suggest readable ranges after a permission error. */
   readonly users: () => Promise<UserTable>;
-  prefixText = $state('');
+  text = $state('');
+  options = $state.raw<QueryOptions>({ isRegex: false, inValues: false });
+  /** True during the debounce delay, when the rows still belong to the previous text. */
+  isTyping = $state(false);
   /** The past revision being shown, or null for the latest. */
   past = $state<number | null>(null);
   /** The row with the keyboard cursor, or -1. */
@@ -37,6 +50,7 @@ export class KeyBrowser {
   /** The revision of the last write made from this view. */
   savedRevision = $state(0);
 
+  readonly #host: BrowserHost;
   #searchTimer: ReturnType<typeof setTimeout> | undefined;
   /** Undefined when no key is waiting to be opened. */
   #openTimer: ReturnType<typeof setTimeout> | undefined;
@@ -47,53 +61,68 @@ export class KeyBrowser {
   /** Whether to open the row under the cursor as soon as it has loaded. */
   #wantsOpen = false;
 
-  constructor(client: ContractClient, clusterId: string) {
-    this.pages = new KeyPages(client, clusterId);
+  constructor(client: ContractClient, clusterId: string, host: BrowserHost = {}) {
+    this.#host = host;
+    this.results = new KeyResults(client, clusterId, host.readable ?? (() => []));
+    this.pages = this.results.pages;
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
     this.editor = new Editor(client, clusterId, (key, revision) => this.wrote(revision, key));
   }
 
-  /** Lists a prefix immediately, for example when the view opens. */
-  async start(prefixText: string): Promise<void> {
-    this.prefixText = prefixText;
-    await this.#search();
+  /** Shows the keys for a text immediately. With `isRequested`, even a large cluster is scanned. */
+  async start(text: string, isRequested = false): Promise<void> {
+    this.text = text;
+    await this.#search(isRequested);
   }
 
-  /** Sets the typed prefix and lists it after the debounce delay. */
+  /** Sets the typed text, and shows its keys after the debounce delay. */
   type(text: string): void {
-    if (text === this.prefixText) return;
-    this.prefixText = text;
+    if (text === this.text) return;
+    this.text = text;
+    this.isTyping = true;
+    this.results.abandon();
+    this.clearMarks();
     clearTimeout(this.#searchTimer);
     this.#searchTimer = setTimeout(() => this.flushSearch(), SEARCH_DELAY_MS);
   }
 
-  /** Runs the pending listing now instead of after the debounce delay. */
+  /** Applies the typed text now instead of after the debounce delay. */
   flushSearch(): void {
-    if (this.#searchTimer === undefined) return;
-    clearTimeout(this.#searchTimer);
-    this.#searchTimer = undefined;
-    void this.#search();
+    if (this.isTyping) void this.#search(false);
   }
 
-  /** Returns the scope of the prefix field. It applies a pending edit first, so that no action uses the former prefix. */
-  typedScope(): BulkScope {
+  /** Changes the search options, and searches again. */
+  setOptions(options: Partial<QueryOptions>): void {
+    this.options = { ...this.options, ...options };
+    void this.#search(true);
+  }
+
+  async sort(order: KeyOrder | null): Promise<void> {
     this.flushSearch();
-    return scopeOfListed(this.pages.listed);
+    this.cursor = -1;
+    await this.results.sort(order);
+  }
+
+  /** Returns the results for the text in the box. It applies a pending edit first, so that no action uses the old text. */
+  typed(): KeyResults {
+    this.flushSearch();
+    return this.results;
   }
 
   /** Moves the cursor to a row and opens its key, debounced unless `openNow` is set. */
   moveTo(index: number, openNow = false): void {
-    const last = this.pages.count - 1;
+    const last = this.results.count - 1;
     if (last < 0) return;
     this.cursor = Math.max(0, Math.min(last, index));
     this.jumpedTo = null;
     if (this.pages.isCounting && index >= last) this.#goToLastOnceCounted();
     // Capture the row now, because the list may change before the timer fires.
-    const row = this.pages.row(this.cursor);
+    const row = this.results.row(this.cursor);
     this.#wantsOpen = row === undefined;
     const open = () => (row === undefined ? this.openCursor() : this.#openRow(row));
     if (openNow) {
+      if (row !== undefined) this.#host.onchosen?.(row.key);
       clearTimeout(this.#openTimer);
       open();
     } else this.#openAfterPause(open);
@@ -110,7 +139,7 @@ export class KeyBrowser {
     const { cursor } = this;
     void this.pages.counted.then(() => {
       if (this.cursor !== cursor || this.pages.isCounting) return;
-      this.moveTo(this.pages.count - 1);
+      this.moveTo(this.results.count - 1);
       this.jumpedTo = this.cursor;
     });
   }
@@ -123,7 +152,7 @@ export class KeyBrowser {
   /** Opens the key under the cursor, now or as soon as its row has loaded. */
   openCursor(): void {
     this.#openTimer = undefined;
-    const row = this.pages.row(this.cursor);
+    const row = this.results.row(this.cursor);
     this.#wantsOpen = row === undefined;
     if (row !== undefined) this.#openRow(row);
   }
@@ -139,25 +168,37 @@ export class KeyBrowser {
   /** Opens a key after the debounce delay. */
   openSoon(key: Uint8Array): void {
     this.#wantsOpen = false;
-    this.#openAfterPause(() => this.openKey(key));
+    this.#openAfterPause(() => this.#show(key));
   }
 
   /** Opens a key that need not be in the list, such as a newly created key. */
   openKey(key: Uint8Array): void {
+    this.#host.onchosen?.(key);
+    this.#show(key);
+  }
+
+  closeKey(): void {
     clearTimeout(this.#openTimer);
     this.#openTimer = undefined;
     this.#wantsOpen = false;
-    this.cursor = this.pages.indexOf((other) => equalBytes(other, key));
+    this.opened.close();
+  }
+
+  #show(key: Uint8Array): void {
+    clearTimeout(this.#openTimer);
+    this.#openTimer = undefined;
+    this.#wantsOpen = false;
+    this.cursor = this.#indexOf(key);
     void this.opened.open(key);
   }
 
-  /** Reloads the list and the open key. */
-  async refresh(): Promise<void> {
+  /** Reloads the list and the open key. A large scan is repeated only with `isRequested`. */
+  async refresh(isRequested = false): Promise<void> {
     const reading = this.opened.reload();
-    await this.pages.refresh();
+    await this.results.refresh(isRequested);
     const { key } = this.opened;
     if (key !== null) {
-      this.cursor = this.pages.indexOf((other) => equalBytes(other, key));
+      this.cursor = this.#indexOf(key);
     }
     await reading;
   }
@@ -168,14 +209,17 @@ export class KeyBrowser {
     this.pages.pinned = revision;
     this.opened.pinned = revision;
     this.clearMarks();
-    await this.refresh();
+    // Matches from another revision must not stay.
+    const { scan } = this.results;
+    scan.forget(() => true);
+    await this.refresh(true);
   }
 
   /** Refreshes after a write made from this view. */
   wrote(revision: number, key?: Uint8Array): void {
     this.savedRevision = Math.max(this.savedRevision, revision);
     if (key !== undefined && this.opened.key !== null && !equalBytes(this.opened.key, key)) {
-      void this.pages.refresh();
+      void this.results.refresh(false);
     } else {
       void this.refresh();
     }
@@ -187,10 +231,11 @@ export class KeyBrowser {
     this.clearMarks();
     const { key } = this.opened;
     const place = this.cursor;
+    this.results.scan.forget(keys);
     if (key === null || !keys(key)) return this.refresh();
     this.opened.close();
     await this.pages.refresh();
-    if (place >= 0 && this.pages.count > 0) this.moveTo(place, true);
+    if (place >= 0 && this.results.count > 0) this.moveTo(place, true);
     else this.cursor = -1;
   }
 
@@ -199,7 +244,7 @@ export class KeyBrowser {
     const { detail } = this.opened;
     if (detail !== null && equalBytes(detail.key, key)) return detail;
     const marked = this.marked.get(toHex(key));
-    return marked ?? this.pages.row(this.pages.indexOf((other) => equalBytes(other, key)));
+    return marked ?? this.results.row(this.#indexOf(key));
   }
 
   isMarked(row: KeyRow): boolean {
@@ -245,7 +290,7 @@ export class KeyBrowser {
 
   /** Toggles the selection of a row if it has loaded. Returns false at the selection limit. */
   toggleMark(index: number): boolean {
-    const row = this.pages.row(index);
+    const row = this.results.row(index);
     return row === undefined || this.toggleRow(row);
   }
 
@@ -289,11 +334,13 @@ export class KeyBrowser {
   dispose(): void {
     clearTimeout(this.#searchTimer);
     clearTimeout(this.#openTimer);
-    this.pages.dispose();
+    this.results.dispose();
     this.opened.close();
   }
 
-  async #search(): Promise<void> {
+  async #search(isRequested: boolean): Promise<void> {
+    clearTimeout(this.#searchTimer);
+    this.isTyping = false;
     // Open a row that was clicked during the debounce delay, even though the rows are about to be replaced.
     if (this.#openTimer !== undefined) {
       clearTimeout(this.#openTimer);
@@ -303,26 +350,22 @@ export class KeyBrowser {
     this.cursor = -1;
     // Clear the selection, so that the user cannot delete keys that are no longer visible.
     this.clearMarks();
-    let listed = parseListed(this.prefixText);
-    await this.pages.open(listed);
-    const { problem } = this.pages;
-    const isDenied = problem !== null && asCallError(problem).code === 'PermissionDenied';
-    const isPrefix = listed.prefix.length > 0 && listed.rangeEnd === undefined;
-    if (this.pages.listed === listed && isDenied && isPrefix) {
-      // A user with permission for only this exact key cannot list it as a prefix.
-      listed = oneKey(listed.prefix);
-      await this.pages.open(listed);
-    }
-    const { key } = this.opened;
-    const isMoving = this.#wantsOpen || this.#openTimer !== undefined;
-    const isSame = this.pages.listed === listed;
-    if (isSame && this.cursor >= 0 && !isMoving && key !== null) this.#follow(key);
+    const query = parseQuery(
+      this.text,
+      this.options,
+      this.#host.separator?.() ?? DEFAULT_SEPARATOR,
+    );
+    await this.results.show(query, isRequested && !query.isFolder);
+  }
+
+  #indexOf(key: Uint8Array): number {
+    return this.results.indexOf((other) => equalBytes(other, key));
   }
 
   /** Moves the cursor to a key that was chosen in the previous listing and may be in a different row now. */
   #follow(key: Uint8Array): void {
-    const at = this.pages.row(this.cursor);
+    const at = this.results.row(this.cursor);
     if (at !== undefined && equalBytes(at.key, key)) return;
-    this.cursor = this.pages.indexOf((other) => equalBytes(other, key));
+    this.cursor = this.#indexOf(key);
   }
 }

@@ -2,7 +2,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
 import { ContractCallError } from '../../api/client.ts';
 import { FakeClient } from '../../testing/fake-client.ts';
-import { KeyBrowser, MAX_MARKED, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
+import { KeyBrowser, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
+import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const plain = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -14,8 +15,6 @@ class Bench {
   reads: string[] = [];
   /** Resolves a deferred count. If undefined, the count comes with the first page. */
   count: Promise<number> | undefined;
-  /** The index of the first listed key. */
-  from = 0;
   /** Listings wait for this promise. */
   answered = Promise.resolve();
   readonly browser: KeyBrowser;
@@ -26,7 +25,7 @@ class Bench {
     fake.answer('keys.list', async ({ prefix, limit, after, skip = 0 }) => {
       if (after === undefined) this.searches.push(plain(prefix));
       await this.answered;
-      const first = after === undefined ? this.from + skip : Number(plain(after).slice(1)) + 1;
+      const first = after === undefined ? skip : Number(plain(after).slice(1)) + 1;
       const end = Math.min(this.size, first + limit);
       const rows = Array.from({ length: end - first }, (_, i) => this.row(first + i));
       const next = end < this.size ? (rows.at(-1)?.key ?? null) : null;
@@ -92,33 +91,17 @@ test('a row that is clicked in the pause after typing is opened, although the li
   expect(bench.reads).toEqual(['k17']);
 });
 
-test.each([
-  ['at once', true],
-  ['after a pause', false],
-])(
-  'a row that is clicked while another list is read is opened %s, and followed to its place there',
-  async (_when, openNow) => {
-    const bench = new Bench();
-    const { browser } = bench;
-    await browser.start('');
-    browser.type('k1');
-    let answer = () => {};
-    bench.answered = new Promise((resolve) => {
-      answer = resolve;
-    });
-    await bench.pause();
-    expect(browser.pages.loaded).toBe(false);
-    // The visible rows stay clickable.
-    expect(browser.pages.row(17)).toEqual(bench.row(17));
-    bench.from = 10;
-    browser.moveTo(17, openNow);
-    answer();
-    await bench.settled();
-    expect(browser.pages.row(0)).toEqual(bench.row(10));
-    await bench.pause();
-    expect([bench.reads, browser.cursor]).toEqual([['k17'], 7]);
-  },
-);
+test('the rows of the previous text cannot be opened while the new ones load', async () => {
+  const bench = new Bench();
+  const { browser } = bench;
+  await browser.start('');
+  bench.answered = new Promise(() => {});
+  browser.type('k1');
+  await bench.pause();
+  browser.moveTo(17, true);
+  await bench.pause();
+  expect([browser.results.count, bench.reads, browser.cursor]).toEqual([0, [], -1]);
+});
 
 test('moving reads only the row it stops at, and stays within the list', async () => {
   const bench = new Bench();

@@ -5,7 +5,6 @@ import { keysListMessages } from './list/messages.ts';
 import { keysMessages } from './messages.ts';
 import { keysOperationsMessages } from './operations/messages.ts';
 import { keysPastMessages } from './past/messages.ts';
-import { keysSearchMessages } from './search/messages.ts';
 import { keysTransferMessages } from './transfer/messages.ts';
 import { keysTrashMessages } from './trash/messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
@@ -15,7 +14,7 @@ export interface KeysActions {
   focusSearch(): void;
   create(): void;
   refresh(): void;
-  find(): void;
+  star(): void;
   past(): void;
   trash(): void;
   operations(): void;
@@ -27,6 +26,14 @@ export interface KeysActions {
   exportKeys(): void;
   importKeys(): void;
 }
+
+/** The palette items that change keys. */
+export const WRITE_ACTIONS: readonly string[] = [
+  'keys.create',
+  'keys.bulk',
+  'keys.import',
+  'keys.operations',
+];
 
 /** An entry becomes a shortcut if it has `keys`, and a palette item if it has an `id`. */
 type ActionEntry = Pick<PaletteAction, 'label' | 'run' | 'icon' | 'keys'> & { id?: string };
@@ -41,18 +48,25 @@ export function useKeysActions(actions: KeysActions): {
   const listMessages = useMessages(keysListMessages);
   const operationsMessages = useMessages(keysOperationsMessages);
   const pastMessages = useMessages(keysPastMessages);
-  const searchMessages = useMessages(keysSearchMessages);
   const transferMessages = useMessages(keysTransferMessages);
   const trashMessages = useMessages(keysTrashMessages);
   const txnMessages = useMessages(keysTxnMessages);
-  const { create, refresh, bulk, find, past, trash, exportKeys, importKeys, txn, kind } = actions;
+  const { create, refresh, bulk, focusSearch, past, trash, exportKeys, importKeys, txn, kind } =
+    actions;
   const { operations } = actions;
   const entries: ActionEntry[] = [
-    { keys: '/', label: () => w('searchLabel'), run: actions.focusSearch },
+    { keys: '/', label: () => w('searchLabel'), run: focusSearch },
     { keys: 'n', id: 'create', icon: 'plus', label: () => w('newKey'), run: create },
     { keys: 'r', id: 'refresh', icon: 'refresh', label: () => w('refresh'), run: refresh },
     { id: 'bulk', icon: 'more', label: () => bulkMessages('open'), run: bulk },
-    { keys: 'f', id: 'find', icon: 'filter', label: () => searchMessages('open'), run: find },
+    { keys: 'f', id: 'find', icon: 'search', label: () => w('searchLabel'), run: focusSearch },
+    {
+      keys: 's',
+      id: 'star',
+      icon: 'star',
+      label: () => listMessages('toggleStar'),
+      run: actions.star,
+    },
     { keys: 'p', id: 'past', icon: 'history', label: () => pastMessages('open'), run: past },
     { keys: 'b', id: 'trash', icon: 'trash', label: () => trashMessages('open'), run: trash },
     {

@@ -1,6 +1,9 @@
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import type { KeyDetail, KeyRow } from '../../../src-main/contract/keys/rows.ts';
 import { asCallError, type ContractClient } from '../../api/client.ts';
+import { UserAccess } from '../../lib/access.svelte.ts';
+import { spansWith } from '../../lib/access.ts';
 import { displayBytes, typedBytes } from '../../lib/bytes.ts';
 import type { ViewParams, ViewProps } from '../../lib/view.ts';
 import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';
@@ -10,13 +13,14 @@ import { DeletePlan } from './delete-plan.svelte.ts';
 import type { ViewKind } from './detail/content.ts';
 import { browserStorage } from './detail/preferences.svelte.ts';
 import { KeyBrowser } from './key-browser.svelte.ts';
+import { KeyBookmarks } from './list/key-bookmarks.svelte.ts';
+import { KeyPreviews } from './list/key-previews.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
-import { ListMode } from './list/list-mode.svelte.ts';
-import { isEveryKey } from './list/listed.ts';
+import { type ListKind, ListMode } from './list/list-mode.svelte.ts';
+import { END_OF_KEYS, type Listed } from './list/listed.ts';
 import { OperationsModel } from './operations/operations-model.svelte.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
-import { KeyFinder } from './search/key-finder.svelte.ts';
 import { ExportRun } from './transfer/export-run.svelte.ts';
 import { ImportRun } from './transfer/import-run.svelte.ts';
 import { TrashModel } from './trash/trash-model.svelte.ts';
@@ -40,13 +44,22 @@ function isTransient(error: unknown): boolean {
 }
 
 /** The reasons that writes can be disabled. */
-export type Refusal = 'stopped' | 'readOnly' | 'noQuorum' | 'noDatabase' | 'unreachable' | 'past';
+export type Refusal =
+  | 'stopped'
+  | 'readOnly'
+  | 'noQuorum'
+  | 'noDatabase'
+  | 'unreachable'
+  | 'denied'
+  | 'past';
 
 /** The state of the Keys view for one cluster: the browser, the other panels and the open dialog. */
 export class KeysModel {
   readonly browser: KeyBrowser;
   readonly tree: KeyTree;
-  readonly finder: KeyFinder;
+  readonly bookmarks: KeyBookmarks;
+  readonly previews: KeyPreviews;
+  readonly access: UserAccess;
   readonly mode: ListMode;
   readonly operations: OperationsModel;
   readonly txnDraft = new TxnDraft();
@@ -64,13 +77,23 @@ export class KeysModel {
   /** The value from the previous call to `follow`. */
   #outage: KeysModel['outage'] | undefined;
 
-  constructor(client: ContractClient, cluster: () => ViewProps['cluster']) {
+  constructor(
+    client: ContractClient,
+    cluster: () => ViewProps['cluster'],
+    access = new UserAccess(),
+  ) {
     const { id } = cluster();
     this.#source = [client, id];
     this.#cluster = cluster;
-    this.browser = new KeyBrowser(client, id);
+    this.access = access;
+    this.bookmarks = new KeyBookmarks(browserStorage(), id);
+    this.previews = new KeyPreviews(client, id);
+    this.browser = new KeyBrowser(client, id, {
+      readable: () => this.#readableRanges(),
+      separator: () => this.mode.separator,
+      onchosen: (key) => this.bookmarks.visit(key),
+    });
     this.tree = new KeyTree(client, id);
-    this.finder = new KeyFinder(client, id);
     this.mode = new ListMode(browserStorage(), id);
     this.operations = new OperationsModel(client, id, () => void this.reload());
     this.recentTxns = new RecentTxns(browserStorage(), id);
@@ -88,7 +111,8 @@ export class KeysModel {
   readonly presentRefusal: Refusal | null = $derived.by(() => {
     const { health, readOnly } = this.#cluster();
     if (health === 'stopped') return 'stopped';
-    if (readOnly) return 'readOnly';
+    if (readOnly || !can(this.#cluster(), 'write')) return 'readOnly';
+    if (!this.access.canWriteSome()) return 'denied';
     const isLost = health === 'noQuorum' || health === 'noDatabase' || health === 'unreachable';
     return isLost ? health : null;
   });
@@ -97,35 +121,79 @@ export class KeysModel {
     this.browser.past === null ? this.presentRefusal : 'past',
   );
 
+  /** Whether write controls are shown. They are absent for a snapshot, and for a user who can write no key. */
+  readonly isWritable: boolean = $derived.by(
+    () => can(this.#cluster(), 'write') && this.access.canWriteSome(),
+  );
+
+  /** False for a snapshot. */
+  readonly isLive: boolean = $derived.by(() => can(this.#cluster(), 'live'));
+
+  /** Switches between the list and the tree, which is always in key order. */
+  setKind(kind: ListKind): void {
+    this.mode.setKind(kind);
+    if (kind === 'tree' && this.browser.results.order !== null) void this.browser.sort(null);
+  }
+
+  /** Returns whether a bulk action is offered, which it is unless it must fail. A copy only reads its scope. */
+  offers(kind: BulkKind, scope: BulkScope | null): boolean {
+    const { access } = this;
+    if (!this.isWritable) return false;
+    if (kind === 'copy' || scope === null) return true;
+    const keys = scope.kind === 'prefix' ? [] : scope.keys;
+    const ranges = scope.kind === 'keys' ? [] : scope.kind === 'prefix' ? [scope] : scope.ranges;
+    return (
+      keys.every((key) => access.canWrite(key)) &&
+      ranges.every(({ prefix, rangeEnd }) => rangeEnd !== undefined || access.canWriteSome(prefix))
+    );
+  }
+
   /** Applies route parameters: lists a prefix, opens a key, creates a key on a lease, or starts a search. */
   async go({ prefix, key, lease, find }: ViewParams): Promise<void> {
     const { browser } = this;
-    if (find !== undefined) {
-      await this.findAnywhere(find);
-      return;
+    const text = find ?? prefix;
+    if (text !== undefined || key !== undefined) this.place = 'list';
+    if (text !== undefined) {
+      browser.options = { isRegex: false, inValues: false };
+      browser.results.order = null;
     }
-    if (prefix !== undefined || !browser.pages.loaded) await browser.start(prefix ?? '');
+    if (text !== undefined || !browser.pages.loaded) {
+      await browser.start(text ?? this.#landing, find !== undefined);
+    }
     if (key !== undefined) browser.openKey(typedBytes(key));
     if (lease !== undefined) this.create(lease);
   }
 
-  /** Searches the names of all keys for a text, regardless of the listed prefix. */
-  async findAnywhere(text: string): Promise<void> {
-    const { browser, finder } = this;
-    this.place = 'list';
-    browser.clearMarks();
-    Object.assign(finder, { text, mode: 'contains', isOpen: true });
-    const isListed = browser.pages.loaded && isEveryKey(browser.pages.listed);
-    const listing = isListed ? undefined : browser.start('');
-    finder.run(browser.pages.listed, browser.past);
-    await listing;
+  /** Shows a restricted user the keys that they can read, once their permissions are known. */
+  land(): void {
+    const { browser } = this;
+    if (this.#landing !== '' && !browser.pages.loaded) {
+      void browser.start(browser.text || this.#landing);
+    }
   }
 
-  /** Reloads the list and repeats the search after a bulk change. */
+  get #landing(): string {
+    const [first] = this.access.readable;
+    return first === undefined ? '' : displayBytes(first.key);
+  }
+
+  /** Returns the prefix itself, or another one if the user can create no key under it. */
+  #writablePrefix(prefix: Uint8Array): Uint8Array {
+    const { access } = this;
+    if (access.canWriteSome(prefix)) return prefix;
+    return access.readable.find(({ key }) => access.canWriteSome(key))?.key ?? new Uint8Array();
+  }
+
+  #readableRanges(): Listed[] {
+    const { readable, user } = this.access;
+    const spans = readable.length === 0 ? [] : spansWith(user?.permissions ?? [], 'read');
+    return spans.map(({ start, end }) => ({ prefix: start, rangeEnd: end ?? END_OF_KEYS }));
+  }
+
+  /** Reloads the list and repeats its search, as after a bulk change. */
   async reload(): Promise<void> {
-    const { browser, finder } = this;
-    if (finder.ran !== null) finder.run(browser.pages.listed, browser.past);
-    await browser.refresh();
+    this.previews.clear();
+    await this.browser.refresh(true);
   }
 
   /** Reloads when the cluster recovers, or when an empty view can at least get stale data from one member. */
@@ -151,14 +219,14 @@ export class KeysModel {
     if (this.refusal !== null) return;
     // Reuse the form if the dialog was closed with unsaved input.
     if (this.#newKey?.isUnfinished !== true) {
-      const prefix = displayBytes(this.browser.pages.prefix);
+      const prefix = displayBytes(this.#writablePrefix(this.browser.typed().prefix));
       this.#newKey = new CreateForm(...this.#source, prefix, lease);
     } else if (lease !== undefined) this.#newKey.lease = lease;
     this.dialog = { kind: 'create', form: this.#newKey };
   }
 
   delete(row: KeyRow): void {
-    if (this.refusal !== null) return;
+    if (this.refusal !== null || !this.access.canWrite(row.key)) return;
     this.dialog = { kind: 'delete', plan: new DeletePlan(...this.#source, row) };
   }
 
@@ -168,7 +236,7 @@ export class KeysModel {
     const [only, ...others] = scope.kind === 'keys' ? scope.keys : [];
     const isOne = only !== undefined && others.length === 0;
     if (kind === 'delete' && isOne) {
-      const row = this.browser.rowOf(only) ?? this.finder.rowOf(only);
+      const row = this.browser.rowOf(only);
       if (row !== undefined) {
         this.delete(row);
         return;
@@ -179,10 +247,10 @@ export class KeysModel {
     this.dialog = { kind: 'bulk', model: new BulkModel(...this.#source, { scope, kind, from }) };
   }
 
-  /** Opens the bulk dialog for the selection, or for all listed keys if nothing is selected. */
-  changeMany(): void {
+  /** The selection or, without one, the keys of the search box. Null if those are not a definite set. */
+  get currentScope(): BulkScope | null {
     const { browser } = this;
-    this.change('move', browser.markedCount > 0 ? browser.markedScope : this.listedScope);
+    return browser.markedCount > 0 ? browser.markedScope : browser.typed().scope;
   }
 
   /** Opens the dialog that restores a past value, with the diff formatted as `view`. */
@@ -203,12 +271,9 @@ export class KeysModel {
     if (file !== undefined) void run.take(file);
   }
 
-  get listedScope(): BulkScope {
-    return this.browser.typedScope();
-  }
-
   /** Opens the transaction builder. An empty draft is prefilled with the open key. */
   openTxn(): void {
+    if (!can(this.#cluster(), 'transactions')) return;
     this.#leavePast();
     this.place = 'txn';
     if (!this.txnDraft.isEmpty) return;
@@ -232,11 +297,11 @@ export class KeysModel {
 
   /** Opens the revision picker at the revision of the current listing. */
   openPast(): void {
-    const { pages } = this.browser;
+    const { pages, results } = this.browser;
     if (!pages.loaded || pages.revision === 0) return;
     this.place = 'list';
     const showRevision = (revision: number) => void this.browser.showRevision(revision);
-    this.past = new PastModel(...this.#source, () => pages.prefix, showRevision);
+    this.past = new PastModel(...this.#source, () => results.prefix, showRevision);
     void this.past.begin(pages.revision);
     showRevision(pages.revision);
   }
@@ -251,7 +316,7 @@ export class KeysModel {
   dispose(): void {
     this.browser.dispose();
     this.tree.dispose();
-    this.finder.dispose();
+    this.previews.dispose();
     this.operations.dispose();
   }
 

@@ -45,10 +45,7 @@ test('a bulk action uses the prefix that was just typed, not the one still liste
   const { model } = setup();
   await model.go({});
   model.browser.type('/old/');
-  model.changeMany();
-  expect(model.dialog).toMatchObject({
-    model: { from: '/old/', scope: { kind: 'prefix', prefix: utf8Encode('/old/') } },
-  });
+  expect(model.currentScope).toEqual({ kind: 'prefix', prefix: utf8Encode('/old/') });
 });
 
 test.each([
@@ -63,9 +60,10 @@ test.each([
   expect([model.outage, model.refusal]).toEqual(told);
   model.create();
   model.import();
-  model.changeMany();
+  const scope = { kind: 'prefix', prefix: utf8Encode('') } as const;
+  model.change('move', scope);
   expect(model.dialog === null).toBe(told[1] !== null);
-  model.export(model.listedScope);
+  model.export(scope);
   expect(model.dialog?.kind).toBe('export');
 });
 

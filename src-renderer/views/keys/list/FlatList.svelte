@@ -1,41 +1,55 @@
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
-import { equalBytes } from '../../../lib/bytes.ts';
+import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
-import type { KeyBrowser } from '../key-browser.svelte.ts';
+import type { Span } from '../../../lib/key-parts.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
+import { matchSpans, wordSpans } from '../search/query.ts';
 import KeyRowCells from './KeyRowCells.svelte';
+import type { Columns } from './list-mode.svelte.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { onRowKey, type RowCommands, targetOf } from './row-commands.ts';
 import { sameEventFlag } from './same-event-flag.ts';
 
 interface Props {
   heads: Snippet;
-  browser: KeyBrowser;
-  withSize: boolean;
+  model: KeysModel;
+  columns: Columns;
   commands: RowCommands;
 }
 
-const { heads, browser, withSize, commands }: Props = $props();
+const { heads, model, columns, commands }: Props = $props();
 const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
-const { pages, opened, editor } = $derived(browser);
+const { browser, bookmarks, previews } = $derived(model);
+const { results, opened, editor } = $derived(browser);
 
 let list: VirtualList | undefined = $state();
 /** A click fires both `onactive` and `onopen`, whereas Enter fires only `onopen`. */
 const click = sameEventFlag();
 
+let visible = $state.raw({ from: 0, to: 0 });
+
+/** The text that the rows need not repeat. The typed prefix stays if it is what tells its keys from other matches. */
+const omitted = $derived.by(() => {
+  const { folder, query, scan } = results;
+  if (folder !== '') return folder;
+  const hasOthers = scan.hits.length > 0 && scan.plan?.terms.length !== 0;
+  return hasOthers || query.listed.rangeEnd !== undefined ? '' : displayBytes(query.listed.prefix);
+});
+
 const selected = $derived.by(() => {
   const { key } = opened;
   if (key === null) return -1;
-  const row = pages.row(browser.cursor);
+  const row = results.row(browser.cursor);
   return row !== undefined && equalBytes(row.key, key) ? browser.cursor : -1;
 });
 
 // Open a row when it arrives, if the cursor reached it while it was loading.
 $effect(() => {
-  if (pages.row(browser.cursor) !== undefined) untrack(() => browser.rowsArrived());
+  if (results.row(browser.cursor) !== undefined) untrack(() => browser.rowsArrived());
 });
 
 // The list scrolls automatically only for its own key presses.
@@ -44,11 +58,38 @@ $effect(() => {
   if (jumpedTo !== null) untrack(() => list?.reveal(jumpedTo));
 });
 
+$effect(() => {
+  if (!columns.value && !columns.size) return;
+  const { from, to } = visible;
+  const rows = Array.from({ length: to - from }, (_, i) => results.row(from + i));
+  previews.load(
+    rows.filter((row) => row !== undefined),
+    browser.past,
+  );
+});
+
+function textAt(index: number): string | undefined {
+  const row = results.row(index);
+  return row === undefined ? undefined : displayBytes(row.key);
+}
+
+function marksAt(index: number, shown: string): Span[] {
+  const { plan } = results.scan;
+  if (plan === null || results.scan.hits.length === 0) return [];
+  if (plan.isRegex) return matchSpans(shown, results.hit(index)?.inKey ?? null);
+  return wordSpans(shown, plan.terms, results.folder.length);
+}
+
+function onrange(from: number, to: number): void {
+  if (from !== visible.from || to !== visible.to) visible = { from, to };
+  if (from < results.listedCount) browser.pages.show(from, Math.min(to, results.listedCount) - 1);
+}
+
 export function focus(): void {
   list?.focus();
 }
 
-/** Moves the focus from the prefix field to the cursor row, or to the first row. */
+/** Moves the focus from the search box to the cursor row, or to the first row. */
 export function enter(): void {
   focus();
   browser.moveTo(Math.max(0, browser.cursor), true);
@@ -62,7 +103,7 @@ function markRange(from: number, to: number, isNew: boolean): void {
   browser.cursor = to;
   const [first, last] = [Math.min(from, to), Math.max(from, to)];
   const rows = function* () {
-    for (let index = first; index <= last; index++) yield pages.row(index);
+    for (let index = first; index <= last; index++) yield results.row(index);
   };
   if (!browser.markRange(rows(), isNew)) notifyLimit('keys');
 }
@@ -75,7 +116,7 @@ function onopen(index: number): void {
 
 function onkey(event: KeyboardEvent, index: number): void {
   // A newly created key may not be in the list.
-  onRowKey(event, targetOf(pages.row(index) ?? opened.detail ?? undefined), browser, commands);
+  onRowKey(event, targetOf(results.row(index) ?? opened.detail ?? undefined), browser, commands);
 }
 </script>
 
@@ -83,11 +124,11 @@ function onkey(event: KeyboardEvent, index: number): void {
   bind:this={list}
   {heads}
   active={browser.cursor}
-  count={pages.count}
+  count={results.count}
   label={viewMessages('listLabel')}
   {selected}
   isMarked={(index) => {
-    const item = pages.row(index);
+    const item = results.row(index);
     return item !== undefined && browser.isMarked(item);
   }}
   testid="keys-list"
@@ -99,21 +140,32 @@ function onkey(event: KeyboardEvent, index: number): void {
   onmark={mark}
   onmarkrange={markRange}
   onmenu={(index, at) => {
-    const row = pages.row(index);
+    const row = results.row(index);
     if (row !== undefined) commands.menu({ kind: 'key', row }, at);
   }}
   {onkey}
-  onrange={(from, to) => pages.show(from, to - 1)}
+  {onrange}
 >
   {#snippet row(index)}
-    {@const item = pages.row(index)}
+    {@const item = results.row(index)}
     {#if item}
+      {@const shown = displayBytes(item.key)}
       <KeyRowCells
         {item}
-        prefix={browser.prefixText}
+        name={{
+          shown,
+          prefix: omitted,
+          above: textAt(index - 1),
+          below: textAt(index + 1),
+          marks: marksAt(index, shown),
+        }}
+        {columns}
+        value={previews.of(item)}
+        inValue={results.hit(index)?.inValue ?? null}
+        startsMatches={index > 0 && index === results.listedCount}
         marked={browser.isMarked(item)}
         edited={editor.of(item.key)?.isChanged ?? false}
-        {withSize}
+        starred={bookmarks.isStarred(shown)}
         onmark={() => mark(index)}
       />
     {:else}

@@ -1,30 +1,53 @@
 <script lang="ts">
+import type { ComponentProps } from 'svelte';
 import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
+import type { KeyPreview, TextMatch } from '../../../../src-main/contract/keys/search.ts';
 import Checkbox from '../../../components/Checkbox.svelte';
 import Icon from '../../../components/Icon.svelte';
 import TruncatedKey from '../../../components/TruncatedKey.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
+import PreviewText from '../../../components/values/PreviewText.svelte';
 import { useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
 import { keysMessages } from '../messages.ts';
+import { excerptOf } from '../search/query.ts';
+import type { Columns } from './list-mode.svelte.ts';
+import { keysListMessages } from './messages.ts';
 
 interface Props {
   item: KeyRow;
-  /** The listed prefix in display form. It is dimmed at the start of each key. */
-  prefix: string;
+  name: ComponentProps<typeof TruncatedKey>;
+  columns: Columns;
+  /** Null until the value has been read. */
+  value: KeyPreview | null;
+  inValue: TextMatch | null;
+  /** Whether this is the first match after the keys with the typed prefix. */
+  startsMatches: boolean;
   marked: boolean;
   edited: boolean;
-  withSize: boolean;
+  starred: boolean;
   onmark: () => void;
 }
 
-const { item, prefix, marked, edited, withSize, onmark }: Props = $props();
+const {
+  item,
+  name,
+  columns,
+  value,
+  inValue,
+  startsMatches,
+  marked,
+  edited,
+  starred,
+  onmark,
+}: Props = $props();
 const viewMessages = useMessages(keysMessages);
+const w = useMessages(keysListMessages);
 
-const text = $derived(displayBytes(item.key));
+const text = $derived(name.shown);
+const valueBytes = $derived(item.valueBytes ?? value?.valueBytes);
 </script>
 
-<div class="cells key-columns" class:sized={withSize} data-testid="key-row">
+<div class="cells key-columns" class:first={startsMatches} data-testid="key-row">
   <span role="gridcell" class="check">
     <Checkbox
       checked={marked}
@@ -34,21 +57,32 @@ const text = $derived(displayBytes(item.key));
     />
   </span>
   <span role="gridcell" class="key" title={text}>
-    <TruncatedKey shown={text} {prefix} />
+    <TruncatedKey {...name} />
+    {#if starred}<span class="icon t-warn"><Icon name="star" size={13} label={w('starred')} /></span>{/if}
     {#if item.lease !== null}
-      <span class="lease" title={viewMessages('onLease', { lease: item.lease })}>
+      <span class="icon faint" title={viewMessages('onLease', { lease: item.lease })}>
         <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.lease })} />
       </span>
     {/if}
     {#if edited}<span class="xs t-accent nowrap">{viewMessages('edited')}</span>{/if}
   </span>
-  <span role="gridcell" class="num">{formatInteger(item.modRevision)}</span>
-  <span role="gridcell" class="num faint">{formatInteger(item.version)}</span>
-  {#if withSize}
-    <span role="gridcell" class="num faint">
-      {item.valueBytes === null ? '' : formatBytes(item.valueBytes)}
+  {#if columns.value}
+    <span role="gridcell" class="mono ell dim" data-testid="key-row-value">
+      {#if inValue !== null}
+        {@const { before, match, after } = excerptOf(inValue)}
+        <span class="excerpt"
+          ><span class="ell before"><bdi dir="ltr">{before}</bdi></span><mark>{match}</mark><span
+            class="ell">{after}</span
+          ></span
+        >
+      {:else if value !== null}<PreviewText preview={value.preview} />{/if}
     </span>
   {/if}
+  {#if columns.size}
+    <span role="gridcell" class="num">{valueBytes === undefined ? '' : formatBytes(valueBytes)}</span>
+  {/if}
+  {#if columns.modRevision}<span role="gridcell" class="num">{formatInteger(item.modRevision)}</span>{/if}
+  {#if columns.version}<span role="gridcell" class="num faint">{formatInteger(item.version)}</span>{/if}
 </div>
 
 <style>
@@ -68,9 +102,27 @@ const text = $derived(displayBytes(item.key));
     align-items: center;
     gap: 6px;
   }
-  .lease {
+  .icon {
     display: inline-flex;
     flex: none;
-    color: var(--fg-3);
+  }
+  .first {
+    box-shadow: inset 0 1px var(--line-3);
+  }
+  .excerpt {
+    display: flex;
+  }
+  .excerpt > * {
+    white-space: pre;
+  }
+  /* The context gives way on both sides, so that the match stays visible. */
+  .before {
+    direction: rtl;
+  }
+  mark {
+    flex: none;
+    border-radius: 2px;
+    background: var(--warn-soft);
+    color: var(--fg-1);
   }
 </style>

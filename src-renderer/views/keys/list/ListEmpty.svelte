@@ -4,47 +4,79 @@ import { asCallError, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import CommandLine from '../../../components/CommandLine.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
-import ReadableRanges from '../../../components/ReadableRanges.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import { etcdctl } from '../../../lib/code/etcdctl.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
-import type { KeyBrowser } from '../key-browser.svelte.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
+import { isDenied } from '../search/key-results.svelte.ts';
 import { keysSearchMessages } from '../search/messages.ts';
 import { isEveryKey, listedText } from './listed.ts';
 import { keysListMessages } from './messages.ts';
 
 interface Props {
-  browser: KeyBrowser;
+  model: KeysModel;
   reach: Reach;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  isStopped: boolean;
-  oncreate: () => void;
-  onfindanywhere: (text: string) => void;
 }
 
 /** Shows the loading, error or empty state in place of the rows. */
-const { browser, reach, refusal, isStopped, oncreate, onfindanywhere }: Props = $props();
+const { model, reach, refusal }: Props = $props();
 const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const searchMessages = useMessages(keysSearchMessages);
-const pages = $derived(browser.pages);
-const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied');
+const { browser } = $derived(model);
+const { pages, results } = $derived(browser);
+const { scan } = $derived(results);
+const scanProblem = $derived(scan.error === null ? null : asCallError(scan.error));
+const failure = $derived.by(() => {
+  if (scanProblem?.code === 'InvalidArgument' && results.query.isRegex) return 'badPattern';
+  return scanProblem?.code === 'Timeout' && results.query.isRegex ? 'tooSlow' : 'failed';
+});
+const isLoading = $derived(
+  browser.isTyping || results.isAwaited || (!pages.loaded && !model.access.isLoaded),
+);
 </script>
 
-{#if !pages.loaded && isStopped}
+{#snippet create()}
+  {#if model.isWritable}
+    <Button icon="plus" disabled={refusal !== null} title={refusal ?? ''} onclick={() => model.create()}
+      >{viewMessages('newKey')}</Button
+    >
+  {/if}
+{/snippet}
+
+{#if !pages.loaded && model.outage === 'stopped'}
   <EmptyState title={viewMessages('stoppedTitle')} text={viewMessages('stoppedText')} testid="keys-stopped">
     <Button onclick={() => app.navigate('overview')}>{viewMessages('openOverview')}</Button>
   </EmptyState>
-{:else if !pages.loaded && pages.problem !== null && isDenied}
-  <EmptyState title={viewMessages('listDenied')} text={viewMessages('listDeniedText')} testid="keys-denied">
-    <ReadableRanges
-      users={browser.users}
-      onchoose={(key, isPrefix) =>
-        app.navigate('keys', { prefix: key, ...(isPrefix ? {} : { key }) })}
-    />
+{:else if isLoading}
+  <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('statusLoading')} />
+{:else if scanProblem !== null && !isDenied(scanProblem)}
+  <EmptyState title={searchMessages(failure)} text={errorText(scanProblem)} testid="find-failed">
+    <Button onclick={() => void results.runScan()}>{searchMessages('again')}</Button>
+  </EmptyState>
+{:else if scanProblem !== null || (isDenied(pages.problem) && !pages.loaded && scan.plan === null)}
+  <EmptyState title={viewMessages('listDenied')} text={viewMessages('listDeniedText')} testid="keys-denied" />
+{:else if scan.state === 'waiting' || scan.state === 'cancelled'}
+  <EmptyState title={searchMessages('waitingTitle')} text={searchMessages('waitingText')} testid="find-waiting" />
+{:else if scan.state === 'done'}
+  <EmptyState
+    title={searchMessages('none')}
+    text={searchMessages(results.query.inValues ? 'noneInValues' : 'noneText', { n: scan.progress?.looked ?? 0 })}
+    testid="keys-none"
+  >
+    <div class="acts">
+      {#if !results.query.inValues}
+        <Button icon="search" testid="find-in-values" onclick={() => browser.setOptions({ inValues: true })}
+          >{searchMessages('inValuesHint')}</Button
+        >
+      {/if}
+      <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
+      {#if !results.isSearch}{@render create()}{/if}
+    </div>
   </EmptyState>
 {:else if !pages.loaded && pages.problem !== null}
   <EmptyState title={viewMessages('listFailed')} text={errorText(pages.problem)} testid="keys-failed">
@@ -55,15 +87,12 @@ const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied'
   </EmptyState>
 {:else if !pages.loaded}
   <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('statusLoading')} />
+{:else if isEveryKey(pages.listed) && !model.isWritable}
+  <EmptyState title={w('noKeys')} testid="keys-empty" />
 {:else if isEveryKey(pages.listed)}
   <EmptyState title={viewMessages('emptyTitle')} text={viewMessages('emptyText')} testid="keys-empty">
     <div class="next">
-      <Button
-        icon="plus"
-        disabled={refusal !== null}
-        title={refusal ?? ''}
-        onclick={oncreate}
-      >{viewMessages('newKey')}</Button>
+      {@render create()}
       <p class="sm faint">{viewMessages('emptyCommand')}</p>
       <CommandLine command={etcdctl(reach, 'put', '/greeting', 'hello')} />
     </div>
@@ -74,16 +103,11 @@ const isDenied = $derived(asCallError(pages.problem).code === 'PermissionDenied'
     title={pages.listed.rangeEnd === undefined
       ? viewMessages('noMatchTitle', { prefix })
       : w('noneInRange', { range: prefix })}
-    text={viewMessages('noMatchText')}
     testid="keys-none"
   >
     <div class="acts">
-      {#if browser.prefixText !== ''}
-        <Button icon="search" testid="find-anywhere" onclick={() => onfindanywhere(browser.prefixText)}
-        >{searchMessages('anywhere')}</Button>
-      {/if}
       <Button onclick={() => browser.type('')}>{viewMessages('clearSearch')}</Button>
-      <Button icon="plus" disabled={refusal !== null} onclick={oncreate}>{viewMessages('newKey')}</Button>
+      {@render create()}
     </div>
   </EmptyState>
 {/if}

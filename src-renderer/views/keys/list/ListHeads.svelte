@@ -1,26 +1,44 @@
 <script lang="ts">
+import type { KeyOrder } from '../../../../src-main/contract/keys/search.ts';
 import ColumnHead from '../../../components/ColumnHead.svelte';
 import { useMessages } from '../../../lib/context.ts';
 import { keysMessages } from '../messages.ts';
-import type { ListMode } from './list-mode.svelte.ts';
+import type { Columns, ListMode } from './list-mode.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
 interface Props {
   mode: ListMode;
   isTree: boolean;
-  withSize: boolean;
+  columns: Columns;
+  order: KeyOrder | null;
+  onsort: (order: KeyOrder | null) => void;
 }
 
-const { mode, isTree, withSize }: Props = $props();
+const { mode, isTree, columns, order, onsort }: Props = $props();
 const id = $props.id();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
+
+/** The first click puts the newest or largest keys first, the second reverses that, and the third ends the sort. */
+function sortBy(by: KeyOrder['by']): void {
+  if (order?.by !== by) onsort({ by, isDescending: true });
+  else onsort(order.isDescending ? { by, isDescending: false } : null);
+}
 </script>
 
-<div class="heads key-columns" class:tree={isTree} class:sized={withSize && !isTree} role="row">
+{#snippet sortable(by: KeyOrder['by'], label: string)}
+  <ColumnHead
+    {label}
+    numeric
+    sorted={order?.by !== by ? null : order.isDescending ? 'descending' : 'ascending'}
+    onsort={() => sortBy(by)}
+  />
+{/snippet}
+
+<div class="heads key-columns" role="row">
   <span></span>
   <span class="key">
-    <ColumnHead label={viewMessages('colKey')} />
+    <ColumnHead label={viewMessages('colKey')} onsort={order === null ? undefined : () => onsort(null)} />
     {#if isTree}
       <span class="apart">
         <label for="{id}-separator">{w('separator')}</label>
@@ -39,9 +57,10 @@ const w = useMessages(keysListMessages);
     {/if}
   </span>
   {#if isTree}<ColumnHead label={w('colKeys')} numeric />{/if}
-  <ColumnHead label={viewMessages('colMod')} numeric />
-  {#if !isTree}<ColumnHead label={viewMessages('colVersion')} numeric />{/if}
-  {#if withSize && !isTree}<ColumnHead label={viewMessages('colSize')} numeric />{/if}
+  {#if columns.value}<ColumnHead label={viewMessages('valueLabel')} />{/if}
+  {#if columns.size}{@render sortable('size', viewMessages('colSize'))}{/if}
+  {#if columns.modRevision}{@render sortable('modRevision', viewMessages('colMod'))}{/if}
+  {#if columns.version}<ColumnHead label={viewMessages('colVersion')} numeric />{/if}
 </div>
 
 <style>

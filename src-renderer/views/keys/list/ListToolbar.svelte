@@ -1,51 +1,51 @@
 <script lang="ts">
+import Button from '../../../components/Button.svelte';
 import IconButton from '../../../components/IconButton.svelte';
+import type { MenuItem } from '../../../components/Menu.svelte';
 import Segments from '../../../components/Segments.svelte';
 import TextField from '../../../components/TextField.svelte';
 import { useMessages } from '../../../lib/context.ts';
-import BulkMenuButton from '../bulk/BulkMenuButton.svelte';
-import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
-import { keysBulkMessages } from '../bulk/messages.ts';
-import type { KeyBrowser } from '../key-browser.svelte.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysSearchMessages } from '../search/messages.ts';
-import type { ListKind } from './list-mode.svelte.ts';
+import BookmarksButton from './BookmarksButton.svelte';
+import type { ListKind, OptionalColumn } from './list-mode.svelte.ts';
+import { isEveryKey, listedText } from './listed.ts';
+import MoreButton from './MoreButton.svelte';
+import { MAX_MARKED } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
+import { useScopeItems } from './scope-items.ts';
 
 interface Props {
-  browser: KeyBrowser;
-  kind: ListKind;
-  isFinding: boolean;
+  model: KeysModel;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  /** Moves the focus from the prefix field to the list. */
-  onenter: () => void;
-  /** Called when Esc is pressed in the empty prefix field. */
+  /** Moves the focus from the search box to the list. `maySearch` is true for Enter. */
+  onenter: (maySearch: boolean) => void;
+  /** Moves the focus to the list without opening a key. */
   onleave: () => void;
-  onkind: (kind: ListKind) => void;
-  onfind: () => void;
-  onbulk: (kind: BulkKind) => void;
-  onfile: (action: 'export' | 'import') => void;
 }
 
-const {
-  browser,
-  kind,
-  isFinding,
-  refusal,
-  onenter,
-  onleave,
-  onkind,
-  onfind,
-  onbulk,
-  onfile,
-}: Props = $props();
+const { model, refusal, onenter, onleave }: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
 const searchMessages = useMessages(keysSearchMessages);
-const bulkMessages = useMessages(keysBulkMessages);
+const scopeItems = useScopeItems();
+const { browser, mode } = $derived(model);
+const { results, options } = $derived(browser);
 
 let search: HTMLInputElement | undefined = $state();
+
+/** Names the keys that the menu's actions apply to. */
+const scopeNote = $derived.by(() => {
+  const { scope } = results;
+  if (scope === null) return w('scopeUnknown', { max: MAX_MARKED });
+  if (scope.kind !== 'prefix') return w('scopeMatches', { n: scope.keys.length });
+  if (isEveryKey(scope)) return w('scopeAll');
+  const prefix = listedText(scope, 40);
+  if (scope.rangeEnd !== undefined) return w('scopeRange', { range: prefix });
+  return w(results.count > results.prefixCount ? 'scopePrefixOnly' : 'scopePrefix', { prefix });
+});
 
 export function focus(): void {
   search?.focus();
@@ -55,27 +55,52 @@ export function focus(): void {
 function onkeydown(event: KeyboardEvent): void {
   if (event.key === 'Escape') {
     // Leaving the field enables single-letter shortcuts again. The event still reaches the view's own Esc handler.
-    if (browser.prefixText === '') onleave();
+    if (browser.text === '') onleave();
     else {
       event.preventDefault();
-      browser.type('');
+      if (results.scan.state === 'running') results.scan.cancel();
+      else browser.type('');
     }
   } else if (event.key === 'ArrowDown' || event.key === 'Enter') {
     event.preventDefault();
-    onenter();
+    onenter(event.key === 'Enter');
   }
+}
+
+function columnItem(column: OptionalColumn): MenuItem {
+  return {
+    id: `column-${column}`,
+    label: w(mode.columns[column] ? `hide_${column}` : `show_${column}`),
+    icon: 'columns',
+    run: () => {
+      mode.toggleColumn(column);
+      // The tree has no such columns.
+      if (mode.columns[column]) mode.setKind('flat');
+      else if (results.order?.by === column) void browser.sort(null);
+    },
+  };
+}
+
+function items(): MenuItem[] {
+  const actions = scopeItems(model, results.scope, {
+    id: 'bulk',
+    refusal,
+    isSeparated: true,
+    hasImport: true,
+  });
+  return [columnItem('value'), columnItem('size'), ...actions];
 }
 </script>
 
 <div class="bar">
-  <div class="grow" title={w('searchHint')}>
+  <div class="search" title={searchMessages('hint')}>
     <TextField
-      value={browser.prefixText}
+      value={browser.text}
       bind:element={search}
       label={viewMessages('searchLabel')}
       hideLabel
-      placeholder={viewMessages('searchPlaceholder')}
-      icon="filter"
+      placeholder={options.isRegex ? searchMessages('placeholderRegex') : viewMessages('searchPlaceholder')}
+      icon="search"
       kbd="/"
       mono
       testid="keys-search"
@@ -83,43 +108,62 @@ function onkeydown(event: KeyboardEvent): void {
       {onkeydown}
     />
   </div>
+  <span class="options">
+    <Button
+      variant="quiet"
+      pressed={options.inValues}
+      title={searchMessages('inValuesHint')}
+      testid="find-values"
+      onclick={() => browser.setOptions({ inValues: !options.inValues })}
+    >{searchMessages('inValues')}</Button>
+    <Button
+      variant="quiet"
+      pressed={options.isRegex}
+      title={searchMessages('regexHint')}
+      testid="find-regex"
+      onclick={() => browser.setOptions({ isRegex: !options.isRegex })}
+    >{searchMessages('regex')}</Button>
+  </span>
   <Segments
-    value={kind}
+    value={mode.kind}
     label={w('kindLabel')}
     options={[
       { value: 'flat' as ListKind, label: w('flat'), icon: 'list', iconOnly: true },
       { value: 'tree' as ListKind, label: w('tree'), icon: 'tree', iconOnly: true },
     ]}
     testid="keys-kind"
-    onchange={onkind}
+    onchange={(kind) => model.setKind(kind)}
   />
-  <IconButton
-    icon="search"
-    outlined
-    label="{searchMessages('open')} (F)"
-    pressed={isFinding}
-    testid="keys-find"
-    onclick={onfind}
+  <BookmarksButton
+    bookmarks={model.bookmarks}
+    onopen={(key) => {
+      browser.openKey(key);
+      onleave();
+    }}
   />
   <IconButton
     icon="refresh"
     outlined
     label="{viewMessages('refresh')} (R)"
     testid="keys-refresh"
-    onclick={() => void browser.refresh()}
+    onclick={() => void model.reload()}
   />
-  <BulkMenuButton
-    label={bulkMessages('more')}
-    {refusal}
-    testid="keys-more"
-    {onbulk}
-    onexport={() => onfile('export')}
-    onimport={() => onfile('import')}
-  />
+  <MoreButton label={w('more')} {items} note={scopeNote} testid="keys-more" onopen={() => browser.flushSearch()} />
 </div>
 
 <style>
-  .bar {
-    padding-right: var(--s-3);
+  .search {
+    flex: 0 1 720px;
+    min-width: 0;
+  }
+  .options {
+    display: flex;
+    gap: 2px;
+    margin-right: auto;
+  }
+  @container pane (max-width: 760px) {
+    .search {
+      flex: 1 1 160px;
+    }
   }
 </style>

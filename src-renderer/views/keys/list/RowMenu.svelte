@@ -1,5 +1,7 @@
 <script lang="ts">
-import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
+import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 import Menu, { type MenuItem } from '../../../components/Menu.svelte';
 import type { Anchor } from '../../../components/Popover.svelte';
 import { displayBytes, plainText } from '../../../lib/bytes.ts';
@@ -9,33 +11,32 @@ import { SHELL_NAMES } from '../../../lib/code/command.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
 import { useApp, useMessages, useT } from '../../../lib/context.ts';
-import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
-import { keysBulkMessages } from '../bulk/messages.ts';
 import { keyDetailMessages } from '../detail/messages.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
-import { keysTransferMessages } from '../transfer/messages.ts';
 import { keysListMessages } from './messages.ts';
 import type { RowTarget } from './row-target.ts';
+import { useScopeItems } from './scope-items.ts';
 
 interface Props {
   target: RowTarget | null;
   anchor: Anchor | undefined;
-  reach: Reach;
+  model: KeysModel;
+  cluster: ClusterSummary;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
-  onbulk: (target: RowTarget, kind: BulkKind) => void;
-  onexport: (target: RowTarget) => void;
+  /** Returns the keys that an action on a row applies to. */
+  scopeAt: (target: RowTarget) => BulkScope;
   onclose: () => void;
 }
 
-const { target, anchor, reach, refusal, onbulk, onexport, onclose }: Props = $props();
+const { target, anchor, model, cluster, refusal, scopeAt, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
-const bulkMessages = useMessages(keysBulkMessages);
 const detailMessages = useMessages(keyDetailMessages);
-const transferMessages = useMessages(keysTransferMessages);
+const scopeItems = useScopeItems();
 
 const items = $derived(target === null ? [] : itemsOf(target));
 
@@ -43,50 +44,45 @@ function itemsOf(of: RowTarget): MenuItem[] {
   const isFolder = of.kind === 'folder';
   const key = isFolder ? of.prefix : of.row.key;
   const read: KeyAction = isFolder ? { kind: 'get', key, prefix: true } : { kind: 'get', key };
-  const change = (kind: BulkKind, label: string, icon: MenuItem['icon']): MenuItem => ({
-    id: `row-${kind}`,
-    label,
-    ...(icon === undefined ? {} : { icon }),
-    refusal,
-    run: () => onbulk(of, kind),
-  });
-  const watch = { key: displayBytes(key), ...(isFolder ? { prefix: '1' } : {}) };
-  return [
+  const shown = displayBytes(key);
+  const star: MenuItem = {
+    id: 'row-star',
+    label: w(model.bookmarks.isStarred(shown) ? 'unstar' : 'star'),
+    icon: 'star',
+    run: () => model.bookmarks.toggleStar(key) || app.toasts.failed(w('starLimit')),
+  };
+  const watch: MenuItem = {
+    id: 'row-watch',
+    label: detailMessages('watch'),
+    icon: 'activity',
+    run: () => app.navigate('watch', { key: shown, ...(isFolder ? { prefix: '1' } : {}) }),
+  };
+  const code: MenuItem[] = [
     {
-      id: 'row-watch',
-      label: detailMessages('watch'),
-      icon: 'activity',
-      run: () => app.navigate('watch', watch),
+      id: 'row-etcdctl',
+      label: viewMessages('copyCommand'),
+      icon: 'terminal',
+      run: () => void copy(toEtcdctl(read, cluster)(app.shell)),
     },
+    {
+      id: 'row-typescript',
+      label: w('copyTypeScript'),
+      icon: 'file',
+      run: () => void copy(toTypeScript(read, cluster)),
+    },
+  ];
+  return [
+    ...(isFolder ? [] : [star]),
+    ...(can(cluster, 'watch') ? [watch] : []),
     {
       id: 'row-name',
       label: isFolder ? w('copyPrefix') : viewMessages('copyKey'),
       icon: 'copy',
       run: () => void copy(plainText(key)),
     },
-    {
-      id: 'row-etcdctl',
-      label: viewMessages('copyCommand'),
-      icon: 'terminal',
-      run: () => void copy(toEtcdctl(read, reach)(app.shell)),
-    },
-    {
-      id: 'row-typescript',
-      label: w('copyTypeScript'),
-      icon: 'file',
-      run: () => void copy(toTypeScript(read, reach)),
-    },
-    { ...change('copy', bulkMessages('copyMenu'), 'copy'), separated: true },
-    change('move', bulkMessages('moveMenu'), 'right'),
-    change('lease', bulkMessages('leaseMenu'), 'clock'),
-    {
-      id: 'row-export',
-      label: transferMessages('exportMenu'),
-      icon: 'download',
-      separated: true,
-      run: () => onexport(of),
-    },
-    { ...change('delete', bulkMessages('deleteMenu'), 'trash'), danger: true, separated: true },
+    // No server listens for a snapshot, so there is nothing to send a command to.
+    ...(can(cluster, 'live') ? code : []),
+    ...scopeItems(model, scopeAt(of), { id: 'row', refusal, isSeparated: true }),
   ];
 }
 

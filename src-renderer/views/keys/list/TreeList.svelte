@@ -3,8 +3,8 @@ import { type Snippet, untrack } from 'svelte';
 import { errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import Checkbox from '../../../components/Checkbox.svelte';
-import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes, equalBytes, typedBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
@@ -12,6 +12,7 @@ import { formatInteger } from '../../../lib/format.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import type { KeyTree, TreeRow } from './key-tree.svelte.ts';
+import type { Columns } from './list-mode.svelte.ts';
 import { useMarkLimit } from './mark-limit.ts';
 import { keysListMessages } from './messages.ts';
 import { onRowKey, type RowCommands } from './row-commands.ts';
@@ -22,11 +23,12 @@ interface Props {
   heads: Snippet;
   browser: KeyBrowser;
   tree: KeyTree;
+  columns: Columns;
   separator: string;
   commands: RowCommands;
 }
 
-const { heads, browser, tree, separator, commands }: Props = $props();
+const { heads, browser, tree, columns, separator, commands }: Props = $props();
 const notifyLimit = useMarkLimit();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysListMessages);
@@ -52,7 +54,7 @@ export function focus(): void {
   list?.focus();
 }
 
-/** Moves the focus from the prefix field to the cursor row, or to the first row. */
+/** Moves the focus from the search box to the cursor row, or to the first row. */
 export function enter(): void {
   focus();
   tree.cursor = Math.max(0, tree.cursor);
@@ -70,6 +72,11 @@ function nameOf(row: TreeRow): string {
   const bytes = row.kind === 'key' ? row.row.key : row.folder.prefix;
   const from = row.parent.depth === 0 ? 0 : row.parent.prefix.length;
   return displayBytes(bytes.subarray(from)) || displayBytes(bytes);
+}
+
+function siblingName(index: number, of: TreeRow): string | undefined {
+  const row = tree.rows[index];
+  return row?.parent === of.parent && row.kind !== 'more' ? nameOf(row) : undefined;
 }
 
 function onactive(index: number): void {
@@ -135,6 +142,15 @@ function depthOf(row: TreeRow): number {
 }
 </script>
 
+{#snippet name(item: TreeRow, index: number)}
+  <TruncatedKey
+    shown={nameOf(item)}
+    prefix={item.parent.depth === 0 ? displayBytes(item.parent.prefix) : ''}
+    above={siblingName(index - 1, item)}
+    below={siblingName(index + 1, item)}
+  />
+{/snippet}
+
 <VirtualList
   bind:this={list}
   {heads}
@@ -168,7 +184,7 @@ function depthOf(row: TreeRow): number {
   {#snippet row(index)}
     {@const item = tree.rows[index]}
     {#if item}
-      <div class="cells key-columns tree" data-testid="tree-row" data-kind={item.kind}>
+      <div class="cells key-columns" data-testid="tree-row" data-kind={item.kind}>
         <span role="gridcell" class="check">
           {#if item.kind === 'key'}
             <Checkbox
@@ -194,11 +210,11 @@ function depthOf(row: TreeRow): number {
               ><Icon name={item.folder.isOpen ? 'down' : 'right'} size={14} /></span
             >
             <span class="mono med ell" title={displayBytes(item.folder.prefix)}
-              ><ExactText shown={nameOf(item)} /></span
+              >{@render name(item, index)}</span
             >
           {:else if item.kind === 'key'}
             <span class="twist"></span>
-            <span class="mono ell" title={displayBytes(item.row.key)}><ExactText shown={nameOf(item)} /></span>
+            <span class="mono ell" title={displayBytes(item.row.key)}>{@render name(item, index)}</span>
             {#if item.row.lease !== null}
               <span class="lease" title={viewMessages('onLease', { lease: item.row.lease })}>
                 <Icon name="clock" size={13} label={viewMessages('onLease', { lease: item.row.lease })} />
@@ -222,7 +238,9 @@ function depthOf(row: TreeRow): number {
           </span>
         {:else if item.kind === 'key'}
           <span role="gridcell"></span>
-          <span role="gridcell" class="num">{formatInteger(item.row.modRevision)}</span>
+          {#if columns.modRevision}
+            <span role="gridcell" class="num">{formatInteger(item.row.modRevision)}</span>
+          {/if}
         {/if}
       </div>
     {/if}

@@ -50,6 +50,8 @@ export class KeyTree {
   #isCounting = false;
   #separator: Uint8Array = new Uint8Array();
   #revision = 0;
+  /** The listed prefix. The root's own prefix is longer if a lone separator was skipped. */
+  #prefix: Uint8Array = new Uint8Array();
   #root: Folder = newFolder(new Uint8Array(), 0);
   #abort = new AbortController();
   #inView: readonly [from: number, to: number] = [0, -1];
@@ -71,13 +73,14 @@ export class KeyTree {
   ): Promise<void> {
     const before = this.#root;
     const isSame =
-      equalBytes(before.prefix, prefix) &&
+      equalBytes(this.#prefix, prefix) &&
       equalBytes(this.#separator, separator) &&
       this.#revision !== 0;
     if (isSame && this.#revision === revision) return;
     this.#abort.abort();
     const abort = new AbortController();
     this.#abort = abort;
+    this.#prefix = prefix;
     this.#separator = separator;
     this.#revision = revision;
     const root = newFolder(prefix, 0, first);
@@ -88,13 +91,12 @@ export class KeyTree {
       this.rows = [];
       this.cursor = -1;
     }
+    await this.#read(root, abort.signal);
+    await this.#skipLoneSeparator(root, abort.signal);
     if (isSame) {
       await this.#readAsFar(root, before.entries.length, abort.signal);
       await this.#reopen(root, openFolders(before), abort.signal);
-    } else {
-      await this.#read(root, abort.signal);
-      await this.#descend(root, abort.signal);
-    }
+    } else await this.#descend(root, abort.signal);
     if (abort.signal.aborted) return;
     this.#draw();
     if (kept !== null) this.cursor = this.rows.findIndex((row) => nameOf(row) === kept);
@@ -106,7 +108,7 @@ export class KeyTree {
 
   /** Returns whether the rows have loaded for this prefix. */
   shows(prefix: Uint8Array): boolean {
-    return this.rows.length > 0 && equalBytes(this.#root.prefix, prefix);
+    return this.rows.length > 0 && equalBytes(this.#prefix, prefix);
   }
 
   /** Expands or collapses a folder. */
@@ -228,6 +230,15 @@ export class KeyTree {
     }
   }
 
+  /** Makes the folder "/" the root if all keys are in it, because a row for it says nothing. */
+  async #skipLoneSeparator(root: Folder, signal: AbortSignal): Promise<void> {
+    const [only, ...others] = root.entries;
+    if (only?.kind !== 'folder' || others.length > 0 || root.next !== null) return;
+    if (signal.aborted || !equalBytes(only.folder.prefix, this.#separator)) return;
+    Object.assign(root, only.folder, { depth: 0, isOpen: true });
+    await this.#read(root, signal);
+  }
+
   /** Expands each level that contains only one folder. */
   async #descend(root: Folder, signal: AbortSignal): Promise<void> {
     let level = root;
@@ -242,13 +253,10 @@ export class KeyTree {
 
   /** Reads until the folder has at least `entries` entries, because a page can be short. */
   async #readAsFar(folder: Folder, entries: number, signal: AbortSignal): Promise<void> {
-    do await this.#read(folder, signal);
-    while (
-      folder.entries.length < entries &&
-      folder.next != null &&
-      folder.problem === null &&
-      !signal.aborted
-    );
+    const isShort = () =>
+      folder.next === undefined || (folder.next !== null && folder.entries.length < entries);
+    while (isShort() && folder.problem === null && !signal.aborted)
+      await this.#read(folder, signal);
   }
 
   async #reopen(

@@ -92,10 +92,13 @@ test('reads the folders that are opened, and no other', async () => {
   expect(store.requests.every((request) => request.revision === 7)).toBe(true);
 });
 
-test('opens a lone folder at once', async () => {
-  const tree = treeOf(new Store(['/a', '/b/c']));
-  await tree.show(encode(''), SLASH, 7);
-  expect(drawn(tree)).toEqual(['-/', '/a', '+/b/']);
+test('skips a lone separator, also after a refresh, and opens a lone folder', async () => {
+  const tree = treeOf(new Store(['/a/1', '/a/b/c']));
+  for (const revision of [7, 8]) {
+    await tree.show(encode(''), SLASH, revision);
+    expect(drawn(tree)).toEqual(['-/a/', '/a/1', '+/a/b/']);
+    expect(tree.shows(encode(''))).toBe(true);
+  }
 });
 
 test('reads on where the end of what is there comes into view', async () => {

@@ -1,14 +1,20 @@
 const NAME = 'raftdeck.keys-list';
 export const DEFAULT_SEPARATOR = '/';
+export const DEFAULT_SHARE = 0.5;
 
 export type ListKind = 'flat' | 'tree';
-type TextStore = Pick<Storage, 'getItem' | 'setItem'>;
+export type OptionalColumn = 'value' | 'size';
+export type Columns = Readonly<Record<OptionalColumn | 'modRevision' | 'version', boolean>>;
+export type TextStore = Pick<Storage, 'getItem' | 'setItem'>;
 
 /** The list preferences for one cluster, stored on this machine. */
 export class ListMode {
   kind = $state<ListKind>('flat');
   /** The folder separator. It is never empty. */
   separator = $state(DEFAULT_SEPARATOR);
+  columns = $state.raw<Record<OptionalColumn, boolean>>({ value: false, size: false });
+  /** The list's share of the width while a key is open. */
+  share = $state(DEFAULT_SHARE);
   readonly #store: TextStore | null;
   readonly #name: string;
 
@@ -19,6 +25,12 @@ export class ListMode {
       const stored: unknown = JSON.parse(store?.getItem(this.#name) ?? '{}');
       if (typeof stored !== 'object' || stored === null) return;
       if ('kind' in stored && stored.kind === 'tree') this.kind = 'tree';
+      this.columns = {
+        value: 'value' in stored && stored.value === true,
+        size: 'size' in stored && stored.size === true,
+      };
+      const share = 'share' in stored ? Number(stored.share) : 0;
+      if (share > 0 && share < 1) this.share = share;
       if ('separator' in stored && typeof stored.separator === 'string') {
         this.separator = stored.separator || DEFAULT_SEPARATOR;
       }
@@ -39,10 +51,20 @@ export class ListMode {
     this.#save();
   }
 
+  toggleColumn(column: OptionalColumn): void {
+    this.columns = { ...this.columns, [column]: !this.columns[column] };
+    this.#save();
+  }
+
+  setShare(share: number): void {
+    this.share = share;
+    this.#save();
+  }
+
   #save(): void {
-    const { kind, separator } = this;
+    const { kind, separator, share, columns } = this;
     try {
-      this.#store?.setItem(this.#name, JSON.stringify({ kind, separator }));
+      this.#store?.setItem(this.#name, JSON.stringify({ kind, separator, share, ...columns }));
     } catch {
       // Storage is full or unavailable, so the choice is kept in memory only.
     }

@@ -17,8 +17,11 @@ test('is remembered for each cluster', () => {
   mode.setKind('tree');
   mode.setSeparator('::');
   mode.setSeparator('');
+  mode.setShare(0.3);
+  mode.toggleColumn('size');
   const again = new ListMode(store, 'a');
   expect([again.kind, again.separator]).toEqual(['tree', '::']);
+  expect([again.share, again.columns]).toEqual([0.3, { value: false, size: true }]);
   expect(new ListMode(store, 'b').kind).toBe('flat');
 });
 

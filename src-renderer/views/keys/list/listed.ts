@@ -8,7 +8,7 @@ export interface Listed {
 }
 
 export const EVERY_KEY: Listed = { prefix: new Uint8Array() };
-const END_OF_KEYS = Uint8Array.of(0);
+export const END_OF_KEYS = Uint8Array.of(0);
 
 /** Matches "from .. to". The spaces are required because keys can contain dots. */
 const RANGE = /^(.*?)\s+(?:\.\.|…)(?:\s+(.*))?$/s;

@@ -1,7 +1,6 @@
 import { useApp, useMessages } from '../../../lib/context.ts';
-import { MAX_MARKED } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
-import { MAX_MARKED_FOLDERS } from './marked-folders.svelte.ts';
+import { MAX_MARKED, MAX_MARKED_FOLDERS } from './marked-folders.svelte.ts';
 import { keysListMessages } from './messages.ts';
 
 /** Returns a function that shows a toast about a selection limit. Must be called during component initialisation. */

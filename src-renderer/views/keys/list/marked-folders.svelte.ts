@@ -1,6 +1,8 @@
 import type { BulkRange } from '../../../../src-main/contract/keys/bulk.ts';
 import { compareBytes, equalBytes, prefixRangeEnd } from '../../../lib/bytes.ts';
 
+/** The maximum number of selected keys, which is the limit of one delete call. */
+export const MAX_MARKED = 1_000;
 /** The maximum number of selected folders plus exclusions that one operation accepts. */
 export const MAX_MARKED_FOLDERS = 100;
 

@@ -3,7 +3,7 @@ import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import type { RowTarget } from './row-target.ts';
 
-/** The row actions shared by the list, the tree and the search results. */
+/** The row actions shared by the list and the tree. */
 export interface RowCommands {
   deleteMarked(): void;
   change(target: RowTarget, kind: BulkKind): void;
@@ -27,6 +27,11 @@ export function onRowKey(
   else if (event.key === 'Delete' && target !== null) commands.change(target, 'delete');
   else if (event.key === 'F2' && target !== null) commands.change(target, 'move');
   else if (event.key === 'Escape' && browser.markedCount > 0) browser.clearMarks();
+  else if (event.key === 'Escape' && browser.results.scan.state === 'running')
+    browser.results.scan.cancel();
+  // At a past revision, Esc returns to the present instead.
+  else if (event.key === 'Escape' && browser.opened.key !== null && browser.past === null)
+    browser.closeKey();
   else return false;
   event.preventDefault();
   return true;

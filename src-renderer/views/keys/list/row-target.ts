@@ -1,6 +1,5 @@
 import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
-import type { Listed } from './listed.ts';
 
 /** The key or folder that a row represents. */
 export type RowTarget = { kind: 'key'; row: KeyRow } | { kind: 'folder'; prefix: Uint8Array };
@@ -9,8 +8,4 @@ export type RowTarget = { kind: 'key'; row: KeyRow } | { kind: 'folder'; prefix:
 export function scopeOf(target: RowTarget): BulkScope {
   if (target.kind === 'key') return { kind: 'keys', keys: [target.row.key] };
   return { kind: 'prefix', prefix: target.prefix };
-}
-
-export function scopeOfListed(listed: Listed): BulkScope {
-  return { kind: 'prefix', ...listed };
 }

@@ -1,0 +1,87 @@
+<script lang="ts">
+interface Props {
+  /** The left pane's share of the parent's width. The parent must be positioned. */
+  share: number;
+  /** The share that a double click or Enter restores. */
+  usual: number;
+  label: string;
+  onchange: (share: number) => void;
+}
+
+/** A vertical divider between two panes that can be dragged, or moved with the arrow keys. */
+const { share, usual, label, onchange }: Props = $props();
+
+const MIN_SHARE = 0.2;
+const MAX_SHARE = 0.75;
+const STEP = 0.05;
+
+function move(to: number): void {
+  onchange(Math.round(1_000 * Math.max(MIN_SHARE, Math.min(MAX_SHARE, to))) / 1_000);
+}
+
+function onpointermove(event: PointerEvent & { currentTarget: HTMLElement }): void {
+  if (!event.currentTarget.hasPointerCapture(event.pointerId)) return;
+  const box = event.currentTarget.parentElement?.getBoundingClientRect();
+  if (box !== undefined) move((event.clientX - box.left) / box.width);
+}
+
+function onkeydown(event: KeyboardEvent): void {
+  const targets: Record<string, number> = {
+    ArrowLeft: share - STEP,
+    ArrowRight: share + STEP,
+    Home: MIN_SHARE,
+    End: MAX_SHARE,
+    Enter: usual,
+  };
+  const to = targets[event.key];
+  if (to === undefined) return;
+  event.preventDefault();
+  move(to);
+}
+</script>
+
+<!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (a separator with a value is a widget) -->
+<div
+  class="divider"
+  style:left="{share * 100}%"
+  role="separator"
+  tabindex="0"
+  aria-label={label}
+  aria-orientation="vertical"
+  aria-valuemin={MIN_SHARE * 100}
+  aria-valuemax={MAX_SHARE * 100}
+  aria-valuenow={Math.round(share * 100)}
+  data-testid="divider"
+  onpointerdown={(event) => {
+    // Prevents a text selection during the drag.
+    event.preventDefault();
+    event.currentTarget.setPointerCapture(event.pointerId);
+  }}
+  {onpointermove}
+  ondblclick={() => move(usual)}
+  {onkeydown}
+></div>
+
+<style>
+  /* It extends to the right only, so that it does not cover the left pane's scroll bar. */
+  .divider {
+    position: absolute;
+    inset-block: 0;
+    z-index: 2;
+    width: 7px;
+    cursor: col-resize;
+    touch-action: none;
+  }
+  .divider:hover {
+    box-shadow: inset 2px 0 var(--accent);
+  }
+  .divider:focus-visible {
+    outline-offset: -2px;
+  }
+  /* The panes are stacked in a narrow window. */
+  @container pane (max-width: 760px) {
+    .divider {
+      display: none;
+    }
+  }
+</style>

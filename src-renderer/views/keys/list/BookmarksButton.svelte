@@ -1,0 +1,109 @@
+<script lang="ts">
+import Button from '../../../components/Button.svelte';
+import IconButton from '../../../components/IconButton.svelte';
+import Popover from '../../../components/Popover.svelte';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
+import { typedBytes } from '../../../lib/bytes.ts';
+import { useMessages } from '../../../lib/context.ts';
+import type { KeyBookmarks } from './key-bookmarks.svelte.ts';
+import { keysListMessages } from './messages.ts';
+
+interface Props {
+  bookmarks: KeyBookmarks;
+  onopen: (key: Uint8Array) => void;
+}
+
+const { bookmarks, onopen }: Props = $props();
+const w = useMessages(keysListMessages);
+
+let button: HTMLButtonElement | undefined = $state();
+let isOpen = $state(false);
+
+function choose(shown: string): void {
+  isOpen = false;
+  onopen(typedBytes(shown));
+}
+</script>
+
+{#snippet section(title: string, keys: readonly string[], testid: string)}
+  <h2 class="xs faint">{title}</h2>
+  <ul data-testid={testid}>
+    {#each keys as shown, index (shown)}
+      {@const isStarred = bookmarks.isStarred(shown)}
+      <li class:starred={isStarred}>
+        <button type="button" class="key sm" title={shown} onclick={() => choose(shown)}>
+          <TruncatedKey {shown} above={keys[index - 1]} below={keys[index + 1]} />
+        </button>
+        <IconButton
+          icon="star"
+          size="sm"
+          label={w(isStarred ? 'unstar' : 'star')}
+          onclick={() => bookmarks.toggleStar(typedBytes(shown))}
+        />
+      </li>
+    {/each}
+  </ul>
+{/snippet}
+
+<IconButton
+  icon="star"
+  outlined
+  label={w('bookmarks')}
+  haspopup="dialog"
+  expanded={isOpen}
+  testid="keys-bookmarks"
+  bind:element={button}
+  onclick={() => (isOpen = !isOpen)}
+/>
+<Popover
+  open={isOpen}
+  anchor={button}
+  label={w('bookmarks')}
+  align="end"
+  width="min(460px, 90vw)"
+  testid="keys-bookmarks-list"
+  onclose={() => (isOpen = false)}
+>
+  <div class="lists">
+    {@render section(w('starred'), bookmarks.starred, 'keys-starred')}
+    {#if bookmarks.starred.length === 0}<p class="sm dim">{w('noStars')}</p>{/if}
+    {#if bookmarks.recent.length > 0}
+      {@render section(w('recent'), bookmarks.recent, 'keys-recent')}
+      <Button size="sm" variant="quiet" onclick={() => bookmarks.clearRecent()}>{w('clearRecent')}</Button>
+    {/if}
+  </div>
+</Popover>
+
+<style>
+  .lists {
+    max-height: 70vh;
+    overflow-y: auto;
+  }
+  h2,
+  p {
+    padding: var(--s-1) var(--s-2);
+    white-space: normal;
+  }
+  li {
+    display: flex;
+    align-items: center;
+  }
+  .starred :global(svg) {
+    color: var(--warn);
+    fill: currentColor;
+  }
+  .key {
+    flex: 1;
+    min-width: 0;
+    height: var(--h-control);
+    padding: 0 var(--s-2);
+    border: 0;
+    border-radius: var(--r-1);
+    background: none;
+    text-align: start;
+    outline-offset: -2px;
+  }
+  .key:hover {
+    background: var(--row-hover);
+  }
+</style>

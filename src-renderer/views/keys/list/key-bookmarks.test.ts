@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { utf8Encode } from '../../../lib/bytes.ts';
+import { KeyBookmarks, MAX_RECENT, MAX_STARRED } from './key-bookmarks.svelte.ts';
+
+function memory() {
+  const items = new Map<string, string>();
+  return {
+    getItem: (name: string) => items.get(name) ?? null,
+    setItem: (name: string, text: string) => void items.set(name, text),
+  };
+}
+
+test('stars are kept per cluster, and two tabs do not overwrite each other', () => {
+  const store = memory();
+  const [one, other] = [new KeyBookmarks(store, 'a'), new KeyBookmarks(store, 'a')];
+  one.toggleStar(Uint8Array.of(0xff));
+  other.toggleStar(utf8Encode('/b'));
+  expect(new KeyBookmarks(store, 'a').starred).toEqual(['/b', '\\xff']);
+  expect(new KeyBookmarks(store, 'b').starred).toEqual([]);
+  other.toggleStar(utf8Encode('/b'));
+  expect(other.starred).toEqual(['\\xff']);
+});
+
+test('both lists are bounded, and a malformed entry is replaced', () => {
+  const store = memory();
+  store.setItem('raftdeck.keys-bookmarks.a', '{"starred":[4],"recent":7}');
+  const bookmarks = new KeyBookmarks(store, 'a');
+  for (let i = 0; i < MAX_STARRED; i++) {
+    bookmarks.toggleStar(utf8Encode(`k${i}`));
+    bookmarks.visit(utf8Encode(`k${i}`));
+  }
+  expect(bookmarks.toggleStar(utf8Encode('more'))).toBe(false);
+  bookmarks.visit(utf8Encode('k98'));
+  expect(bookmarks.recent).toHaveLength(MAX_RECENT);
+  expect(bookmarks.recent.slice(0, 3)).toEqual(['k98', 'k99', 'k97']);
+});

@@ -1,0 +1,95 @@
+import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
+import type { MenuItem } from '../../../components/Menu.svelte';
+import { displayBytes } from '../../../lib/bytes.ts';
+import { useApp, useMessages } from '../../../lib/context.ts';
+import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
+import { keysBulkMessages } from '../bulk/messages.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
+import { keysTransferMessages } from '../transfer/messages.ts';
+import { MAX_MARKED } from './marked-folders.svelte.ts';
+import { keysListMessages } from './messages.ts';
+
+interface Options {
+  /** The start of each item's id. */
+  id: 'row' | 'bulk';
+  /** The reason that writes are disabled, or null. */
+  refusal: string | null;
+  /** Draws a separator above the first item. */
+  isSeparated?: boolean;
+  hasImport?: boolean;
+}
+
+/** A null scope disables the items. */
+type ScopeItems = (model: KeysModel, scope: BulkScope | null, options: Options) => MenuItem[];
+
+/** Returns the builder of the menu items that act on a set of keys. Must be called during component initialisation. */
+export function useScopeItems(): ScopeItems {
+  const app = useApp();
+  const w = useMessages(keysListMessages);
+  const bulkMessages = useMessages(keysBulkMessages);
+  const transferMessages = useMessages(keysTransferMessages);
+
+  /** The diff view takes a prefix or one key. */
+  function diffItems(model: KeysModel, scope: BulkScope | null): MenuItem[] {
+    const item = (id: string, label: string, params: Record<string, string>): MenuItem => ({
+      ...{ id, label },
+      run: () => app.navigate('diff', params),
+    });
+    const { past } = model.browser;
+    const compare = { mode: 'compare', ...(past === null ? {} : { rev: String(past) }) };
+    const [key, ...others] = scope?.kind === 'keys' ? scope.keys : [];
+    if (key !== undefined && others.length === 0) {
+      return [
+        item('copy-to', w('copyToCluster'), { ...compare, copy: '1', key: displayBytes(key) }),
+      ];
+    }
+    if (scope?.kind !== 'prefix' || scope.rangeEnd !== undefined) return [];
+    const prefix = displayBytes(scope.prefix);
+    return [
+      item('copy-to', w('copyToCluster'), { ...compare, copy: '1', prefix }),
+      item('compare', w('compare'), { ...compare, prefix }),
+      ...(model.isLive ? [item('changes', w('changes'), { prefix })] : []),
+    ];
+  }
+
+  return (model, scope, { id, refusal, isSeparated = false, hasImport = false }) => {
+    const unknown = scope === null ? w('scopeUnknown', { max: MAX_MARKED }) : null;
+    const change = (
+      kind: BulkKind,
+      label: string,
+      icon: NonNullable<MenuItem['icon']>,
+    ): MenuItem[] => {
+      if (!model.offers(kind, scope)) return [];
+      const run = () => scope !== null && model.change(kind, scope);
+      const danger = kind === 'delete';
+      return [{ id: `${id}-${kind}`, label, icon, danger, refusal: refusal ?? unknown, run }];
+    };
+    const exporting: MenuItem = {
+      id: id === 'row' ? 'row-export' : 'export',
+      label: transferMessages('exportMenu'),
+      icon: 'download',
+      refusal: unknown,
+      run: () => scope !== null && model.export(scope),
+    };
+    const importing: MenuItem = {
+      id: 'import',
+      label: transferMessages('importMenu'),
+      icon: 'upload',
+      refusal,
+      run: () => model.import(),
+    };
+    const groups = [
+      [
+        ...change('copy', bulkMessages('copyMenu'), 'copy'),
+        ...change('move', bulkMessages('moveMenu'), 'right'),
+        ...change('lease', bulkMessages('leaseMenu'), 'clock'),
+      ],
+      diffItems(model, scope),
+      hasImport && model.isWritable ? [exporting, importing] : [exporting],
+      change('delete', bulkMessages('deleteMenu'), 'trash'),
+    ];
+    return groups
+      .flatMap((group) => group.map((item, i) => ({ ...item, separated: i === 0 })))
+      .map((item, i) => (i === 0 ? { ...item, separated: isSeparated } : item));
+  };
+}

@@ -1,0 +1,79 @@
+<script lang="ts">
+import { errorText } from '../../../api/client.ts';
+import Button from '../../../components/Button.svelte';
+import Meter from '../../../components/Meter.svelte';
+import Notice from '../../../components/Notice.svelte';
+import { useMessages } from '../../../lib/context.ts';
+import type { KeyResults } from './key-results.svelte.ts';
+import type { ScanPlan } from './key-scan.svelte.ts';
+import { keysSearchMessages } from './messages.ts';
+
+/** The line below the list that offers, follows and summarises a search or sort. */
+const { results, plan }: { results: KeyResults; plan: ScanPlan } = $props();
+const w = useMessages(keysSearchMessages);
+
+const { state: stage, progress, hits, error } = $derived(results.scan);
+const counts = $derived({ looked: progress?.looked ?? 0, total: progress?.total ?? 0 });
+const isSort = $derived(plan.order !== null);
+
+const summary = $derived.by(() => {
+  const n = hits.length;
+  if (stage === 'waiting') return results.count === 0 ? '' : w(isSort ? 'unsorted' : 'prefixOnly');
+  if (stage === 'cancelled')
+    return progress === null ? w('cancelledEarly') : w('cancelled', counts);
+  if (stage === 'failed') return `${w('interrupted', counts)} ${errorText(error)}`;
+  if (stage === 'running' && (isSort || progress === null)) return w(isSort ? 'sorting' : 'begun');
+  if (progress?.isCapped) return w(isSort ? 'cappedSort' : 'capped', { n, ...counts });
+  return w(isSort ? 'sorted' : results.listedCount > 0 ? 'foundMore' : 'found', { n });
+});
+const startLabel = $derived(
+  Number.isNaN(plan.total) ? w('again') : w(isSort ? 'sortAll' : 'searchAll', { n: plan.total }),
+);
+</script>
+
+{#if progress?.isMixed}<Notice tone="warn">{w('mixed')}</Notice>{/if}
+<!-- Without rows, the empty state explains a failure. -->
+{#if stage !== 'failed' || results.count > 0}
+  <div class="status sm">
+    <span
+      class="ell"
+      class:dim={stage !== 'failed'}
+      class:t-warn={stage === 'failed'}
+      role="status"
+      title={summary}
+      data-testid="find-status"
+      data-state={stage}>{summary}</span
+    >
+    {#if stage === 'running' && progress !== null}
+      <span class="meter"><Meter value={counts.looked / counts.total} label={w('begun')} tone="plain" /></span>
+      <span class="ell faint">{w('running', counts)}</span>
+    {/if}
+    {#if stage !== 'done'}
+      <Button
+        size="sm"
+        variant="quiet"
+        icon={stage === 'running' ? 'stop' : 'search'}
+        testid={stage === 'running' ? 'find-cancel' : 'find-run'}
+        onclick={() => (stage === 'running' ? results.scan.cancel() : void results.runScan())}
+      >{stage === 'running' ? w('cancel') : startLabel}</Button>
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .status {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+    flex: none;
+    min-height: 30px;
+    margin-top: auto;
+    padding: 0 var(--s-3) 0 var(--gutter);
+    border-top: 1px solid var(--line-1);
+    background: var(--bg-1);
+    font-variant-numeric: tabular-nums;
+  }
+  .meter {
+    flex: 0 1 160px;
+  }
+</style>

@@ -1,0 +1,247 @@
+import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
+import type { KeyRow } from '../../../../src-main/contract/keys/rows.ts';
+import type { KeyOrder, SearchHit } from '../../../../src-main/contract/keys/search.ts';
+import { asCallError, type ContractClient } from '../../../api/client.ts';
+import { prefixRangeEnd, toHex, typedBytes } from '../../../lib/bytes.ts';
+import { KeyPages } from '../key-pages.svelte.ts';
+import { EVERY_KEY, type Listed, oneKey } from '../list/listed.ts';
+import { MAX_MARKED } from '../list/marked-folders.svelte.ts';
+import { KeyScan, type ScanPlan } from './key-scan.svelte.ts';
+import { parseQuery, type Query } from './query.ts';
+
+/** The most keys that are scanned as the user types. A larger scan waits for Enter. */
+export const AUTO_SCAN_KEYS = 20_000;
+/** The same limit for a scan that reads the values. */
+export const AUTO_SCAN_VALUES = 2_000;
+/** The maximum number of remembered key counts. */
+const MAX_COUNTS = 200;
+
+/**
+ * The rows for one query: first the keys that start with its text, which etcd lists directly, then the other matches,
+ * which need a scan. A sort replaces both with its own results.
+ */
+export class KeyResults {
+  readonly pages: KeyPages;
+  readonly scan: KeyScan;
+  query = $state.raw<Query>(parseQuery('', { isRegex: false, inValues: false }, '/'));
+  order = $state.raw<KeyOrder | null>(null);
+  /** The folder that limits the search, as typed, or the empty string. */
+  folder = $state('');
+  /** True until it is known whether the query needs a scan. */
+  isPlanning = $state(false);
+  readonly #client: ContractClient;
+  readonly #clusterId: string;
+  readonly #readable: () => readonly Listed[];
+  /** Key counts by range, so that typing does not count a large cluster again and again. */
+  readonly #counts = new Map<string, Promise<number>>();
+  /** Identifies the current query. Steps of an earlier one stop when they see another. */
+  #generation = 0;
+
+  /** `readable` returns the ranges that a restricted user can read, and nothing for other users. */
+  constructor(client: ContractClient, clusterId: string, readable: () => readonly Listed[]) {
+    this.#client = client;
+    this.#clusterId = clusterId;
+    this.#readable = readable;
+    this.pages = new KeyPages(client, clusterId);
+    this.scan = new KeyScan(client, clusterId);
+  }
+
+  /** The number of keys that start with the text, or are in its range. */
+  get prefixCount(): number {
+    return this.pages.loaded && !this.query.isRegex ? this.pages.count : 0;
+  }
+
+  /** The number of leading rows that come from the listing. */
+  get listedCount(): number {
+    const { plan, state } = this.scan;
+    return plan?.order != null && state !== 'waiting' && state !== 'cancelled'
+      ? 0
+      : this.prefixCount;
+  }
+
+  get count(): number {
+    return this.listedCount + this.scan.hits.length;
+  }
+
+  /** Whether the first row may still arrive. */
+  get isAwaited(): boolean {
+    return this.count === 0 && (this.isPlanning || this.scan.state === 'running');
+  }
+
+  /** Whether the text is shown as a search rather than as a prefix or range. */
+  get isSearch(): boolean {
+    const { isRegex, terms } = this.query;
+    if (this.prefixCount > 0 || terms.length === 0) return false;
+    return isRegex || terms.length > 1 || this.scan.hits.length > 0;
+  }
+
+  /** The prefix that the rows are known to share. */
+  get prefix(): Uint8Array {
+    return this.isSearch ? typedBytes(this.folder) : this.query.listed.prefix;
+  }
+
+  /**
+   * The keys for an action on the entire list: those with the typed prefix or, for a search, exactly the matches. It is
+   * null if the matches are incomplete, or too many to name.
+   */
+  get scope(): BulkScope | null {
+    if (!this.isSearch) return { kind: 'prefix', ...this.pages.listed };
+    const { hits, isComplete } = this.scan;
+    if (!isComplete || hits.length === 0 || hits.length > MAX_MARKED) return null;
+    return { kind: 'keys', keys: hits.map(({ row }) => row.key) };
+  }
+
+  row(index: number): KeyRow | undefined {
+    return index < this.listedCount ? this.pages.row(index) : this.hit(index)?.row;
+  }
+
+  hit(index: number): SearchHit | undefined {
+    return this.scan.hits[index - this.listedCount];
+  }
+
+  /** Returns the index of the first matching key among the loaded rows, or -1. */
+  indexOf(matches: (key: Uint8Array) => boolean): number {
+    const listed = this.listedCount > 0 ? this.pages.indexOf(matches) : -1;
+    if (listed >= 0) return listed;
+    const found = this.scan.hits.findIndex((hit) => matches(hit.row.key));
+    return found < 0 ? -1 : this.listedCount + found;
+  }
+
+  /** Stops the work for the current query and discards its matches. */
+  abandon(): void {
+    this.#generation++;
+    this.scan.reset();
+  }
+
+  /** Lists the keys of a query, then plans its scan. With `isRequested`, the scan starts regardless of its size. */
+  async show(query: Query, isRequested = false): Promise<void> {
+    this.abandon();
+    const generation = this.#generation;
+    const { pages } = this;
+    const { listed } = query;
+    this.query = query;
+    this.folder = '';
+    this.isPlanning = true;
+    await pages.open(listed);
+    const isPrefix = listed.prefix.length > 0 && listed.rangeEnd === undefined;
+    if (generation === this.#generation && isDenied(pages.problem) && isPrefix) {
+      // A user with permission for only this exact key cannot list it as a prefix.
+      await pages.open(oneKey(listed.prefix));
+    }
+    if (generation === this.#generation) void this.#start(isRequested);
+  }
+
+  /** Sorts the rows, or restores the key order. */
+  async sort(order: KeyOrder | null): Promise<void> {
+    const { plan, state } = this.scan;
+    this.order = order;
+    if (this.isPlanning) return;
+    const hasSearched = plan !== null && plan.terms.length > 0 && state !== 'waiting';
+    this.abandon();
+    await this.#start(hasSearched || order !== null, hasSearched);
+  }
+
+  /** Starts a scan that is waiting, or repeats one. */
+  runScan(): Promise<void> {
+    return this.scan.run(this.pages.pinned);
+  }
+
+  /** Reads the rows again. A large scan is repeated only with `isRequested`. */
+  async refresh(isRequested: boolean): Promise<void> {
+    const generation = this.#generation;
+    const { plan, state } = this.scan;
+    const isCheap = plan !== null && isSmall(plan);
+    const repeats = state !== 'waiting' && (isCheap || isRequested);
+    if (isRequested) this.#counts.clear();
+    const scanning = repeats ? this.scan.run(this.pages.pinned, isCheap) : undefined;
+    await this.pages.refresh();
+    if (isCheap) await scanning;
+    // The query has no plan if its listing failed.
+    const isUnplanned = plan === null && !this.isPlanning && generation === this.#generation;
+    if (isUnplanned) await this.#start(false);
+  }
+
+  dispose(): void {
+    this.abandon();
+    this.pages.dispose();
+  }
+
+  async #start(isRequested: boolean, widens = isRequested && this.order === null): Promise<void> {
+    const generation = this.#generation;
+    this.isPlanning = true;
+    // The matches follow the listed rows, so those must be counted first.
+    if (this.pages.isCounting && (this.query.terms.length > 0 || this.order !== null)) {
+      await this.pages.counted;
+    }
+    const planned = generation === this.#generation ? await this.#plan(widens) : null;
+    if (generation !== this.#generation) return;
+    this.isPlanning = false;
+    if (planned === null) return;
+    const { plan, folder } = planned;
+    this.folder = folder;
+    this.scan.reset(plan);
+    // A folder with keys is browsed, so matches elsewhere are offered but not searched for.
+    const isBrowsed = this.query.isFolder && this.prefixCount > 0 && plan.order === null;
+    if (isRequested || (isSmall(plan) && (!isBrowsed || plan.inValues))) await this.runScan();
+  }
+
+  async #plan(widens: boolean): Promise<{ plan: ScanPlan; folder: string } | null> {
+    const { query, order, prefixCount, pages } = this;
+    const { isRegex, within } = query;
+    if (!pages.loaded && !isDenied(pages.problem)) return null;
+    const ofListing: ScanPlan = {
+      ...{ ranges: [pages.listed], total: prefixCount, terms: [], exceptPrefix: undefined },
+      ...{ isRegex, inValues: false, order },
+    };
+    const sorted = order === null || prefixCount === 0 ? null : { plan: ofListing, folder: '' };
+    const isOneKey = prefixCount > 0 && pages.listed.rangeEnd !== undefined;
+    if (query.terms.length === 0 || isOneKey) return sorted;
+
+    let folder = '';
+    let { terms } = query;
+    let [first = EVERY_KEY, ...others] = this.#readable();
+    const inFolder = { prefix: typedBytes(within?.folder ?? '') };
+    if (
+      within !== null &&
+      within.terms.length > 0 &&
+      (await this.#count(inFolder).catch(() => 0)) > 0
+    ) {
+      ({ folder, terms } = within);
+      [first, others] = [inFolder, []];
+    }
+    const ranges = [first, ...others] as const;
+    // If counting fails, the scan waits for the user, and then reports the error itself.
+    const counts = ranges.map((range) => this.#count(range).catch(() => Number.NaN));
+    const total = (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
+    const isListed = pages.loaded && pages.listed === query.listed && !isRegex;
+    const exceptPrefix = isListed ? pages.prefix : undefined;
+    const plan = { ranges, total, terms, exceptPrefix, isRegex, inValues: query.inValues, order };
+    // Sorting covers the rows that the list would show without it.
+    const isSearched = widens || (isSmall({ ...plan, order: null }) && !query.isFolder);
+    return sorted !== null && !isSearched ? sorted : { plan, folder };
+  }
+
+  #count({ prefix, rangeEnd = prefixRangeEnd(prefix) }: Listed): Promise<number> {
+    const name = `${toHex(prefix)} ${toHex(rangeEnd)}`;
+    let count = this.#counts.get(name);
+    if (count === undefined) {
+      if (this.#counts.size >= MAX_COUNTS) this.#counts.clear();
+      const range = { key: prefix, rangeEnd, revision: this.pages.pinned ?? undefined };
+      const counting = this.#client.call('keys.count', { clusterId: this.#clusterId, ...range });
+      count = counting.then((counted) => counted.count);
+      this.#counts.set(name, count);
+      // A small range is cheap to count, and may grow.
+      const forget = () => this.#counts.delete(name);
+      count.then((keys) => keys > AUTO_SCAN_KEYS || forget(), forget);
+    }
+    return count;
+  }
+}
+
+function isSmall({ total, inValues, order }: ScanPlan): boolean {
+  return total <= (inValues || order?.by === 'size' ? AUTO_SCAN_VALUES : AUTO_SCAN_KEYS);
+}
+
+export function isDenied(problem: unknown): boolean {
+  return problem !== null && asCallError(problem).code === 'PermissionDenied';
+}

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { excerptOf, foldsCase, matchSpans, parseQuery, wordSpans } from './query.ts';
+
+const TEXT = { isRegex: false, inValues: false };
+const REGEX = { isRegex: true, inValues: false };
+
+test.each([
+  ['', { terms: [], within: null }],
+  ['eu  timeouts eu', { terms: ['eu', 'timeouts'], within: null }],
+  ['"two words" "port": a\\x20b', { terms: ['two words', '"port":', 'a b'] }],
+  ['/a .. /m', { terms: [] }],
+  ['/app/', { terms: ['/app/'], isFolder: true, within: null }],
+  ['/app/ x y', { isFolder: false, within: { folder: '/app/', terms: ['x', 'y'] } }],
+])('parses the text %j', (text, expected) => {
+  expect(parseQuery(text, TEXT, '/')).toMatchObject(expected);
+});
+
+test('a pattern is neither split into words nor read as a range', () => {
+  expect(parseQuery('a .. b', REGEX, '/').terms).toEqual(['a .. b']);
+  expect(parseQuery('/app/ a b$', REGEX, '/').within).toEqual({ folder: '/app/', terms: ['a b$'] });
+  expect(parseQuery('', REGEX, '/')).toMatchObject({ isRegex: false, terms: [] });
+});
+
+test('only a capital letter in a pattern makes case matter', () => {
+  const folds = [foldsCase(TEXT, ['A']), foldsCase(REGEX, ['a\\S\\p{L}']), foldsCase(REGEX, ['A'])];
+  expect(folds).toEqual([true, true, false]);
+});
+
+test('locates words after the folder, and a match by its context', () => {
+  expect(wordSpans('/eu/Pay.eu', ['eu', 'pay.', '/e', 'none'], 4)).toEqual([
+    [8, 10],
+    [4, 8],
+    [0, 2],
+  ]);
+  expect(matchSpans('/a/ba', { before: '/a/b', match: 'a', after: '' })).toEqual([[4, 5]]);
+});
+
+test('an excerpt is one line that starts shortly before the match', () => {
+  const found = { before: 'a long first line\n  image: ', match: 'ng\ninx', after: '\n\tport: 80' };
+  expect(excerptOf(found)).toEqual({
+    before: '…t line image: ',
+    match: 'ng inx',
+    after: ' port: 80',
+  });
+});

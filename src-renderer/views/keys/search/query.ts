@@ -1,0 +1,83 @@
+/** Interprets the text of the search box. */
+import type { TextMatch } from '../../../../src-main/contract/keys/search.ts';
+import { typedBytes } from '../../../lib/bytes.ts';
+import type { Span } from '../../../lib/key-parts.ts';
+import { type Listed, parseListed } from '../list/listed.ts';
+
+export interface QueryOptions {
+  isRegex: boolean;
+  inValues: boolean;
+}
+
+export interface Query extends QueryOptions {
+  text: string;
+  /** The text as a prefix or range. These keys are listed without a scan. */
+  listed: Listed;
+  /** The words that must all match, or one pattern. Empty if the text is blank or a range. */
+  terms: readonly string[];
+  /** A first word that ends with the separator, and the terms after it. It limits the search if it has keys. */
+  within: { folder: string; terms: readonly string[] } | null;
+  /** Whether the entire text is one word that ends with the separator. */
+  isFolder: boolean;
+}
+
+/** A word, or a phrase in double quotes. Quotes inside a word are literal, as in `"port":`. */
+const WORD = /"([^"]+)"(?=\s|$)|\S+/g;
+
+export function parseQuery(text: string, options: QueryOptions, separator: string): Query {
+  const isRegex = options.isRegex && text !== '';
+  const listed = isRegex ? { prefix: typedBytes(text) } : parseListed(text);
+  const query = { ...options, isRegex, text, listed, within: null, isFolder: false };
+  if (listed.rangeEnd !== undefined) return { ...query, terms: [] };
+  const termsOf = (part: string) => (isRegex ? [part] : wordsOf(part));
+  const [, first = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(text) ?? [];
+  const terms = termsOf(text);
+  if (!first.endsWith(separator)) return { ...query, terms };
+  if (rest === '' && first === text) return { ...query, terms, isFolder: !isRegex };
+  const after = rest === '' ? [] : termsOf(rest);
+  return { ...query, terms, within: { folder: first, terms: after } };
+}
+
+function wordsOf(text: string): string[] {
+  const decoder = new TextDecoder();
+  const words = [...text.matchAll(WORD)].map(([word, phrase]) => phrase ?? word);
+  return [...new Set(words.map((word) => decoder.decode(typedBytes(word))))];
+}
+
+/** Case is ignored, except in a pattern with a capital letter that is not part of an escape. */
+export function foldsCase({ isRegex }: QueryOptions, terms: readonly string[]): boolean {
+  return !isRegex || !/\p{Lu}/u.test(terms.join('').replace(/\\[pP]\{\w*\}|\\./g, ''));
+}
+
+/** Returns where each word first occurs in a key from position `from`, or anywhere before that. */
+export function wordSpans(shown: string, words: readonly string[], from: number): Span[] {
+  return words.flatMap((word): Span[] => {
+    const pattern = new RegExp(word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), 'giu');
+    pattern.lastIndex = from;
+    const found = pattern.exec(shown) ?? pattern.exec(shown);
+    return found === null ? [] : [[found.index, found.index + found[0].length]];
+  });
+}
+
+/** Locates a match that the main process found. A user's pattern never runs here, because it may not finish. */
+export function matchSpans(shown: string, found: TextMatch | null): Span[] {
+  const at = found === null ? -1 : shown.indexOf(found.before + found.match);
+  if (found === null || at < 0) return [];
+  const from = at + found.before.length;
+  return [[from, from + found.match.length]];
+}
+
+/** The context before a match is short, so that the match stays visible in a narrow column. */
+const EXCERPT_LEAD_CHARS = 14;
+
+/** Returns a match with its context on one line. */
+export function excerptOf({ before, match, after }: TextMatch): TextMatch {
+  const oneLine = (text: string) => text.replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ');
+  const lead = [...oneLine(before).trimStart()];
+  const isLong = lead.length > EXCERPT_LEAD_CHARS;
+  return {
+    before: (isLong ? '…' : '') + lead.slice(-EXCERPT_LEAD_CHARS).join(''),
+    match: oneLine(match),
+    after: oneLine(after),
+  };
+}

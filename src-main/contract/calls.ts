@@ -16,17 +16,21 @@ import { KEY_CALLS } from './keys/keys.ts';
 import { KEY_LEVEL_CALLS } from './keys/level.ts';
 import { KEY_OPERATION_CALLS } from './keys/operations.ts';
 import { KEY_PAST_CALLS } from './keys/past.ts';
+import { KEY_PREVIEW_CALLS } from './keys/search.ts';
 import { KEY_TRANSFER_CALLS } from './keys/transfer.ts';
 import { KEY_TRASH_CALLS } from './keys/trash.ts';
 import { KEY_TXN_CALLS } from './keys/txn.ts';
+import { KUBERNETES_STORE_CALLS } from './kubernetes/kubernetes-store.ts';
 import { LEASE_CALLS } from './leases/leases.ts';
 import { LOG_CALLS } from './logs/logs.ts';
 import { MEMBER_CALLS } from './members/members.ts';
 import { NOTE_CALLS } from './notes/notes.ts';
 import { FAULT_CALLS } from './raft/faults.ts';
 import { SCENARIO_CALLS } from './raft/scenarios.ts';
+import { SNAPSHOT_CALLS } from './snapshots/snapshots.ts';
 import { STORAGE_CALLS } from './storage/storage.ts';
 import { USER_CALLS } from './users/users.ts';
+import { VALUE_CALLS } from './values/values.ts';
 
 export const CALLS = {
   ...APP_CALLS,
@@ -35,21 +39,25 @@ export const CALLS = {
   ...LOCAL_CLUSTER_CALLS,
   ...PROFILE_CALLS,
   ...SECRET_CALLS,
+  ...SNAPSHOT_CALLS,
   ...SSH_CALLS,
   ...KUBERNETES_CALLS,
   ...NODE_CALLS,
   ...KEY_CALLS,
   ...KEY_LEVEL_CALLS,
   ...KEY_PAST_CALLS,
+  ...KEY_PREVIEW_CALLS,
   ...KEY_TRASH_CALLS,
   ...KEY_TXN_CALLS,
   ...KEY_BULK_CALLS,
   ...KEY_OPERATION_CALLS,
   ...KEY_TRANSFER_CALLS,
+  ...KUBERNETES_STORE_CALLS,
   ...LEASE_CALLS,
   ...LOG_CALLS,
   ...MEMBER_CALLS,
   ...USER_CALLS,
+  ...VALUE_CALLS,
   ...STORAGE_CALLS,
   ...BACKUP_CALLS,
   ...DATABASE_CALLS,

@@ -10,6 +10,7 @@ import { KEY_BULK_STREAMS } from './keys/bulk.ts';
 import { KEY_OPERATION_STREAMS } from './keys/operations.ts';
 import { KEY_SEARCH_STREAMS } from './keys/search.ts';
 import { KEY_TRANSFER_STREAMS } from './keys/transfer.ts';
+import { KUBERNETES_STORE_STREAMS } from './kubernetes/kubernetes-store.ts';
 import { LEASE_STREAMS } from './leases/leases.ts';
 import { LOG_STREAMS } from './logs/logs.ts';
 import { EXPERIMENT_STREAMS } from './notes/experiments.ts';
@@ -17,6 +18,7 @@ import { OVERVIEW_STREAMS } from './overview/overview.ts';
 import { RAFT_STREAMS } from './raft/raft.ts';
 import { READS_STREAMS } from './raft/reads.ts';
 import { SCENARIO_STREAMS } from './raft/scenarios.ts';
+import { SNAPSHOT_STREAMS } from './snapshots/snapshots.ts';
 import { STORAGE_STREAMS } from './storage/storage.ts';
 import { WATCH_STREAMS } from './watch/watch.ts';
 
@@ -24,6 +26,7 @@ export const STREAMS = {
   ...APP_STREAMS,
   ...CLUSTER_STREAMS,
   ...SECRET_STREAMS,
+  ...SNAPSHOT_STREAMS,
   ...SSH_STREAMS,
   ...OVERVIEW_STREAMS,
   ...KEY_SEARCH_STREAMS,
@@ -31,6 +34,7 @@ export const STREAMS = {
   ...KEY_OPERATION_STREAMS,
   ...KEY_TRANSFER_STREAMS,
   ...WATCH_STREAMS,
+  ...KUBERNETES_STORE_STREAMS,
   ...LEASE_STREAMS,
   ...STORAGE_STREAMS,
   ...DATABASE_STREAMS,

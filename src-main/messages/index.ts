@@ -1,27 +1,35 @@
 import type { Templates } from '../base/message.ts';
 import { clustersMessage } from './clusters.ts';
 import { databaseMessage } from './database.ts';
+import { editsMessage } from './edits.ts';
 import { experimentsMessage } from './experiments.ts';
 import { featuresMessage } from './features.ts';
 import { keysMessage } from './keys.ts';
+import { kubernetesMessage } from './kubernetes.ts';
 import { kubernetesCodecMessage } from './kubernetes-codec.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
+import { snapshotsMessage } from './snapshots.ts';
 import { storageMessage } from './storage.ts';
 import { supervisorMessage } from './supervisor.ts';
 import { tunnelMessage } from './tunnels.ts';
+import { valuesMessage } from './values.ts';
 
 /** Every message that the main process can report, by id. */
 export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...clustersMessage.templates,
   ...databaseMessage.templates,
+  ...editsMessage.templates,
   ...experimentsMessage.templates,
   ...featuresMessage.templates,
   ...keysMessage.templates,
   ...kubernetesCodecMessage.templates,
   ...remoteMessage.templates,
+  ...kubernetesMessage.templates,
   ...rendererMessage.templates,
   ...storageMessage.templates,
+  ...snapshotsMessage.templates,
   ...supervisorMessage.templates,
   ...tunnelMessage.templates,
+  ...valuesMessage.templates,
 };

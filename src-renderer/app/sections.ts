@@ -7,6 +7,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   overview: 'overview',
   keys: 'key',
   watch: 'activity',
+  kubernetes: 'cube',
   leases: 'clock',
   storage: 'database',
   raft: 'server',
@@ -19,6 +20,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
 
 const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
   watch: 'watch',
+  kubernetes: 'kubernetes',
   leases: 'leases',
   storage: 'maintenance',
   raft: 'raft',

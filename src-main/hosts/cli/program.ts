@@ -5,6 +5,7 @@ import { DATA_DIR_HELP, folder, integer } from './options.ts';
 import type { Output } from './output.ts';
 import { addBackup } from './program-backup.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
+import { addOpen } from './program-open.ts';
 import { addClusterOptions, type ClusterFlags, clusterSettings } from './up-options.ts';
 import { packageVersion } from './version.ts';
 
@@ -68,6 +69,7 @@ export function buildProgram(
     })
     .addHelpText('after', EXAMPLES);
   addApp(program, output, report, isNoCommand(args[0]));
+  addOpen(program, output, report);
   addServe(program, output, report);
   addUp(program, output, report);
   addClusters(program, output, report, isNoCommand(args[1]));
@@ -158,7 +160,7 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
   });
 }
 
-const COMMANDS = ['app', 'serve', 'up', 'clusters', 'nodes', 'keys', 'backup'];
+const COMMANDS = ['app', 'open', 'serve', 'up', 'clusters', 'nodes', 'keys', 'backup'];
 
 function helpFor(first: string | undefined): string {
   return first !== undefined && COMMANDS.includes(first)

@@ -1,9 +1,11 @@
 import { backupHandlers } from '../backups/handlers.ts';
 import type { Cluster } from '../clusters/cluster.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
+import { snapshotHandlers } from '../clusters/snapshot-handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
 import { bulkHandlers } from '../keys/bulk/handlers.ts';
 import { keyHandlers } from '../keys/handlers.ts';
+import { kubernetesStoreHandlers } from '../kubernetes/handlers.ts';
 import { leaseHandlers } from '../leases/handlers.ts';
 import { logHandlers } from '../logs/handlers.ts';
 import { memberHandlers } from '../members/handlers.ts';
@@ -15,6 +17,7 @@ import type { Handlers } from '../session/dispatcher.ts';
 import type { ClusterLookup } from '../session/feature-handlers.ts';
 import { storageHandlers } from '../storage/handlers.ts';
 import { userHandlers } from '../users/handlers.ts';
+import { valueHandlers } from '../values/handlers.ts';
 import { watchHandlers } from '../watch/handlers.ts';
 import { type AppServices, appHandlers } from './app-handlers.ts';
 import { packageRoot } from './package-root.ts';
@@ -31,9 +34,11 @@ export function createHandlers(services: Services): Handlers {
     appHandlers(services),
     backupHandlers(cluster, services.info.dataDir, packageRoot()),
     clusterHandlers(clusters),
+    snapshotHandlers(clusters.snapshots, services),
     databaseHandlers(cluster),
     bulkHandlers(cluster),
     keyHandlers(cluster),
+    kubernetesStoreHandlers(cluster),
     leaseHandlers(cluster),
     logHandlers((input) => cluster(input).requireSupervisor()),
     memberHandlers(cluster),
@@ -42,6 +47,7 @@ export function createHandlers(services: Services): Handlers {
     scenarioHandlers(services.scenarios, cluster),
     storageHandlers(cluster),
     userHandlers(cluster),
+    valueHandlers((input) => cluster(input).values),
     watchHandlers(cluster),
   ]);
 }

@@ -23,6 +23,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'action-storage.restore': `${RESTORE} ${BACKUP}`,
   'action-storage.compact': COMPACT,
   'action-storage.defragment': DEFRAGMENT,
+  'action-kubernetes.export': `${RESTORE} k8s kubectl yaml namespace 清单 命名空间`,
 
   'cluster-remove': DELETE,
   'cluster-profile': `${TUNNEL} connection 连接`,

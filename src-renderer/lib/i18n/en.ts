@@ -65,6 +65,7 @@ export const en = {
   'nav.storage': 'Storage',
   'nav.full': 'full',
   'nav.raft': 'Raft',
+  'nav.kubernetes': 'Kubernetes',
   'nav.members': 'Members',
   'nav.database': 'Database',
   'nav.users': 'Users and roles',

@@ -63,6 +63,7 @@ export const zh: Translation<typeof en> = {
   'nav.storage': '存储',
   'nav.full': '已满',
   'nav.raft': 'Raft',
+  'nav.kubernetes': 'Kubernetes',
   'nav.members': '成员',
   'nav.database': '数据库',
   'nav.users': '用户与角色',

@@ -10,10 +10,12 @@ import {
   nonEmpty,
 } from '../options.ts';
 import type { Output } from '../output.ts';
+import { addSnapshotFlag } from '../program-open.ts';
 import type { ExportFlags, ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
 import type { ManyFlags, RenameFlags } from './many.ts';
 import type { OperationFlags } from './operations.ts';
+import { addManifests } from './program-manifests.ts';
 import type { PutFlags } from './put.ts';
 import type { GetFlags, ListFlags, SearchFlags } from './read.ts';
 import type { Piece } from './scope.ts';
@@ -53,7 +55,9 @@ export function addKeys(program: Command, output: Output, report: Report): void 
   addWriters(keys, output, report);
   addMany(keys, output, report);
   addFiles(keys, output, report);
+  addManifests(common(keys.command('manifests')), output, report);
   addOperations(keys, output, report);
+  addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage']);
 }
 
 function addReaders(keys: Command, output: Output, report: Report): void {
@@ -105,6 +109,11 @@ function addWriters(keys: Command, output: Output, report: Report): void {
       '--lease <id>',
       'attach to this lease, or "none" (default: keep the current lease)',
       lease,
+    )
+    .addOption(
+      new Option('--ttl <seconds>', 'attach to a new lease, which deletes the key when it expires')
+        .argParser(integer(1, 9_000_000_000))
+        .conflicts('lease'),
     )
     .option(
       '--if-rev <revision>',
@@ -196,6 +205,7 @@ function addOperations(keys: Command, output: Output, report: Report): void {
   const load = () => import('./operations.ts');
   common(keys.command('operations'))
     .description('list bulk operations')
+    .option('--edits', 'also list the changes to single keys that were made in the app')
     .argument('[id]', 'list the keys that this operation skipped')
     .action(async (id: string | undefined, flags: OperationFlags) => {
       report(await (await load()).listOperations(id, flags, output));
@@ -207,7 +217,7 @@ function addOperations(keys: Command, output: Output, report: Report): void {
       report(await (await load()).cancelOperation(id, flags, output));
     });
   common(keys.command('undo'))
-    .description('undo a bulk operation')
+    .description('undo a bulk operation or an edit')
     .argument('<id>', OPERATION_HELP)
     .action(async (id: string, flags: OperationFlags) => {
       report(await (await load()).undoOperation(id, flags, output));

@@ -1,11 +1,21 @@
 import type { Duplex } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
+import { CodedError } from '../base/errors.ts';
+import type { Text } from '../base/message.ts';
+import type { ContractErrorCode } from '../contract/errors.ts';
+
+/** The tunnel works, but nothing accepts connections at the address behind it. */
+export class PortUnreachable extends CodedError<ContractErrorCode> {
+  constructor(message: Text, hint: Text) {
+    super('Unavailable', message, { hint });
+  }
+}
 
 /** Reaches members that are not routable from this machine, through SSH, a proxy or Kubernetes. */
 export interface Tunnel extends Disposable {
   /** Set if one local socket already leads to every member, so that nothing has to be forwarded. */
   readonly socketPath?: string;
-  /** Connects to a host and port of the cluster's network. Throws an error with a hint. */
+  /** Connects to a host and port of the cluster's network. Throws an error with a hint, or fails the stream with it. */
   open(host: string, port: number): Promise<Duplex>;
   /**
    * Fetches what connections need in advance, such as certificates from Secrets. Pass true if the previous result was

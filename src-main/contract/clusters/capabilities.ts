@@ -26,6 +26,8 @@ export type Capability =
   | 'processes'
   /** The nodes run Raftdeck's own Raft, which can be inspected and given injected faults. */
   | 'faults'
+  /** The keys include the objects of a Kubernetes API server. */
+  | 'kubernetes'
   /** The keys are stored in a SQL database. */
   | 'database';
 
@@ -35,6 +37,7 @@ export interface ConnectionType {
   engine: ClusterTraits['engine'];
   /** Reported by the nodes, so it also covers a remote cluster of nodes on a database. */
   store?: 'database' | undefined;
+  kubernetes?: ClusterTraits['kubernetes'];
 }
 
 const ETCD_API: readonly Capability[] = [
@@ -62,5 +65,7 @@ export function capabilitiesOf({ kind, engine, store }: ConnectionType): readonl
 }
 
 export function can(connection: ConnectionType, capability: Capability): boolean {
+  // This one depends on the keys, not on the type of the connection.
+  if (capability === 'kubernetes') return connection.kubernetes !== undefined;
   return capabilitiesOf(connection).includes(capability);
 }

@@ -204,6 +204,8 @@ export interface EndpointTest {
   ok: boolean;
   version: string | null;
   latencyMs: number | null;
+  /** Set if the cluster stores the objects of a Kubernetes API server. */
+  isKubernetesStore?: true;
   problem: EndpointProblem | null;
   /** The error message, often from the server or the operating system. */
   error: string | null;

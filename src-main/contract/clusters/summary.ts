@@ -1,4 +1,5 @@
 import type { ContractError } from '../errors.ts';
+import type { KubernetesStore } from '../kubernetes/store.ts';
 import type { SnapshotInfo } from '../snapshots/info.ts';
 import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
@@ -68,6 +69,8 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   replacement?: ClusterReplacement | undefined;
   /** Set while one of the addresses is not used because a member of another cluster responds there. */
   wrongCluster?: ContractError | undefined;
+  /** Set once the objects of a Kubernetes API server have been found. */
+  kubernetes?: KubernetesStore | undefined;
   /** Opened snapshots only. */
   snapshot?: SnapshotInfo | undefined;
 }

@@ -1,3 +1,4 @@
+import { chmod } from 'node:fs/promises';
 import { app, dialog, type Session } from 'electron';
 import type { NativeMessages } from '../desktop/messages.ts';
 
@@ -12,6 +13,8 @@ export function followDownloads(session: Session, messages: () => NativeMessages
     item.once('done', (_done, state) => {
       const path = item.getSavePath();
       if (state === 'interrupted') dialog.showErrorBox(messages().notSaved, path);
+      // Exports can contain secrets. Some file systems have no modes.
+      if (state === 'completed') chmod(path, 0o600).catch(() => {});
       if (state === 'completed') app.dock?.downloadFinished(path);
     });
   });

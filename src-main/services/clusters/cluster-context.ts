@@ -5,6 +5,7 @@ import type { Sequencer } from '../../base/sequencer.ts';
 import type { Engine } from '../../supervisor/definition.ts';
 import type { Launcher } from '../../supervisor/launcher.ts';
 import type { ClusterRegistry } from '../../supervisor/registry.ts';
+import { backupRecordFile } from '../backups/backup-record.ts';
 import type { Cluster, Times } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
 import type { ClusterPreferences } from './cluster-preferences.ts';
@@ -54,6 +55,8 @@ export function removeCluster(
     clusters.delete(id);
     cluster.dispose();
     await deleteOperations(registry, id);
+    await rm(backupRecordFile(registry.dataDir, id), { force: true });
+    await cluster.values.setSchemas([], []);
     await preferences.forget(id);
   });
 }

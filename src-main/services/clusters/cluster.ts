@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
 import type { ConnectionType } from '../../contract/clusters/capabilities.ts';
@@ -17,6 +18,7 @@ import { clientUrl } from '../../supervisor/layout.ts';
 import { DatabaseInspector } from '../database/database.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
+import { StoreFinder } from '../kubernetes/store-finder.ts';
 import { LeaseInspector } from '../leases/leases.ts';
 import { MemberAdmin } from '../members/member-admin.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -26,6 +28,8 @@ import { RaftInspector } from '../raft/raft.ts';
 import { unsupported } from '../session/protection.ts';
 import { localAccess } from '../shared/local-access.ts';
 import { StorageInspector } from '../storage/storage.ts';
+import { schemaFile } from '../values/schema-store.ts';
+import { ValueDecoder } from '../values/value-decoder.ts';
 
 export interface Times {
   clock: Clock;
@@ -54,7 +58,9 @@ export class Cluster implements Disposable {
   readonly times: Times;
   readonly members: MemberAdmin;
   readonly bulk: BulkOperations;
+  readonly values: ValueDecoder;
   readonly pageEnds = new PageEnds();
+  readonly kubernetes: StoreFinder;
   readonly #traits: () => ClusterTraits;
   readonly #access: Access;
   readonly #identity: ClusterIdentity;
@@ -77,6 +83,8 @@ export class Cluster implements Disposable {
     const { id, traits, endpoints, supervisor, access, saved } = identity;
     this.id = id;
     this.times = times;
+    // `operationsDir` is two levels below the data folder.
+    this.values = new ValueDecoder(schemaFile(join(operationsDir, '..', '..'), id));
     const isSnapshot = traits().snapshot !== undefined;
     this.kind = supervisor !== null ? 'local' : isSnapshot ? 'snapshot' : 'remote';
     this.supervisor = supervisor;
@@ -93,7 +101,7 @@ export class Cluster implements Disposable {
       },
     });
     access.identity = this.#identity;
-    this.#traits = () => ({ ...traits(), ...this.#rejection() });
+    this.#traits = () => ({ ...traits(), ...this.#rejection(), ...this.#kubernetes() });
     const onRevision = (revision: number) => this.monitor.noteRevision(revision);
     const options = { access, onRevision, electionWaitMs: ELECTION_WAIT_MS };
     this.etcd = this.#disposables.add(new EtcdConnection(endpoints, options));
@@ -112,6 +120,7 @@ export class Cluster implements Disposable {
         ...times,
       }),
     );
+    this.kubernetes = this.#disposables.add(new StoreFinder(this, times.clock));
     this.leases = this.#disposables.add(
       new LeaseInspector(this.etcd, times.clock, () => this.monitor.applied()),
     );
@@ -220,14 +229,22 @@ export class Cluster implements Disposable {
     const endpoints = supervisor === null ? this.#endpoints : this.#currentNodeUrls(supervisor);
     this.etcd.reconnect(endpoints);
     this.raft.reconnect(endpoints);
+    this.kubernetes.expire();
     this.monitor.reconnect();
   }
 
   #forgetFormerCluster(): void {
     const { tokens } = this.#access;
     tokens?.drop(tokens.known());
+    this.kubernetes.expire();
     this.storage.forgetHistory();
     this.monitor.reconnect();
+  }
+
+  #kubernetes(): Pick<ClusterTraits, 'kubernetes'> {
+    // The monitor reads the traits before the finder exists.
+    const kubernetes = (this.kubernetes as StoreFinder | undefined)?.store;
+    return kubernetes === undefined ? {} : { kubernetes };
   }
 
   #rejection(): Pick<ClusterTraits, 'wrongCluster'> {

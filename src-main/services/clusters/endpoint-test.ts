@@ -10,6 +10,7 @@ import { type Endpoint, parseEndpoint } from '../../remote/endpoint.ts';
 import { WrongClusterError } from '../../remote/errors.ts';
 import { holdsFor } from '../../remote/etcd-facts.ts';
 import { surveyAddresses } from '../../remote/survey.ts';
+import { isKubernetesStore } from '../kubernetes/find-store.ts';
 import { failure } from '../shared/errors.ts';
 import { checkPath, EndpointFailure, usesTls } from './endpoint-path.ts';
 
@@ -96,7 +97,7 @@ async function checkEtcd(
   endpoint: Endpoint,
   access: Access,
   clock: Clock,
-): Promise<Pick<EndpointTest, 'ok' | 'version' | 'latencyMs' | 'problem'>> {
+): Promise<Pick<EndpointTest, 'ok' | 'version' | 'latencyMs' | 'problem' | 'isKubernetesStore'>> {
   const { url } = endpoint;
   const etcd = new EtcdConnection([url], { access });
   try {
@@ -109,7 +110,8 @@ async function checkEtcd(
     const isOff = access.tokens !== null && access.tokens.known() === null;
     const isCertificateUser = access.tokens === null && !mayRead;
     const problem = isOff ? 'authOff' : isCertificateUser ? 'certificateUser' : null;
-    return { ok: true, version, latencyMs, problem };
+    const isStore = await isKubernetesStore(etcd, access.tokens?.user ?? null, TIMEOUT_MS);
+    return { ok: true, version, latencyMs, problem, ...(isStore && { isKubernetesStore: true }) };
   } catch (error) {
     throw error instanceof EndpointFailure ? error : await diagnoseCall(endpoint, error, access);
   } finally {

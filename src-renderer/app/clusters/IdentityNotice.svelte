@@ -6,6 +6,7 @@ import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
 import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
+import ReadOnlyOffer from '../connect/ReadOnlyOffer.svelte';
 import { identityMessages } from './identity-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
@@ -27,6 +28,7 @@ function dismiss(): void {
     {/snippet}
   </Notice>
 {/if}
+<ReadOnlyOffer {app} {cluster} />
 {#if cluster.wrongCluster !== undefined}
   <Notice tone="warn" testid="wrong-cluster">
     {errorText(ContractCallError.from(cluster.wrongCluster))}

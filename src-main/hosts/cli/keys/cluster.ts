@@ -19,6 +19,7 @@ import {
   tlsOf,
 } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
+import { warnBeforeWrites } from './kubernetes-warning.ts';
 import {
   addressFolder,
   type OwnConnection,
@@ -37,6 +38,8 @@ export interface ClusterFlags extends OwnConnectionOptions, AddressFlags {
   snapshot?: string;
   /** Reject a `cluster` that is remote. */
   isLocalOnly?: boolean;
+  /** Called with the id of the saved cluster that the flags select, before connecting to it. */
+  onSaved?: (clusterId: string) => void;
 }
 
 export interface Target {
@@ -105,6 +108,7 @@ async function onSaved<T>(
 ): Promise<Rest<T>> {
   const { flags, given, output } = command;
   const { id, name } = cluster;
+  flags.onSaved?.(id);
   const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
   const endpoints = can(cluster, 'processes')
     ? runningEndpoints(await currentOverview(client, id))
@@ -154,6 +158,7 @@ function onOwnConnection<T>(
 function workAndReport<T>(target: Target, { work, output }: Command<T>): Promise<T> {
   // A notice that cannot be fetched must not change the outcome of the command.
   const report = () => reportIdentity(target.client, target.clusterId, output).catch(() => {});
+  warnBeforeWrites(target.client, output);
   return work(target).finally(report);
 }
 

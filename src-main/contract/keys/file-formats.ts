@@ -2,8 +2,19 @@
  * Import and export formats. They are separate from the schemas, so that the command line can list them without zod.
  */
 
-export const EXPORT_FORMATS = ['jsonl', 'yaml', 'csv', 'env'] as const;
+/** `json` is one array. `decoded` is YAML for reading, with secrets masked, and cannot be imported. */
+export const EXPORT_FORMATS = ['jsonl', 'json', 'yaml', 'csv', 'env', 'decoded'] as const;
 export type ExportFormat = (typeof EXPORT_FORMATS)[number];
+
+export function extensionOf(format: ExportFormat): string {
+  return format === 'decoded' ? 'decoded.yaml' : format;
+}
+
+/** Returns the format that a file name suggests, or JSON Lines. */
+export function exportFormatOf(fileName: string): ExportFormat {
+  const name = fileName.toLowerCase().replace(/\.yml$/, '.yaml');
+  return EXPORT_FORMATS.findLast((format) => name.endsWith(`.${extensionOf(format)}`)) ?? 'jsonl';
+}
 
 /** The formats that an import recognizes. */
 export const IMPORT_FORMATS = [

@@ -52,8 +52,11 @@ export class TestKubernetes {
     this.kubelet = kubelet;
   }
 
-  /** Starts a new etcd with these options, or uses the members at these URLs. */
-  static async start(options?: ClusterOptions | readonly string[]): Promise<TestKubernetes> {
+  /** Starts a new etcd with these options, or uses the members at these URLs. `flags` are added to the API server's. */
+  static async start(
+    options?: ClusterOptions | readonly string[],
+    flags: Readonly<Record<string, string>> = {},
+  ): Promise<TestKubernetes> {
     const dir = await mkdtemp(join(tmpdir(), 'raftdeck-kubernetes-'));
     const authority = new Authority(dir);
     const server = await authority.sign('kubernetes', 'IP:127.0.0.1');
@@ -61,11 +64,11 @@ export class TestKubernetes {
     const etcd = isList(options) ? options : startMember('etcd', [], options);
     const parts = await Promise.all([etcd, Kubelet.start(server)]);
     const kubernetes = new TestKubernetes(dir, port, [authority, server], parts);
-    await kubernetes.#run();
+    await kubernetes.#run(flags);
     return kubernetes;
   }
 
-  async #run(): Promise<void> {
+  async #run(extraFlags: Readonly<Record<string, string>>): Promise<void> {
     const file = (name: string) => join(this.dir, name);
     execFileSync(OPENSSL, ['genrsa', '-out', file('sa.key'), '2048'], { stdio: 'ignore' });
     const rows = Object.entries(USERS).map(([name, group]) => `${name},${name},${name},${group}`);
@@ -89,6 +92,7 @@ export class TestKubernetes {
       'service-cluster-ip-range': '10.0.0.0/24',
       'endpoint-reconciler-type': 'none',
       'kubelet-preferred-address-types': 'InternalIP',
+      ...extraFlags,
     };
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
     this.#process = new TestServer([API_SERVER], args);

@@ -12,6 +12,7 @@ import {
   summaryOf,
 } from './recognize.ts';
 import { type MessageType, Schema } from './schema.ts';
+import { convertToServed } from './served.ts';
 import { findField, LENGTH, payloadOf, textOf, type WireField } from './wire.ts';
 
 export interface DecodedObject extends ObjectSummary {
@@ -92,7 +93,6 @@ export class KubernetesCodec {
     const type = this.#schema.typeOfKind(apiVersion, kind);
     if (type !== undefined) {
       const object = decoder.message(raw, this.#schema.message(type));
-      if (kind === 'StatefulSet') addClaimTypes(object);
       return { object, problems: decoder.problems };
     }
     const problems: Problem[] = [{ reason: 'unknownKind', path: `${apiVersion} ${kind}`.trim() }];
@@ -105,19 +105,12 @@ export class KubernetesCodec {
   }
 }
 
-/** The API server adds the type to a StatefulSet's claim templates, because protobuf does not store it. */
-function addClaimTypes({ spec }: JsonObject): void {
-  const claims = isObject(spec) ? spec.volumeClaimTemplates : null;
-  for (const claim of Array.isArray(claims) ? claims : []) {
-    if (isObject(claim)) Object.assign(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim' });
-  }
-}
-
 function finish(
   encoding: Encoding,
   { object, problems }: Content,
   modRevision: bigint | string | number | undefined,
 ): DecodedObject {
+  convertToServed(object);
   if (modRevision !== undefined && isObject(object.metadata)) {
     object.metadata.resourceVersion = String(modRevision);
   }

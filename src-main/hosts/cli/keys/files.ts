@@ -1,78 +1,23 @@
-/** Implements `raftdeck keys export` and `import`. */
+/** Implements `raftdeck keys import`. */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, extname, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { BulkScope } from '../../../contract/keys/bulk.ts';
-import type { ExportFormat, ImportFormat } from '../../../contract/keys/file-formats.ts';
+import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
 import {
   IMPORT_SAMPLE_BYTES,
   type ImportCheck,
   type ImportedFile,
   MAX_IMPORT_CHUNK_BYTES,
 } from '../../../contract/keys/transfer.ts';
-import { withNewFile } from '../new-file.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
 import { jsonLine } from './read.ts';
-import { type ScopeFlags, scopeOf } from './scope.ts';
+import type { ScopeFlags } from './scope.ts';
 import { formatBytes, parseArgument } from './spelling.ts';
-
-export interface ExportFlags extends ClusterFlags, ScopeFlags {
-  json?: true;
-  output?: string;
-  format?: ExportFormat;
-  rev?: number;
-}
-
-/** Exports to a new file or to standard output. If no keys are named, all keys are exported. */
-export function exportKeys(
-  args: readonly string[],
-  flags: ExportFlags,
-  output: Output,
-): Promise<number> {
-  const scope = scopeOf(args, flags) ?? { kind: 'prefix', prefix: new Uint8Array() };
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
-    if (flags.output === undefined) {
-      await exportTo((text) => output.write(text), target, scope, flags, output);
-      return EXIT_OK;
-    }
-    const file = resolve(flags.output);
-    const keys = await withNewFile(file, (handle) => {
-      const write = (text: string) => handle.writeFile(text).then(() => true);
-      return exportTo(write, target, scope, flags, output);
-    });
-    const summary = `${countKeys(keys)} written to ${file}\n`;
-    output.out(flags.json === true ? jsonLine({ file, keys }) : summary);
-    return EXIT_OK;
-  });
-}
-
-/** `write` resolves with false once the reader has gone. */
-async function exportTo(
-  write: (text: string) => Promise<boolean>,
-  { client, clusterId }: Target,
-  scope: BulkScope,
-  { format, output: file = '', rev }: ExportFlags,
-  output: Output,
-): Promise<number> {
-  const status = new StatusLine(output);
-  const at = rev ? { revision: rev } : {};
-  const input = { clusterId, scope, format: format ?? formatOf(file), ...at };
-  let total = 0;
-  let keys = 0;
-  await client.follow('keys.export', input, async (item) => {
-    if (item.kind === 'opened') total = item.total;
-    else keys = item.keys;
-    if (file !== '') status.show(`${countKeys(keys)} written`, keys, total);
-    return item.kind === 'chunk' && !(await write(item.text));
-  });
-  status.clear();
-  return keys;
-}
 
 export interface ImportFlags extends ClusterFlags, ScopeFlags {
   json?: true;
@@ -262,12 +207,4 @@ function planJson(check: ImportCheck) {
   const { file, adds, changes, conflicts, same, kept, revision, faultCount } = check;
   const figures = { adds, changes, conflicts, same, kept, revision, faults: faultCount };
   return { dryRun: true, format: file?.format, ...figures };
-}
-
-function formatOf(file: string): ExportFormat {
-  const formats: Record<string, ExportFormat> = {
-    ...{ '.yaml': 'yaml', '.yml': 'yaml', '.csv': 'csv', '.env': 'env' },
-  };
-  // extname() is empty for a file named ".env".
-  return formats[(extname(file) || basename(file)).toLowerCase()] ?? 'jsonl';
 }

@@ -5,16 +5,18 @@ import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { MAX_HISTORY_PAGE } from '../../../contract/keys/keys.ts';
 import type { KeyDetail } from '../../../contract/keys/rows.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
+import { decodedEntry } from '../../../services/keys/files/write-decoded.ts';
 import { EXIT_OK, type Output } from '../output.ts';
 import { table } from '../table.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import type { DecodeFlags } from './decode-options.ts';
 import { jsonLine, noSuchKey, OLDER_MISSING } from './read.ts';
-import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import { formatBytes, parseArgument, type Spelling, showValue } from './spelling.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_CHARS = 60;
 
-export interface HistoryFlags extends ClusterFlags, Spelling {
+export interface HistoryFlags extends ClusterFlags, Spelling, DecodeFlags {
   json?: true;
   limit?: number;
 }
@@ -29,12 +31,40 @@ export function keyHistory(word: string, flags: HistoryFlags, output: Output): P
     const limit = flags.limit ?? DEFAULT_VERSIONS;
     const { events, isCompacted, isComplete } = await eventsOf(target, key, limit);
     if (events.length === 0) throw neverSeen(key, isComplete, flags);
-    if (flags.json === true) output.out(events.map((event) => eventJson(key, event)).join(''));
+    if (flags.decode !== undefined) await printDecoded(target, key, events, flags, output);
+    else if (flags.json === true) output.out(events.map((event) => eventJson(key, event)).join(''));
     else output.out(table([['REVISION', 'LEASE', 'VALUE'], ...events.map(eventRow(flags))]));
     if (isCompacted) output.err('Older versions have been compacted.\n');
     else if (!isComplete && events.length < limit) output.err(OLDER_MISSING);
     return EXIT_OK;
   });
+}
+
+/** Prints one YAML document for each version, or one JSON line. */
+async function printDecoded(
+  target: Target,
+  key: Uint8Array,
+  events: readonly Event[],
+  flags: HistoryFlags,
+  output: Output,
+): Promise<void> {
+  const { decodedJson, decoderFor, notesOf, printable } = await import('./decode.ts');
+  const decode = await decoderFor(target, flags);
+  const notes = new Set<string>();
+  for (const event of events) {
+    const { revision, was } = event;
+    const [decoded = null] = was === null ? [] : await decode([was]);
+    for (const note of notesOf([decoded]).split(/(?<=\n)/)) notes.add(note);
+    let text: string;
+    if (flags.json === true) text = eventJson(key, event, decoded && decodedJson(decoded));
+    else if (flags.decode === 'json')
+      text = was === null ? eventJson(key, event) : decodedEntry(was, decoded, 'json');
+    else if (was === null) text = `--- # revision ${revision}: deleted\n`;
+    else if (decoded?.text === null) text = `--- # revision ${revision}: cannot be decoded\n`;
+    else text = `--- # revision ${revision}\n${printable(decoded?.text ?? showValue(was.value))}`;
+    if (!(await output.write(text))) break;
+  }
+  output.err([...notes].join(''));
 }
 
 async function eventsOf(
@@ -77,11 +107,15 @@ function neverSeen(key: Uint8Array, isComplete: boolean, flags: Spelling): Error
   return new CodedError<ContractErrorCode>('NotFound', message, { hint });
 }
 
-function eventJson(key: Uint8Array, { revision, was }: Event): string {
+function eventJson(
+  key: Uint8Array,
+  { revision, was }: Event,
+  decoded: object | null = null,
+): string {
   if (was === null) return jsonLine({ ...asText('key', key), deletedRevision: revision });
   const { value, lease, version } = was;
   const held = lease === null ? {} : { lease };
-  const name = { ...asText('key', key), ...asText('value', value) };
+  const name = { ...asText('key', key), ...(decoded ?? asText('value', value)) };
   return jsonLine({ ...name, ...held, modRevision: revision, version });
 }
 

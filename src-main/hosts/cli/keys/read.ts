@@ -1,12 +1,14 @@
 /** Implements the read-only commands `raftdeck keys list`, `get` and `search`. */
-import { CodedError } from '../../../base/errors.ts';
+import { CodedError, errorMessage } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { MAX_PAGE_ROWS } from '../../../contract/keys/keys.ts';
-import type { KeyRow } from '../../../contract/keys/rows.ts';
+import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '../../../contract/keys/level.ts';
+import type { KeyDetail, KeyRow } from '../../../contract/keys/rows.ts';
 import type { SearchHit } from '../../../contract/keys/search.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import type { DecodeFlags } from './decode-options.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
 import { formatBytes, parseArgument, type Spelling, showValue } from './spelling.ts';
 
@@ -19,6 +21,8 @@ export interface ReadFlags extends ClusterFlags, Spelling {
 export interface ListFlags extends ReadFlags, RangeFlags {
   limit?: number;
   deleted?: true;
+  oneLevel?: true;
+  separator?: string;
 }
 
 /** Prints keys page by page, and stops if the reader closes the pipe. */
@@ -30,6 +34,7 @@ export function listKeys(
   const range = oneRange(prefix, flags);
   return withCluster({ ...flags, isLong: true }, output, async (target) => {
     if (flags.deleted === true) return listDeleted(target, range.prefix, flags, output);
+    if (flags.oneLevel === true) return listLevel(target, range.prefix, flags, output);
     let left = flags.limit ?? Number.POSITIVE_INFINITY;
     let revision = flags.rev ?? 0;
     let after: Uint8Array | null | undefined;
@@ -46,6 +51,40 @@ export function listKeys(
     }
     return EXIT_OK;
   });
+}
+
+/** Prints the keys and folders directly below a prefix. Only JSON includes the number of keys in a folder. */
+async function listLevel(
+  { client, clusterId }: Target,
+  prefix: Uint8Array,
+  flags: ListFlags,
+  output: Output,
+): Promise<number> {
+  const separator = parseArgument(flags.separator ?? '/', flags);
+  const pageSize = flags.json === true ? MAX_COUNTED_FOLDERS : MAX_LEVEL_ENTRIES;
+  let left = flags.limit ?? Number.POSITIVE_INFINITY;
+  let revision = flags.rev ?? 0;
+  let from: Uint8Array | null | undefined;
+  while (from !== null && left > 0) {
+    const page = await client.call('keys.level', {
+      ...{ clusterId, prefix, separator, revision, limit: Math.min(left, pageSize) },
+      ...(from === undefined ? {} : { from }),
+    });
+    ({ revision, next: from } = page);
+    left -= page.entries.length;
+    const prefixes = page.entries.flatMap((entry) => (entry.kind === 'key' ? [] : [entry.prefix]));
+    const { counts } =
+      flags.json === true && prefixes.length > 0
+        ? await client.call('keys.countFolders', { clusterId, prefixes, revision })
+        : { counts: [] };
+    const lines = page.entries.map((entry) => {
+      if (entry.kind === 'key') return rowLine(entry.row, flags);
+      if (flags.json !== true) return `${formatBytes(entry.prefix, flags)}\n`;
+      return jsonLine({ ...asText('prefix', entry.prefix), keys: counts.shift() });
+    });
+    if (!(await output.write(lines.join('')))) break;
+  }
+  return EXIT_OK;
 }
 
 export const OLDER_MISSING = 'The search reached its limit, so older deletions may be missing.\n';
@@ -71,7 +110,11 @@ function rowLine(row: KeyRow, flags: ReadFlags): string {
 }
 
 /** Returns a key in the format of exported files. */
-function rowJson({ key, lease, createRevision, modRevision, version }: KeyRow, value?: Uint8Array) {
+function rowJson(
+  row: Pick<KeyRow, 'key' | 'lease' | 'createRevision' | 'modRevision' | 'version'>,
+  value?: Uint8Array,
+) {
+  const { key, lease, createRevision, modRevision, version } = row;
   return {
     ...asText('key', key),
     ...(value === undefined ? {} : asText('value', value)),
@@ -80,15 +123,19 @@ function rowJson({ key, lease, createRevision, modRevision, version }: KeyRow, v
   };
 }
 
-export interface GetFlags extends ReadFlags {
+export interface GetFlags extends ReadFlags, DecodeFlags {
   raw?: true;
 }
 
 export function getKey(word: string, flags: GetFlags, output: Output): Promise<number> {
   const key = parseArgument(word, flags);
-  return withCluster(flags, output, async ({ client, clusterId }) => {
+  return withCluster(flags, output, async (target) => {
+    const { client, clusterId } = target;
     const detail = await client.call('keys.get', { clusterId, key, revision: flags.rev ?? 0 });
     if (detail === null) throw noSuchKey([key], flags);
+    if (flags.decode !== undefined && (await printDecoded(target, detail, flags, output))) {
+      return EXIT_OK;
+    }
     const { value } = detail;
     if (flags.json === true) await output.write(jsonLine(rowJson(detail, value)));
     else if (flags.raw === true) await output.write(value);
@@ -97,6 +144,29 @@ export function getKey(word: string, flags: GetFlags, output: Output): Promise<n
     else await output.write(Buffer.concat([value, Buffer.from('\n')]));
     return EXIT_OK;
   });
+}
+
+/** Returns false if the value needs no decoding. */
+async function printDecoded(
+  target: Target,
+  detail: KeyDetail,
+  flags: GetFlags,
+  output: Output,
+): Promise<boolean> {
+  const { decodedJson, decoderFor, notesOf, requireText } = await import('./decode.ts');
+  const [decoded = null] = await (await decoderFor(target, flags))([detail]);
+  if (decoded === null) {
+    output.err(
+      'The value is not a Kubernetes object and has no protobuf type. Showing it as stored.\n',
+    );
+    return false;
+  }
+  const text = requireText(decoded, flags);
+  await output.write(
+    flags.json === true ? jsonLine({ ...rowJson(detail), ...decodedJson(decoded) }) : text,
+  );
+  output.err(notesOf([decoded]));
+  return true;
 }
 
 export function noSuchKey(
@@ -108,7 +178,7 @@ export function noSuchKey(
   return new CodedError('NotFound', `there is no key ${names}${when}`);
 }
 
-export interface SearchFlags extends ReadFlags, RangeFlags {
+export interface SearchFlags extends ReadFlags, RangeFlags, DecodeFlags {
   regex?: true;
   ignoreCase?: true;
   values?: true;
@@ -121,6 +191,7 @@ export function searchKeys(
   flags: SearchFlags,
   output: Output,
 ): Promise<number> {
+  if (flags.decode !== undefined) return searchDecoded(text, prefix, flags, output);
   const input = {
     ...oneRange(prefix, flags),
     ...{ text, mode: flags.regex === true ? ('regex' as const) : ('contains' as const) },
@@ -137,6 +208,65 @@ export function searchKeys(
     });
     return found === 0 ? EXIT_FAILURE : EXIT_OK;
   });
+}
+
+/** The context that is printed on each side of a match. */
+const EXCERPT_CHARS = 60;
+
+/** Searches keys and values in the text that `get` prints with the same flags. The app's search never reveals secrets. */
+function searchDecoded(
+  text: string,
+  prefix: string | undefined,
+  flags: SearchFlags,
+  output: Output,
+): Promise<number> {
+  const scope = { kind: 'prefix' as const, ...oneRange(prefix, flags) };
+  const input = { scope, ...(flags.rev ? { revision: flags.rev } : {}) };
+  const pattern = patternOf(text, flags);
+  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+    const { decoderFor, readPages } = await import('./decode.ts');
+    const decode = await decoderFor(target, flags);
+    let found = 0;
+    let skipped = 0;
+    await readPages(target, input, async (rows) => {
+      const values = await decode(rows);
+      skipped += values.filter((value) => value?.text === null).length;
+      const lines = rows.flatMap((row, i) => {
+        const decoded = values[i] ?? null;
+        const content = decoded === null ? Buffer.from(row.value).toString() : decoded.text;
+        const match = content === null ? null : pattern.exec(content);
+        if (match === null && !pattern.test(Buffer.from(row.key).toString())) return [];
+        if (flags.json === true) return jsonLine({ ...rowJson(row), found: match?.[0] ?? null });
+        const excerpt = match === null ? '' : `: ${formatBytes(excerptOf(match), flags)}`;
+        return `${formatBytes(row.key, flags)}${excerpt}\n`;
+      });
+      found += lines.length;
+      return output.write(lines.join(''));
+    });
+    if (skipped > 0) output.err(`Values that could not be decrypted or decoded: ${skipped}.\n`);
+    return found === 0 ? EXIT_FAILURE : EXIT_OK;
+  });
+}
+
+function patternOf(text: string, { regex, ignoreCase }: SearchFlags): RegExp {
+  if (text === '') throw new UsageError('the text is empty', 'check for an unset variable');
+  const source = regex === true ? text : text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  try {
+    return new RegExp(source, ignoreCase === true ? 'im' : 'm');
+  } catch (error) {
+    throw new UsageError(errorMessage(error), 'correct the expression, or remove --regex');
+  }
+}
+
+/** Returns the match with the rest of its line. */
+function excerptOf({ input, index, 0: match }: RegExpExecArray): Buffer {
+  const end = index + match.length;
+  const before = input
+    .slice(Math.max(0, index - EXCERPT_CHARS), index)
+    .split('\n')
+    .at(-1);
+  const [after] = input.slice(end, end + EXCERPT_CHARS).split('\n');
+  return Buffer.from(`${before}${match}${after}`.trim());
 }
 
 function hitLine({ row, inValue }: SearchHit, flags: SearchFlags): string {

@@ -1,29 +1,70 @@
 import type { BulkScope } from '../../../contract/keys/bulk.ts';
 import type { ExportItem } from '../../../contract/keys/transfer.ts';
 import type { StreamParsed } from '../../../contract/streams.ts';
+import { exportsMessage } from '../../../messages/exports.ts';
+import type { KeyValue } from '../../../proto/etcd/kv.ts';
+import { RemoteError } from '../../../remote/errors.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource, Weight } from '../../session/stream.ts';
+import { failure } from '../../shared/errors.ts';
+import { ValueDecoder } from '../../values/value-decoder.ts';
+import { DECODED_HEAD, decodedEntry } from '../files/write-decoded.ts';
 import { keyWriter } from '../files/write-keys.ts';
 import { type PlanEtcd, scopeRows } from './bulk-plan.ts';
 
 export type KeyExport = Omit<StreamParsed<'keys.export'>, 'clusterId'>;
 
+type Decoder = Pick<ValueDecoder, 'decode'>;
+
+interface PageWriter {
+  head: string;
+  write(rows: readonly KeyValue[]): string | Promise<string>;
+  tail?: string;
+}
+
 /** Yields the keys as text, page by page, at one revision. Throws Compacted. */
 export async function* exportKeys(
   etcd: PlanEtcd,
-  { scope, format, revision }: KeyExport,
+  input: KeyExport,
   signal: AbortSignal,
+  values: Decoder = new ValueDecoder(null),
 ): AsyncGenerator<ExportItem, undefined> {
   let keys = 0;
-  const writer = keyWriter(format, folderOf(scope));
-  const options = { keysOnly: false, revision: revision ?? 0 };
-  for await (const page of scopeRows(etcd, scope, options, signal)) {
-    if (keys === 0) yield { kind: 'opened', total: page.remaining, revision: page.revision };
-    const text = (keys === 0 ? writer.head : '') + page.rows.map(writer.write).join('');
-    keys += page.rows.length;
-    if (text !== '') yield { kind: 'chunk', text, keys };
+  let isFirst = true;
+  const writer = pageWriter(input, values);
+  const options = { keysOnly: false, revision: input.revision ?? 0 };
+  try {
+    for await (const page of scopeRows(etcd, input.scope, options, signal)) {
+      if (keys === 0) yield { kind: 'opened', total: page.remaining, revision: page.revision };
+      const text = (isFirst ? writer.head : '') + (await writer.write(page.rows));
+      isFirst = false;
+      keys += page.rows.length;
+      if (text !== '') yield { kind: 'chunk', text, keys };
+    }
+  } catch (error) {
+    // The usual advice, to read the current revision, does not help a user who chose none.
+    if (options.revision > 0 || !(error instanceof RemoteError && error.code === 'Compacted')) {
+      throw error;
+    }
+    throw failure('Compacted', exportsMessage('compacted'), exportsMessage('compactedHint'));
   }
+  const rest = (isFirst ? writer.head : '') + (writer.tail ?? '');
+  if (rest !== '') yield { kind: 'chunk', text: rest, keys };
   yield { kind: 'done', keys };
+}
+
+function pageWriter({ format, scope }: KeyExport, values: Decoder): PageWriter {
+  if (format !== 'decoded') {
+    const writer = keyWriter(format, folderOf(scope));
+    return { ...writer, write: (rows) => rows.map(writer.write).join('') };
+  }
+  return {
+    head: DECODED_HEAD,
+    async write(rows) {
+      const decoded = await values.decode(rows, { format: 'yaml' });
+      return rows.map((row, i) => decodedEntry(row, decoded[i] ?? null, 'yaml')).join('');
+    },
+  };
 }
 
 /** Returns the folder that contains all keys of a scope, or an empty buffer if there is none. */
@@ -37,8 +78,9 @@ export function openExport(
   etcd: PlanEtcd,
   input: KeyExport,
   sink: StreamSink<ExportItem>,
+  values: Decoder,
 ): StreamSource {
-  return pausable(sink, (signal) => exportKeys(etcd, input, signal));
+  return pausable(sink, (signal) => exportKeys(etcd, input, signal, values));
 }
 
 export function weighExport(item: ExportItem): Weight {

@@ -89,7 +89,7 @@ export function base64Bytes(text: unknown, name: string): Buffer | string {
 }
 
 /** Returns the field for an export: `name` for UTF-8 text, otherwise `name` + "Base64". */
-export function asText(name: 'key' | 'value', bytes: Uint8Array): Record<string, string> {
+export function asText(name: string, bytes: Uint8Array): Record<string, string> {
   const encoding = isUtf8(bytes) ? 'utf8' : 'base64';
   return { [encoding === 'utf8' ? name : `${name}Base64`]: Buffer.from(bytes).toString(encoding) };
 }

@@ -8,12 +8,14 @@ import {
   type ImportFault,
   MAX_IMPORT_SAMPLE,
 } from '../../../contract/keys/transfer.ts';
+import { exportsMessage } from '../../../messages/exports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { asText, type FileEntry, type ParsedEntry } from './entry.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
 import { otherColumns } from './read-table.ts';
 import { formatsOf, readAs } from './recognize.ts';
 import { openText, ParseError, type TextFile } from './text.ts';
+import { isDecodedExport } from './write-decoded.ts';
 
 const PIECE_BYTES = 256 * 1024;
 /** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
@@ -48,6 +50,9 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   try {
     const file = openText(() => piecesOf(job.from, onRead));
     Object.assign(found, { encoding: file.encoding, isPacked: file.isPacked });
+    if (isDecodedExport(file.head)) {
+      throw new ParseError(1, exportsMessage('decodedNotImportable').text);
+    }
     const formats = job.format === null ? fitting(file, formatsOf(file)) : [job.format];
     const [format = 'jsonl'] = formats;
     found.format = format;

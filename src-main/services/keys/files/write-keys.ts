@@ -15,13 +15,21 @@ interface KeyWriter {
   /** Written before the first key. */
   head: string;
   write(kv: KeyValue): string;
+  /** Written after the last key. */
+  tail?: string;
 }
 
 /** `folder` is the common prefix of the keys, which is removed from the names of environment variables. */
-export function keyWriter(format: ExportFormat, folder: Buffer): KeyWriter {
+export function keyWriter(format: Exclude<ExportFormat, 'decoded'>, folder: Buffer): KeyWriter {
   switch (format) {
     case 'jsonl':
       return { head: '', write: (kv) => `${JSON.stringify(fieldsOf(kv))}\n` };
+    case 'json': {
+      let count = 0;
+      const write = (kv: KeyValue) =>
+        `${count++ === 0 ? '' : ','}\n${JSON.stringify(fieldsOf(kv))}`;
+      return { head: '[', write, tail: '\n]\n' };
+    }
     case 'yaml':
       return { head: '', write: (kv) => toYaml(fieldsOf(kv)) };
     case 'csv':

@@ -17,3 +17,9 @@ export function storedObjects(): StoredObject[] {
     return { key, value: Buffer.from(value, 'base64'), object };
   });
 }
+
+export function storedObject(key: string): StoredObject {
+  const found = storedObjects().find((one) => one.key === key);
+  if (found === undefined) throw new Error(`no stored object ${key}`);
+  return found;
+}

@@ -1,0 +1,114 @@
+/** Implements `raftdeck keys export`. */
+import type { FileHandle } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import type { BulkScope } from '../../../contract/keys/bulk.ts';
+import { type ExportFormat, exportFormatOf } from '../../../contract/keys/file-formats.ts';
+import { withNewFile } from '../new-file.ts';
+import { EXIT_OK, type Output, UsageError } from '../output.ts';
+import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import type { DecodeFlags } from './decode-options.ts';
+import { countKeys, StatusLine } from './operation.ts';
+import { jsonLine } from './read.ts';
+import { type ScopeFlags, scopeOf } from './scope.ts';
+
+export interface ExportFlags extends ClusterFlags, ScopeFlags, DecodeFlags {
+  json?: true;
+  output?: string;
+  format?: ExportFormat;
+  rev?: number;
+}
+
+/** Resolves with false once the reader has gone. */
+type Write = (text: string) => Promise<boolean>;
+/** Takes the next text, the number of keys so far, and the total. */
+type Take = (text: string, keys: number, total: number) => Promise<boolean>;
+
+/** Exports to a new file or to standard output. If no keys are named, all keys are exported. */
+export function exportKeys(
+  args: readonly string[],
+  flags: ExportFlags,
+  output: Output,
+): Promise<number> {
+  const scope = scopeOf(args, flags) ?? { kind: 'prefix', prefix: new Uint8Array() };
+  const input = { scope, ...(flags.rev ? { revision: flags.rev } : {}) };
+  const { output: name = '-', decode } = flags;
+  if (decode !== undefined && flags.format !== undefined && flags.format !== 'decoded') {
+    const message = `--format ${flags.format} writes the stored bytes, and does not decode them`;
+    throw new UsageError(message, 'remove --format, or the flags that decode');
+  }
+  const format = flags.format ?? exportFormatOf(name.replace(/\.gz$/i, ''));
+  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+    const exportTo = async (write: Write): Promise<number> => {
+      const status = new StatusLine(output);
+      let count = 0;
+      const take: Take = (text, keys, total) => {
+        count = keys;
+        if (name !== '-') status.show(`${countKeys(keys)} written`, keys, total);
+        return write(text);
+      };
+      if (decode !== undefined || format === 'decoded')
+        await readDecoded(target, input, flags, take);
+      else await readStored(target, { ...input, format }, take);
+      status.clear();
+      return count;
+    };
+    if (name === '-') {
+      await exportTo((text) => output.write(text));
+      return EXIT_OK;
+    }
+    const file = resolve(name);
+    const keys = await withNewFile(file, async (handle) => {
+      const write = fileWriter(handle, /\.gz$/i.test(name));
+      const count = await exportTo(write);
+      // An empty file is not valid gzip.
+      if (count === 0) await write('');
+      return count;
+    });
+    const summary = `${countKeys(keys)} written to ${file}\n`;
+    output.out(flags.json === true ? jsonLine({ file, keys }) : summary);
+    return EXIT_OK;
+  });
+}
+
+/** A gzip file may consist of several members, so each chunk is compressed separately. */
+function fileWriter(handle: FileHandle, isCompressed: boolean): Write {
+  return async (text) => {
+    await handle.writeFile(isCompressed ? await promisify(gzip)(text) : text);
+    return true;
+  };
+}
+
+async function readStored(
+  { client, clusterId }: Target,
+  input: { scope: BulkScope; revision?: number; format: ExportFormat },
+  take: Take,
+): Promise<void> {
+  let total = 0;
+  await client.follow('keys.export', { clusterId, ...input }, async (item) => {
+    if (item.kind === 'opened') total = item.total;
+    return item.kind === 'chunk' && !(await take(item.text, item.keys, total));
+  });
+}
+
+async function readDecoded(
+  target: Target,
+  input: { scope: BulkScope; revision?: number },
+  { decode: language = 'yaml', ...flags }: DecodeFlags,
+  take: Take,
+): Promise<void> {
+  const { decoderFor, readPages } = await import('./decode.ts');
+  const { DECODED_HEAD, decodedEntry } = await import(
+    '../../../services/keys/files/write-decoded.ts'
+  );
+  const decode = await decoderFor(target, { ...flags, decode: language });
+  if (language === 'yaml') await take(DECODED_HEAD, 0, 0);
+  let keys = 0;
+  await readPages(target, input, async (rows, total) => {
+    const values = await decode(rows);
+    const entries = rows.map((row, i) => decodedEntry(row, values[i] ?? null, language));
+    keys += rows.length;
+    return take(entries.join(''), keys, total);
+  });
+}

@@ -1,7 +1,12 @@
-// Messages of the scan that measures what fills the database.
+// Messages about the quota, and the scan that measures what fills the database.
 import { defineMessages } from '../base/message.ts';
 
 export const storageMessage = defineMessages('storage', {
+  noQuota: { en: 'nodes on a SQL database have no quota', zh: '使用 SQL 数据库的节点没有配额' },
+  quotaLower: {
+    en: 'the new quota must be at least the current one, {bytes} bytes',
+    zh: '新配额不得小于当前配额（{bytes} 字节）',
+  },
   scanDenied: {
     en: 'this user may not read all keys in the scanned range',
     zh: '当前用户无权读取扫描范围内的所有键',

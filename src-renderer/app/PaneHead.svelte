@@ -6,7 +6,7 @@ import Select from '../components/Select.svelte';
 import UnverifiedTls from '../components/UnverifiedTls.svelte';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { useMessages, useT } from '../lib/context.ts';
-import { clusterTone, upText } from '../lib/health.ts';
+import { clusterTone, quotaTexts, upText } from '../lib/health.ts';
 import type { ViewName } from '../stores/router.svelte.ts';
 import { paneMessages } from './pane-messages.ts';
 import { SECTION_ICONS, sectionsOf, viewOf } from './sections.ts';
@@ -68,7 +68,7 @@ function switchTo(clusterId: string): void {
     {/each}
   </nav>
   {#if tone === 'warn' || tone === 'danger'}
-    <span class={['flag', tone]} title={upText(cluster, t)}>
+    <span class={['flag', tone]} title={[...quotaTexts(cluster, t), upText(cluster, t)].join(', ')}>
       <Icon name="alert" size={14} />
     </span>
   {/if}

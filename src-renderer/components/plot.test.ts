@@ -4,6 +4,8 @@ import { linePath, lonePoints, ticks } from './plot.ts';
 describe('ticks', () => {
   it.each([
     [0, [0, 1]],
+    [0.05, [0, 0.1]],
+    [0.5, [0, 0.5]],
     [1, [0, 0.5, 1]],
     [7, [0, 5, 10]],
     [180, [0, 100, 200]],

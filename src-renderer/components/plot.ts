@@ -6,14 +6,18 @@ export interface PlotPoint {
   y: number | null;
 }
 
+const MIN_STEP = 0.1;
+
 /** Returns about three round values from zero to at least `max`. The last is the top of the plot. */
 export function ticks(max: number, base: 1000 | 1024 = 1000): number[] {
   if (!(max > 0)) return [0, 1];
   const unit = base === 1024 ? 1024 ** Math.floor(Math.log(max) / Math.log(1024)) : 1;
   const scaled = max / unit;
-  const rough = scaled / 2;
+  const rough = Math.max(MIN_STEP, scaled / 2);
   const magnitude = 10 ** Math.floor(Math.log10(rough));
-  const nice = [1, 2, 2.5, 5, 10].find((step) => step * magnitude >= rough) ?? 10;
+  // Labels have at most one decimal, so they would round a step of 0.25.
+  const steps = magnitude < 1 ? [1, 2, 5, 10] : [1, 2, 2.5, 5, 10];
+  const nice = steps.find((step) => step * magnitude >= rough) ?? 10;
   const step = nice * magnitude * unit;
   const list: number[] = [];
   for (let value = 0; value < max + step; value += step) {

@@ -1,5 +1,7 @@
 /** Formats numbers and times consistently: with separators, a space before the unit, and no false precision. */
 
+export { formatSize as formatBytes } from '../../src-main/contract/sizes.ts';
+
 export type Language = 'en' | 'zh';
 
 const SECOND_MS = 1_000;
@@ -12,27 +14,12 @@ const UNITS: Readonly<Record<Language, { s: string; min: string; h: string; d: s
   zh: { s: '秒', min: '分钟', h: '小时', d: '天' },
 };
 
-const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
-
 /** Created once, because creating a formatter per number dominates the rendering time of a list. */
 const INTEGERS = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 
 /** 48211 as "48,211". */
 export function formatInteger(value: number): string {
   return INTEGERS.format(Math.round(value));
-}
-
-/** Formats a size with two or three significant digits: "412 B", "2.1 KiB", "31 KiB", "2.00 GiB". */
-export function formatBytes(bytes: number): string {
-  let value = Math.max(0, bytes);
-  let unit = 0;
-  while (value >= 1_000 && unit < BYTE_UNITS.length - 1) {
-    value /= 1_024;
-    unit++;
-  }
-  if (unit === 0) return `${Math.round(value)} B`;
-  const digits = unit >= 3 ? 2 : value < 10 ? 1 : 0;
-  return `${value.toFixed(digits)} ${BYTE_UNITS[unit]}`;
 }
 
 /** A ratio as a percentage: 0.0021 as "0.2%". */

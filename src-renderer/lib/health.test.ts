@@ -29,4 +29,7 @@ it('needs a majority', () => {
 it('an alarm is trouble even where the members are well', () => {
   expect(clusterTone(summary({ alarms: ['NOSPACE'] }))).toBe('danger');
   expect(clusterTone(summary())).toBe('ok');
+  const quotaWarning = { percent: 95, quotaBytes: 100, fullInMinutes: null };
+  expect(clusterTone(summary({ quotaWarning }))).toBe('warn');
+  expect(clusterTone(summary({ quotaWarning, health: 'noQuorum' }))).toBe('danger');
 });

@@ -22,7 +22,16 @@ export function healthTone(health: ClusterHealth): Tone {
 }
 
 export function clusterTone(cluster: ClusterSummary): Tone {
-  return cluster.alarms.length > 0 ? 'danger' : healthTone(cluster.health);
+  if (cluster.alarms.length > 0) return 'danger';
+  const tone = healthTone(cluster.health);
+  return tone === 'ok' && cluster.quotaWarning !== undefined ? 'warn' : tone;
+}
+
+/** Returns the quota warning as a list of at most one text. A NOSPACE alarm replaces it. */
+export function quotaTexts({ quotaWarning, alarms }: ClusterSummary, t: I18n['t']): string[] {
+  if (quotaWarning === undefined || alarms.includes('NOSPACE')) return [];
+  const { percent, fullInMinutes: minutes } = quotaWarning;
+  return [minutes === null ? t('quota.used', { percent }) : t('quota.soon', { minutes })];
 }
 
 /** Returns a readable name for an etcd alarm. */

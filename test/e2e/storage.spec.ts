@@ -5,7 +5,7 @@ import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, onPath, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { expectAccessible } from './a11y.ts';
+import { expectAccessible, stumbles } from './a11y.ts';
 import {
   addRemote,
   endpoints,
@@ -16,6 +16,7 @@ import {
   screenshots,
   test,
 } from './fixtures.ts';
+import { fillLikeKubernetes, RUNAWAY_KEY } from './runaway-key.ts';
 import { savedBy } from './saved.ts';
 
 const FOLDERS = ['/registry/pods/', '/registry/events/', '/config/', '/config/deep/'];
@@ -42,6 +43,7 @@ async function useTools(page: Page, members: number, file: string): Promise<void
   await expect(rows.first()).toContainText('/registry/');
   await rows.filter({ hasText: '/config/' }).getByRole('button').click();
   await expect(rows.first()).toHaveAttribute('data-key', '/config/deep/');
+  await page.getByRole('button', { name: 'Show top 11' }).click();
   await expect(rows).toHaveCount(11);
   await page.getByTestId('space-trail').getByRole('button').first().click();
   await expect(rows).toHaveCount(2);
@@ -160,33 +162,42 @@ test('storage: sizes against the quota, compact to a revision, defragment', {
 });
 
 /** Puts until the quota is reached. */
-async function fillUp(client: TestClient): Promise<void> {
+async function fillUp(client: TestClient, keyOf = (_: number) => '/blob'): Promise<void> {
   const value = 'x'.repeat(1024 * 1024);
   const puts = async () => {
-    for (let i = 0; i < 40; i++) await client.put('/blob', value);
+    for (let i = 0; i < 40; i++) await client.put(keyOf(i), value);
   };
   await expect(puts()).rejects.toThrow(/space exceeded/);
 }
 
 /** Recovers from NOSPACE by following the view's steps. */
-async function leadOut(page: Page): Promise<void> {
+async function leadOut(page: Page, culprit: string, reclaims: string): Promise<void> {
   await goTo(page, 'storage');
   await expect(page.getByTestId('alarm-nospace')).toBeVisible();
   const step = (id: string) => page.getByTestId(`recovery-${id}`);
+  await expect(step('findUsage')).toContainText('A scan reads all current keys');
+  await screenshots(page, 'storage-alarm');
+  await page.getByTestId('recovery-scan').click();
+  await expect(page.getByTestId('recovery-culprits').getByRole('button').first()).toHaveText(
+    culprit,
+  );
+  await expect(page.getByTestId('space-outlook')).toHaveAttribute('data-futile', 'false');
   await expect(step('compact')).toHaveAttribute('data-state', 'next');
+  expect(await stumbles(page, '[data-testid=storage-view]')).toEqual([]);
   await expect(step('compact')).toContainText('etcdctl');
   await screenshots(page, 'storage-full');
   await step('compact')
     .getByRole('button', { name: /^Choose/ })
     .click();
-  await page.getByTestId('compact-dialog').getByRole('radio', { name: 'To a revision' }).click();
-  await page.getByRole('button', { name: 'Current revision' }).click();
+  await expect(page.getByTestId('compact-dialog')).toContainText('--physical');
   await page.getByTestId('compact-submit').click();
   await expect(step('defragment')).toHaveAttribute('data-state', 'next');
   await expect(step('defragment')).toContainText('defrag');
   await step('defragment')
     .getByRole('button', { name: /^Defragment/ })
     .click();
+  await expect(page.getByTestId('defrag-gives')).toContainText(reclaims);
+  await screenshots(page, 'storage-defrag');
   await page.getByTestId('defrag-start').click();
   await expect(page.locator('[data-testid="defrag-row"][data-state="done"]')).toHaveCount(1);
   await page.getByTestId('defrag-dialog').getByRole('button', { name: 'Close' }).click();
@@ -212,8 +223,23 @@ test('guides a full local cluster through NOSPACE recovery', inFull, async ({ pa
   await fillUp(client);
   await healthy(page, 'degraded');
   await page.getByTestId('make-space').click();
-  await leadOut(page);
-  await client.put('/blob', 'again');
+  await leadOut(page, '/blob', 'About');
+
+  // Current values fill the database, so only a larger quota helps.
+  await fillUp(client, (i) => `/files/${i}`);
+  await page.getByTestId('recovery-scan').click();
+  await expect(page.getByTestId('space-outlook')).toContainText('Compaction will not help');
+  await screenshots(page, 'storage-futile');
+  await page.getByTestId('space-raise').click();
+  await page.getByTestId('quota-mib').fill('1');
+  await expect(page.getByTestId('quota-submit')).toBeDisabled();
+  await page.getByTestId('quota-mib').fill('64');
+  await expectAccessible(page, 'quota-dialog');
+  await page.getByTestId('quota-submit').click();
+  await expect(page.getByTestId('quota-dialog')).toBeHidden({ timeout: 60_000 });
+  await page.getByRole('button', { name: 'Disarm' }).click();
+  await healthy(page);
+  for (let i = 0; i < 8; i++) await client.put('/blob', 'x'.repeat(1024 * 1024));
   client.close();
 });
 
@@ -276,9 +302,26 @@ test.describe('a remote etcd that is full', inFull, () => {
 
   test('recovers from NOSPACE step by step, with a command for each step', async ({ page }) => {
     const client = new TestClient(`http://${etcd.address}`);
-    await fillUp(client);
-    await addRemote(page, etcd.address, 'full', 'degraded');
-    await leadOut(page);
+    await fillLikeKubernetes(client, quotaBytes);
+    await addRemote(page, etcd.address, 'full');
+    await expect(page.getByTestId('cluster-health')).toContainText(/Database at \d+% of quota/);
+    await expect(page.getByTestId('rail-full')).toHaveAccessibleName(/of quota/);
+    await expect(page.getByTestId('overview-sentence')).toContainText('Database nearly full.');
+    await screenshots(page, 'storage-warning');
+    await page.getByTestId('overview-quota').getByRole('button').click();
+    await page.getByTestId('space-start').click();
+    const tiles = page.getByTestId('space-tile');
+    await expect(tiles.first()).toHaveAttribute('data-key', '/registry/configmaps/');
+    await screenshots(page, 'storage-usage');
+    await tiles.first().press('ArrowRight');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('space-row').first()).toHaveAttribute('data-key', RUNAWAY_KEY);
+    await page.getByTestId('space-row').first().getByRole('button').click();
+    await expect(page.getByTestId('key-value')).toBeVisible();
+
+    await fillUp(client, () => RUNAWAY_KEY);
+    await leadOut(page, RUNAWAY_KEY, 'Unknown');
+    await screenshots(page, 'storage-recovered');
     await client.put('/blob', 'again');
     client.close();
   });

@@ -162,6 +162,19 @@ async function looksThroughAll(scene: Scene): Promise<void> {
   }
 }
 
+async function measuresUsage(scene: Scene): Promise<void> {
+  for (const name of ['usage/a', 'usage/a', 'usage/b']) await scene.put(name, 'value');
+  await scene.call('keys.delete', { keys: [key('usage/b')] });
+  await scene.put('after-usage', '');
+  const where = { prefix: prefix('usage/') };
+  await scene.gather('storage.scanUsage', where);
+  const report = await scene.call('storage.usage', { ...where, order: 'bytes', limit: 9 });
+  expect(report?.topKeys).toMatchObject([
+    { key: key('usage/a'), versions: 2, keys: 1 },
+    { key: key('usage/b'), versions: 2, isDeleted: true },
+  ]);
+}
+
 async function looksBack(scene: Scene): Promise<void> {
   const written = [];
   for (const value of ['1', '2', '3']) written.push(await scene.put('past/a', value));
@@ -209,5 +222,6 @@ export const KEY_CHECKS: readonly Check[] = [
   { title: 'imports a file and undoes it', run: importsAndUndoes },
   { title: 'closes a check without harm', run: mayBeClosed, only: ['direct'] },
   { title: 'searches, exports and measures while others write', run: looksThroughAll },
+  { title: 'ranks keys by their retained versions', run: measuresUsage },
   { title: 'shows history and deleted keys', run: looksBack },
 ];

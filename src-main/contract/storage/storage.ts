@@ -5,6 +5,13 @@ import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster, keyBytes, nodeName, revision } from '../fields.ts';
 import type { NodeRole } from '../overview/overview.ts';
 import { autoCompaction } from './auto-compaction.ts';
+import {
+  MAX_USAGE_ENTRIES,
+  type ScanProgress,
+  USAGE_ORDERS,
+  type UsagePlan,
+  type UsageReport,
+} from './usage.ts';
 import type { ClusterSample, StorageView } from './view.ts';
 
 export type { AutoCompaction } from './auto-compaction.ts';
@@ -29,6 +36,22 @@ export const STORAGE_CALLS = {
     output: gives<ClusterSample[]>(),
     effect: 'read',
   },
+  /** Returns what `storage.scanUsage` would read. */
+  'storage.usagePlan': {
+    input: inCluster({ prefix: keyBytes }),
+    output: gives<UsagePlan>(),
+    effect: 'read',
+  },
+  /** Ranks the entries below a prefix from the last scan, without reading the cluster. Returns null if there is none. */
+  'storage.usage': {
+    input: inCluster({
+      prefix: keyBytes,
+      order: z.enum(USAGE_ORDERS),
+      limit: z.number().int().min(1).max(MAX_USAGE_ENTRIES),
+    }),
+    output: gives<UsageReport | null>(),
+    effect: 'read',
+  },
   /** Compares every member's hash of the history up to one revision. */
   'storage.hashes': {
     input: inCluster({}),
@@ -41,6 +64,14 @@ export const STORAGE_CALLS = {
     input: inCluster({ setting: autoCompaction.nullable() }),
     output: gives<Record<string, never>>(),
     // History is deleted from then on, and each node is briefly unavailable.
+    effect: 'destroy',
+    needs: 'processes',
+  },
+  /** Raises the quota of a local cluster with a rolling restart. */
+  'storage.raiseQuota': {
+    input: inCluster({ quotaBytes: z.number().int().positive() }),
+    output: gives<Record<string, never>>(),
+    // Each node is briefly unavailable.
     effect: 'destroy',
     needs: 'processes',
   },
@@ -66,7 +97,13 @@ export const STORAGE_CALLS = {
 } as const satisfies Calls;
 
 export const STORAGE_STREAMS = {
-  /** Scans the keys below a prefix, page by page, for their size. Closing the stream cancels the scan. */
+  /** Reads all retained versions below a prefix, for `storage.usage`. Closing the stream cancels the scan. */
+  'storage.scanUsage': {
+    input: inCluster({ prefix: keyBytes }),
+    output: gives<ScanProgress>(),
+    effect: 'read',
+  },
+  /** Measures only the current values below a prefix, page by page. Closing the stream cancels the scan. */
   'storage.space': {
     input: inCluster({ prefix: keyBytes }),
     output: gives<SpaceReport>(),

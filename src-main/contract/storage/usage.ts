@@ -30,11 +30,10 @@ export interface UsageEntry extends UsageTotals {
   isFolder: boolean;
   /** The key, or every key with this prefix, has been deleted. */
   isDeleted: boolean;
-  /** The newest revision that stored a value here, at which a deleted key can be read. */
-  lastPutRevision: number;
 }
 
 export const USAGE_ORDERS = ['bytes', 'writes', 'rate'] as const;
+export const MAX_USAGE_ENTRIES = 1_000;
 export type UsageOrder = (typeof USAGE_ORDERS)[number];
 
 /** The four parts add up to `totalBytes`. */
@@ -46,7 +45,12 @@ export interface FileSplit {
   /** In use, but neither keys nor values: record headers, indexes, partly filled pages, leases and users. */
   overheadBytes: number;
   freeBytes: number;
+  /** etcd has not updated its size in use since the last compaction, so the overhead may include free pages. */
+  isStale: boolean;
 }
+
+/** A shorter period gives no meaningful write rate. */
+export const MIN_OBSERVED_MS = 5_000;
 
 export interface UsageScan {
   /** The scanned prefix; empty for all keys. */
@@ -63,17 +67,20 @@ export interface UsageScan {
   maxErrorBytes: number;
 }
 
-export interface UsageReport {
-  scan: UsageScan;
+export interface UsageLevel {
   /** The requested prefix, extended through folders that have only one subfolder. */
   prefix: Uint8Array;
   totals: UsageTotals;
-  /** The top folders and keys directly below the prefix. */
-  children: UsageEntry[];
+  /** The top folders and keys directly below the prefix. `parts` has the top entries of the first folders. */
+  children: (UsageEntry & { parts: UsageEntry[] })[];
   /** The remainder, so that the children add up to `totals`. */
   others: UsageTotals;
   /** The top single keys at any depth below the prefix. */
   topKeys: UsageEntry[];
+}
+
+export interface UsageReport extends UsageLevel {
+  scan: UsageScan;
 }
 
 /** What a scan would read. */

@@ -44,5 +44,7 @@ export interface StorageView {
   }[];
   /** This etcd version crashes if the disk has no space for a second copy of the database during defragmentation. */
   defragNeedsRoom?: boolean;
+  /** The sizes in use may still include what the last compaction removed, so they give no estimate of free space. */
+  isInUseStale?: boolean;
   atMs: number;
 }

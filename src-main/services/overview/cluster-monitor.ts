@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import type {
@@ -6,6 +7,7 @@ import type {
   ClusterTraits,
 } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { QuotaWarning } from '../../contract/storage/quota-warning.ts';
 import { Signal } from '../shared/signal.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';
@@ -55,7 +57,7 @@ export class ClusterMonitor implements Disposable {
     this.#sampler = sampler;
     this.#state = state;
     this.#schedule = new PollSchedule({ sampler, state, clock, interest, onChange });
-    this.#sources = { ...options, sampler, state };
+    this.#sources = { ...options, sampler, state, quotaWarning: null };
   }
 
   /** As in the cluster summary, without the cost of building one. */
@@ -128,6 +130,13 @@ export class ClusterMonitor implements Disposable {
     if (revision <= (this.#state.revision ?? 0)) return;
     this.#state.revision = revision;
     this.#publishSoon(WRITES_DELAY_MS);
+  }
+
+  /** Sets the warning in the cluster's summary. */
+  setQuotaWarning(warning: QuotaWarning | null): void {
+    if (isDeepStrictEqual(warning, this.#sources.quotaWarning)) return;
+    this.#sources.quotaWarning = warning;
+    this.#publishSoon();
   }
 
   /** Logs an event that the app itself caused, such as a compaction. */

@@ -4,6 +4,7 @@ import type {
   ClusterTraits,
 } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { QuotaWarning } from '../../contract/storage/quota-warning.ts';
 import type { Access } from '../../remote/access.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { databaseRules } from './database-nodes.ts';
@@ -26,6 +27,7 @@ export interface OverviewSources {
   wallClockMs: () => number;
   sampler: MemberSampler;
   state: ClusterState;
+  quotaWarning: QuotaWarning | null;
 }
 
 /** Builds the overview that clients receive from the members' current state and the cluster's history. */
@@ -62,7 +64,7 @@ export function composeOverview(sources: OverviewSources, members: MemberFacts[]
 }
 
 function summarize(sources: OverviewSources, current: Observation, nowMs: number): ClusterSummary {
-  const { sampler } = sources;
+  const { sampler, quotaWarning } = sources;
   const { members } = current;
   const { tokens, missing } = sources.access;
   const traits = sources.traits();
@@ -84,12 +86,16 @@ function summarize(sources: OverviewSources, current: Observation, nowMs: number
     ...lastCrashOf(members),
     ...(tokens?.isRefused ? { refusedUser: tokens.user } : {}),
     ...(missing === null ? {} : { missingKey: missing }),
+    ...(quotaWarning === null ? {} : { quotaWarning }),
     alarms: [...new Set(members.flatMap((m) => warningsOf(m.status)))].filter(isAlarm),
   };
 }
 
 function healthOf(sources: OverviewSources, current: Observation, nowMs: number): ClusterHealth {
   const { sampler, state } = sources;
+  // A snapshot has no members that could be slow or lose their quorum.
+  const { snapshot, startFailure } = sources.traits();
+  if (snapshot !== undefined) return startFailure === undefined ? 'healthy' : 'unreachable';
   const health = rulesOf(sampler).healthOf(sampler.connection, current.members, current.leader, {
     isServed: sampler.isServed(),
     noLeaderForMs: state.isPolled ? nowMs - (state.outage.sinceMs ?? nowMs) : 0,

@@ -19,17 +19,25 @@ export function storageHandlers(
       'storage.compact': (input) => cluster(input).storage.compact(input),
       'storage.defragment': (input) => cluster(input).storage.defragment(input),
       'storage.setAutoCompaction': (input) => done(cluster(input).storage.setAutoCompaction(input)),
+      'storage.raiseQuota': (input) => done(cluster(input).storage.raiseQuota(input.quotaBytes)),
       'storage.disarm': (input) => cluster(input).storage.disarm(input),
       'storage.compactionEffect': (input, context) =>
         compactionEffect(cluster(input).etcd, cluster(input).storage, input, context),
       'storage.timeline': (input) => cluster(input).storage.timeline(),
       'storage.samples': (input) => cluster(input).storage.samples.after(input.afterMs),
+      'storage.usagePlan': (input, { signal }) =>
+        cluster(input).storage.usage.plan(input.prefix, signal),
+      'storage.usage': (input) => cluster(input).storage.usage.report(input),
       'storage.hashes': (input, context) => compareHashes(cluster(input), context),
     },
     streams: {
       'storage.follow': {
         mode: 'latest',
         open: (input, sink) => cluster(input).storage.follow(sink),
+      },
+      'storage.scanUsage': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).storage.usage.open(input.prefix, sink),
       },
       'storage.space': {
         mode: 'latest',

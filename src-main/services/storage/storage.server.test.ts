@@ -15,8 +15,9 @@ import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { RemoteMembers } from '../overview/member-list.ts';
 import { alarmsIn } from './alarms.ts';
 import { defragment } from './defragment.ts';
-import { StorageInspector, unreachableReason } from './storage.ts';
+import { StorageInspector } from './storage.ts';
 import { compareHashes } from './storage-checks.ts';
+import { unreachableReason } from './unreachable-reason.ts';
 
 it('reads alarms out of the words of any etcd', () => {
   const nodes = [{ name: 'n1', memberId: idToHex(123n) }];

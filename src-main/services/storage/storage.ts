@@ -3,10 +3,12 @@ import type { Disposable } from '../../base/disposable.ts';
 import { Sequencer } from '../../base/sequencer.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import { can } from '../../contract/clusters/capabilities.ts';
-import type { NodeView } from '../../contract/overview/overview.ts';
+import type { ClusterOverview, NodeView } from '../../contract/overview/overview.ts';
+import { quotaWarning } from '../../contract/storage/quota-warning.ts';
 import type { AutoCompaction, RevisionAt } from '../../contract/storage/storage.ts';
 import type { StorageMember, StorageView } from '../../contract/storage/view.ts';
 import { featuresMessage } from '../../messages/features.ts';
+import { storageMessage } from '../../messages/storage.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../proto/etcd/rpc.ts';
 import type { Access } from '../../remote/access.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
@@ -22,8 +24,12 @@ import { readMetrics } from '../shared/prometheus-text.ts';
 import { alarmsIn } from './alarms.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 import { defragment } from './defragment.ts';
+import { InUseLag } from './in-use-lag.ts';
 import { RevisionTimeline } from './revision-timeline.ts';
 import { RollingRestart } from './rolling-restart.ts';
+import { unreachableReason } from './unreachable-reason.ts';
+import { UsageInspector } from './usage.ts';
+import type { ScanBounds } from './version-scan.ts';
 
 const POLL_MS = 2_000;
 /** Counting all keys takes linear time in etcd, so it gets at most this share of the time. */
@@ -32,31 +38,10 @@ const COUNT_SHARE = 0.02;
 const METRICS_EVERY_MS = 10_000;
 const COUNT_TIMEOUT_MS = 3_000;
 const STATUS_TIMEOUT_MS = 2_000;
-
-type Unreachable = StorageView['unreachable'][number];
-
-/** Explains why a member reports no size. Only a local process can be known to be stopped. */
-export function unreachableReason({
-  name,
-  memberId,
-  error,
-  process,
-  reach,
-}: NodeView): Unreachable {
-  if (process !== null && process.pid === null)
-    return { name, error: featuresMessage('notRunning').text, why: 'stopped' };
-  if (process?.state === 'paused') return { name, error: 'paused', why: 'paused' };
-  if (process !== null && error === null) return { name, error: 'starting', why: 'starting' };
-  if (reach === 'refuses')
-    return { name, error: featuresMessage('statusDenied').text, why: 'refuses' };
-  // Only a member that has never started has no name.
-  if (reach === 'unseen' && name === memberId) {
-    return { name, error: featuresMessage('notStarted').text, why: 'notStarted' };
-  }
-  if (reach === 'unseen')
-    return { name, error: featuresMessage('notRoutable').text, why: 'unseen' };
-  return { name, error: error ?? featuresMessage('noResponse').text };
-}
+/** How often the quota is read while no view shows it and there is no warning. It changes only with a restart. */
+const QUOTA_EVERY_MS = 60_000;
+/** A smaller database is far from any practical quota, so it causes no background requests. */
+const MIN_WARNED_BYTES = 1024 * 1024;
 
 /** Monitors and maintains the sizes, quota, alarms and compaction of one cluster. */
 export class StorageInspector implements Disposable {
@@ -73,6 +58,8 @@ export class StorageInspector implements Disposable {
   /** Recorded while any view monitors the cluster. */
   samples = new ClusterSamples();
   #timeline = new RevisionTimeline();
+  #inUseLag = new InUseLag();
+  readonly usage: UsageInspector;
   readonly #observing: Disposable;
   /** Null if the metrics are unavailable. */
   #metrics: { quotaBytes: number | null; compactRevision: number | null } | null = null;
@@ -82,6 +69,7 @@ export class StorageInspector implements Disposable {
   #alarms: StorageView['alarms'] = [];
   /** From Status, which includes the quota since etcd 3.6. */
   #reportedQuotaBytes: number | null = null;
+  #quotaReadAtMs = Number.NEGATIVE_INFINITY;
   #defragNeedsRoom = false;
   /** The time of the last round, and what the members had applied by then. */
   #lastRead: { atMs: number; applied: string | null } | null = null;
@@ -106,10 +94,17 @@ export class StorageInspector implements Disposable {
     this.#probe = new CompactionProbe(options.etcd);
     const { clock } = options;
     this.#poller = new Poller({ read: () => this.#round(), intervalMs: POLL_MS, clock });
+    this.usage = new UsageInspector({
+      ...{ etcd: options.etcd, monitor, clock },
+      timeline: () => this.timeline(),
+      user: () => options.access.tokens?.user ?? null,
+      isInUseStale: (bounds) => this.#isInUseStale(bounds),
+    });
     this.#observing = options.monitor.observe((overview) => {
       const { atMs, revision } = overview;
       if (revision !== null) this.#timeline.record(atMs, revision);
       this.samples.record(overview);
+      this.#checkQuota(overview);
     });
   }
 
@@ -127,6 +122,10 @@ export class StorageInspector implements Disposable {
     this.samples = new ClusterSamples();
     this.#timeline = new RevisionTimeline();
     this.#probe = new CompactionProbe(this.#etcd);
+    this.#inUseLag = new InUseLag();
+    this.usage.forget();
+    this.#reportedQuotaBytes = null;
+    this.#quotaReadAtMs = Number.NEGATIVE_INFINITY;
     this.#metrics = null;
     this.#metricsAtMs = Number.NEGATIVE_INFINITY;
     this.#lastRead = null;
@@ -166,15 +165,18 @@ export class StorageInspector implements Disposable {
     return this.#sequencer.take(() => this.#defragment(input.node));
   }
 
-  async setAutoCompaction(input: CallParsed<'storage.setAutoCompaction'>): Promise<void> {
-    const [supervisor, rolling] = [this.#supervisor, this.#rolling];
-    if (supervisor === null || rolling === null) {
-      throw failure('Unsupported', featuresMessage('remoteFlags'));
+  setAutoCompaction({ setting }: CallParsed<'storage.setAutoCompaction'>): Promise<void> {
+    return this.#changeFlags((supervisor) => supervisor.setAutoCompaction(setting));
+  }
+
+  /** The current quota is accepted too, which resumes an interrupted restart. */
+  async raiseQuota(quotaBytes: number): Promise<void> {
+    const current = this.#quotaBytes();
+    if (current === null) throw failure('Unsupported', storageMessage('noQuota'));
+    if (quotaBytes < current) {
+      throw failure('InvalidArgument', storageMessage('quotaLower', { bytes: current }));
     }
-    await this.#sequencer.take(() =>
-      rolling.run(() => supervisor.setAutoCompaction(input.setting)),
-    );
-    this.#readSoon();
+    await this.#changeFlags((supervisor) => supervisor.setQuota(quotaBytes));
   }
 
   async disarm(input: CallParsed<'storage.disarm'>): Promise<CallOutput<'storage.disarm'>> {
@@ -198,6 +200,15 @@ export class StorageInspector implements Disposable {
     this.#monitorInterest?.dispose();
   }
 
+  async #changeFlags(change: (supervisor: ClusterSupervisor) => Promise<void>): Promise<void> {
+    const [supervisor, rolling] = [this.#supervisor, this.#rolling];
+    if (supervisor === null || rolling === null) {
+      throw failure('Unsupported', featuresMessage('remoteFlags'));
+    }
+    await this.#sequencer.take(() => rolling.run(() => change(supervisor)));
+    this.#readSoon();
+  }
+
   async #defragment(node: string): Promise<CallOutput<'storage.defragment'>> {
     const { nodes } = this.#monitor.overview();
     const member = nodes.find(({ name }) => name === node);
@@ -216,6 +227,40 @@ export class StorageInspector implements Disposable {
       silence.dispose();
       this.#monitor.poke();
     }
+  }
+
+  /** Keeps the quota warning up to date, whether or not a view shows the storage. */
+  #checkQuota({ cluster, nodes }: ClusterOverview): void {
+    const sizeBytes = Math.max(0, ...nodes.map(({ dbSizeBytes }) => dbSizeBytes ?? 0));
+    const hasQuota = can(cluster, 'maintenance') && !can(cluster, 'database');
+    if (!hasQuota || sizeBytes < MIN_WARNED_BYTES) {
+      this.#monitor.setQuotaWarning(null);
+      return;
+    }
+    const nowMs = this.#clock.nowMs();
+    const intervalMs = cluster.quotaWarning === undefined ? QUOTA_EVERY_MS : METRICS_EVERY_MS;
+    const isKnown = this.#poller.hasListeners || this.#supervisor?.definition.quotaBytes != null;
+    if (!isKnown && nowMs - this.#quotaReadAtMs >= intervalMs) {
+      this.#quotaReadAtMs = nowMs;
+      // After a failure the last known quota stays.
+      this.#readQuota(nodes).catch(() => {});
+    }
+    this.#monitor.setQuotaWarning(
+      quotaWarning(sizeBytes, this.#quotaBytes(), this.samples.after(0)),
+    );
+  }
+
+  async #readQuota(nodes: readonly NodeView[]): Promise<void> {
+    await this.#readStatus(nodes);
+    if (this.#reportedQuotaBytes === null) await this.#readMetrics(nodes);
+    this.#checkQuota(this.#monitor.overview());
+  }
+
+  /** Raftdeck's own nodes and snapshot files report an exact size. */
+  #isInUseStale(bounds: ScanBounds): boolean {
+    const cluster = this.#monitor.summary();
+    const mayLag = can(cluster, 'raft') && !can(cluster, 'faults');
+    return mayLag && this.#inUseLag.isStale(bounds);
   }
 
   #readSoon(): void {
@@ -310,18 +355,21 @@ export class StorageInspector implements Disposable {
 
   #view(): StorageView {
     const { cluster, nodes, revision, atMs } = this.#monitor.overview();
+    const compactRevision = this.#probe.compactRevision;
+    const bounds = { compactRevision: compactRevision ?? 0, revision: revision ?? 0 };
     return {
       ...(cluster.store === undefined ? {} : { store: cluster.store }),
       members: nodes.flatMap((node) => this.#memberOf(node)),
       quotaBytes: this.#quotaBytes(),
       revision: revision ?? 0,
-      compactRevision: this.#probe.compactRevision,
+      compactRevision,
       keyCount: this.#keyCount,
       autoCompaction: this.#autoCompaction(),
       alarms: this.#alarms,
       samples: this.samples.after(0),
       unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(unreachableReason),
       defragNeedsRoom: this.#defragNeedsRoom,
+      isInUseStale: this.#isInUseStale(bounds),
       atMs,
     };
   }

@@ -25,6 +25,7 @@ import { impactOfStopping, nodeActions } from './node-menu.ts';
 import { recoveryAction } from './node-state.ts';
 import { isAlive } from './overview-model.ts';
 import QuorumHelp from './QuorumHelp.svelte';
+import QuotaNotice from './QuotaNotice.svelte';
 import { diagnosis, startOrder } from './quorum-help.ts';
 import { sentenceOf } from './sentence.ts';
 import { type Sentence } from './sentence-context.ts';
@@ -186,6 +187,10 @@ function onkeydown(event: KeyboardEvent): void {
       {/if}
     </div>
   </header>
+
+  {#if cluster.quotaWarning !== undefined && !cluster.alarms.includes('NOSPACE')}
+    <QuotaNotice warning={cluster.quotaWarning} />
+  {/if}
 
   {#if cluster.skipsTlsVerification}
     <Notice tone="warn" isSpoken={false} testid="overview-unverified">

@@ -2,6 +2,7 @@
 
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
+import { WARN_SHARE } from '../../../src-main/contract/storage/quota-warning.ts';
 import { formatDuration, joinSentences } from '../../lib/format.ts';
 import { databaseSentence } from './database-sentence.ts';
 import { isUp, type OverviewLookup, upNodes } from './overview-model.ts';
@@ -98,7 +99,11 @@ function withLeader(context: SentenceContext): Sentence {
     return { tone: 'danger', lead: w(isFull ? 'leadFull' : 'leadDiffers'), rest };
   }
   const silent = overview.nodes.filter((node) => node.reach === 'silent');
-  if (silent.length === 0) return { tone: 'plain', lead: w('leadHealthy'), rest };
+  if (silent.length === 0) {
+    if (cluster.quotaWarning === undefined) return { tone: 'plain', lead: w('leadHealthy'), rest };
+    const isHigh = cluster.quotaWarning.percent >= 100 * WARN_SHARE;
+    return { tone: 'warn', lead: w(isHigh ? 'leadNearlyFull' : 'leadFilling'), rest };
+  }
   const lead = can(cluster, 'processes')
     ? w('leadDegraded', { up: upNodes(overview).length, n: overview.nodes.length })
     : w('leadSilent', { n: silent.length, nodes: silent.map(({ name }) => name).join(', ') });

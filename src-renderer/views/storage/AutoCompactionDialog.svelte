@@ -6,10 +6,10 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import CodeLine from '../../components/CodeLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { useMessages } from '../../lib/context.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
@@ -34,7 +34,7 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<Dialog
+<WriteDialog
   open
   title={w('autoTitle')}
   intro={w('autoText')}
@@ -119,7 +119,7 @@ async function submit(): Promise<void> {
       onclick={() => void submit()}
     >{w('autoSubmit', { n: nodes })}</Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .choose {

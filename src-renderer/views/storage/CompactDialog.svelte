@@ -8,10 +8,10 @@ import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
 import TextField from '../../components/TextField.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { compactCommand } from '../../lib/code/etcdctl.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatDateTime } from '../../lib/format.ts';
@@ -22,7 +22,8 @@ import { storageMessages } from './messages.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
 interface Props {
-  clusterName: string;
+  /** Starts at the current revision, as the recovery guide advises. */
+  isRecovery: boolean;
   view: StorageView;
   reach: Reach;
   timeline: readonly RevisionAt[];
@@ -32,7 +33,7 @@ interface Props {
   onclose: () => void;
 }
 
-const { clusterName, view, reach, timeline, countEffect, compact, ondone, onclose }: Props =
+const { isRecovery, view, reach, timeline, countEffect, compact, ondone, onclose }: Props =
   $props();
 const w = useMessages(storageMessages);
 const t = useMessages(storageToolMessages);
@@ -43,6 +44,8 @@ const form = untrack(
       () => timeline,
     ),
 );
+
+if (untrack(() => isRecovery)) form.everything();
 
 /** The debounce delay before the effect is counted. */
 const COUNT_DELAY_MS = 300;
@@ -102,9 +105,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<Dialog
+<WriteDialog
   open
-  title={w('compactTitle', { name: clusterName })}
+  title={w('compactTitle')}
   intro={w('compactText')}
   locked={form.running}
   testid="compact-dialog"
@@ -220,7 +223,7 @@ async function submit(): Promise<void> {
         : w('compactButtonNone')}
     </Button>
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .choose {

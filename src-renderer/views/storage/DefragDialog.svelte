@@ -3,8 +3,8 @@ import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import { localize } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
-import Dialog from '../../components/Dialog.svelte';
 import Notice from '../../components/Notice.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
@@ -50,7 +50,7 @@ function stateText(item: DefragItem): string {
 }
 </script>
 
-<Dialog open {title} intro={w('defragText')} locked={run.running} testid="defrag-dialog" {onclose}>
+<WriteDialog open {title} intro={w('defragText')} locked={run.running} testid="defrag-dialog" {onclose}>
   <dl class="kv">
     <dt>{w('defragRowEffect')}</dt>
     <dd class="t-warn">{count > 1 ? w('defragEffect') : w('defragEffectSingle')}</dd>
@@ -66,8 +66,12 @@ function stateText(item: DefragItem): string {
     </dd>
     <dt>{w('defragRowBackups')}</dt>
     <dd>{w('defragBackups')}</dd>
-    <dt>{w('defragRowGives')}</dt>
-    <dd>{w('defragGives', { free: formatBytes(freeBytes) })}</dd>
+    {#if run.done.length === 0}
+      <dt>{w('defragRowGives')}</dt>
+      <dd data-testid="defrag-gives">
+        {view.isInUseStale ? w('defragGivesUnknown') : w('defragGives', { free: formatBytes(freeBytes) })}
+      </dd>
+    {/if}
   </dl>
   <div class="tbl" role="table" aria-label={title}>
     <div class="tr th" role="row">
@@ -126,7 +130,7 @@ function stateText(item: DefragItem): string {
       </Button>
     {/if}
   {/snippet}
-</Dialog>
+</WriteDialog>
 
 <style>
   .tbl {

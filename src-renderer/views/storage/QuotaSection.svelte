@@ -1,13 +1,15 @@
 <script lang="ts">
 import type { StorageView } from '../../../src-main/contract/storage/view.ts';
 import { localize } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes } from '../../lib/format.ts';
 import { storageMessages } from './messages.ts';
 import { fullest, gauges, scaleBytes } from './quota.ts';
 
-const { view }: { view: StorageView } = $props();
+/** `onraise` is undefined if the quota cannot be changed from here. */
+const { view, onraise }: { view: StorageView; onraise: (() => void) | undefined } = $props();
 const w = useMessages(storageMessages);
 
 const OFFLINE_LABELS = {
@@ -34,6 +36,11 @@ const leftBytes = $derived(
         ? w('quotaUnknown')
         : w('quotaPer', { quota: formatBytes(view.quotaBytes) })}
     </span>
+    {#if onraise !== undefined}
+      <span class="acts">
+        <Button size="sm" variant="quiet" haspopup="dialog" onclick={onraise}>{w('quotaRaise')}</Button>
+      </span>
+    {/if}
   </div>
   {#if most !== null}
     <p class="big">
@@ -83,8 +90,12 @@ const leftBytes = $derived(
   </ul>
   {#if most !== null}
     <p class="key">
-      <span><i class="used"></i>{w('inUse')} <b>{formatBytes(most.inUseBytes)}</b></span>
-      <span><i class="free"></i>{w('free')} <b>{formatBytes(most.freeBytes)}</b></span>
+      {#if view.isInUseStale}
+        <span title={w('defragGivesUnknown')}><i class="free"></i>{w('free')} <b>{w('freeUnknown')}</b></span>
+      {:else}
+        <span><i class="used"></i>{w('inUse')} <b>{formatBytes(most.inUseBytes)}</b></span>
+        <span><i class="free"></i>{w('free')} <b>{formatBytes(most.freeBytes)}</b></span>
+      {/if}
       {#if leftBytes !== null}
         <span><i class="left"></i>{w('left')} <b>{formatBytes(leftBytes)}</b></span>
       {/if}

@@ -7,7 +7,7 @@ import Notice from '../../components/Notice.svelte';
 import { useMessages } from '../../lib/context.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
-/** Reports nodes that still run with the previous auto-compaction setting, and offers to restart them. */
+/** Reports nodes that still run with a previous quota or auto-compaction setting, and offers to restart them. */
 interface Props {
   now: AutoCompactionView;
   nodes: number;

@@ -9,18 +9,22 @@ import Icon from '../../components/Icon.svelte';
 import Notice from '../../components/Notice.svelte';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
-import { formatBytes, formatInteger, joinSentences } from '../../lib/format.ts';
+import { formatBytes, formatInteger, formatPercent, joinSentences } from '../../lib/format.ts';
+import FindUsageStep from './FindUsageStep.svelte';
 import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
 import {
   overQuota,
   type RecoveryStep,
+  remainingShare,
   type StepId,
   stepCommands,
   toDefragment,
   unreachableMembers,
 } from './recovery.ts';
 import type { StorageModel } from './storage-model.svelte.ts';
+import OutlookNote from './usage/OutlookNote.svelte';
+import Remedies from './usage/Remedies.svelte';
 
 interface Props {
   model: StorageModel;
@@ -29,13 +33,24 @@ interface Props {
   reach: Reach;
   /** Commands that defragment one member each, in order. */
   defragCommands: readonly ShellText[];
+  /** Undefined if the quota cannot be changed from here. */
+  onraise: (() => void) | undefined;
   oncompact: () => void;
   ondefragment: () => void;
   ondisarm: () => void;
 }
 
-const { model, view, steps, reach, defragCommands, oncompact, ondefragment, ondisarm }: Props =
-  $props();
+const {
+  model,
+  view,
+  steps,
+  reach,
+  defragCommands,
+  onraise,
+  oncompact,
+  ondefragment,
+  ondisarm,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(storageMessages);
 
@@ -43,18 +58,21 @@ const current = $derived(steps.findIndex((step) => step.state === 'next') + 1);
 const waiting = $derived(toDefragment(view, model.facts));
 const away = $derived(unreachableMembers(view, model.facts));
 const over = $derived(overQuota(view));
+/** Set if the database is still nearly full although only the alarm is left. */
+const tightShare = $derived(current === steps.length ? remainingShare(view) : null);
 const isCorrupt = $derived(view.alarms.some(({ type }) => type === 'CORRUPT'));
 const size = $derived(formatBytes(copyBytes(view)));
 const commands = $derived(stepCommands(view, model.facts, reach, defragCommands));
 const script = $derived(linesOf(steps.flatMap((step) => commands[step.id] ?? [])));
 const titles = $derived<Record<StepId, string>>({
-  readRevision: w('stepRevision'),
+  findUsage: w('stepUsage'),
   compact: w('stepCompact'),
   defragment: w('stepDefrag'),
   disarm: w('stepDisarm'),
 });
 const texts = $derived<Record<StepId, string>>({
-  readRevision: w('stepRevisionText', { revision: view.revision }),
+  findUsage:
+    current === 1 ? w('stepUsageText') : model.usage.summary === null ? w('stepUsageSkipped') : '',
   compact:
     model.facts.compactedTo === null
       ? w('stepCompactText')
@@ -65,7 +83,11 @@ const texts = $derived<Record<StepId, string>>({
     ...(waiting.length + away.length === 0 ? [w('stepDefragDone')] : []),
   ),
   disarm: joinSentences(
-    over.length > 0 ? w('stepDisarmOver', { names: over.join(', ') }) : w('stepDisarmText'),
+    tightShare === null
+      ? w('stepDisarmText')
+      : over.length > 0
+        ? w('stepDisarmOver', { names: over.join(', ') })
+        : w('stepDisarmTight', { percent: formatPercent(tightShare) }),
     ...(isCorrupt ? [w('stepDisarmCorrupt')] : []),
   ),
 });
@@ -92,12 +114,23 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
           {#if step.state === 'done'}<Icon name="check" size={11} />{:else}{index + 1}{/if}
         </span>
         <h3>{titles[step.id]} <span class="sr-only">({stateLabels[step.state]})</span></h3>
-        <p>{texts[step.id]}</p>
+        <p class={{ 't-warn': step.id === 'disarm' && tightShare !== null }}>{texts[step.id]}</p>
+        {#if step.id === 'findUsage'}
+          <FindUsageStep usage={model.usage} state={step.state} onskip={() => model.skipScan()} />
+        {:else if step.id === 'compact' && model.outlook !== null && tightShare === null}
+          <div class="advice">
+            <OutlookNote model={model.usage} outlook={model.outlook} quotaBytes={view.quotaBytes} {onraise} />
+          </div>
+        {:else if step.id === 'disarm' && tightShare !== null && view.quotaBytes !== null}
+          <div class="advice"><Remedies {onraise} model={model.usage} quotaBytes={view.quotaBytes} /></div>
+        {/if}
         {#if command !== null}<CommandLine {command} />{/if}
-        {#if step.state === 'next'}
+        {#if step.state === 'next' && step.id !== 'findUsage'}
           <div class="do">
             {#if step.id === 'compact'}
-              <Button variant="primary" onclick={oncompact}>{w('stepCompactDo')}</Button>
+              <Button variant={model.outlook?.isFutile ? 'default' : 'primary'} onclick={oncompact}>
+                {w('stepCompactDo')}
+              </Button>
             {:else if step.id === 'defragment'}
               {#if waiting.length > 0}
                 <Button variant="primary" onclick={ondefragment}>{w('stepDefragDo')}</Button>
@@ -108,7 +141,7 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
               {/if}
             {:else if step.id === 'disarm'}
               <Button
-                variant="primary"
+                variant={tightShare === null ? 'primary' : 'default'}
                 busy={model.disarming}
                 busyLabel={w('disarming')}
                 onclick={ondisarm}
@@ -181,6 +214,12 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
   p {
     margin: 2px 0 6px;
     color: var(--fg-2);
+  }
+  p.t-warn {
+    color: var(--warn);
+  }
+  .advice {
+    margin-bottom: var(--s-2);
   }
   .do {
     margin-top: var(--s-2);

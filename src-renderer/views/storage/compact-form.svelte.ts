@@ -17,7 +17,7 @@ export class CompactForm {
   revisionText = $state('');
   keepText = $state(String(DEFAULT_KEEP));
   timeText = $state('10');
-  physical = $state(false);
+  physical = $state(true);
   running = $state(false);
   error = $state.raw<unknown>(null);
   readonly #range: () => StoreRange;

@@ -1,10 +1,7 @@
+import { DANGER_SHARE, WARN_SHARE } from '../../../src-main/contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '../../../src-main/contract/storage/view.ts';
 
 export type Level = 'normal' | 'warn' | 'danger';
-
-/** The fractions of the quota at which a gauge shows a warning and a critical level. */
-export const WARN_SHARE = 0.8;
-export const DANGER_SHARE = 0.95;
 
 export interface Gauge {
   name: string;

@@ -1,12 +1,12 @@
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import { WARN_SHARE } from '../../../src-main/contract/storage/quota-warning.ts';
 import type { StorageMember, StorageView } from '../../../src-main/contract/storage/view.ts';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
 import { compactCommand, etcdctl } from '../../lib/code/etcdctl.ts';
 import { defragOrder } from './defrag-run.svelte.ts';
-import { WARN_SHARE } from './quota.ts';
 
-/** The steps to recover from a NOSPACE alarm, in the order that etcd documents. */
-export type StepId = 'readRevision' | 'compact' | 'defragment' | 'disarm';
+/** The steps to recover from a NOSPACE alarm, in order. */
+export type StepId = 'findUsage' | 'compact' | 'defragment' | 'disarm';
 export type StepState = 'done' | 'next' | 'later';
 
 export interface RecoveryStep {
@@ -22,6 +22,8 @@ export interface RecoveryFacts {
   defragmented: ReadonlySet<string>;
   /** The user has confirmed that the unreachable members were defragmented. */
   isDoneElsewhere: boolean;
+  /** A scan has shown what fills the database, or the user has skipped it. */
+  isUsageKnown: boolean;
 }
 
 export function noSpaceAlarms(view: StorageView): StorageView['alarms'] {
@@ -33,6 +35,13 @@ export function overQuota(view: StorageView): string[] {
   const quota = view.quotaBytes;
   if (quota === null) return [];
   return view.members.filter((m) => m.dbSizeBytes >= quota).map((m) => m.name);
+}
+
+/** Returns the largest member's fraction of the quota if that is still high enough for the alarm to return soon. */
+export function remainingShare({ members, quotaBytes }: StorageView): number | null {
+  const share =
+    Math.max(0, ...members.map((m) => m.dbSizeBytes)) / (quotaBytes ?? Number.POSITIVE_INFINITY);
+  return share >= WARN_SHARE ? share : null;
 }
 
 /** Returns the members that are still nearly full and that this view has not defragmented yet. */
@@ -55,13 +64,14 @@ export function recoverySteps(view: StorageView, facts: RecoveryFacts): Recovery
   const { members } = view;
   const compacted = facts.compactedTo !== null || isCompacted(view);
   const left = [...toDefragment(view, facts), ...unreachableMembers(view, facts)];
+  const isFreed = members.every((member) => hasFreeSpace(member.dbSizeInUseBytes, view));
   const done: Record<StepId, boolean> = {
-    readRevision: true,
+    findUsage: facts.isUsageKnown || facts.compactedTo !== null || (compacted && isFreed),
     compact: compacted,
     defragment: compacted && members.length > 0 && left.length === 0,
     disarm: false,
   };
-  const all: StepId[] = ['readRevision', 'compact', 'defragment', 'disarm'];
+  const all: StepId[] = ['findUsage', 'compact', 'defragment', 'disarm'];
   const order = view.store === 'database' ? all.filter((id) => id !== 'defragment') : all;
   const next = order.find((id) => !done[id]);
   return order.map((id) => ({
@@ -90,7 +100,7 @@ export function stepCommands(
   // `alarm disarm` clears all alarms, which would re-enable writes on a corrupt cluster.
   const isCorrupt = view.alarms.some(({ type }) => type === 'CORRUPT');
   return {
-    readRevision: etcdctl(reach, 'endpoint', 'status', '-w', 'table'),
+    findUsage: null,
     compact: compactCommand(reach, facts.compactedTo ?? view.revision, true),
     defragment: linesOf(defragCommands),
     disarm: isCorrupt ? null : etcdctl(reach, 'alarm', 'disarm'),

@@ -8,11 +8,14 @@ import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { followNewest } from '../../api/follow.ts';
 import { DefragRun } from './defrag-run.svelte.ts';
 import { noSpaceAlarms, type RecoveryFacts, recoverySteps } from './recovery.ts';
+import { outlookOf } from './usage/outlook.ts';
+import { UsageModel } from './usage/usage-model.svelte.ts';
 
 const NOTHING_DONE: RecoveryFacts = {
   compactedTo: null,
   defragmented: new Set(),
   isDoneElsewhere: false,
+  isUsageKnown: false,
 };
 
 /** The live storage status of a cluster, and its maintenance actions. */
@@ -27,6 +30,9 @@ export class StorageModel {
   disarming = $state(false);
   disarmError = $state.raw<unknown>(null);
   defragRun = $state.raw<DefragRun | null>(null);
+  readonly usage: UsageModel;
+  /** When this view first saw the current NOSPACE alarm; infinite without one. */
+  #alarmedAtMs = $state(Number.POSITIVE_INFINITY);
 
   /** The revision over time. The latest status is appended, because the record lags by two seconds. */
   readonly timeline: readonly RevisionAt[] = $derived(
@@ -34,7 +40,17 @@ export class StorageModel {
       ? this.#recorded
       : [...this.#recorded, { atMs: this.readAtMs, revision: this.view.revision }],
   );
-  readonly steps = $derived(this.view === null ? null : recoverySteps(this.view, this.facts));
+  /** What compaction would achieve; null without an up-to-date scan. */
+  readonly outlook = $derived.by(() => {
+    const { summary, isOwnScan } = this.usage;
+    return summary && this.view && outlookOf(summary.scan, this.view, isOwnScan);
+  });
+  readonly steps = $derived.by(() => {
+    const scannedAtMs = this.usage.summary?.scan.atMs ?? Number.NEGATIVE_INFINITY;
+    const isScanned = this.outlook !== null || scannedAtMs >= this.#alarmedAtMs;
+    const isUsageKnown = this.facts.isUsageKnown || isScanned;
+    return this.view && recoverySteps(this.view, { ...this.facts, isUsageKnown });
+  });
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -45,6 +61,7 @@ export class StorageModel {
     this.#client = client;
     this.#clusterId = clusterId;
     this.#nowMs = nowMs;
+    this.usage = new UsageModel(client, clusterId);
   }
 
   /** Subscribes to updates until `dispose`. Call it again to retry after a failure. */
@@ -64,7 +81,11 @@ export class StorageModel {
     this.readAtMs = this.#nowMs();
     this.problem = null;
     // Recovery progress applies only to the current alarm.
-    if (noSpaceAlarms(view).length === 0) this.facts = NOTHING_DONE;
+    const isAlarmed = noSpaceAlarms(view).length > 0;
+    if (!isAlarmed) this.facts = NOTHING_DONE;
+    this.#alarmedAtMs = isAlarmed
+      ? Math.min(this.#alarmedAtMs, view.atMs)
+      : Number.POSITIVE_INFINITY;
   }
 
   /** Compacts to a revision. The caller displays any error. */
@@ -81,6 +102,11 @@ export class StorageModel {
   async setAutoCompaction(setting: AutoCompaction | null): Promise<void> {
     const input = { clusterId: this.#clusterId, setting };
     await this.#client.call('storage.setAutoCompaction', input);
+  }
+
+  /** Resolves once all nodes run with the new quota. The caller displays any error. */
+  async raiseQuota(quotaBytes: number): Promise<void> {
+    await this.#client.call('storage.raiseQuota', { clusterId: this.#clusterId, quotaBytes });
   }
 
   /** Counts what a compaction to this revision would remove. */
@@ -117,6 +143,10 @@ export class StorageModel {
     );
   }
 
+  skipScan(): void {
+    this.facts = { ...this.facts, isUsageKnown: true };
+  }
+
   /** Records the user's confirmation that the unreachable members were defragmented. */
   markDoneElsewhere(): void {
     this.facts = { ...this.facts, isDoneElsewhere: true };
@@ -141,6 +171,7 @@ export class StorageModel {
   }
 
   dispose(): void {
+    this.usage.dispose();
     this.#stream?.close();
     this.#stream = null;
   }

@@ -39,6 +39,8 @@ function following(): { fake: FakeClient; model: StorageModel } {
   const model = new StorageModel(fake.client, 'c1', () => 1_000);
   model.follow();
   fake.lastStream('storage.follow').push(view());
+  expect(states(model)).toEqual(['next', 'later', 'later', 'later']);
+  model.skipScan();
   return { fake, model };
 }
 
@@ -86,7 +88,7 @@ test('the way out of NOSPACE, from the calls that are made', async () => {
   expect(model.steps).toBeNull();
   // The next alarm restarts the steps, because the earlier work frees no space for it.
   fake.lastStream('storage.follow').push(view());
-  expect(states(model)).toEqual(['done', 'next', 'later', 'later']);
+  expect(states(model)).toEqual(['next', 'later', 'later', 'later']);
 });
 
 test('a compaction that fails does not count', async () => {

@@ -1,14 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { SpaceReport } from '../../../src-main/contract/storage/storage.ts';
+import { forecast } from '../../../src-main/contract/storage/forecast.ts';
 import { ContractCallError } from '../../api/client.ts';
 import { utf8Encode } from '../../lib/bytes.ts';
 import { FakeClient } from '../../testing/fake-client.ts';
 import { CompactForm } from './compact-form.svelte.ts';
 import { parseTime, revisionAt } from './compact-time.ts';
-import { forecast } from './forecast.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { SnapshotRun } from './snapshot-run.svelte.ts';
-import { SpaceModel } from './space-model.svelte.ts';
 
 const samplesOf = (sizes: number[], stepMs = 10_000) =>
   sizes.map((dbSizeBytes, i) => ({
@@ -102,66 +100,6 @@ describe('compacting to a time', () => {
     expect(form.plan).toEqual({ ok: false, problem: 'notRecorded' });
     form.timeText = 'soon';
     expect(form.plan).toEqual({ ok: false, problem: 'notATime' });
-  });
-});
-
-function report(change: Partial<SpaceReport>): SpaceReport {
-  const others = { groups: 0, keys: 0, bytes: 0, writes: 0 };
-  const sums = { keys: 0, bytes: 0, writes: 0, totalKeys: 0, revision: 1 };
-  return { groups: [], others, ...sums, isMixed: false, isDone: false, ...change };
-}
-
-describe('the space by prefix', () => {
-  const group = (key: string, bytes: number, keys: number, writes: number) => ({
-    key: utf8Encode(key),
-    isFolder: true,
-    bytes,
-    keys,
-    writes,
-  });
-
-  test('runs when asked, sorts by what is asked for, and ends', () => {
-    const fake = new FakeClient();
-    const model = new SpaceModel(fake.client, 'c1');
-    expect(model.state).toBe('idle');
-    model.scan(new Uint8Array());
-    expect(model.state).toBe('running');
-    const groups = [group('/a/', 10, 1, 9), group('/b/', 5, 3, 3)];
-    fake.lastStream('storage.space').push(report({ groups, keys: 2, totalKeys: 4 }));
-    expect(model.progress).toBe(0.5);
-    expect(model.rows.map(({ keys }) => keys)).toEqual([1, 3]);
-    model.sortBy = 'keys';
-    expect(model.rows.map(({ keys }) => keys)).toEqual([3, 1]);
-    fake.lastStream('storage.space').push(report({ groups, keys: 4, totalKeys: 4, isDone: true }));
-    fake.lastStream('storage.space').end(null);
-    expect(model.state).toBe('done');
-  });
-
-  test('cancelling keeps what was read and says that it is not all', () => {
-    const fake = new FakeClient();
-    const model = new SpaceModel(fake.client, 'c1');
-    model.scan(utf8Encode('/a/'));
-    const stream = fake.lastStream('storage.space');
-    stream.push(report({ keys: 1, totalKeys: 9 }));
-    model.cancel();
-    expect(stream.closed).toBe(true);
-    expect(model.state).toBe('cancelled');
-    expect(model.report?.keys).toBe(1);
-  });
-
-  test('goes into folders and out again, and a failure is kept', () => {
-    const fake = new FakeClient();
-    const model = new SpaceModel(fake.client, 'c1');
-    model.scan(new Uint8Array());
-    model.enter(group('/a/', 1, 1, 1));
-    model.enter(group('/a/b/', 1, 1, 1));
-    expect(model.trail.map((part) => part.label)).toEqual(['/a/', 'b/']);
-    model.scan(model.trail[0]?.prefix ?? new Uint8Array());
-    expect(fake.lastStream('storage.space').input).toMatchObject({ prefix: utf8Encode('/a/') });
-    const error = new ContractCallError('Unavailable', 'gone');
-    fake.lastStream('storage.space').end(error);
-    expect(model.state).toBe('failed');
-    expect(model.error).toBe(error);
   });
 });
 

@@ -7,7 +7,13 @@ import { planCompaction, readableRevisions } from './compact-plan.ts';
 import { isQuotaVisible } from './growth.ts';
 import { outliers } from './outliers.ts';
 import { fullest, gauges, levelOf } from './quota.ts';
-import { overQuota, recoverySteps, stepCommands, unreachableMembers } from './recovery.ts';
+import {
+  overQuota,
+  recoverySteps,
+  remainingShare,
+  stepCommands,
+  unreachableMembers,
+} from './recovery.ts';
 
 const MIB = 1024 * 1024;
 
@@ -99,7 +105,7 @@ describe('the way out of NOSPACE', () => {
     members: [member('a', 100, 95), member('b', 98, 95)],
   });
   const facts = (compactedTo: number | null, defragmented: string[], isDoneElsewhere = false) => ({
-    ...{ compactedTo, defragmented: new Set(defragmented), isDoneElsewhere },
+    ...{ compactedTo, defragmented: new Set(defragmented), isDoneElsewhere, isUsageKnown: true },
   });
   const states = (compactedTo: number | null, defragmented: string[], of = full) =>
     recoverySteps(of, facts(compactedTo, defragmented))?.map((s) => s.state);
@@ -141,6 +147,20 @@ describe('the way out of NOSPACE', () => {
     expect(states(90, ['id-a'], seen)).toEqual(['done', 'done', 'next', 'later']);
     expect(unreachableMembers(seen, facts(90, ['id-a']))).toEqual(['c']);
     expect(recoverySteps(seen, facts(90, ['id-a'], true))?.at(-1)?.state).toBe('next');
+  });
+
+  test('names the largest keys first, unless the space is already free', () => {
+    const first = (of: StorageView) =>
+      recoverySteps(of, { ...facts(null, []), isUsageKnown: false })?.[0]?.state;
+    expect(first(full)).toBe('next');
+    expect(first({ ...full, compactRevision: 100 })).toBe('next');
+    expect(first({ ...full, members: [member('a', 8, 8)] })).toBe('done');
+  });
+
+  test('warns if a member is still nearly full at the end', () => {
+    const share = (bytes: number, quotaBytes: number | null = 100) =>
+      remainingShare({ ...full, quotaBytes, members: [member('a', 8), member('b', bytes)] });
+    expect([share(92), share(79), share(92, null)]).toEqual([0.92, null, null]);
   });
 
   test('has no command that would lift CORRUPT along with it', () => {
@@ -224,7 +244,6 @@ describe('the compaction form', () => {
 
   test('sends what it showed, once, and says when that failed', async () => {
     const form = new CompactForm(() => ({ revision: 100, compactRevision: 10 }));
-    form.physical = true;
     const sent: unknown[] = [];
     const failure = new Error('no leader');
     const failed = form.submit(async () => {

@@ -1,6 +1,6 @@
 import type { Catalogue, Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
-/** Messages of the storage tools: auto-compaction, forecast, space by prefix, snapshots and consistency check. */
+/** Messages of the storage tools: auto-compaction, forecast, snapshots and consistency check. */
 const en = {
   autoTitle: 'Auto-compaction',
   autoText:
@@ -28,9 +28,8 @@ const en = {
     'Each node restarts to apply the flag. With fewer than three nodes, the cluster is unavailable for about a second.',
   autoProgress: 'Restarting {node}, node {at} of {n}.',
   autoCut: {
-    one: '{names} still uses the previous auto-compaction setting because the restart was interrupted.',
-    other:
-      '{names} still use the previous auto-compaction setting because the restart was interrupted.',
+    one: '{names} still uses the previous settings because the restart was interrupted.',
+    other: '{names} still use the previous settings because the restart was interrupted.',
   },
   autoRestart: 'Restart now',
   autoFailed: 'Could not apply the setting: {error}',
@@ -40,11 +39,15 @@ const en = {
   autoDone: 'Auto-compaction is set on all nodes.',
   autoKeepsTime: 'keeps {time}',
   autoKeepsCount: 'keeps {count} revisions',
-  autoUnknown: 'not reported',
+  autoUnknown: 'not visible from here',
   autoUnknownTitle:
     'A remote cluster does not report this setting. Check --auto-compaction-mode and --auto-compaction-retention on its members.',
   autoChange: 'Change…',
   autoChangeLabel: 'Change auto-compaction',
+
+  quotaTitle: 'Raise the quota',
+  quotaLabel: 'New quota in MiB',
+  quotaProblem: 'Enter a whole number of MiB above the current quota of {quota}.',
 
   forecast: 'Forecast:',
   forecastEarly: 'Available in {wait}, once there is enough data.',
@@ -53,29 +56,6 @@ const en = {
     'The database will be full in {time} ({at}) if it keeps growing by {rate} per hour, as in the last {span}.',
   forecastFull: 'The database has reached its quota.',
   forecastNone: 'Not available: the quota is unknown.',
-
-  space: 'Space by prefix',
-  spaceNote: 'current keys and values at revision {revision}, excluding history',
-  spaceMixed: 'compacted during the scan; later keys were read at a newer revision',
-  spaceIdle:
-    'Reads every key and value under the prefix in small pages to measure their size. You can cancel at any time.',
-  spaceStart: 'Measure',
-  spaceAgain: 'Measure again',
-  spaceCancel: 'Cancel',
-  spaceRunning: '{keys} of {total} keys',
-  spaceStopped: 'Cancelled after {keys} of {total} keys. The results are incomplete.',
-  spaceFailed: 'The scan failed: {error}',
-  spaceNothing: 'No keys have this prefix.',
-  spaceAll: 'All keys',
-  spaceSort: 'Sort by',
-  spacePrefix: 'Prefix',
-  spaceBytes: 'Size',
-  spaceKeys: 'Keys',
-  spaceWrites: 'Writes',
-  spaceWritesTitle: 'Number of writes since these keys were created, including compacted versions',
-  spaceShare: 'Share',
-  spaceOthers: { one: '1 smaller prefix', other: '{n} smaller prefixes' },
-  spaceEnter: 'Measure {prefix}',
 
   copies: 'Snapshot',
   copiesNote: 'a full backup from one member',
@@ -170,7 +150,7 @@ const zh: Translation<typeof en> = {
   autoNodes: '{n} 个节点将依次重启以应用该参数，领导者最后。期间集群保持可用。',
   autoNodesFew: '每个节点都需重启以应用该参数。节点少于三个时，集群约有一秒不可用。',
   autoProgress: '正在重启 {node}（第 {at} 个，共 {n} 个）。',
-  autoCut: '{names} 仍按之前的自动压缩设置运行：重启被中断。',
+  autoCut: '{names} 仍按之前的设置运行：重启被中断。',
   autoRestart: '立即重启',
   autoFailed: '无法应用设置：{error}',
   autoSame: '与当前设置相同',
@@ -179,11 +159,15 @@ const zh: Translation<typeof en> = {
   autoDone: '所有节点已设置自动压缩。',
   autoKeepsTime: '保留 {time}',
   autoKeepsCount: '保留 {count} 个修订版本',
-  autoUnknown: '未提供',
+  autoUnknown: '此处无法查看',
   autoUnknownTitle:
     '远程集群不提供此设置。请查看其成员的 --auto-compaction-mode 与 --auto-compaction-retention。',
   autoChange: '更改…',
   autoChangeLabel: '更改自动压缩',
+
+  quotaTitle: '提高配额',
+  quotaLabel: '新配额（MiB）',
+  quotaProblem: '请输入大于当前配额 {quota} 的整数（单位为 MiB）。',
 
   forecast: '预测：',
   forecastEarly: '正在收集数据：{wait}后可用。',
@@ -191,28 +175,6 @@ const zh: Translation<typeof en> = {
   forecastHits: '按最近 {span} 的速度（每小时 {rate}），数据库将在 {time}后写满（{at}）。',
   forecastFull: '数据库已达到配额。',
   forecastNone: '无法预测：配额未知。',
-
-  space: '各前缀占用空间',
-  spaceNote: '修订版本 {revision} 的键和值，不含历史',
-  spaceMixed: '扫描期间发生了压缩；之后的键按较新的修订版本读取',
-  spaceIdle: '分页读取前缀下的所有键和值以测量大小。可随时取消。',
-  spaceStart: '测量',
-  spaceAgain: '重新测量',
-  spaceCancel: '取消',
-  spaceRunning: '{keys} / {total} 个键',
-  spaceStopped: '在 {keys} / {total} 个键后取消，结果不完整。',
-  spaceFailed: '扫描失败：{error}',
-  spaceNothing: '此前缀下没有键。',
-  spaceAll: '所有键',
-  spaceSort: '排序依据',
-  spacePrefix: '前缀',
-  spaceBytes: '大小',
-  spaceKeys: '键',
-  spaceWrites: '写入次数',
-  spaceWritesTitle: '这些键自创建以来被写入的次数，无论是否已压缩',
-  spaceShare: '占比',
-  spaceOthers: '{n} 个较小的前缀',
-  spaceEnter: '测量 {prefix}',
 
   copies: '快照',
   copiesNote: '来自一个成员的完整备份',

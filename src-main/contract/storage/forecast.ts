@@ -1,4 +1,4 @@
-import type { ClusterSample } from '../../../src-main/contract/storage/view.ts';
+import type { ClusterSample } from './view.ts';
 
 /** A shorter span gives no reliable slope. */
 export const MIN_FORECAST_MS = 60_000;

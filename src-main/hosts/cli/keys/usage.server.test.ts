@@ -1,0 +1,32 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { removeDir, startMember, tempDir } from '../../../../test/support/cluster.ts';
+import { said } from '../testing/in-process.ts';
+
+it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', async () => {
+  const [member, dir] = [await startMember(), tempDir()];
+  onTestFinished(async () => {
+    await member.dispose();
+    removeDir(dir);
+  });
+  const usage = (...args: string[]) =>
+    said(['keys', 'usage', '--data-dir', dir, '--endpoints', member.address, ...args]);
+  for (let i = 0; i < 4; i++) await member.client.put('/a/busy', 'v'.repeat(93));
+  await member.client.put('/b/big', 'v'.repeat(894));
+  await member.client.delete('/b/big');
+
+  const { code, stdout, stderr } = await usage();
+  expect(code).toBe(0);
+  expect(stderr).toContain('6 revisions');
+  expect(stdout).toMatch(/^906 B +0 B +906 B +2 +2 +\/b\/big \(deleted\)$/m);
+  expect(stdout).toMatch(/^400 B +100 B +300 B +4 +4 +\/a\/$/m);
+  expect(
+    JSON.parse((await usage('--json', '--sort', 'writes', '--limit', '1')).stdout),
+  ).toMatchObject({
+    file: { currentBytes: 100, historyBytes: 1_206 },
+    prefixes: [{ key: '/a/', bytes: 400 }],
+    others: { bytes: 906 },
+    keys: [{ key: '/a/busy', writes: 4, writesPerMinute: null }],
+  });
+  expect(JSON.parse((await usage('/a/', '--dry-run', '--json')).stdout)).toMatchObject({ keys: 1 });
+  expect(await usage('--sort', 'name')).toMatchObject({ code: 2 });
+});

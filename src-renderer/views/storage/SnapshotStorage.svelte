@@ -1,0 +1,41 @@
+<script lang="ts">
+import { onMount, untrack } from 'svelte';
+import { useMessages } from '../../lib/context.ts';
+import type { ViewProps } from '../../lib/view.ts';
+import { storageMessages } from './messages.ts';
+import UsageSection from './usage/UsageSection.svelte';
+import { UsageModel } from './usage/usage-model.svelte.ts';
+
+const { cluster, client }: ViewProps = $props();
+const w = useMessages(storageMessages);
+const usage = untrack(() => new UsageModel(client, cluster.id));
+
+// Scanning a file puts no load on a cluster, so it starts without a request.
+onMount(() => {
+  let isMounted = true;
+  void usage.load().then(() => {
+    if (isMounted && usage.state === 'idle') usage.scan();
+  });
+  return () => {
+    isMounted = false;
+    usage.dispose();
+  };
+});
+</script>
+
+<div class="view" data-testid="storage-view">
+  <header class="view-head">
+    <h1>{w('title')}</h1>
+    <p class="say ell" data-testid="storage-say">{w('summarySnapshot')}</p>
+  </header>
+  <div class="content"><UsageSection model={usage} isLive={false} /></div>
+</div>
+
+<style>
+  .content {
+    flex: 1;
+    min-height: 0;
+    padding: var(--s-4) var(--gutter);
+    overflow: auto;
+  }
+</style>

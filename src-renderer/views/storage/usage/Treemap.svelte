@@ -1,0 +1,176 @@
+<script lang="ts">
+import {
+  retainedBytes,
+  type UsageEntry,
+  type UsageOrder,
+  type UsageReport,
+} from '../../../../src-main/contract/storage/usage.ts';
+import ExactText from '../../../components/ExactText.svelte';
+import { displayBytes } from '../../../lib/bytes.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { formatBytes, formatPercent } from '../../../lib/format.ts';
+import { usageMessages } from './messages.ts';
+import { layoutTiles, type Tile } from './treemap.ts';
+
+interface Props {
+  report: UsageReport;
+  order: UsageOrder;
+  onopen: (entry: UsageEntry) => void;
+}
+
+const { report, order, onopen }: Props = $props();
+const w = useMessages(usageMessages);
+
+const HEIGHT_PX = 216;
+/** Smaller tiles have only a tooltip. */
+const LABEL = { width: 52, height: 22, twoLinesHeight: 40 };
+const STEPS: Record<string, number> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
+
+let width = $state(0);
+let element: HTMLElement | undefined = $state();
+const tiles = $derived(layoutTiles(report, order, width, HEIGHT_PX));
+const entries = $derived(tiles.filter(({ entry }) => entry !== null));
+/** The map is one tab stop, and the arrow keys move between its tiles. */
+let focused = $derived(entries[0]);
+
+function amount({ value }: Tile): string {
+  return order === 'bytes' ? formatBytes(value) : w('writeCount', { n: value });
+}
+
+/** Colour shows the share of history only when area shows size. */
+function historyShare({ entry }: Tile): number {
+  return entry === null || order !== 'bytes' ? 0 : entry.historyBytes / (retainedBytes(entry) || 1);
+}
+
+function describe(tile: Tile, entry: UsageEntry): string {
+  const history = w('historyShare', { percent: formatPercent(historyShare(tile)) });
+  const details = [
+    ...(order === 'bytes' ? [history] : []),
+    ...(entry.isDeleted ? [w('deleted')] : []),
+  ];
+  return [`${displayBytes(entry.key)} ${amount(tile)}`, ...details].join(', ');
+}
+
+function onkeydown(event: KeyboardEvent, tile: Tile): void {
+  const step = STEPS[event.key];
+  if (step === undefined) return;
+  event.preventDefault();
+  const next = (entries.indexOf(tile) + step + entries.length) % entries.length;
+  element?.querySelectorAll('button')[next]?.focus();
+}
+</script>
+
+{#snippet label(tile: Tile, name: string)}
+  {#if tile.width >= LABEL.width && tile.height >= LABEL.height}
+    <span class={['name ell', { mono: tile.entry !== null, deleted: tile.entry?.isDeleted }]}
+      ><bdi dir="ltr"><ExactText shown={name} /></bdi></span>
+    {#if tile.isGroup || tile.height >= LABEL.twoLinesHeight}
+      <span class="amount">{amount(tile)}</span>
+    {/if}
+  {/if}
+{/snippet}
+
+<div
+  class="map"
+  role="group"
+  aria-label={w('treemap')}
+  data-testid="space-treemap"
+  style:height={tiles.length === 0 ? '0' : `${HEIGHT_PX}px`}
+  bind:this={element}
+  bind:clientWidth={width}
+>
+  {#each tiles as tile, index (index)}
+    {@const { entry } = tile}
+    <div
+      class={['tile', { group: tile.isGroup, rest: entry === null }]}
+      style:left="{tile.x}px"
+      style:top="{tile.y}px"
+      style:width="{tile.width}px"
+      style:height="{tile.height}px"
+      style:--history="{100 * historyShare(tile)}%"
+    >
+      {#if entry === null}
+        <span class="face" title="{w('others')} {amount(tile)}">{@render label(tile, w('others'))}</span>
+      {:else}
+        <button
+          type="button"
+          class="face"
+          title={describe(tile, entry)}
+          aria-label={describe(tile, entry)}
+          tabindex={tile === focused ? 0 : -1}
+          data-testid="space-tile"
+          data-key={displayBytes(entry.key)}
+          onclick={() => onopen(entry)}
+          onfocus={() => (focused = tile)}
+          onkeydown={(event) => onkeydown(event, tile)}
+        >{@render label(tile, displayBytes(entry.key.subarray(tile.prefixBytes)))}</button>
+      {/if}
+    </div>
+  {/each}
+</div>
+
+<style>
+  .map {
+    position: relative;
+    font-size: var(--text-sm);
+    line-height: var(--lh-sm);
+  }
+  .tile {
+    position: absolute;
+    border-radius: 2px;
+    background: linear-gradient(to top, var(--history-tint) var(--history), var(--current-tint) 0);
+  }
+  .group {
+    background: var(--bg-2);
+  }
+  .rest {
+    background: var(--bg-3);
+  }
+  .face {
+    position: absolute;
+    inset: 0;
+    display: flex;
+    flex-direction: column;
+    align-items: flex-start;
+    padding: 3px 0;
+    border: 0;
+    border-radius: 2px;
+    background: none;
+    color: var(--fg-1);
+    font: inherit;
+    overflow: hidden;
+  }
+  .face > span {
+    max-width: 100%;
+    padding: 0 6px;
+    white-space: nowrap;
+  }
+  .group .face {
+    flex-direction: row;
+    align-items: center;
+    height: 24px;
+  }
+  .group .amount {
+    padding-left: 2px;
+  }
+  button.face {
+    cursor: pointer;
+  }
+  button.face:hover {
+    box-shadow: inset 0 0 0 1px var(--fg-2);
+  }
+  button.face:focus-visible {
+    outline-offset: -2px;
+  }
+  /* The end of a name distinguishes it from its neighbours, so the ellipsis goes at the start. */
+  .name {
+    direction: rtl;
+  }
+  .deleted {
+    text-decoration: line-through;
+  }
+  .amount {
+    color: var(--fg-2);
+    font-variant-numeric: tabular-nums;
+  }
+</style>

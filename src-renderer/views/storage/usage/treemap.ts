@@ -1,0 +1,88 @@
+import { type HierarchyRectangularNode, hierarchy, treemap, treemapSquarify } from 'd3-hierarchy';
+import {
+  rankedValue,
+  type UsageEntry,
+  type UsageLevel,
+  type UsageOrder,
+} from '../../../../src-main/contract/storage/usage.ts';
+
+/** The height of a folder's title, above its own tiles. */
+const TITLE_PX = 24;
+const GAP_PX = 2;
+/** Entries with less area are merged, because they would be too small to click. */
+const MIN_AREA_PX = 1_200;
+/** A folder shows its own entries if it has this much area. */
+const NESTING_AREA_PX = 16_000;
+
+export interface Tile {
+  /** null for the merged remainder of a folder. */
+  entry: UsageEntry | null;
+  /** The length of the prefix that the tile's surroundings already show. */
+  prefixBytes: number;
+  value: number;
+  /** The tile is a frame around the tiles of its entries. */
+  isGroup: boolean;
+  x: number;
+  y: number;
+  width: number;
+  height: number;
+}
+
+interface Item extends Pick<Tile, 'entry' | 'prefixBytes' | 'value'> {
+  children?: Item[];
+}
+
+/** Lays out two levels of a report. Each tile's area is proportional to its value in the given order. */
+export function layoutTiles(
+  level: UsageLevel,
+  order: UsageOrder,
+  width: number,
+  height: number,
+): Tile[] {
+  const total = rankedValue(level.totals, order);
+  if (total === 0 || width <= 0) return [];
+  const areaOf = (value: number) => (value / total) * width * height;
+  const itemsOf = (
+    entries: readonly (UsageEntry & { parts?: UsageEntry[] })[],
+    whole: number,
+    prefixBytes: number,
+  ): Item[] => {
+    const items = entries.flatMap((entry): Item[] => {
+      const value = rankedValue(entry, order);
+      if (areaOf(value) < MIN_AREA_PX) return [];
+      const parts = areaOf(value) < NESTING_AREA_PX ? [] : (entry.parts ?? []);
+      const children = itemsOf(parts, value, entry.key.length);
+      const isGroup = children.some((child) => child.entry !== null);
+      return [{ entry, prefixBytes, value, ...(isGroup ? { children } : {}) }];
+    });
+    const rest = items.reduce((left, { value }) => left - value, whole);
+    return rest > 0 ? [...items, { entry: null, prefixBytes, value: rest }] : items;
+  };
+  const children = itemsOf(level.children, total, level.prefix.length);
+  const root = hierarchy<Item>({ entry: null, prefixBytes: 0, value: total, children });
+  root.sum((item) => (item.children === undefined ? item.value : 0));
+  const layout = treemap<Item>()
+    .size([width, height])
+    .tile(treemapSquarify.ratio(1))
+    .round(true)
+    .paddingInner(GAP_PX)
+    .paddingOuter(({ depth }) => (depth === 0 ? 0 : GAP_PX + 1))
+    .paddingTop(({ depth }) => (depth === 0 ? 0 : TITLE_PX));
+  const tiles: Tile[] = [];
+  layout(root).eachBefore((node) => {
+    if (node.depth > 0 && node.x1 > node.x0 && node.y1 > node.y0) tiles.push(tileOf(node));
+  });
+  return tiles;
+}
+
+function tileOf({ data, x0, y0, x1, y1 }: HierarchyRectangularNode<Item>): Tile {
+  const { children, ...item } = data;
+  return {
+    ...item,
+    isGroup: children !== undefined,
+    x: x0,
+    y: y0,
+    width: x1 - x0,
+    height: y1 - y0,
+  };
+}

@@ -1,0 +1,144 @@
+import type {
+  ScanProgress,
+  UsageOrder,
+  UsagePlan,
+  UsageReport,
+} from '../../../../src-main/contract/storage/usage.ts';
+import type { ContractClient, StreamHandle } from '../../../api/client.ts';
+import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
+
+export type ScanState = 'idle' | 'running' | 'done' | 'cancelled' | 'failed';
+
+const ALL_KEYS = new Uint8Array();
+const MAX_ROWS = 100;
+const SLASH = 0x2f;
+
+/** The usage scan and its drill-down. The main process keeps the result, so it survives leaving the view. */
+export class UsageModel {
+  state = $state<ScanState>('idle');
+  /** The prefix of the next scan. It is empty unless the user may read only some keys. */
+  scope = $state.raw<Uint8Array>(ALL_KEYS);
+  plan = $state.raw<UsagePlan | null>(null);
+  progress = $state.raw<ScanProgress | null>(null);
+  /** The displayed folder. */
+  report = $state.raw<UsageReport | null>(null);
+  /** The top level by size, regardless of the displayed folder and order. */
+  summary = $state.raw<UsageReport | null>(null);
+  /** The order of `report`. */
+  order = $state<UsageOrder>('bytes');
+  /** The scan ran while this view was open, so the user has changed no keys in the app since. */
+  isOwnScan = $state(false);
+  error = $state.raw<unknown>(null);
+  readonly #client: ContractClient;
+  readonly #clusterId: string;
+  #stream: StreamHandle | null = null;
+  /** Counts the requests, so that a late response is ignored. */
+  #requests = 0;
+
+  constructor(client: ContractClient, clusterId: string) {
+    this.#client = client;
+    this.#clusterId = clusterId;
+  }
+
+  /** The folders from the top level to the displayed one. Each label is what its prefix adds to the previous one. */
+  readonly trail: { prefix: Uint8Array; label: string }[] = $derived.by(() => {
+    const [top, shown] = [this.summary?.prefix, this.report?.prefix];
+    if (top === undefined || shown === undefined) return [];
+    const trail = [{ prefix: top, label: displayBytes(top) }];
+    for (let start = top.length; start < shown.length; ) {
+      const end = shown.indexOf(SLASH, start + 1) + 1 || shown.length;
+      trail.push({ prefix: shown.slice(0, end), label: displayBytes(shown.slice(start, end)) });
+      start = end;
+    }
+    return trail;
+  });
+
+  /** Shows the result of an earlier scan, if there is one. */
+  async load(): Promise<void> {
+    const request = ++this.#requests;
+    const summary = await this.#read(ALL_KEYS, 'bytes').catch(() => null);
+    if (summary === null || request !== this.#requests) return;
+    this.summary = this.report = summary;
+    this.state = 'done';
+  }
+
+  async readPlan(signal: AbortSignal): Promise<void> {
+    const input = { clusterId: this.#clusterId, prefix: this.scope };
+    try {
+      this.plan = await this.#client.call('storage.usagePlan', input, { signal });
+    } catch {
+      // A scan would fail for the same reason, and reports it.
+      if (!signal.aborted) this.plan = null;
+    }
+  }
+
+  scan(): void {
+    if (this.state === 'running') return;
+    this.#requests += 1;
+    this.progress = null;
+    this.error = null;
+    this.state = 'running';
+    this.#stream = this.#client.open(
+      'storage.scanUsage',
+      { clusterId: this.#clusterId, prefix: this.scope },
+      {
+        onItems: (items) => {
+          this.progress = items.at(-1) ?? this.progress;
+        },
+        onEnd: (error) => {
+          this.#stream = null;
+          if (error === null) void this.#showResult();
+          else this.#fail(error);
+        },
+      },
+    );
+  }
+
+  /** The previous result stays. */
+  cancel(): void {
+    if (this.state !== 'running') return;
+    this.dispose();
+    this.state = 'cancelled';
+  }
+
+  /** Shows a folder from the last scan, without reading the cluster again. */
+  async show(prefix: Uint8Array, order: UsageOrder = this.order): Promise<void> {
+    const request = ++this.#requests;
+    try {
+      const report = await this.#read(prefix, order);
+      // Another window or a command may have replaced the scan.
+      const isSameScan = report?.scan.atMs === this.summary?.scan.atMs;
+      const summary = isSameScan ? this.summary : await this.#read(ALL_KEYS, 'bytes');
+      if (request !== this.#requests) return;
+      [this.report, this.summary, this.order] = [report, summary, order];
+    } catch (error) {
+      if (request === this.#requests) this.#fail(error);
+    }
+  }
+
+  dispose(): void {
+    this.#stream?.close();
+    this.#stream = null;
+  }
+
+  async #showResult(): Promise<void> {
+    const isSameScope = equalBytes(this.report?.scan.prefix ?? ALL_KEYS, this.scope);
+    await this.show((isSameScope && this.report?.prefix) || ALL_KEYS);
+    if (this.order === 'rate' && this.report?.scan.observedMs === null) {
+      await this.show(this.report.prefix, 'writes');
+    }
+    if (this.state !== 'running') return;
+    this.isOwnScan = true;
+    this.state = 'done';
+  }
+
+  #read(prefix: Uint8Array, order: UsageOrder): Promise<UsageReport | null> {
+    const input = { clusterId: this.#clusterId, prefix, order, limit: MAX_ROWS };
+    return this.#client.call('storage.usage', input);
+  }
+
+  #fail(error: unknown): void {
+    this.error = error;
+    this.state = 'failed';
+  }
+}

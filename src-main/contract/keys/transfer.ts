@@ -77,6 +77,8 @@ export const KEY_TRANSFER_STREAMS = {
       revision,
       /** Skips entries with errors. Otherwise a file with errors is not imported at all. */
       skipFaults: z.boolean().default(false),
+      /** Names the operation in the list. */
+      fileName: z.string().max(4_096).optional(),
       stays,
     }),
     output: gives<BulkProgress>(),

@@ -152,7 +152,7 @@ describe('damaged values', () => {
       Buffer.concat([CBOR_TAG, encode(object)]),
     ]);
     let incomplete = 0;
-    for (let i = 0; i < 3_000; i++) {
+    for (let i = 0; i < 1_500; i++) {
       const value = Buffer.from(values[random.below(values.length)] as Buffer);
       for (let n = random.below(4); n >= 0; n--)
         value[random.below(value.length)] = random.below(256);

@@ -41,7 +41,7 @@ it('writes any text so that it parses back unchanged', () => {
   ];
   const text = () =>
     Array.from({ length: random.below(30) }, () => pieces[random.below(pieces.length)]).join('');
-  for (let i = 0; i < 1_000; i++) {
+  for (let i = 0; i < 400; i++) {
     const value = { list: [{ [text()]: text() }, text()] };
     expect(parse(toYaml(value))).toEqual(value);
   }

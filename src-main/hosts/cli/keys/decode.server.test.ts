@@ -185,7 +185,7 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     const items = exportKeys(etcd, input, new AbortController().signal);
     await items.next();
     const { header } = await put('/orders/1', field(1, 'rice'));
-    await etcd.compact({ revision: header?.revision ?? 0 });
+    await etcd.compact({ revision: header?.revision ?? 0, physical: false });
     await expect(items.next()).rejects.toThrow('compacted its history during the export');
   });
 });

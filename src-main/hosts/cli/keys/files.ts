@@ -48,7 +48,7 @@ export async function importKeys(
         for await (const bytes of chunksOf(handle)) {
           await client.call('keys.importChunk', { clusterId, id, bytes });
         }
-        return await importStaged(target, id, flags, output);
+        return await importStaged(target, id, isPiped ? undefined : basename(file), flags, output);
       } finally {
         // The staged copy may contain secrets. A failure here must not hide the import's own result.
         await client.call('keys.importClose', { clusterId, id }).catch(() => {});
@@ -75,6 +75,7 @@ async function spoolStandardInput(): Promise<FileHandle> {
 async function importStaged(
   target: Target,
   id: string,
+  fileName: string | undefined,
   flags: ImportFlags,
   output: Output,
 ): Promise<number> {
@@ -104,7 +105,7 @@ async function importStaged(
     );
   }
   const plan: OperationPlan = { total: adds + changes + chosen, places: 1, done: 'written', kept };
-  return runOperation(target, 'keys.importRun', input, plan, flags, output);
+  return runOperation(target, 'keys.importRun', { ...input, fileName }, plan, flags, output);
 }
 
 async function* chunksOf(file: FileHandle): AsyncGenerator<Uint8Array> {

@@ -105,7 +105,7 @@ async function explainsKnownWorkload(options: ClusterOptions): Promise<void> {
   const { totalBytes = 0, overheadBytes = 0, freeBytes = 0 } = report?.scan.file ?? {};
   expect(report?.scan.file).toMatchObject({ ...sizes, totalBytes: dbSize });
   expect(sizes.currentBytes + sizes.historyBytes + overheadBytes + freeBytes).toBe(totalBytes);
-  expect(overheadBytes).toBeLessThan(2 * MIB);
+  expect(overheadBytes).toBeLessThan(0.1 * totalBytes);
   // No view follows the storage.
   const { cluster } = await client.overviewWhere(
     clusterId,
@@ -145,10 +145,11 @@ describe.each(['raftdeck', ...(hasEtcd ? ['etcd' as const] : [])] as const)(
       const cancelled = scan({ signal: controller.signal, onProgress: () => controller.abort() });
       await expect(cancelled).rejects.toMatchObject({ name: 'AbortError' });
 
-      // The pace pauses the scan after its first page, and the compaction happens in that pause.
+      // The pace pauses the scan after the large values, and the compaction happens in that pause.
       for (let i = 0; i < 3; i++) await put(`/c/${i}`, MIB);
       await etcd.compact({ revision: revision + 3, physical: true });
-      const newest = await put('/c/0', 100);
+      await put('/c/0', 100);
+      const newest = await put('/c/1', 100);
       let compaction: Promise<unknown> | undefined;
       const clock = {
         nowMs: () => 0,

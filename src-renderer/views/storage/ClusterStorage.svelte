@@ -7,10 +7,10 @@ import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
+import { useAccess } from '../../lib/access.svelte.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { formatBytes, formatClock, formatPercent } from '../../lib/format.ts';
-import { useRootPermissions } from '../../lib/root-permissions.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import AutoCompactionDialog from './AutoCompactionDialog.svelte';
 import BackupsSection from './backups/BackupsSection.svelte';
@@ -49,7 +49,7 @@ const { usage } = model;
 const snapshot = untrack(() => new SnapshotRun(client, cluster.id));
 const hashes = untrack(() => new HashCheck(client, cluster.id));
 
-const rootRights = useRootPermissions(() => ({ client, cluster }));
+const access = useAccess();
 
 let dialog = $state<'compact' | 'defragment' | 'restore' | 'auto' | 'quota' | null>(null);
 
@@ -73,8 +73,8 @@ const canAct = $derived(view !== null && view.members.length > 0 && !isStopped);
 const disabledReason = $derived(canAct ? '' : isStopped ? w('stoppedNotice') : w('summaryNoSizes'));
 /** Applies to every action except compaction, which some etcd releases allow for all users. */
 const rootDisabledReason = $derived(
-  disabledReason === '' && rootRights.areMissing
-    ? t('common.rootOnly', { user: cluster.user ?? '' })
+  disabledReason === '' && access.isRestricted
+    ? t('common.rootOnly', { user: access.user?.name ?? '' })
     : disabledReason,
 );
 const isCritical = $derived(noSpace.length > 0 || corrupt.length > 0);

@@ -1,8 +1,10 @@
+import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { removeDir, startMember, tempDir } from '../../../../test/support/cluster.ts';
+import { inFull } from '../../../../test/support/full.ts';
 import { said } from '../testing/in-process.ts';
 
-it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', async () => {
+it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', inFull, async () => {
   const [member, dir] = [await startMember(), tempDir()];
   onTestFinished(async () => {
     await member.dispose();
@@ -28,5 +30,14 @@ it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', async () 
     keys: [{ key: '/a/busy', writes: 4, writesPerMinute: null }],
   });
   expect(JSON.parse((await usage('/a/', '--dry-run', '--json')).stdout)).toMatchObject({ keys: 1 });
+
+  const backup = ['--data-dir', dir, '--endpoints', member.address, '--to', dir, '--keep', '1'];
+  const { file } = JSON.parse((await said(['backup', ...backup, '--json'])).stdout);
+  const onFile = ['keys', 'usage', '--data-dir', dir, '--snapshot', resolve(dir, file)];
+  expect(JSON.parse((await said([...onFile, '--json'])).stdout)).toMatchObject({
+    file: { currentBytes: 100, historyBytes: 1_206 },
+    keys: [{ key: '/b/big', isDeleted: true }, { key: '/a/busy' }],
+  });
+  expect(await said([...onFile, '--sort', 'rate'])).toMatchObject({ code: 2 });
   expect(await usage('--sort', 'name')).toMatchObject({ code: 2 });
 });

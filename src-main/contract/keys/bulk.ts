@@ -141,6 +141,8 @@ export interface BulkProgress {
   canUndo: boolean;
   /** For an undo: keys that were not restored because their lease has expired. */
   leaseEnded: number;
+  /** For the undo of an edit: the key was restored without its lease, which has expired. */
+  isLeaseDropped?: boolean;
   /** For an undo that has stopped: keys that are not restored yet. Undoing the operation again resumes it. */
   left?: number;
 }

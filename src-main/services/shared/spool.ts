@@ -68,6 +68,12 @@ export class Spool {
     }
   }
 
+  /** Returns up to `length` bytes that were written earlier. */
+  async readAt(at: number, length: number): Promise<Buffer> {
+    const { bytesRead, buffer } = await this.#file.read(Buffer.allocUnsafe(length), 0, length, at);
+    return buffer.subarray(0, bytesRead);
+  }
+
   close(): Promise<void> {
     return this.#file.close();
   }

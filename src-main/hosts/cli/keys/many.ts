@@ -6,10 +6,12 @@ import type { BulkAction, BulkCheck, BulkScope } from '../../../contract/keys/bu
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
+import { type CopyAcrossFlags, copyAcross, missingOf, notes } from './copy-across.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
 import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import { hasSecondCluster } from './two-clusters.ts';
 
 export interface ManyFlags extends ClusterFlags, ScopeFlags {
   json?: true;
@@ -24,8 +26,8 @@ const DONE: Readonly<Record<BulkAction['kind'], string>> = {
   lease: 'moved to another lease',
 };
 
-export interface RenameFlags extends ManyFlags {
-  to: string;
+export interface RenameFlags extends ManyFlags, CopyAcrossFlags {
+  to?: string;
   from?: string;
   overwrite?: true;
 }
@@ -37,6 +39,21 @@ export function renameKeys(
   output: Output,
 ): Promise<number> {
   const named = scopeOf(args, flags);
+  const isAcross = hasSecondCluster(flags) || Boolean(flags.rev);
+  if (flags.snapshot !== undefined && !hasSecondCluster(flags)) {
+    throw new UsageError('a snapshot cannot be written to', 'add --to-cluster or --to-endpoints');
+  }
+  if (flags.to === undefined) {
+    if (!isAcross)
+      throw new UsageError('no destination was given', 'add --to, --to-cluster or --to-endpoints');
+    if (flags.from !== undefined) throw new UsageError('--from was given without --to', 'add --to');
+    if (named === null) throw nothingNamed();
+    return copyAcross(
+      { scope: named, from: new Uint8Array(), to: new Uint8Array() },
+      flags,
+      output,
+    );
+  }
   const from = flags.from === undefined ? singleSource(named) : parseArgument(flags.from, flags);
   if (from === null) {
     const hint = 'pass their common prefix in --from; --to replaces it';
@@ -44,13 +61,9 @@ export function renameKeys(
   }
   if (named === null && from.length === 0) throw nothingNamed();
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
-  const action = {
-    kind,
-    from,
-    to: parseArgument(flags.to, flags),
-    replace: flags.overwrite === true,
-  };
-  return changeKeys(scope, action, flags, output);
+  const to = parseArgument(flags.to, flags);
+  if (isAcross || flags.skipLeased) return copyAcross({ scope, from, to }, flags, output);
+  return changeKeys(scope, { kind, from, to, replace: flags.overwrite === true }, flags, output);
 }
 
 /** Returns the single prefix or key of a scope, or null if it has several. */
@@ -116,19 +129,13 @@ async function changeKeys(
       return EXIT_OK;
     }
     if (changes > 1 && action.kind === 'delete') await confirmed(check, action, flags, output);
-    output.err(`${notes(check)}${missing === 0 ? '' : `Not found: ${countKeys(missing)}.\n`}`);
+    output.err(notes({ ...check, missing }));
     const input = { clusterId: place.clusterId, scope, action, revision };
     const places = action.kind === 'move' ? 2 : 1;
     const kept = check.occupied + missing;
     const plan: OperationPlan = { total: changes * places, places, done: DONE[action.kind], kept };
     return runOperation(place, 'keys.bulkRun', input, plan, flags, output);
   });
-}
-
-/** Counts the individually named keys that do not exist. */
-function missingOf(scope: BulkScope, { looked }: BulkCheck): number {
-  if (scope.kind !== 'keys') return 0;
-  return new Set(scope.keys.map((key) => Buffer.from(key).toString('latin1'))).size - looked;
 }
 
 async function checked(
@@ -176,17 +183,7 @@ function planText(check: BulkCheck, action: BulkAction, spelling: Spelling): str
   });
   const more = check.looked - check.same > sample.length ? '  …\n' : '';
   const what = `${countKeys(changes)} would be ${DONE[action.kind]}, as of revision ${revision}`;
-  return `${what}\n${lines.join('')}${more}${notes(check)}`;
-}
-
-function notes({ replaces, occupied, same }: BulkCheck): string {
-  return [
-    replaces === 0 ? '' : `This overwrites ${countKeys(replaces)} at the destination.\n`,
-    occupied === 0
-      ? ''
-      : `Skipped ${countKeys(occupied)} whose destination exists. Add --overwrite to replace existing keys.\n`,
-    same === 0 ? '' : `Already up to date: ${countKeys(same)}.\n`,
-  ].join('');
+  return `${what}\n${lines.join('')}${more}${notes({ ...check, missing: 0 })}`;
 }
 
 function planJson({ sample, isDone, ...figures }: BulkCheck) {

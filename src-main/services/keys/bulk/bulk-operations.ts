@@ -9,12 +9,15 @@ import type {
 } from '../../../contract/keys/bulk.ts';
 import type { KeyOperation, LeftKey } from '../../../contract/keys/operations.ts';
 import type { ImportCheck } from '../../../contract/keys/transfer.ts';
+import { diffMessage } from '../../../messages/diff.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import { pausable } from '../../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { Signal } from '../../shared/signal.ts';
+import type { AppliedEdit } from '../key-edit.ts';
+import type { BulkChange } from './bulk-change.ts';
 import { checkBulk, type PlanEtcd } from './bulk-plan.ts';
 import { type RunProgress, runBulk } from './bulk-runner.ts';
 import { checkReading, firstKey, readAndCheck } from './import-check.ts';
@@ -34,6 +37,7 @@ import {
 import { resolveAttempt, stepsOf } from './operation-work.ts';
 import { type RetryOptions, retryingReader } from './retry.ts';
 import { checkSameCluster } from './same-cluster.ts';
+import { type ApplyWork, stageChanges } from './staged-changes.ts';
 
 /** A short retry deadline, so that the user soon learns whether an operation can start. */
 const START_RETRY_FOR_MS = 5_000;
@@ -42,6 +46,7 @@ interface ImportRunInput extends ImportChoice {
   id: string;
   /** Imports the valid entries of a file that has errors. */
   skipFaults?: boolean;
+  fileName?: string | undefined;
 }
 
 /** With `stays`, the operation continues after its caller disconnects. */
@@ -111,6 +116,21 @@ export class BulkOperations implements Disposable {
     );
   }
 
+  /** Starts applying changes that were planned in advance. Throws FailedPrecondition if there are none. */
+  runChanges(
+    { work, stays }: { work: Omit<ApplyWork, 'kind' | 'count'> } & Detachable,
+    changes: AsyncIterable<BulkChange>,
+    sink: StreamSink<BulkProgress>,
+  ): Promise<StreamSource> {
+    return this.#start(sink, stays, () =>
+      this.imports.withScratchFile(async (path) => {
+        const count = await stageChanges(path, changes);
+        if (count === 0) throw failure('FailedPrecondition', diffMessage('nothingSelected'));
+        return this.#create({ kind: 'apply', count, ...work }, work.prefix, path);
+      }),
+    );
+  }
+
   /** Starts undoing an operation, or resumes an unfinished undo. Throws NotFound or FailedPrecondition. */
   undo({ id, stays }: { id: string } & Detachable, sink: StreamSink<BulkProgress>) {
     return this.#start(sink, stays, async () => {
@@ -122,8 +142,17 @@ export class BulkOperations implements Disposable {
       if (before !== undefined) return this.#reopen(before);
       await this.#settle(id);
       const { place, work } = undone.begun;
-      return this.#create({ kind: 'undo', of: id, writesPerKey: writesPerKey(work) }, place);
+      const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
+      const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
+      return this.#create(undo, place);
     });
+  }
+
+  /** Records a change to one key, even while an operation is running, and returns the id that undoes it. */
+  async recordEdit(edit: AppliedEdit): Promise<string> {
+    const id = await this.#folder.addEdit(edit);
+    this.#changes.emit();
+    return id;
   }
 
   /** Resumes an interrupted operation. Throws NotFound or FailedPrecondition. */

@@ -7,6 +7,7 @@ import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '../../../contract
 import type { EtcdConnection } from '../../../remote/connection.ts';
 import type { ClusterMonitor } from '../../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
+import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { readerOf } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { openExport, weighExport } from './key-export.ts';
@@ -19,7 +20,12 @@ type Names = keyof (typeof KEY_BULK_CALLS &
   typeof KEY_TRANSFER_STREAMS);
 
 export function bulkHandlers(
-  cluster: ClusterLookup<{ etcd: EtcdConnection; monitor: ClusterMonitor; bulk: BulkOperations }>,
+  cluster: ClusterLookup<{
+    etcd: EtcdConnection;
+    monitor: ClusterMonitor;
+    bulk: BulkOperations;
+    values: ValueDecoder;
+  }>,
 ): FeatureHandlers<Names> {
   return {
     calls: {
@@ -39,7 +45,7 @@ export function bulkHandlers(
         mode: 'queue',
         weigh: weighExport,
         open: ({ clusterId, ...input }, sink) =>
-          openExport(readerOf(cluster({ clusterId })), input, sink),
+          openExport(readerOf(cluster({ clusterId })), input, sink, cluster({ clusterId }).values),
       },
       'keys.importCheck': {
         mode: 'latest',

@@ -127,6 +127,17 @@ export class ImportStaging implements Disposable {
     });
   }
 
+  /** Calls `work` with the path for a new temporary file, which is deleted afterwards. */
+  async withScratchFile<T>(work: (path: string) => Promise<T>): Promise<T> {
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    const path = join(this.#folder, scratchName());
+    try {
+      return await work(path);
+    } finally {
+      await rm(path, { force: true });
+    }
+  }
+
   dispose(): void {
     this.#closeLater(this.#staged?.id);
     try {

@@ -10,9 +10,10 @@ import { type Attempt, progressAfter, type RunProgress } from './bulk-runner.ts'
 import { undoSteps } from './bulk-undo.ts';
 import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
-import type { OperationFile } from './operation-file.ts';
+import { adjustUndo, type OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
+import { stagedSteps } from './staged-changes.ts';
 import { findRevision } from './txn-outcome.ts';
 
 interface Source {
@@ -34,16 +35,19 @@ export async function* stepsOf(source: Source): AsyncGenerator<BulkStep, undefin
   if (work.kind === 'bulk') {
     const after = at === null ? {} : { after: at as Buffer };
     yield* bulkSteps(etcd, { ...work, ...after }, signal);
+  } else if (work.kind === 'apply') {
+    yield* stagedSteps(folder.importPath(id), { ...work, done: (at as number | null) ?? 0 });
   } else if (work.kind === 'import') {
     const path = folder.importPath(id);
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
     yield* importSteps(etcd, path, { ...work, done: (at as number | null) ?? 0 }, signal);
-  } else {
+  } else if (work.kind === 'undo') {
     const undone = await folder.open(work.of);
     try {
       const from = (at as { entry: number; step: number } | null) ?? undefined;
       const findDeletions = () => deletedSince(connection, undone, signal, clock);
-      yield* undoSteps(undone, from, await withRetries(findDeletions, retry));
+      const steps = undoSteps(undone, from, await withRetries(findDeletions, retry));
+      yield* adjustUndo(steps, work.edit);
     } finally {
       await undone.close();
     }

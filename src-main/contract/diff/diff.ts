@@ -1,0 +1,163 @@
+/** Comparisons of two sets of keys. Each side is a prefix or a key of a cluster, at a revision. */
+import { z } from 'zod';
+import { type Calls, gives } from '../define.ts';
+import { clusterId, inCluster, keyBytes, revision } from '../fields.ts';
+import { type BulkProgress, bulkScope, stays } from '../keys/bulk.ts';
+import { DIFF_KINDS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
+
+/** Revision 0 is the current one. */
+const side = z.object({ clusterId, prefix: keyBytes, revision: revision.default(0) }).strict();
+const sideName = z.enum(['left', 'right']);
+const id = z.uuid();
+const index = z.number().int().nonnegative();
+const kinds = z.array(z.enum(DIFF_KINDS)).max(DIFF_KINDS.length);
+
+/** Every word of `text` must occur in the key. */
+const filter = z.object({ kinds, text: z.string().max(1_000) }).strict();
+
+/**
+ * A subset of the differences that pass the filter. `isAll` is the default for each of them. It is inverted for the
+ * keys directly in one of `folders`, and inverted again for those in `indexes`.
+ */
+const selection = z
+  .object({
+    filter,
+    isAll: z.boolean(),
+    folders: z.array(keyBytes).max(MAX_DIFF_MARKS),
+    indexes: z.array(index).max(MAX_DIFF_MARKS),
+  })
+  .strict();
+
+export type DiffSide = z.output<typeof side>;
+export type SideName = z.output<typeof sideName>;
+export type DiffFilter = z.output<typeof filter>;
+export type DiffSelection = z.output<typeof selection>;
+
+export const DIFF_CALLS = {
+  /** Identifies the store behind a connection. The user must have permission to read `prefix`. */
+  'diff.locate': {
+    input: inCluster({ prefix: keyBytes }),
+    output: gives<StorePosition>(),
+    effect: 'read',
+  },
+  /** Returns one page of a finished comparison, grouped by folder. Throws NotFound once its stream has closed. */
+  'diff.page': {
+    input: z.object({ id, filter, page: index }).strict(),
+    output: gives<DiffPage>(),
+    effect: 'app',
+  },
+  /** Returns both values of a difference, as they were compared. */
+  'diff.values': {
+    input: z.object({ id, index }).strict(),
+    output: gives<Record<SideName, Uint8Array | null>>(),
+    effect: 'app',
+  },
+  /** Counts the selected differences, and names the first `limit` of each kind. */
+  'diff.preview': {
+    input: z.object({ id, selection, limit: index.max(MAX_DIFF_MARKS) }).strict(),
+    output: gives<DiffPreview>(),
+    effect: 'app',
+  },
+} as const satisfies Calls;
+
+export const DIFF_STREAMS = {
+  /** Compares two sides. The stream stays open after the last item, and closing it discards the result. */
+  'diff.compare': {
+    input: z.object({ left: side, right: side, isKey: z.boolean().default(false) }).strict(),
+    output: gives<DiffProgress>(),
+    effect: 'read',
+  },
+  /**
+   * Makes the selected keys of side `to` equal to those of the other side, as a bulk operation of that side's cluster.
+   * Keys that have changed since the comparison are skipped.
+   */
+  'diff.apply': {
+    input: inCluster({ id, to: sideName, selection, kinds, skipsLeased: z.boolean(), stays }),
+    output: gives<BulkProgress>(),
+    effect: 'destroy',
+    needs: 'write',
+  },
+  /** Reads keys at one revision, for a client that compares or copies between two apps. */
+  'diff.rows': {
+    input: inCluster({ scope: bulkScope, revision }),
+    output: gives<DiffRows>(),
+    effect: 'read',
+  },
+} as const satisfies Calls;
+
+export interface StorePosition {
+  /** etcd's cluster ID in hex. */
+  etcdId: string;
+  revision: number;
+}
+
+export interface DiffProgress {
+  id: string;
+  /** The revisions being read. */
+  revisions: Record<SideName, number>;
+  /** The number of keys read from both sides so far, out of `total`. */
+  read: number;
+  total: number;
+  counts: Record<DiffKind, number>;
+  same: number;
+  /** Keys that are not compared, because one prefix contains the other or their counterpart would be the empty key. */
+  excluded: number;
+  /** Both sides are one store, through the same connection or two. */
+  isSameStore: boolean;
+  isDone: boolean;
+}
+
+export interface DiffVersion {
+  modRevision: number;
+  sizeBytes: number;
+  isLeased: boolean;
+}
+
+/** One line about the values, decoded and with secrets masked. */
+export interface DiffSummary {
+  /** The start of the value or, for a changed key, its first differing line. Null if there is none to show. */
+  left: string | null;
+  right: string | null;
+  /** The number of differing lines; 0 if it is unknown. */
+  lines: number;
+}
+
+export interface DiffEntry {
+  kind: DiffKind;
+  /** The position in the comparison, whatever the filter. */
+  index: number;
+  /** The key without the prefix of its side. */
+  name: Uint8Array;
+  left: DiffVersion | null;
+  right: DiffVersion | null;
+  summary: DiffSummary;
+}
+
+export interface DiffFolder {
+  kind: 'folder';
+  /** The folder without the prefix of a side. */
+  name: Uint8Array;
+  keys: number;
+}
+
+export interface DiffPage {
+  rows: (DiffEntry | DiffFolder)[];
+  /** The number of rows in all pages, including folders. */
+  rowCount: number;
+}
+
+export interface DiffTally {
+  keys: number;
+  /** How many of the keys have a lease on either side. */
+  leased: number;
+  sample: { name: Uint8Array; isLeased: boolean }[];
+}
+
+export type DiffPreview = Record<DiffKind, DiffTally>;
+
+export interface DiffRows {
+  rows: { key: Uint8Array; value: Uint8Array; modRevision: number; isLeased: boolean }[];
+  revision: number;
+  /** The number of keys left, including this page. */
+  remaining: number;
+}

@@ -1,0 +1,93 @@
+/** Tests `raftdeck keys diff` and `keys copy` from a plain etcd to one that requires TLS and a login. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import {
+  removeDir,
+  startMember,
+  type TestMember,
+  tempDir,
+} from '../../../../test/support/cluster.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { etcdctl } from '../../../remote/testing/etcdctl.ts';
+import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
+import { withDataFolder } from '../data-folder.ts';
+import { said } from '../testing/in-process.ts';
+
+describe.runIf(hasEtcd)('two clusters', () => {
+  const dir = tempDir();
+  const dataDir = join(dir, 'data');
+  let plain: TestMember;
+  let secure: SecureEtcd;
+  beforeAll(async () => {
+    [plain, secure] = await Promise.all([startMember('etcd'), SecureEtcd.start()]);
+    for (const name of ['a', 'b']) ctl('put', `/app/${name}`, 'one');
+    ctl('put', '/app/lock', 'held', '--lease', ctl('lease', 'grant', '600').split(' ')[1] ?? '');
+    for (const name of ['b', 'c']) secure.ctl('put', `/app/${name}`, 'two');
+    secure.enableAuth();
+  });
+  afterAll(async () => {
+    await Promise.all([plain.dispose(), secure.dispose()]);
+    removeDir(dir);
+  });
+
+  const ctl = (...args: string[]) => etcdctl('--endpoints', plain.address, ...args);
+  const keys = (...args: string[]) => said(['keys', ...args, '--data-dir', dataDir]);
+  const target = () => ['--to-endpoints', secure.url, '--to-cacert', secure.authority.ca];
+  const across = (...args: string[]) =>
+    keys(...args, '--endpoints', plain.address, ...target(), '--to-user', 'somebody:word');
+
+  it('compares, copies and undoes', async () => {
+    const before = { code: 1, stdout: '- /app/a\n~ /app/b\n+ /app/c\n- /app/lock\n' };
+    expect(await across('diff', '/app/')).toMatchObject(before);
+    expect(JSON.parse((await across('diff', '/app/b', '--json')).stdout)).toMatchObject({
+      ...{ change: 'changed', key: '/app/b' },
+      to: { key: '/app/b', size: 3, leased: false },
+    });
+    const dry = await across('copy', '--prefix', '/app/', '--dry-run', '--json');
+    expect(JSON.parse(dry.stdout)).toMatchObject({ changes: 2, occupied: 1, onLease: 1 });
+
+    const copied = await across('copy', '--prefix', '/app/', '--overwrite', '--skip-leased');
+    expect(copied).toMatchObject({ code: 0, stdout: '2 keys copied\n' });
+    expect(copied.stderr).toContain('Skipped 1 key with a lease');
+    expect(await across('diff', '/app/', '--skip-leased')).toMatchObject({ stdout: '+ /app/c\n' });
+    expect(await across('diff', '/app/a')).toMatchObject({ code: 0, stdout: '' });
+
+    const undo = /To undo, run: raftdeck (.*)/.exec(copied.stderr)?.[1]?.split(' ') ?? [];
+    expect(await said([...undo, '--password', 'word'])).toMatchObject({ code: 0 });
+    expect(await across('diff', '/app/')).toMatchObject(before);
+  });
+
+  it('exits with 2 on errors, and keeps ETCDCTL_ credentials from the second cluster', async () => {
+    expect((await keys('diff', '--endpoints', plain.address)).code).toBe(2);
+    const future = await keys('diff', '--endpoints', plain.address, '--rev', '999');
+    expect(future).toMatchObject({ code: 2, stderr: expect.stringContaining('no revision 999') });
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('ETCDCTL_USER', 'somebody:word');
+    const first = ['--endpoints', secure.url, '--cacert', secure.authority.ca];
+    expect((await keys('diff', '/app/', ...first, '--to', '/app/x/')).code).toBe(1);
+    expect(await keys('diff', '/app/', ...first, ...target())).toMatchObject({
+      code: 2,
+      stdout: '',
+    });
+  });
+
+  it('restores from a snapshot to a saved cluster, and obeys its confirmation', async () => {
+    const file = join(dir, 'snapshot.db');
+    ctl('snapshot', 'save', file);
+    ctl('del', '/app/a');
+    await withDataFolder({ dataDir }, async (client) => {
+      for (const name of ['live', 'twin']) {
+        await client.call('clusters.addRemote', { name, endpoints: [plain.address] });
+      }
+      await client.call('clusters.guard', { clusterId: 'live' });
+    });
+    const sides = ['--snapshot', file, '--to-cluster', 'live'];
+    expect(await keys('diff', ...sides)).toMatchObject({ code: 1, stdout: '- /app/a\n' });
+    expect((await keys('copy', '/app/a', ...sides)).stderr).toContain('add --confirm');
+    expect((await keys('copy', '/app/a', ...sides, '--confirm', 'live')).stdout).toBe(
+      '1 key copied\n',
+    );
+    expect((await keys('diff', '--cluster', 'live', '--to-cluster', 'twin')).code).toBe(0);
+    expect(ctl('get', '/app/a', '--print-value-only').trim()).toBe('one');
+  });
+});

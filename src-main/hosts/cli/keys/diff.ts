@@ -1,0 +1,141 @@
+/** Implements `raftdeck keys diff`. */
+import { equalBytes } from '../../../base/bytes.ts';
+import { CodedError } from '../../../base/errors.ts';
+import type { DiffRows, SideName } from '../../../contract/diff/diff.ts';
+import type { DiffKind } from '../../../contract/diff/kinds.ts';
+import { type Difference, kindOf, locateSides, mergeScans } from '../../../services/diff/merge.ts';
+import { asText } from '../../../services/keys/files/entry.ts';
+import { EXIT_OK, type Output, printError, UsageError } from '../output.ts';
+import type { Target } from './cluster.ts';
+import { countKeys, StatusLine } from './operation.ts';
+import { jsonLine } from './read.ts';
+import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import {
+  hasSecondCluster,
+  readRows,
+  type SecondClusterFlags,
+  withBothClusters,
+} from './two-clusters.ts';
+
+/** The exit codes of diff(1). */
+const EXIT_DIFFERENT = 1;
+const EXIT_TROUBLE = 2;
+
+const SIGNS: Readonly<Record<DiffKind, string>> = { left: '-', right: '+', changed: '~' };
+const CHANGES: Readonly<Record<DiffKind, string>> = {
+  left: 'deleted',
+  right: 'added',
+  changed: 'changed',
+};
+
+export interface DiffFlags extends SecondClusterFlags, Spelling {
+  to?: string;
+  rev?: number;
+  toRev?: number;
+  skipLeased?: true;
+  json?: true;
+}
+
+type Row = DiffRows['rows'][number];
+type Sides = Record<SideName, { target: Target; prefix: Uint8Array; revision: number }>;
+
+export async function diffKeys(
+  prefixArgument: string | undefined,
+  flags: DiffFlags,
+  output: Output,
+): Promise<number> {
+  try {
+    const prefix = parseArgument(prefixArgument ?? '', flags);
+    const to = flags.to === undefined ? prefix : parseArgument(flags.to, flags);
+    if (!hasSecondCluster(flags) && equalBytes(prefix, to) && !flags.rev && !flags.toRev) {
+      const hint = 'add --to-cluster, --to-endpoints, --to or --rev';
+      throw new UsageError('there is nothing to compare the keys with', hint);
+    }
+    return await withBothClusters(flags, { keeps: false }, output, (first, second) => {
+      const left = { target: first, prefix, revision: flags.rev ?? 0 };
+      const right = { target: second, prefix: to, revision: flags.toRev ?? 0 };
+      return printDifferences({ left, right }, flags, output);
+    });
+  } catch (error) {
+    printError(output, error);
+    return EXIT_TROUBLE;
+  }
+}
+
+async function printDifferences(sides: Sides, flags: DiffFlags, output: Output): Promise<number> {
+  const now = await locateSides((side) => {
+    const { target, prefix } = sides[side];
+    return target.client.call('diff.locate', { clusterId: target.clusterId, prefix });
+  });
+  const revisionOf = (side: SideName) => {
+    const [{ revision }, newest] = [sides[side], now[side].revision];
+    if (revision <= newest) return revision || newest;
+    const message = `there is no revision ${revision} yet; the current revision is ${newest}`;
+    throw new CodedError('InvalidArgument', message);
+  };
+  const revisions = { left: revisionOf('left'), right: revisionOf('right') };
+  const scan = (side: SideName) => {
+    const { target, prefix } = sides[side];
+    return { prefix, pages: readRows(target, { kind: 'prefix', prefix }, revisions[side]) };
+  };
+  const batches = mergeScans<Row>(
+    { left: scan('left'), right: scan('right') },
+    { isSame: (left, right) => equalBytes(left.value, right.value), isSameStore: now.isSameStore },
+  );
+  const counts = { left: 0, right: 0, changed: 0, leased: 0, same: 0, excluded: 0 };
+  const status = new StatusLine(output);
+  for await (const { differences, read, total, same, excluded } of batches) {
+    Object.assign(counts, { same, excluded });
+    let text = '';
+    for (const difference of differences) {
+      const isLeased = Boolean(difference.left?.isLeased || difference.right?.isLeased);
+      if (isLeased) counts.leased += 1;
+      if (isLeased && flags.skipLeased === true) continue;
+      counts[kindOf(difference)] += 1;
+      text += flags.json === true ? jsonOf(difference) : lineOf(difference, flags);
+    }
+    if (text !== '') status.clear();
+    if (text !== '' && !(await output.write(text))) return EXIT_DIFFERENT;
+    status.show('Comparing', read, total);
+  }
+  status.clear();
+  output.err(summaryOf(counts, revisions, flags));
+  return counts.left + counts.right + counts.changed === 0 ? EXIT_OK : EXIT_DIFFERENT;
+}
+
+function lineOf(difference: Difference<Row>, spelling: Spelling): string {
+  const { key } = (difference.left ?? difference.right) as Row;
+  return `${SIGNS[kindOf(difference)]} ${formatBytes(key, spelling)}\n`;
+}
+
+/** Values are left out, because they may hold secrets. */
+function jsonOf(difference: Difference<Row>): string {
+  const sideOf = (row: Row | null) =>
+    row && {
+      ...asText('key', row.key),
+      modRevision: row.modRevision,
+      size: row.value.length,
+      leased: row.isLeased,
+    };
+  const { left, right } = difference;
+  const key = asText('key', ((left ?? right) as Row).key);
+  const change = CHANGES[kindOf(difference)];
+  return jsonLine({ change, ...key, from: sideOf(left), to: sideOf(right) });
+}
+
+function summaryOf(
+  counts: Record<DiffKind | 'leased' | 'same' | 'excluded', number>,
+  revisions: Record<SideName, number>,
+  { skipLeased }: DiffFlags,
+): string {
+  const { left, right, changed, leased, same, excluded } = counts;
+  const leases = skipLeased
+    ? `Skipped ${countKeys(leased)} with a lease.\n`
+    : `This includes ${countKeys(leased)} with a lease. Add --skip-leased to leave such keys out.\n`;
+  return [
+    `${right} added, ${changed} changed, ${left} deleted, ${same} equal`,
+    ` (from revision ${revisions.left} to revision ${revisions.right}).\n`,
+    leased === 0 ? '' : leases,
+    excluded === 0 ? '' : `Skipped ${countKeys(excluded)} where the two prefixes overlap.\n`,
+  ].join('');
+}

@@ -1,0 +1,51 @@
+/** Defines `raftdeck keys diff`, and the flags that name a second cluster. */
+import { type Command, Option } from 'commander';
+import { integer, nonEmpty } from '../options.ts';
+import type { Output } from '../output.ts';
+import type { DiffFlags } from './diff.ts';
+
+const DIFF_HELP = `
+Prints one line for each key that differs: - only on the first side, + only on the second,
+~ with different values.
+
+Examples:
+  raftdeck keys diff /app/ --cluster staging --to-cluster production
+  raftdeck keys diff /app/blue/ --to /app/green/
+  raftdeck keys diff --rev 4120                       what changed since this revision
+
+Exit codes: 0 no differences, 1 differences, 2 failure or invalid usage.`;
+
+const revision = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** `command` already has the flags of the first cluster. */
+export function defineDiff(command: Command, output: Output, report: (code: number) => void): void {
+  withSecondCluster(command)
+    .description('compare two clusters, prefixes or revisions')
+    .argument('[prefix]', 'only keys with this prefix')
+    .option('--to <prefix>', 'the prefix of the second side (default: the same)')
+    .option('--to-rev <revision>', 'read the second side at this revision', revision)
+    .addHelpText('after', DIFF_HELP)
+    .action(async (prefix: string | undefined, flags: DiffFlags) => {
+      const { diffKeys } = await import('./diff.ts');
+      report(await diffKeys(prefix, flags, output));
+    });
+}
+
+export function withSecondCluster(command: Command): Command {
+  const endpoints = new Option('--to-endpoints <list>', 'the addresses of the second cluster');
+  return command
+    .option('--rev <revision>', 'read the first cluster at this revision', revision)
+    .option('--skip-leased', 'leave out keys that have a lease')
+    .option('--to-cluster <cluster>', 'id or name of the second cluster', nonEmpty)
+    .addOption(endpoints.argParser(nonEmpty).conflicts('toCluster'))
+    .option('--to-user <name[:password]>', 'log in to the second cluster as this user', nonEmpty)
+    .option(
+      '--to-password <password>',
+      'visible in process lists, unlike RAFTDECK_TO_PASSWORD',
+      nonEmpty,
+    )
+    .option('--to-cacert <file>', 'like --cacert, for the second cluster', nonEmpty)
+    .option('--to-cert <file>', 'like --cert, for the second cluster', nonEmpty)
+    .option('--to-key <file>', 'like --key, for the second cluster', nonEmpty)
+    .option('--to-insecure-skip-tls-verify', "do not verify the second cluster's certificate");
+}

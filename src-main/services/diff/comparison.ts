@@ -1,0 +1,228 @@
+/** One open comparison: it scans both sides once, and then serves pages, values and the changes to apply. */
+import { randomUUID } from 'node:crypto';
+import { equalBytes } from '../../base/bytes.ts';
+import { CodedError } from '../../base/errors.ts';
+import type {
+  DiffEntry,
+  DiffFilter,
+  DiffPage,
+  DiffPreview,
+  DiffProgress,
+  DiffSelection,
+  DiffSide,
+  DiffVersion,
+  SideName,
+  StorePosition,
+} from '../../contract/diff/diff.ts';
+import type { StreamParsed } from '../../contract/streams.ts';
+import { diffMessage } from '../../messages/diff.ts';
+import type { BulkChange } from '../keys/bulk/bulk-change.ts';
+import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
+import { failure } from '../shared/errors.ts';
+import { Differences, isLeased, type StoredDifference, type StoredVersion } from './differences.ts';
+import { GroupedRows } from './grouped-rows.ts';
+import { kindOf, locateSides } from './merge.ts';
+import { locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
+import { type Decoder, MAX_SUMMARY_VALUE_BYTES, summarize } from './summary.ts';
+
+/** A scan of current revisions starts again this many times if a compaction overtakes it. */
+const MAX_RESTARTS = 2;
+
+export interface ComparedSide extends DiffSide {
+  etcd: PlanEtcd;
+  values: Decoder;
+  /** The name of the cluster. */
+  name: string;
+}
+
+type Applied = Pick<StreamParsed<'diff.apply'>, 'to' | 'selection' | 'kinds' | 'skipsLeased'>;
+
+export class Comparison {
+  readonly id = randomUUID();
+  readonly sides: Record<SideName, ComparedSide>;
+  readonly #isKey: boolean;
+  readonly #closed = new AbortController();
+  #result: { differences: Differences; positions: Record<SideName, StorePosition> } | null = null;
+  /** The rows for the most recent filter. */
+  #listed: { filter: string; rows: Promise<GroupedRows>; controller: AbortController } | null =
+    null;
+
+  constructor(sides: Record<SideName, ComparedSide>, isKey: boolean) {
+    this.sides = sides;
+    this.#isKey = isKey;
+  }
+
+  /** Throws Compacted, InvalidArgument for a future revision, and connection errors. */
+  async run(report: (progress: DiffProgress) => void): Promise<void> {
+    const isCurrent = this.sides.left.revision === 0 && this.sides.right.revision === 0;
+    for (let restarts = 0; ; restarts++) {
+      try {
+        return await this.#scan(report);
+      } catch (error) {
+        const isCompacted = error instanceof CodedError && error.code === 'Compacted';
+        if (!isCompacted || !isCurrent || restarts === MAX_RESTARTS) throw error;
+      }
+    }
+  }
+
+  async page(filter: DiffFilter, page: number): Promise<DiffPage> {
+    const grouped = await this.#grouped(filter);
+    const rows: DiffPage['rows'] = [];
+    for (const row of await grouped.page(page)) {
+      rows.push('kind' in row ? row : await this.#entryOf(row));
+    }
+    return { rows, rowCount: grouped.length };
+  }
+
+  async values(index: number): Promise<Record<SideName, Uint8Array | null>> {
+    const { differences } = this.#finished;
+    const difference = await differences.at(index);
+    if (difference === undefined) throw comparisonClosed();
+    const { left, right } = difference;
+    return {
+      left: left && (await differences.valueOf(left)),
+      right: right && (await differences.valueOf(right)),
+    };
+  }
+
+  preview(selection: DiffSelection, limit: number, signal: AbortSignal): Promise<DiffPreview> {
+    const either = AbortSignal.any([signal, this.#closed.signal]);
+    return this.#finished.differences.preview(selection, limit, either);
+  }
+
+  /** Returns the revision at which a side was read. Throws FailedPrecondition if its cluster was replaced since. */
+  async confirmedRevision(side: SideName): Promise<number> {
+    const { etcd, prefix, name } = this.sides[side];
+    const then = this.#finished.positions[side];
+    const now = await locate(etcd, prefix, this.#closed.signal);
+    if (now.etcdId === then.etcdId && now.revision >= then.revision) return then.revision;
+    const hint = diffMessage('compareAgain');
+    throw failure('FailedPrecondition', diffMessage('replaced', { name }), hint);
+  }
+
+  /**
+   * Yields the writes that make side `to` equal to the other. Each requires its key to be as it was compared. New keys
+   * get no lease, and existing keys keep theirs.
+   */
+  async *changes({ to, selection, kinds, skipsLeased }: Applied): AsyncGenerator<BulkChange> {
+    const { differences } = this.#finished;
+    for await (const block of differences.selected(selection, this.#closed.signal)) {
+      for (const difference of block) {
+        if (!kinds.includes(kindOf(difference)) || (skipsLeased && isLeased(difference))) continue;
+        const [source, target] = [difference[otherSide(to)], difference[to]];
+        const value = source && (await differences.valueOf(source));
+        const lease = value === null ? target?.lease : null;
+        yield {
+          key: differences.keyOf(to, difference.name),
+          expectModRevision: target?.modRevision ?? 0,
+          put: value && { value, lease: target === null ? 0n : null },
+          old: target && { value: await differences.valueOf(target), lease: lease ?? null },
+        };
+      }
+    }
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#dropListed();
+    this.#result?.differences.close().catch(() => {});
+    this.#result = null;
+  }
+
+  get #finished(): { differences: Differences; positions: Record<SideName, StorePosition> } {
+    if (this.#result === null) throw comparisonClosed();
+    return this.#result;
+  }
+
+  async #scan(report: (progress: DiffProgress) => void): Promise<void> {
+    const { signal } = this.#closed;
+    const { left, right } = this.sides;
+    const positions = await locateSides((side) =>
+      locate(this.sides[side].etcd, this.sides[side].prefix, signal),
+    );
+    const { isSameStore } = positions;
+    const plan: ScanPlan = {
+      left: pinned(left, positions.left),
+      right: pinned(right, positions.right),
+      isKey: this.#isKey,
+      // A single key cannot contain the other side.
+      isSameStore: isSameStore && !this.#isKey,
+      isHistory: left.clusterId === right.clusterId && equalBytes(left.prefix, right.prefix),
+    };
+    const revisions = { left: plan.left.revision, right: plan.right.revision };
+    const counts = { left: 0, right: 0, changed: 0 };
+    let totals = { read: 0, total: 0, same: 0, excluded: 0 };
+    const send = (isDone: boolean) =>
+      report({ id: this.id, revisions, isSameStore, ...totals, counts: { ...counts }, isDone });
+    const differences = await Differences.open({ left: left.prefix, right: right.prefix });
+    try {
+      const isUnchanged = plan.isHistory && revisions.left === revisions.right;
+      const batches = isUnchanged ? [] : scanDifferences(plan, signal);
+      for await (const { differences: found, ...soFar } of batches) {
+        await differences.add(found);
+        for (const difference of found) counts[kindOf(difference)] += 1;
+        totals = soFar;
+        send(false);
+      }
+      await differences.finish();
+      signal.throwIfAborted();
+    } catch (error) {
+      await differences.close();
+      throw error;
+    }
+    this.#result = { differences, positions };
+    send(true);
+  }
+
+  #grouped(filter: DiffFilter): Promise<GroupedRows> {
+    const { differences } = this.#finished;
+    const text = JSON.stringify(filter);
+    if (this.#listed?.filter === text) return this.#listed.rows;
+    this.#dropListed();
+    const controller = new AbortController();
+    const rows = GroupedRows.from(differences.filtered(filter, controller.signal));
+    this.#listed = { filter: text, rows, controller };
+    return rows;
+  }
+
+  #dropListed(): void {
+    this.#listed?.controller.abort();
+    this.#listed?.rows.then((rows) => rows.close()).catch(() => {});
+    this.#listed = null;
+  }
+
+  async #entryOf(difference: StoredDifference): Promise<DiffEntry> {
+    const { differences } = this.#finished;
+    const { index, name, left, right } = difference;
+    const read = async (side: SideName) => {
+      const version = difference[side];
+      if (version === null) return null;
+      const [key, decoder] = [differences.keyOf(side, name), this.sides[side].values];
+      return { key, value: await differences.valueOf(version), decoder };
+    };
+    const isLarge = Math.max(left?.size ?? 0, right?.size ?? 0) > MAX_SUMMARY_VALUE_BYTES;
+    const summary = isLarge
+      ? { left: null, right: null, lines: 0 }
+      : await summarize(await read('left'), await read('right'));
+    const versions = { left: left && versionOf(left), right: right && versionOf(right) };
+    return { kind: kindOf(difference), index, name, ...versions, summary };
+  }
+}
+
+export function otherSide(side: SideName): SideName {
+  return side === 'left' ? 'right' : 'left';
+}
+
+export function comparisonClosed(): Error {
+  return failure('NotFound', diffMessage('closed'), diffMessage('compareAgain'));
+}
+
+function pinned({ etcd, name, prefix, revision }: ComparedSide, now: StorePosition): ScanSide {
+  if (revision <= now.revision) return { etcd, name, prefix, revision: revision || now.revision };
+  const message = diffMessage('futureRevision', { name, revision, newest: now.revision });
+  throw failure('InvalidArgument', message);
+}
+
+function versionOf({ modRevision, size, lease }: StoredVersion): DiffVersion {
+  return { modRevision, sizeBytes: size, isLeased: lease !== 0n };
+}

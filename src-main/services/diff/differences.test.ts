@@ -1,0 +1,56 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { DIFF_KINDS, DIFF_PAGE_ROWS } from '../../contract/diff/kinds.ts';
+import { KeyValue } from '../../proto/etcd/kv.ts';
+import { Differences } from './differences.ts';
+import { GroupedRows } from './grouped-rows.ts';
+
+const { signal } = new AbortController();
+const filter = { kinds: [...DIFF_KINDS], text: '' };
+
+async function added(names: readonly string[]): Promise<Differences> {
+  const differences = await Differences.open({ left: Buffer.from('/'), right: Buffer.from('/') });
+  onTestFinished(() => differences.close());
+  const rowOf = (name: string) => ({ ...KeyValue.create(), value: Buffer.from(name) });
+  await differences.add(
+    names.map((name) => ({ name: Buffer.from(name), left: null, right: rowOf(name) })),
+  );
+  await differences.finish();
+  return differences;
+}
+
+async function grouped(differences: Differences, text = ''): Promise<string[]> {
+  const rows = await GroupedRows.from(differences.filtered({ ...filter, text }, signal));
+  const lines: string[] = [];
+  for (let page = 0; page * DIFF_PAGE_ROWS < rows.length; page++) {
+    for (const row of await rows.page(page)) {
+      lines.push(`${Buffer.from(row.name)}${'kind' in row ? ` (${row.keys})` : ''}`);
+    }
+  }
+  await rows.close();
+  return lines;
+}
+
+it('lists the keys of a folder together, although a subfolder sorts between them', async () => {
+  const differences = await added(['a/1', 'a/b/1', 'a/z']);
+  expect(await grouped(differences)).toEqual(['a/ (2)', 'a/1', 'a/z', 'a/b/ (1)', 'a/b/1']);
+  expect(await grouped(differences, 'B/ 1')).toEqual(['a/b/ (1)', 'a/b/1']);
+});
+
+it('counts a folder that spans many blocks, and finds each value', async () => {
+  const differences = await added(Array.from({ length: 12_000 }, (_, i) => `a/${100_000 + i}`));
+  const lines = await grouped(differences);
+  expect([lines.length, lines[0], lines.at(-1)]).toEqual([12_001, 'a/ (12000)', 'a/111999']);
+  const { right = null } = (await differences.at(11_111)) ?? {};
+  expect(right && String(await differences.valueOf(right))).toBe('a/111111');
+});
+
+it('selects by folder, with exceptions', async () => {
+  const differences = await added(['a/1', 'a/2', 'a/b/1', 'c/1']);
+  const names = async (isAll: boolean) => {
+    const selection = { filter, isAll, folders: [Buffer.from('a/')], indexes: [1, 3] };
+    const { right } = await differences.preview(selection, 10, signal);
+    return right.sample.map(({ name }) => String(name));
+  };
+  expect(await names(false)).toEqual(['a/1', 'c/1']);
+  expect(await names(true)).toEqual(['a/2', 'a/b/1']);
+});

@@ -1,0 +1,71 @@
+/** Arranges differences for the list: a heading for each folder, followed by the keys directly in it. */
+import type { DiffFolder } from '../../contract/diff/diff.ts';
+import { DIFF_PAGE_ROWS, folderOf } from '../../contract/diff/kinds.ts';
+import type { StoredDifference } from './differences.ts';
+import { SpooledList } from './spooled-list.ts';
+
+/**
+ * In key order, a subfolder interrupts the keys of its parent. This many keys are regrouped at a time, so a folder's
+ * heading can repeat in a longer result.
+ */
+const REGROUP_KEYS = 5_000;
+
+type Row = StoredDifference | DiffFolder;
+
+export class GroupedRows {
+  readonly #list: SpooledList<Row>;
+  /** The headings that were still growing when they were written, by row. */
+  readonly #continued = new Map<number, DiffFolder>();
+  #last: { row: number; heading: DiffFolder } | null = null;
+
+  private constructor(list: SpooledList<Row>) {
+    this.#list = list;
+  }
+
+  static async from(blocks: AsyncIterable<readonly StoredDifference[]>): Promise<GroupedRows> {
+    const rows = new GroupedRows(await SpooledList.open(DIFF_PAGE_ROWS));
+    try {
+      const pending: StoredDifference[] = [];
+      for await (const block of blocks) {
+        if (pending.push(...block) >= REGROUP_KEYS) await rows.#add(pending.splice(0));
+      }
+      await rows.#add(pending);
+      await rows.#list.finish();
+      return rows;
+    } catch (error) {
+      await rows.close();
+      throw error;
+    }
+  }
+
+  get length(): number {
+    return this.#list.length;
+  }
+
+  async page(page: number): Promise<Row[]> {
+    const rows = await this.#list.block(page);
+    return rows.map((row, i) => this.#continued.get(page * DIFF_PAGE_ROWS + i) ?? row);
+  }
+
+  close(): Promise<void> {
+    return this.#list.close();
+  }
+
+  async #add(differences: readonly StoredDifference[]): Promise<void> {
+    const sorted = differences
+      .map((difference) => ({ difference, folder: folderOf(difference.name) }))
+      .sort((a, b) => Buffer.compare(a.folder, b.folder));
+    const rows: Row[] = [];
+    for (const { difference, folder } of sorted) {
+      if (this.#last === null || Buffer.compare(this.#last.heading.name, folder) !== 0) {
+        const heading: DiffFolder = { kind: 'folder', name: new Uint8Array(folder), keys: 0 };
+        this.#last = { row: this.#list.length + rows.length, heading };
+        rows.push(heading);
+      }
+      this.#last.heading.keys += 1;
+      rows.push(difference);
+    }
+    if (this.#last !== null) this.#continued.set(this.#last.row, this.#last.heading);
+    await this.#list.add(rows);
+  }
+}

@@ -1,0 +1,116 @@
+import type { DiffRows, DiffSide } from '../../contract/diff/diff.ts';
+import { isUnreliable, type SnapshotInfo } from '../../contract/snapshots/info.ts';
+import type { StreamParsed } from '../../contract/streams.ts';
+import { diffMessage } from '../../messages/diff.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
+import { scopeRows } from '../keys/bulk/bulk-plan.ts';
+import { readerOf } from '../keys/stale-reads.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
+import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { pausable } from '../session/pausable.ts';
+import { failure } from '../shared/errors.ts';
+import { type ComparedSide, Comparison, comparisonClosed, otherSide } from './comparison.ts';
+import { explained, locate } from './scan.ts';
+import type { Decoder } from './summary.ts';
+
+interface ComparedCluster {
+  name: string;
+  etcd: EtcdConnection;
+  monitor: ClusterMonitor;
+  bulk: BulkOperations;
+  values: Decoder;
+  description: { snapshot?: SnapshotInfo | undefined };
+}
+
+export function diffHandlers(
+  cluster: ClusterLookup<ComparedCluster>,
+): FeatureHandlers<`diff.${string}`> {
+  const open = new Map<string, Comparison>();
+  const comparison = ({ id }: { id: string }): Comparison => {
+    const found = open.get(id);
+    if (found === undefined) throw comparisonClosed();
+    return found;
+  };
+  const sideOf = (side: DiffSide): ComparedSide => {
+    const of = cluster(side);
+    return { ...side, etcd: readerOf(of), values: of.values, name: of.name };
+  };
+  return {
+    calls: {
+      'diff.locate': (input, { signal }) => locate(readerOf(cluster(input)), input.prefix, signal),
+      'diff.page': (input) => comparison(input).page(input.filter, input.page),
+      'diff.values': (input) => comparison(input).values(input.index),
+      'diff.preview': (input, { signal }) =>
+        comparison(input).preview(input.selection, input.limit, signal),
+    },
+    streams: {
+      'diff.compare': {
+        mode: 'latest',
+        open: ({ left, right, isKey }, sink) => {
+          const started = new Comparison({ left: sideOf(left), right: sideOf(right) }, isKey);
+          open.set(started.id, started);
+          started.run((progress) => sink.push(progress)).catch((error: unknown) => sink.end(error));
+          return {
+            dispose: () => {
+              open.delete(started.id);
+              started.close();
+            },
+          };
+        },
+      },
+      'diff.apply': {
+        mode: 'latest',
+        open: async (input, sink) => {
+          const { clusterId, to, kinds, stays } = input;
+          const compared = comparison(input);
+          const [source, target] = [compared.sides[otherSide(to)], compared.sides[to]];
+          // The dispatcher has checked the protections of `clusterId`, so no other cluster may be written.
+          if (target.clusterId !== clusterId || target.revision !== 0) {
+            throw failure('InvalidArgument', diffMessage('wrongTarget'));
+          }
+          if (kinds.includes(to) && isUnreliable(cluster(source).description.snapshot)) {
+            throw failure('FailedPrecondition', diffMessage('noDeletesFromDamaged'));
+          }
+          const work = {
+            prefix: target.prefix,
+            revision: await compared.confirmedRevision(to),
+            source: { name: source.name, prefix: source.prefix, revision: source.revision },
+          };
+          return cluster(input).bulk.runChanges({ work, stays }, compared.changes(input), sink);
+        },
+      },
+      'diff.rows': {
+        mode: 'queue',
+        weigh: ({ rows }) => ({
+          count: rows.length,
+          bytes: rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0),
+        }),
+        open: (input, sink) => pausable(sink, (signal) => rowsOf(cluster(input), input, signal)),
+      },
+    },
+  };
+}
+
+async function* rowsOf(
+  cluster: ComparedCluster,
+  input: StreamParsed<'diff.rows'>,
+  signal: AbortSignal,
+): AsyncGenerator<DiffRows, undefined> {
+  let { revision } = input;
+  const options = { revision, keysOnly: false };
+  try {
+    for await (const page of scopeRows(readerOf(cluster), input.scope, options, signal)) {
+      revision = page.revision;
+      const rows = page.rows.map(({ key, value, modRevision, lease }) => ({
+        key,
+        value,
+        modRevision,
+        isLeased: lease !== 0n,
+      }));
+      yield { rows, revision, remaining: page.remaining };
+    }
+  } catch (error) {
+    throw explained(error, { name: cluster.name, revision });
+  }
+}

@@ -1,0 +1,118 @@
+/** Reads the two sides of a comparison from etcd. */
+import { successor } from '../../base/bytes.ts';
+import type { SideName, StorePosition } from '../../contract/diff/diff.ts';
+import { diffMessage } from '../../messages/diff.ts';
+import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { RemoteError } from '../../remote/errors.ts';
+import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
+import { listedRange } from '../keys/key-list.ts';
+import { KeyLookup } from '../keys/key-lookup.ts';
+import { type ScanPage, scanPages } from '../keys/paged-scan.ts';
+import { failure } from '../shared/errors.ts';
+import { readAhead } from '../shared/read-ahead.ts';
+import { type Difference, type MergeBatch, mergeScans } from './merge.ts';
+
+/** Limits the values that are held at once, because each can be as large as a whole request. */
+const LOOKUP_KEYS = 128;
+
+export interface ScanSide {
+  etcd: PlanEtcd;
+  /** The name of the cluster, for errors. */
+  name: string;
+  prefix: Uint8Array;
+  /** Above 0. */
+  revision: number;
+}
+
+export interface ScanPlan extends Record<SideName, ScanSide> {
+  /** Each prefix is a full key. */
+  isKey: boolean;
+  isSameStore: boolean;
+  /** Both sides are the same keys of one connection, so equal mod revisions imply equal values. */
+  isHistory: boolean;
+}
+
+export async function locate(
+  etcd: PlanEtcd,
+  prefix: Uint8Array,
+  signal: AbortSignal,
+): Promise<StorePosition> {
+  const { key } = listedRange({ prefix });
+  const { header } = await etcd.range({ key, countOnly: true }, { signal });
+  return { etcdId: (header?.clusterId ?? 0n).toString(16), revision: header?.revision ?? 0 };
+}
+
+/** Yields the differences with their values. Throws Compacted, naming the side. */
+export async function* scanDifferences(
+  plan: ScanPlan,
+  signal: AbortSignal,
+): AsyncGenerator<MergeBatch<KeyValue>, undefined> {
+  const { isHistory, isSameStore } = plan;
+  const scan = (side: ScanSide) => ({
+    prefix: side.prefix,
+    pages: readAhead(pagesOf(side, plan, signal)),
+  });
+  const scans = { left: scan(plan.left), right: scan(plan.right) };
+  if (!isHistory) return yield* mergeScans(scans, { isSame: isSameValue, isSameStore });
+  const isSame = (left: KeyValue, right: KeyValue) => left.modRevision === right.modRevision;
+  let rewritten = 0;
+  for await (const batch of mergeScans(scans, { isSame, isSameStore })) {
+    for (let at = 0; at === 0 || at < batch.differences.length; at += LOOKUP_KEYS) {
+      const some = await withValues(batch.differences.slice(at, at + LOOKUP_KEYS), plan, signal);
+      const differences = some.filter(
+        ({ left, right }) => left === null || right === null || !isSameValue(left, right),
+      );
+      rewritten += some.length - differences.length;
+      yield { ...batch, differences, same: batch.same + rewritten };
+    }
+  }
+}
+
+function isSameValue(left: KeyValue, right: KeyValue): boolean {
+  return left.value.equals(right.value);
+}
+
+async function* pagesOf(
+  side: ScanSide,
+  { isKey, isHistory }: ScanPlan,
+  signal: AbortSignal,
+): AsyncGenerator<ScanPage, undefined> {
+  const { etcd, prefix, revision } = side;
+  const rangeEnd = isKey ? successor(prefix) : undefined;
+  const options = { prefix, rangeEnd, revision, keysOnly: isHistory, mayMix: false };
+  try {
+    yield* scanPages(etcd, options, signal);
+  } catch (error) {
+    throw explained(error, side);
+  }
+}
+
+async function withValues(
+  differences: readonly Difference<KeyValue>[],
+  plan: ScanPlan,
+  signal: AbortSignal,
+): Promise<Difference<KeyValue>[]> {
+  const read = async (name: SideName) => {
+    const side = plan[name];
+    const keys = differences.flatMap((difference) => difference[name]?.key ?? []);
+    const lookup = new KeyLookup(side.etcd, { keysOnly: false });
+    try {
+      return (await lookup.find(keys, side.revision, { signal })).values();
+    } catch (error) {
+      throw explained(error, side);
+    }
+  };
+  const [lefts, rights] = await Promise.all([read('left'), read('right')]);
+  return differences.map(({ name, left, right }) => ({
+    name,
+    left: left && (lefts.next().value ?? null),
+    right: right && (rights.next().value ?? null),
+  }));
+}
+
+/** Adds the cluster and the revision to a Compacted error. */
+export function explained(error: unknown, side: Pick<ScanSide, 'name' | 'revision'>): unknown {
+  if (!(error instanceof RemoteError) || error.code !== 'Compacted') return error;
+  const message = diffMessage('compacted', { name: side.name, revision: side.revision });
+  return failure('Compacted', message, diffMessage('compactedHint'));
+}

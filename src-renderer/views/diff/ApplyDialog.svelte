@@ -1,0 +1,151 @@
+<script lang="ts">
+import { type Snippet, untrack } from 'svelte';
+import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
+import { type ContractClient, errorText } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import Meter from '../../components/Meter.svelte';
+import Notice from '../../components/Notice.svelte';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
+import WriteDialog from '../../components/WriteDialog.svelte';
+import { displayBytes, displayShort, displayText } from '../../lib/bytes.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import ApplyPreview from './ApplyPreview.svelte';
+import { type ApplyChoice, ApplyRun } from './apply-run.svelte.ts';
+import type { DiffModel } from './diff-model.svelte.ts';
+import { diffMessages } from './messages.ts';
+import type { Wording } from './wording.ts';
+
+interface Props {
+  client: ContractClient;
+  model: DiffModel;
+  wording: Wording;
+  verb: Wording['verb'] | 'copy';
+  choice: ApplyChoice;
+  /** Chooses the destination of a copy. */
+  destination?: Snippet | undefined;
+  /** False while the destination is being edited, so that the preview is outdated. */
+  isSettled?: boolean;
+  onclose: (hasWritten: boolean) => void;
+}
+
+const {
+  client,
+  model,
+  wording,
+  verb,
+  choice,
+  destination,
+  isSettled = true,
+  onclose,
+}: Props = $props();
+const t = useT();
+const w = useMessages(diffMessages);
+
+const to = $derived(choice.to);
+const from = $derived(to === 'left' ? 'right' : 'left');
+const target = $derived(wording.clusters[to]);
+const refusal = $derived(wording.directions.find((one) => one.to === to)?.refusal ?? null);
+const result = $derived(model.result?.progress?.isDone ? model.result : null);
+
+let run = $state.raw<ApplyRun | null>(null);
+$effect(() => {
+  const compared = result;
+  const started =
+    compared &&
+    untrack(() => new ApplyRun(client, compared.id, compared.sides[to].clusterId, choice));
+  run = started;
+  return () => started?.dispose();
+});
+
+const intro = $derived.by(() => {
+  if (result === null) return undefined;
+  const { prefix } = result.sides[from];
+  return w('source', {
+    name: displayText(wording.clusters[from]?.name ?? ''),
+    place: prefix.length === 0 ? w('everyKey') : displayShort(prefix, 60),
+    revision: result.progress?.revisions[from] ?? 0,
+  });
+});
+/** The keys that are written if the preview names them all, and otherwise their prefix. */
+const places = $derived.by(() => {
+  if (result === null || !run?.preview) return [];
+  const { preview } = run;
+  const tallies = run.kinds.map((kind) => preview[kind]);
+  if (tallies.some(({ keys, sample }) => sample.length < keys)) {
+    return [{ key: result.sides[to].prefix, isPrefix: true }];
+  }
+  const names = tallies.flatMap(({ sample }) => sample);
+  return names.map(({ name }) => ({ key: result.keyOf(to, name), isPrefix: false }));
+});
+const isPreview = $derived(run === null || run.phase === 'preview');
+const error = $derived(run?.error ?? model.error);
+const scan = $derived(model.result?.progress);
+
+function close(): void {
+  onclose(run?.hasWritten === true);
+}
+</script>
+
+<WriteDialog
+  open
+  title={w(`${verb}Title`)}
+  {intro}
+  cluster={target}
+  places={isPreview ? places : []}
+  width="580px"
+  locked={run?.isWriting}
+  testid="apply-dialog"
+  onclose={close}
+>
+  {#if isPreview}
+    {@render destination?.()}
+    {#if isUnreliable(wording.clusters[from]?.snapshot)}<Notice tone="warn">{w('damaged')}</Notice>{/if}
+    {#if refusal !== null}<Notice tone="warn">{refusal}</Notice>{/if}
+    {#if run?.preview && result !== null}
+      <ApplyPreview {run} {result} {to} />
+    {:else if model.result !== null && error === null}
+      <Meter value={scan?.total ? scan.read / scan.total : 0} label={w('comparing')} tone="plain" />
+    {/if}
+  {:else if run?.isWriting}
+    {@const done = (run.progress?.changed ?? 0) + (run.progress?.conflicts ?? 0)}
+    <p role="status">{w('writing')}</p>
+    <Meter value={done / Math.max(1, run.writes)} label={w('writing')} tone="plain" />
+  {:else if run?.progress}
+    {@const { changed, conflicts, conflictSample, leaseEnded, ended } = run.progress}
+    <p class="med" role="status" data-testid="apply-outcome">
+      {w(run.phase === 'undone' ? 'undone' : `${verb}Done`, { n: changed })}
+    </p>
+    {#if conflicts > 0}
+      <div data-testid="apply-skipped">
+        <p>{w('conflicts', { n: conflicts })}</p>
+        <ul class="mono">
+          {#each conflictSample as { key } (key)}<li><TruncatedKey shown={displayBytes(key)} /></li>{/each}
+          {#if conflicts > conflictSample.length}
+            <li class="faint">{w('andMore', { n: conflicts - conflictSample.length })}</li>
+          {/if}
+        </ul>
+      </div>
+    {/if}
+    {#if leaseEnded > 0}<p>{w('leaseEnded', { n: leaseEnded })}</p>{/if}
+    {#if ended !== 'done'}
+      <Notice tone="warn">{w('unfinished', { name: displayText(target?.name ?? '') })}</Notice>
+    {/if}
+  {/if}
+  {#if error !== null}<Notice tone="danger" testid="apply-error">{errorText(error)}</Notice>{/if}
+  {#snippet footer()}
+    {#if run?.isWriting}
+      <Button disabled={run.progress === null} onclick={() => run?.stop()}>{w('stop')}</Button>
+    {:else if isPreview}
+      <Button onclick={close}>{t('common.cancel')}</Button>
+      <Button
+        variant={run?.kinds.includes(to) && run.preview?.[to].keys ? 'dangerFill' : 'primary'}
+        disabled={!run?.writes || refusal !== null || !isSettled}
+        testid="apply-run"
+        onclick={() => run?.run()}>{w(`${verb}Run`, { n: run?.writes ?? 0 })}</Button
+      >
+    {:else}
+      {#if run?.canUndo}<Button testid="apply-undo" onclick={() => run?.undo()}>{w('undo')}</Button>{/if}
+      <Button variant="primary" testid="apply-close" onclick={close}>{t('common.close')}</Button>
+    {/if}
+  {/snippet}
+</WriteDialog>

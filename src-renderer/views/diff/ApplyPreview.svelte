@@ -1,0 +1,101 @@
+<script lang="ts">
+import type { SideName } from '../../../src-main/contract/diff/diff.ts';
+import type { DiffKind } from '../../../src-main/contract/diff/kinds.ts';
+import Checkbox from '../../components/Checkbox.svelte';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
+import { displayBytes } from '../../lib/bytes.ts';
+import { useMessages } from '../../lib/context.ts';
+import type { ApplyRun, Effect } from './apply-run.svelte.ts';
+import type { DiffResult } from './diff-result.svelte.ts';
+import { diffMessages } from './messages.ts';
+import Sign from './Sign.svelte';
+
+const { run, result, to }: { run: ApplyRun; result: DiffResult; to: SideName } = $props();
+const w = useMessages(diffMessages);
+
+const MAX_SHOWN = 8;
+const SIGN_OF: Readonly<Record<Effect, DiffKind>> = {
+  create: 'right',
+  overwrite: 'changed',
+  delete: 'left',
+};
+
+const offered = $derived(
+  ([to === 'left' ? 'right' : 'left', 'changed', to] as const).flatMap((kind) => {
+    const [effect, tally] = [run.effectOf(kind), run.preview?.[kind]];
+    return tally?.keys && run.effects[effect] !== undefined ? { effect, ...tally } : [];
+  }),
+);
+/** Each effect gets its share of the list, so that creations cannot hide deletions. */
+const sample = $derived(
+  offered
+    .filter(({ effect }) => run.effects[effect])
+    .flatMap(({ effect, sample: keys }, _, all) =>
+      keys
+        .filter(({ isLeased }) => run.includesLeased || !isLeased)
+        .slice(0, Math.ceil(MAX_SHOWN / all.length))
+        .map(({ name }) => ({ effect, shown: displayBytes(result.keyOf(to, name)) })),
+    ),
+);
+</script>
+
+{#if offered.length === 0}
+  <p data-testid="apply-nothing">{w('nothingToDo')}</p>
+{:else}
+  <div class="choices">
+    {#each offered as { effect, keys } (effect)}
+      <Checkbox
+        checked={run.effects[effect] === true}
+        testid="apply-{effect}"
+        onchange={(isOn) => (run.effects[effect] = isOn)}>{w(effect, { n: keys })}</Checkbox
+      >
+    {/each}
+  </div>
+  {#if run.leased > 0}
+    <div class="choices">
+      <Checkbox bind:checked={run.includesLeased} testid="apply-leased">
+        {w('includeLeased', { n: run.leased })}
+      </Checkbox>
+      <p class="hint sm faint">{w('leaseHint')}</p>
+    </div>
+  {/if}
+  {#if sample.length > 0}
+    <ul class="sample sm" aria-label={w('sample')} data-testid="apply-sample">
+      {#each sample as { effect, shown }, i (shown)}
+        <li title={shown}>
+          <Sign kind={SIGN_OF[effect]} />
+          <span class="grow mono">
+            <TruncatedKey {shown} above={sample[i - 1]?.shown} below={sample[i + 1]?.shown} />
+          </span>
+        </li>
+      {/each}
+      {#if run.writes > sample.length}
+        <li class="faint">{w('andMore', { n: run.writes - sample.length })}</li>
+      {/if}
+    </ul>
+  {/if}
+  <p class="sm dim">{w('safety')}</p>
+{/if}
+
+<style>
+  .choices {
+    display: flex;
+    flex-direction: column;
+    align-items: flex-start;
+    gap: var(--s-1);
+  }
+  .hint {
+    padding-left: 22px;
+  }
+  .sample {
+    padding: var(--s-2) var(--s-3);
+    border-radius: var(--r-2);
+    background: var(--bg-1);
+  }
+  li {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+    height: 22px;
+  }
+</style>

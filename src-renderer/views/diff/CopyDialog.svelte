@@ -1,0 +1,85 @@
+<script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { DIFF_KINDS } from '../../../src-main/contract/diff/kinds.ts';
+import type { ContractClient } from '../../api/client.ts';
+import Select from '../../components/Select.svelte';
+import TextField from '../../components/TextField.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useMessages } from '../../lib/context.ts';
+import ApplyDialog from './ApplyDialog.svelte';
+import type { ApplyChoice } from './apply-run.svelte.ts';
+import type { DiffModel } from './diff-model.svelte.ts';
+import { Marks } from './marks.ts';
+import { diffMessages } from './messages.ts';
+import type { DiffRequest, SideForm } from './request.ts';
+import type { Wording } from './wording.ts';
+
+interface Props {
+  client: ContractClient;
+  model: DiffModel;
+  request: DiffRequest;
+  wording: Wording;
+  clusters: readonly ClusterSummary[];
+  onchoose: (destination: SideForm) => void;
+  onclose: (hasWritten: boolean) => void;
+}
+
+const { client, model, request, wording, clusters, onchoose, onclose }: Props = $props();
+const w = useMessages(diffMessages);
+
+/** A pause in typing starts the new preview. */
+const TYPING_PAUSE_MS = 500;
+
+const choice: ApplyChoice = $derived({
+  to: 'right',
+  selection: new Marks(true).selection({ kinds: [...DIFF_KINDS], text: '' }),
+  effects: { create: true, overwrite: false },
+  includesLeased: request.isKey,
+});
+const options = $derived(
+  clusters
+    .filter((cluster) => can(cluster, 'write'))
+    .map(({ id, name }) => ({ value: id, label: displayText(name) })),
+);
+
+let prefix = $derived(request.right.prefix);
+const isSettled = $derived(prefix === request.right.prefix);
+$effect(() => {
+  const typed = { ...request.right, prefix };
+  if (isSettled) return;
+  const timer = setTimeout(() => onchoose(typed), TYPING_PAUSE_MS);
+  return () => clearTimeout(timer);
+});
+</script>
+
+<ApplyDialog {client} {model} {wording} verb="copy" {choice} {isSettled} {onclose}>
+  {#snippet destination()}
+    <div class="destination">
+      <Select
+        value={request.right.clusterId}
+        label={w('toCluster')}
+        {options}
+        width="100%"
+        testid="copy-cluster"
+        onchange={(clusterId) => onchoose({ clusterId, prefix, revision: '' })}
+      />
+      <TextField
+        bind:value={prefix}
+        label={w(request.isKey ? 'toKey' : 'toPrefix')}
+        mono
+        error={request.isReady ? null : w('sameTarget')}
+        testid="copy-prefix"
+      />
+    </div>
+  {/snippet}
+</ApplyDialog>
+
+<style>
+  .destination {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) minmax(0, 2fr);
+    align-items: start;
+    gap: var(--s-3);
+  }
+</style>

@@ -1,0 +1,89 @@
+<script lang="ts">
+import type { DiffEntry } from '../../../src-main/contract/diff/diff.ts';
+import { DIFF_KINDS, type DiffKind } from '../../../src-main/contract/diff/kinds.ts';
+import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
+import type { ContractClient } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import EmptyState from '../../components/EmptyState.svelte';
+import Skeleton from '../../components/Skeleton.svelte';
+import Tabs from '../../components/Tabs.svelte';
+import TextField from '../../components/TextField.svelte';
+import { useMessages } from '../../lib/context.ts';
+import { formatInteger } from '../../lib/format.ts';
+import DiffDetail from './DiffDetail.svelte';
+import DiffList from './DiffList.svelte';
+import type { DiffResult } from './diff-result.svelte.ts';
+import { diffMessages } from './messages.ts';
+import type { Direction, Wording } from './wording.ts';
+
+interface Props {
+  client: ContractClient;
+  result: DiffResult;
+  wording: Wording;
+  timeline: readonly RevisionAt[] | null;
+  onapply: (direction: Direction, entry: DiffEntry) => void;
+}
+
+const { client, result, wording, timeline, onapply }: Props = $props();
+const w = useMessages(diffMessages);
+
+const tabs = $derived<{ value: DiffKind | 'all'; label: string; count: string }[]>([
+  { value: 'all', label: w('all'), count: formatInteger(result.total) },
+  ...(wording.verb === 'revert' ? DIFF_KINDS : DIFF_KINDS.toReversed()).map((kind) => ({
+    value: kind,
+    label: wording.kinds[kind],
+    count: formatInteger(result.progress?.counts[kind] ?? 0),
+  })),
+]);
+</script>
+
+{#if result.total === 0}
+  {@const isChanges = wording.verb === 'revert'}
+  <EmptyState
+    title={w(isChanges ? 'noChanges' : 'noDifferences')}
+    text={isChanges ? w('noChangesText') : undefined}
+    testid="diff-none"
+  />
+{:else}
+  <Tabs value={result.only} label={w('kind')} {tabs} onchange={(only) => result.setFilter({ only })}>
+    {#snippet end()}
+      <TextField
+        value={result.text}
+        label={w('filter')}
+        hideLabel
+        icon="filter"
+        size="sm"
+        placeholder={w('filter')}
+        maxlength={1000}
+        width="180px"
+        testid="diff-filter"
+        oninput={(text) => result.setFilter({ text })}
+      />
+    {/snippet}
+  </Tabs>
+  {#if result.rowCount === null}
+    <Skeleton label={w('comparing')} />
+  {:else if result.rowCount === 0}
+    <EmptyState title={w('noMatch')}>
+      <Button onclick={() => result.setFilter({ only: 'all', text: '' })}>{w('showAll')}</Button>
+    </EmptyState>
+  {:else}
+    <div class="beside">
+      <DiffList {result} {wording} {timeline} {onapply} />
+      {#if result.opened !== null}
+        {#key result.opened}<DiffDetail {client} {result} entry={result.opened} {wording} {onapply} />{/key}
+      {/if}
+    </div>
+  {/if}
+{/if}
+
+<style>
+  .beside {
+    display: grid;
+    grid-auto-flow: column;
+    grid-auto-columns: minmax(0, 1fr);
+    grid-template-rows: minmax(0, 1fr);
+    flex: 1;
+    min-height: 0;
+  }
+</style>

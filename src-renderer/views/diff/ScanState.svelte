@@ -1,0 +1,31 @@
+<script lang="ts">
+// Shows a comparison that has no result: it is running, has failed or was cancelled.
+import { errorText } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import EmptyState from '../../components/EmptyState.svelte';
+import Meter from '../../components/Meter.svelte';
+import { useMessages, useT } from '../../lib/context.ts';
+import type { DiffModel } from './diff-model.svelte.ts';
+import { diffMessages } from './messages.ts';
+
+const { model }: { model: DiffModel } = $props();
+const t = useT();
+const w = useMessages(diffMessages);
+
+const { read = 0, total = 0 } = $derived(model.result?.progress ?? { read: 0, total: 0 });
+</script>
+
+{#if model.error !== null || model.isCancelled}
+  <EmptyState
+    title={w(model.isCancelled ? 'cancelled' : 'failed')}
+    text={model.error === null ? undefined : errorText(model.error)}
+    testid="diff-failed"
+  >
+    <Button onclick={() => model.refresh()}>{t('common.retry')}</Button>
+  </EmptyState>
+{:else}
+  <EmptyState title={w('comparing')} text={w('progress', { read, total })} testid="diff-running">
+    <Meter value={total === 0 ? 0 : read / total} label={w('comparing')} tone="plain" width="240px" />
+    <Button onclick={() => model.cancel()}>{t('common.cancel')}</Button>
+  </EmptyState>
+{/if}

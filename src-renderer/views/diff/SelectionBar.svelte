@@ -1,0 +1,48 @@
+<script lang="ts">
+import { DIFF_KINDS } from '../../../src-main/contract/diff/kinds.ts';
+import Button from '../../components/Button.svelte';
+import { useMessages } from '../../lib/context.ts';
+import type { DiffResult } from './diff-result.svelte.ts';
+import { Marks } from './marks.ts';
+import { diffMessages } from './messages.ts';
+import type { Direction, Wording } from './wording.ts';
+
+interface Props {
+  result: DiffResult;
+  wording: Wording;
+  /** Shown while nothing is selected. */
+  note: string;
+  onapply: (direction: Direction) => void;
+}
+
+const { result, wording, note, onapply }: Props = $props();
+const w = useMessages(diffMessages);
+
+const isMarked = $derived(!result.marks.isEmpty);
+const count = $derived(
+  DIFF_KINDS.reduce((sum, kind) => sum + (result.marked?.[kind].keys ?? 0), 0),
+);
+</script>
+
+<div class="foot-bar">
+  {#if isMarked}
+    <span class="med" role="status" data-testid="diff-selected">
+      {result.marked === null ? w('counting') : w('selected', { n: count })}
+    </span>
+    <Button size="sm" variant="quiet" onclick={() => result.setMarks(new Marks())}>{w('clear')}</Button>
+    <span class="grow"></span>
+  {:else}
+    <span class="grow dim ell" title={note} data-testid="diff-note">{note}</span>
+  {/if}
+  {#if result.rowCount}
+    {#each wording.directions as direction (direction.to)}
+      <Button
+        variant={isMarked && direction.to === 'right' ? 'primary' : 'default'}
+        disabled={direction.refusal !== null}
+        title={direction.refusal ?? undefined}
+        testid="diff-apply-{direction.to}"
+        onclick={() => onapply(direction)}>{isMarked ? direction.label : direction.allLabel}</Button
+      >
+    {/each}
+  {/if}
+</div>

@@ -1,0 +1,117 @@
+<script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import type { SideName } from '../../../src-main/contract/diff/diff.ts';
+import Button from '../../components/Button.svelte';
+import IconButton from '../../components/IconButton.svelte';
+import Select from '../../components/Select.svelte';
+import TextField from '../../components/TextField.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { diffMessages } from './messages.ts';
+import { type DiffRequest, revisionText, type SideForm } from './request.ts';
+import Sign from './Sign.svelte';
+
+interface Props {
+  request: DiffRequest;
+  clusters: readonly ClusterSummary[];
+  onchoose: (left: SideForm, right: SideForm) => void;
+}
+
+const { request, clusters, onchoose }: Props = $props();
+const app = useApp();
+const w = useMessages(diffMessages);
+
+let form = $derived({ left: request.left, right: request.right });
+const options = $derived(
+  clusters.map((cluster) => {
+    const name = displayText(cluster.name);
+    return {
+      value: cluster.id,
+      label: can(cluster, 'write') ? name : w('snapshotOption', { name }),
+    };
+  }),
+);
+
+/** While the prefixes are equal, typing the first changes both. */
+function edit(side: SideName, change: Partial<SideForm>): void {
+  const { prefix } = change;
+  const isLinked =
+    side === 'left' && prefix !== undefined && form.left.prefix === form.right.prefix;
+  const right = isLinked ? { ...form.right, prefix } : form.right;
+  form = { ...form, right, [side]: { ...form[side], ...change } };
+}
+
+function submit(first: SideForm, second: SideForm): void {
+  const [from, to] = [revisionText(first.revision), revisionText(second.revision)];
+  if (from === null || to === null) app.toasts.failed(w('notRevision'));
+  else onchoose({ ...first, revision: from }, { ...second, revision: to });
+}
+
+function onsubmit(event: SubmitEvent): void {
+  event.preventDefault();
+  submit(form.left, form.right);
+}
+</script>
+
+{#snippet fields(side: SideName)}
+  <div class="side" role="group" aria-label={w(side)}>
+    <Sign kind={side} />
+    <Select
+      value={form[side].clusterId}
+      label={w('cluster')}
+      hideLabel
+      {options}
+      width="100%"
+      testid="diff-{side}-cluster"
+      onchange={(clusterId) => edit(side, { clusterId })}
+    />
+    <TextField
+      value={form[side].prefix}
+      label={w(request.isKey ? 'key' : 'prefix')}
+      hideLabel
+      mono
+      placeholder={w('allKeys')}
+      testid="diff-{side}-prefix"
+      oninput={(prefix) => edit(side, { prefix })}
+    />
+    <TextField
+      value={form[side].revision}
+      label={w('revision')}
+      hideLabel
+      placeholder={w('revision')}
+      testid="diff-{side}-revision"
+      oninput={(revision) => edit(side, { revision })}
+    />
+  </div>
+{/snippet}
+
+<form class="sides" {onsubmit}>
+  <div class="both">{@render fields('left')}{@render fields('right')}</div>
+  <IconButton icon="swap" label={w('swap')} testid="diff-swap" onclick={() => submit(form.right, form.left)} />
+  <Button type="submit" variant={request.isReady ? 'default' : 'primary'} testid="diff-run">{w('compare')}</Button>
+</form>
+
+<style>
+  .sides {
+    display: flex;
+    align-items: center;
+    gap: var(--s-2);
+    flex: none;
+    padding: 6px var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .both {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 520px), 1fr));
+    gap: var(--s-1) var(--s-5);
+    flex: 1;
+    min-width: 0;
+  }
+  .side {
+    display: grid;
+    grid-template-columns: 12px minmax(0, 2fr) minmax(0, 3fr) 96px;
+    align-items: center;
+    gap: var(--s-2);
+  }
+</style>

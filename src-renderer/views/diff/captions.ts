@@ -1,0 +1,57 @@
+/** The sentences around a result: its headline, its caveats, and how far the history reaches. */
+import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
+import { formatWhen } from '../../lib/format.ts';
+import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { DiffModel } from './diff-model.svelte.ts';
+import type { diffMessages } from './messages.ts';
+import { timeOf } from './since.ts';
+import type { Wording } from './wording.ts';
+
+export interface Captions {
+  headline: string;
+  notices: { text: string; tone: 'plain' | 'warn' }[];
+  note: string;
+}
+
+export function captionsOf(
+  w: MessageLookup<typeof diffMessages.en>,
+  { result, past }: Pick<DiffModel, 'result' | 'past'>,
+  wording: Wording,
+  nowMs: number,
+): Captions {
+  const progress = result?.isDone ? result.progress : null;
+  if (result === null || progress === null) return { headline: '', notices: [], note: '' };
+  const notices: Captions['notices'] = [];
+  if (Object.values(wording.clusters).some((cluster) => isUnreliable(cluster?.snapshot))) {
+    notices.push({ text: w('damaged'), tone: 'warn' });
+  }
+  const n = result.total;
+  if (past === null) {
+    const { excluded, isSameStore, counts, same, revisions } = progress;
+    const isTwice = wording.verb === 'apply' && wording.clusters.left !== wording.clusters.right;
+    if (isSameStore && isTwice) notices.push({ text: w('sameStore'), tone: 'plain' });
+    if (excluded > 0) notices.push({ text: w('overlap', { n: excluded }), tone: 'plain' });
+    const headline =
+      wording.verb === 'restore'
+        ? w('sayGone', { n: counts.left, name: wording.sides.right })
+        : w('sayCompare', { n, same });
+    return { headline, notices, note: w('compared', revisions) };
+  }
+  const { revision, atMs, caveat } = past.start;
+  const { bounds, timeline } = past.history;
+  if (caveat !== null) {
+    const time = formatWhen(timeline[0]?.atMs ?? nowMs, nowMs);
+    notices.push({ text: w(caveat, { revision, time }), tone: 'plain' });
+  }
+  const headline =
+    atMs === null
+      ? w('sayRevision', { n, revision })
+      : w('sayTime', { n, time: formatWhen(atMs, nowMs) });
+  const oldest = { revision: bounds.compactedAt };
+  const oldestMs = timeOf(oldest.revision, timeline);
+  const reach =
+    oldestMs === null
+      ? w('reachRevision', oldest)
+      : w('reachTime', { ...oldest, time: formatWhen(oldestMs, nowMs) });
+  return { headline, notices, note: oldest.revision === 0 ? w('reachAll') : reach };
+}

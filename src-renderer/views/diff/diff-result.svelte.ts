@@ -1,0 +1,173 @@
+import { SvelteMap } from 'svelte/reactivity';
+import type {
+  DiffEntry,
+  DiffFilter,
+  DiffPage,
+  DiffPreview,
+  DiffProgress,
+  DiffSelection,
+  DiffSide,
+  SideName,
+} from '../../../src-main/contract/diff/diff.ts';
+import {
+  DIFF_KINDS,
+  DIFF_PAGE_ROWS,
+  type DiffKind,
+} from '../../../src-main/contract/diff/kinds.ts';
+import type { ContractClient, StreamHandle } from '../../api/client.ts';
+import { Marks } from './marks.ts';
+
+const MAX_PAGES_KEPT = 50;
+/** The number of selected keys of each kind that are known by name. */
+const MAX_NAMED = 1_000;
+
+export type DiffRow = DiffPage['rows'][number];
+export type Sides = Record<SideName, DiffSide> & { isKey: boolean };
+
+/** One comparison in the main process: its progress, the visible pages of its list, and the user's selection. */
+export class DiffResult {
+  readonly sides: Sides;
+  progress = $state.raw<DiffProgress | null>(null);
+  error = $state.raw<unknown>(null);
+  only = $state<DiffKind | 'all'>('all');
+  text = $state('');
+  /** Null until the first page for the current filter has arrived. */
+  rowCount = $state<number | null>(null);
+  opened = $state.raw<DiffEntry | null>(null);
+  marks = $state.raw(new Marks());
+  /** The selected differences; null while they are counted, or if there are none. */
+  marked = $state.raw<DiffPreview | null>(null);
+  readonly client: ContractClient;
+  readonly #stream: StreamHandle;
+  /** An empty page is being loaded. */
+  readonly #pages = new SvelteMap<number, readonly DiffRow[]>();
+  #listing = new AbortController();
+  #counting = new AbortController();
+
+  constructor(client: ContractClient, sides: Sides, filter: Pick<DiffResult, 'only' | 'text'>) {
+    this.client = client;
+    this.sides = sides;
+    this.only = filter.only;
+    this.text = filter.text;
+    this.#stream = client.open('diff.compare', sides, {
+      onItems: (items) => {
+        this.progress = items.at(-1) ?? this.progress;
+        if (this.progress?.isDone) void this.#load(0);
+      },
+      onEnd: (error) => {
+        this.error = error;
+      },
+    });
+  }
+
+  get id(): string {
+    return this.progress?.id ?? '';
+  }
+
+  get isDone(): boolean {
+    return this.progress?.isDone === true && this.error === null;
+  }
+
+  get total(): number {
+    return DIFF_KINDS.reduce((sum, kind) => sum + (this.progress?.counts[kind] ?? 0), 0);
+  }
+
+  get filter(): DiffFilter {
+    return { kinds: this.only === 'all' ? [...DIFF_KINDS] : [this.only], text: this.text };
+  }
+
+  /** The marked differences or, without marks, all that are listed. */
+  get selection(): DiffSelection {
+    return (this.marks.isEmpty ? new Marks(true) : this.marks).selection(this.filter);
+  }
+
+  keyOf(side: SideName, name: Uint8Array): Uint8Array {
+    const { prefix } = this.sides[side];
+    const key = new Uint8Array(prefix.length + name.length);
+    key.set(prefix);
+    key.set(name, prefix.length);
+    return key;
+  }
+
+  rowAt(index: number): DiffRow | undefined {
+    return this.#pages.get(Math.floor(index / DIFF_PAGE_ROWS))?.[index % DIFF_PAGE_ROWS];
+  }
+
+  /** Loads the pages of these rows. */
+  show(from: number, to: number): void {
+    for (let page = Math.floor(from / DIFF_PAGE_ROWS); page * DIFF_PAGE_ROWS <= to; page++) {
+      void this.#load(page);
+    }
+  }
+
+  /** Also clears the marks, so that hidden keys are never applied. */
+  setFilter({ only = this.only, text = this.text }: Partial<Pick<DiffResult, 'only' | 'text'>>) {
+    if (only === this.only && text === this.text) return;
+    this.only = only;
+    this.text = text;
+    this.#listing.abort();
+    this.#listing = new AbortController();
+    this.#pages.clear();
+    this.rowCount = null;
+    this.opened = null;
+    this.setMarks(new Marks());
+    if (this.isDone) void this.#load(0);
+  }
+
+  setMarks(marks: Marks): void {
+    this.marks = marks;
+    this.marked = null;
+    this.#counting.abort();
+    if (marks.isEmpty) return;
+    this.#counting = new AbortController();
+    const { signal } = this.#counting;
+    const input = { id: this.id, selection: this.selection, limit: MAX_NAMED };
+    this.client.call('diff.preview', input, { signal }).then(
+      (marked) => {
+        if (signal.aborted) return;
+        if (DIFF_KINDS.some((kind) => marked[kind].keys > 0)) this.marked = marked;
+        else this.marks = new Marks();
+      },
+      (error: unknown) => this.#fail(error, signal),
+    );
+  }
+
+  /** The selected keys that exist on the left side, or null if there are none or too many to name. */
+  get selectedKeys(): Uint8Array[] | null {
+    const tallies = this.marked === null ? [] : [this.marked.left, this.marked.changed];
+    if (tallies.some(({ keys, sample }) => sample.length < keys)) return null;
+    const keys = tallies.flatMap(({ sample }) =>
+      sample.map(({ name }) => this.keyOf('left', name)),
+    );
+    return keys.length === 0 ? null : keys;
+  }
+
+  dispose(): void {
+    this.#listing.abort();
+    this.#counting.abort();
+    this.#stream.close();
+  }
+
+  async #load(page: number): Promise<void> {
+    if (this.#pages.has(page)) return;
+    this.#pages.set(page, []);
+    const { signal } = this.#listing;
+    try {
+      const input = { id: this.id, filter: this.filter, page };
+      const { rows, rowCount } = await this.client.call('diff.page', input, { signal });
+      if (signal.aborted) return;
+      this.#pages.set(page, rows);
+      this.rowCount = rowCount;
+      if (this.sides.isKey) this.opened ??= rows.find((row) => row.kind !== 'folder') ?? null;
+      for (const other of [...this.#pages.keys()]) {
+        if (Math.abs(other - page) > MAX_PAGES_KEPT / 2) this.#pages.delete(other);
+      }
+    } catch (error) {
+      this.#fail(error, signal);
+    }
+  }
+
+  #fail(error: unknown, signal: AbortSignal): void {
+    if (!signal.aborted) this.error = error;
+  }
+}

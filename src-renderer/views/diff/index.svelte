@@ -1,0 +1,208 @@
+<script lang="ts">
+import { untrack } from 'svelte';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import type { DiffEntry } from '../../../src-main/contract/diff/diff.ts';
+import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
+import { followNewest } from '../../api/follow.ts';
+import EmptyState from '../../components/EmptyState.svelte';
+import IconButton from '../../components/IconButton.svelte';
+import Notice from '../../components/Notice.svelte';
+import Segments from '../../components/Segments.svelte';
+import { followAccess, useAccess } from '../../lib/access.svelte.ts';
+import { displayBytes, typedBytes } from '../../lib/bytes.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import type { ViewParams, ViewProps } from '../../lib/view.ts';
+import ApplyDialog from './ApplyDialog.svelte';
+import type { ApplyChoice } from './apply-run.svelte.ts';
+import CopyDialog from './CopyDialog.svelte';
+import { captionsOf } from './captions.ts';
+import { DiffModel } from './diff-model.svelte.ts';
+import { Marks } from './marks.ts';
+import { diffMessages } from './messages.ts';
+import ResultPane from './ResultPane.svelte';
+import { type DiffRequest, paramsOf, requestOf, type SideForm } from './request.ts';
+import ScanState from './ScanState.svelte';
+import SelectionBar from './SelectionBar.svelte';
+import SidesBar from './SidesBar.svelte';
+import SinceBar from './SinceBar.svelte';
+import { Visits } from './visits.ts';
+import { type Direction, wordingOf } from './wording.ts';
+
+const { cluster, client, params }: ViewProps = $props();
+const app = useApp();
+const w = useMessages(diffMessages);
+const access = useAccess();
+
+const model = untrack(() => {
+  const store = `${cluster.id}.${cluster.etcdClusterId ?? ''}`;
+  const visits = app.keep(cluster.id, 'diff', () => new Visits(localStorage, store));
+  return new DiffModel(client, (now) => visits.record(now), Date.now);
+});
+$effect(() => () => model.dispose());
+
+let clusters = $state.raw<readonly ClusterSummary[] | null>(null);
+$effect(() => {
+  const onState = (all: readonly ClusterSummary[]) => {
+    clusters = all;
+  };
+  const stream = followNewest(client, 'clusters.follow', {}, { onState });
+  return () => stream.close();
+});
+
+// The default second cluster is chosen once per route, so that a change of health cannot redirect a write.
+const isLoaded = $derived(clusters !== null && access.isLoaded);
+const route = $derived(JSON.stringify(params));
+const request = $derived.by(() => {
+  void [isLoaded, route];
+  return untrack(() => requestOf(withReadablePrefix(params), cluster, clusters ?? []));
+});
+const requestText = $derived(isLoaded ? JSON.stringify(request) : '');
+$effect(() => {
+  if (requestText === '') return;
+  untrack(() => {
+    choice = null;
+    void model.start(request);
+  });
+});
+
+const named = $derived(wordingOf(w, request, clusters ?? [cluster]));
+const accesses = {
+  left: followAccess(() => ({ client, cluster: named.clusters.left ?? null })),
+  right: followAccess(() => ({ client, cluster: named.clusters.right ?? null })),
+};
+const wording = $derived({ ...named, directions: named.directions.map(withPermission) });
+const captions = $derived(captionsOf(w, model, wording, app.nowMs));
+const result = $derived(model.result?.isDone ? model.result : null);
+let choice = $state.raw<ApplyChoice | null>(null);
+
+$effect(() =>
+  app.offer(() => [
+    { id: 'diff.changes', label: () => w('paletteChanges'), run: () => setMode('changes') },
+    { id: 'diff.compare', label: () => w('paletteCompare'), run: () => setMode('compare') },
+  ]),
+);
+
+/** A restricted user starts with the first prefix that they can read. */
+function withReadablePrefix(given: ViewParams): ViewParams {
+  const [first] = access.readable;
+  if (first === undefined || given.prefix || given.key) return given;
+  return { ...given, [first.isPrefix ? 'prefix' : 'key']: displayBytes(first.key) };
+}
+
+function withPermission(direction: Direction): Direction {
+  const { to, refusal } = direction;
+  if (refusal !== null || accesses[to].canWriteSome(typedBytes(request[to].prefix)))
+    return direction;
+  return { ...direction, refusal: w('notAllowed', { name: named.clusters[to]?.name ?? '' }) };
+}
+
+function go(next: ViewParams): void {
+  const before = requestText;
+  app.navigate('diff', next);
+  if (requestText === before) void model.refresh();
+}
+
+function setMode(mode: DiffRequest['mode']): void {
+  go({ mode, prefix: request.isKey ? '' : request.left.prefix });
+}
+
+function compare(left: SideForm, right: SideForm, more: ViewParams = {}): void {
+  go({ ...paramsOf(left, right, request.isKey), ...more });
+}
+
+function startApply({ to }: Direction, entry?: DiffEntry): void {
+  if (result === null) return;
+  const one = entry && new Marks().withKeys([entry], true)?.selection(result.filter);
+  const isPicked = entry !== undefined || !(result.marks.isEmpty || result.marks.isAll);
+  const source = wording.clusters[to === 'left' ? 'right' : 'left'];
+  // A key may be missing from a damaged snapshot although it existed, so nothing is deleted or preselected.
+  const effects = isUnreliable(source?.snapshot)
+    ? { create: isPicked, overwrite: isPicked }
+    : { create: true, overwrite: true, delete: isPicked || wording.verb === 'revert' };
+  choice = { to, selection: one ?? result.selection, effects, includesLeased: entry !== undefined };
+}
+
+function closeDialog(hasWritten: boolean): void {
+  choice = null;
+  if (params.copy)
+    app.navigate('diff', {
+      ...paramsOf(request.left, request.right, request.isKey),
+      only: request.only,
+    });
+  if (hasWritten) void model.refresh();
+}
+</script>
+
+<div class="view">
+  <header class="view-head">
+    <h1>{w(request.mode)}</h1>
+    <p class="say ell" role="status" data-testid="diff-say">{captions.headline}</p>
+    <div class="acts">
+      <Segments
+        value={request.mode}
+        label={w('mode')}
+        options={[
+          { value: 'changes', label: w('changes') },
+          { value: 'compare', label: w('compare') },
+        ]}
+        testid="diff-mode"
+        onchange={setMode}
+      />
+      <IconButton
+        icon="refresh"
+        label={w('refresh')}
+        disabled={!request.isReady}
+        testid="diff-refresh"
+        onclick={() => model.refresh()}
+      />
+    </div>
+  </header>
+  {#if request.mode === 'changes'}
+    <SinceBar
+      {request}
+      hasTimes={can(cluster, 'live')}
+      onchoose={(since, prefix) => go({ mode: 'changes', since, prefix })}
+    />
+  {:else}
+    <SidesBar {request} clusters={clusters ?? [cluster]} onchoose={compare} />
+  {/if}
+  {#each captions.notices as { text, tone } (text)}<Notice {tone} testid="diff-notice">{text}</Notice>{/each}
+  <div class="body">
+    {#if !request.isReady}
+      {@const isAlone = !clusters?.some((other) => can(other, 'write'))}
+      <EmptyState title={w('chooseTitle')} text={w(isAlone ? 'noLiveText' : 'chooseText')} />
+    {:else if result === null}
+      <ScanState {model} />
+    {:else}
+      {@const timeline = model.past?.history.timeline ?? null}
+      <ResultPane {client} {result} {wording} {timeline} onapply={startApply} />
+    {/if}
+  </div>
+  {#if result !== null}
+    <SelectionBar {result} {wording} note={captions.note} onapply={startApply} />
+  {/if}
+</div>
+
+{#if params.copy && clusters !== null}
+  <CopyDialog
+    {client}
+    {model}
+    {request}
+    {wording}
+    {clusters}
+    onchoose={(right) => compare(request.left, right, { copy: '1' })}
+    onclose={closeDialog}
+  />
+{:else if choice !== null}
+  <ApplyDialog {client} {model} {wording} verb={wording.verb} {choice} onclose={closeDialog} />
+{/if}
+
+<style>
+  .body {
+    display: flex;
+    flex-direction: column;
+    flex: 1;
+    min-height: 0;
+  }
+</style>

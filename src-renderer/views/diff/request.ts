@@ -1,0 +1,77 @@
+/** Reads what to compare from the route. */
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { DIFF_KINDS, type DiffKind } from '../../../src-main/contract/diff/kinds.ts';
+import type { ViewParams } from '../../lib/view.ts';
+
+/** A side as the user types it. An empty revision is the current one. */
+export interface SideForm {
+  clusterId: string;
+  prefix: string;
+  revision: string;
+}
+
+export interface DiffRequest {
+  mode: 'changes' | 'compare';
+  since: string;
+  left: SideForm;
+  right: SideForm;
+  /** Each prefix is a full key. */
+  isKey: boolean;
+  only: DiffKind | 'all';
+  /** False while the user has not chosen the second side, or both sides are the same. */
+  isReady: boolean;
+}
+
+export function requestOf(
+  params: ViewParams,
+  cluster: ClusterSummary,
+  clusters: readonly ClusterSummary[],
+): DiffRequest {
+  const isFrozen = !can(cluster, 'write');
+  const { mode = isFrozen ? 'compare' : 'changes', from = cluster.id, key, rev = '' } = params;
+  const prefix = key ?? params.prefix ?? '';
+  const left = { clusterId: from, prefix, revision: rev };
+  const since = params.since ?? (isFrozen ? 'oldest' : '10m');
+  const only = DIFF_KINDS.find((kind) => kind === params.only);
+  const common = { since, isKey: key !== undefined, left };
+  if (mode !== 'compare') {
+    const right = { ...left, revision: '' };
+    return { ...common, mode: 'changes', right, only: only ?? 'all', isReady: true };
+  }
+  const { to = counterpartOf(cluster, clusters).id, toPrefix = prefix, toRev = '' } = params;
+  const right = { clusterId: to, prefix: toPrefix, revision: toRev };
+  const isDistinct = from !== to || prefix !== toPrefix || rev !== toRev;
+  const isChosen = isFrozen || params.to !== undefined || params.copy !== undefined;
+  const isRecovery = isFrozen && from === cluster.id && key === undefined && !params.copy;
+  const shown = only ?? (isRecovery ? 'left' : 'all');
+  return { ...common, mode: 'compare', right, only: shown, isReady: isDistinct && isChosen };
+}
+
+export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewParams {
+  return {
+    mode: 'compare',
+    from: left.clusterId,
+    [isKey ? 'key' : 'prefix']: left.prefix,
+    rev: left.revision,
+    to: right.clusterId,
+    toPrefix: right.prefix,
+    toRev: right.revision,
+  };
+}
+
+/** Returns the live cluster to offer first: a running one, and preferably the one that a snapshot was taken of. */
+function counterpartOf(cluster: ClusterSummary, all: readonly ClusterSummary[]): ClusterSummary {
+  const rank = ({ health, etcdClusterId, readOnly }: ClusterSummary) =>
+    (health === 'stopped' || health === 'unreachable' ? 0 : 4) +
+    (etcdClusterId !== undefined && etcdClusterId === cluster.etcdClusterId ? 2 : 0) +
+    (readOnly ? 0 : 1);
+  const live = all.filter((other) => other.id !== cluster.id && can(other, 'write'));
+  return live.toSorted((a, b) => rank(b) - rank(a))[0] ?? cluster;
+}
+
+/** Accepts digits with thousands separators, as the UI shows revisions. Returns null for other text. */
+export function revisionText(typed: string): string | null {
+  const digits = typed.replace(/[,\s]/g, '');
+  return /^\d{0,15}$/.test(digits) ? digits : null;
+}

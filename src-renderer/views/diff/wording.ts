@@ -1,0 +1,68 @@
+/** Names the sides of a comparison, the kinds of differences and the ways to apply them. */
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import type { SideName } from '../../../src-main/contract/diff/diff.ts';
+import type { DiffKind } from '../../../src-main/contract/diff/kinds.ts';
+import { displayShort, typedBytes, utf8Encode } from '../../lib/bytes.ts';
+import type { MessageLookup } from '../../lib/i18n/i18n.svelte.ts';
+import type { diffMessages } from './messages.ts';
+import type { DiffRequest } from './request.ts';
+
+const MAX_LABEL_CHARS = 24;
+
+/** A side that differences can be applied to. */
+export interface Direction {
+  to: SideName;
+  /** The button for one key or a selection, and the button for all listed keys. */
+  label: string;
+  allLabel: string;
+  /** The reason that the cluster cannot be written, or null. */
+  refusal: string | null;
+}
+
+export interface Wording {
+  /** Changes are reverted, a snapshot is restored, and other differences are applied. */
+  verb: 'revert' | 'restore' | 'apply';
+  clusters: Record<SideName, ClusterSummary | undefined>;
+  sides: Record<SideName, string>;
+  kinds: Record<DiffKind, string>;
+  directions: Direction[];
+}
+
+export function wordingOf(
+  w: MessageLookup<typeof diffMessages.en>,
+  request: DiffRequest,
+  all: readonly ClusterSummary[],
+): Wording {
+  const { left, right } = request;
+  const clusterOf = (side: SideName) => all.find(({ id }) => id === request[side].clusterId);
+  const clusters = { left: clusterOf('left'), right: clusterOf('right') };
+  const isLive = (side: SideName) => clusters[side] !== undefined && can(clusters[side], 'write');
+  const isSnapshot = clusters.left !== undefined && !isLive('left') && isLive('right');
+  const verb = request.mode === 'changes' ? 'revert' : isSnapshot ? 'restore' : 'apply';
+  const label = (side: SideName) => {
+    const { clusterId, prefix, revision } = request[side];
+    if (verb === 'revert') return w(side === 'left' ? 'before' : 'now');
+    const name = utf8Encode(clusters[side]?.name ?? clusterId);
+    if (left.clusterId !== right.clusterId) return displayShort(name, MAX_LABEL_CHARS);
+    if (left.prefix !== right.prefix)
+      return displayShort(typedBytes(prefix), MAX_LABEL_CHARS) || '""';
+    return revision === '' ? w('current') : w('atRevision', { revision: Number(revision) });
+  };
+  const sides = { left: label('left'), right: label('right') };
+  const kinds = {
+    left: verb === 'apply' ? w('onlyIn', { side: sides.left }) : w('deleted'),
+    right: verb === 'apply' ? w('onlyIn', { side: sides.right }) : w('added'),
+    changed: w(verb === 'apply' ? 'different' : 'changed'),
+  };
+  const targets: SideName[] = verb === 'apply' ? ['left', 'right'] : ['right'];
+  const directions = targets
+    .filter((to) => isLive(to) && Number(request[to].revision) === 0)
+    .map((to) => ({
+      to,
+      label: w(`${verb}Button`, { side: sides[to] }),
+      allLabel: w(`${verb}All`, { side: sides[to] }),
+      refusal: clusters[to]?.readOnly ? w('readOnly', { name: clusters[to].name }) : null,
+    }));
+  return { verb, clusters, sides, kinds, directions };
+}

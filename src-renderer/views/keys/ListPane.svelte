@@ -120,7 +120,9 @@ const isReading = $derived(
 /** Moves the focus to the list after the new rows load, so that no key of the previous text is opened. */
 function enter(maySearch: boolean): void {
   browser.flushSearch();
-  entering = { text: browser.text, field: document.activeElement, maySearch };
+  const isStopped = scan.state === 'cancelled' || scan.state === 'failed';
+  if (maySearch && isStopped && results.count === 0) void results.runScan();
+  else entering = { text: browser.text, field: document.activeElement, maySearch };
 }
 
 $effect(() => {
@@ -131,7 +133,7 @@ $effect(() => {
     maySearch && (results.count === 0 || results.query.inValues || results.order !== null);
   if (isReading || (isScanWanted && results.isPlanning)) return;
   const isWanted = text === browser.text && field === document.activeElement;
-  if (isWanted && isScanWanted && ['waiting', 'cancelled', 'failed'].includes(scan.state)) {
+  if (isWanted && isScanWanted && scan.state === 'waiting') {
     // The focus stays in the box, where Esc cancels the scan and typing refines it.
     untrack(() => void results.runScan());
   } else if (isWanted) untrack(() => list?.enter());

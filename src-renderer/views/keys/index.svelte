@@ -211,7 +211,7 @@ function leave(): void {
       restoreRefusal={textOf(isKeyDenied ? 'denied' : model.presentRefusal)}
       ondelete={(row) => model.delete(row)}
       onback={() => list?.focus()}
-      onrestore={(detail, view) => model.restore(detail, view)}
+      onrestore={(detail) => model.restore(detail)}
     />
   </ListPane>
 </div>

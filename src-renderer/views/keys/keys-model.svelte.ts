@@ -10,7 +10,6 @@ import { type BulkKind, BulkModel } from './bulk/bulk-model.svelte.ts';
 import { folderAround } from './bulk/common-folder.ts';
 import { CreateForm } from './create-form.svelte.ts';
 import { DeletePlan } from './delete-plan.svelte.ts';
-import type { ViewKind } from './detail/content.ts';
 import { browserStorage } from './detail/preferences.svelte.ts';
 import { KeyBrowser } from './key-browser.svelte.ts';
 import { KeyBookmarks } from './list/key-bookmarks.svelte.ts';
@@ -253,9 +252,9 @@ export class KeysModel {
     return browser.markedCount > 0 ? browser.markedScope : browser.typed().scope;
   }
 
-  /** Opens the dialog that restores a past value, with the diff formatted as `view`. */
-  restore(detail: KeyDetail, view: ViewKind): void {
-    const plan = new RestorePlan(...this.#source, detail, this.browser.past ?? 0, view);
+  /** Opens the dialog that restores a past value. */
+  restore(detail: KeyDetail): void {
+    const plan = new RestorePlan(...this.#source, detail, this.browser.past ?? 0);
     this.dialog = { kind: 'restore', plan };
   }
 

@@ -47,8 +47,6 @@ const en = {
   compacted: 'Revision {revision} has been compacted. Refresh to load more keys.',
   retry: 'Try again',
 
-  detailNone: 'Select a key to see its value.',
-  detailHint: 'Arrow keys move, Enter edits, Space selects, / searches.',
   detailGone: 'This key has been deleted.',
   detailGoneText: 'It was listed at revision {revision} but no longer exists.',
   detailFailed: 'Cannot read the key.',
@@ -182,8 +180,6 @@ const zh: Translation<typeof en> = {
   compacted: '修订版本 {revision} 已被压缩。请刷新以加载更多键。',
   retry: '重试',
 
-  detailNone: '选择一个键查看它的值。',
-  detailHint: '方向键移动，Enter 编辑，空格选中，/ 搜索。',
   detailGone: '这个键已被删除。',
   detailGoneText: '它在修订版本 {revision} 时还在列表中，现在已不存在。',
   detailFailed: '无法读取这个键。',

@@ -1,4 +1,4 @@
-// Messages about tunnels: proxies, SSH and Kubernetes.
+// Messages about tunnels: proxies, TLS, SSH and Kubernetes.
 import { defineMessages } from '../base/message.ts';
 
 export const tunnelMessage = defineMessages('tunnels', {
@@ -29,6 +29,16 @@ export const tunnelMessage = defineMessages('tunnels', {
     zh: '请使用 http://host:port 或 socks5://host:port。',
   },
 
+  // TLS
+  tlsKeyUsage: {
+    en: "the key usage of the server's certificate does not allow signatures",
+    zh: '服务器证书的密钥用途不允许签名',
+  },
+  tlsKeyUsageHint: {
+    en: 'Reissue the certificate with the key usage digitalSignature. Go clients such as etcdctl do not check this.',
+    zh: '请重新签发证书，并加入 digitalSignature 密钥用途。etcdctl 等 Go 客户端不检查此项。',
+  },
+
   // SSH
   sshMissing: { en: 'ssh is not installed on this machine', zh: '本机未安装 ssh' },
   sshMissingHint: { en: 'Install OpenSSH.', zh: '请安装 OpenSSH。' },
@@ -39,6 +49,38 @@ export const tunnelMessage = defineMessages('tunnels', {
   sshForwardFailedHint: {
     en: 'Check that etcd is running there and that this is its client port.',
     zh: '请确认 etcd 正在该地址运行，且这是其客户端端口。',
+  },
+  sshForwardUnknownHint: {
+    en: 'Check that etcd listens at this address, and that the SSH host allows TCP forwarding.',
+    zh: '请确认 etcd 正在监听该地址，且 SSH 主机允许 TCP 转发。',
+  },
+  sshForwardForbidden: {
+    en: 'the SSH login succeeded, but {host} does not allow forwarding to {address}',
+    zh: 'SSH 登录成功，但 {host} 不允许转发到 {address}',
+  },
+  sshForwardForbiddenHint: {
+    en: "Check AllowTcpForwarding and PermitOpen in the host's sshd_config, and the restrictions of your key.",
+    zh: '请检查该主机 sshd_config 中的 AllowTcpForwarding 和 PermitOpen，以及密钥的限制。',
+  },
+  sshHostUnreachable: {
+    en: 'cannot reach the SSH host {host}: {cause}',
+    zh: '无法访问 SSH 主机 {host}：{cause}',
+  },
+  sshHostKeyUnknown: {
+    en: 'the host key of the SSH host {host} has not been accepted',
+    zh: 'SSH 主机 {host} 的主机密钥尚未被接受',
+  },
+  sshHostKeyChanged: {
+    en: 'the host key of the SSH host {host} has changed',
+    zh: 'SSH 主机 {host} 的主机密钥已变更',
+  },
+  sshHostKeyChangedHint: {
+    en: 'Someone may be intercepting the connection. Verify the new key before you update known_hosts.',
+    zh: '连接可能被拦截。请先核实新密钥，再更新 known_hosts。',
+  },
+  sshLoginFailed: {
+    en: 'the SSH login to {host} failed: {cause}',
+    zh: 'SSH 登录 {host} 失败：{cause}',
   },
   sshFailed: { en: 'ssh to {host}: {cause}', zh: '通过 ssh 连接 {host}：{cause}' },
   sshFailedHint: {

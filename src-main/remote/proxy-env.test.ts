@@ -2,19 +2,19 @@ import { expect, it } from 'vitest';
 import { environmentProxy } from './proxy-env.ts';
 
 const proxied = (address: string, exceptions = '') =>
-  environmentProxy(address, { http_proxy: 'http://box:3128', NO_PROXY: exceptions }) !== null;
+  environmentProxy(address, { https_proxy: 'http://box:3128', NO_PROXY: exceptions }) !== null;
 
 it('names the variable that the proxy comes from', () => {
   expect(environmentProxy('etcd:2379', {})).toBeNull();
   expect(
-    environmentProxy('etcd:2379', { HTTPS_PROXY: 'box:3128', http_proxy: 'http://b' }),
+    environmentProxy('etcd:2379', { HTTPS_PROXY: 'box:3128', https_proxy: 'http://b' }),
   ).toEqual({
     url: 'http://box:3128',
     variable: 'HTTPS_PROXY',
   });
-  expect(environmentProxy('etcd:2379', { all_proxy: 'socks5://box', http_proxy: ' ' })?.url).toBe(
-    'socks5://box',
-  );
+  const ignored = { ALL_PROXY: 'socks5://box', HTTP_PROXY: 'http://box', HTTPS_PROXY: ' ' };
+  expect(environmentProxy('etcd:2379', ignored)).toBeNull();
+  expect(environmentProxy('api:8080', ignored, 'HTTP_PROXY')?.url).toBe('http://box');
 });
 
 it.each([

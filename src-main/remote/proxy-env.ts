@@ -8,30 +8,27 @@ export interface EnvironmentProxy {
   variable: string;
 }
 
-const VARIABLES = ['grpc_proxy', 'https_proxy', 'http_proxy', 'all_proxy'];
-const EXCEPTIONS = ['no_grpc_proxy', 'no_proxy'];
-
-/** Returns the proxy for a host:port, or null if none applies. */
+/** Returns the proxy for a host:port, or null if none applies. gRPC uses HTTPS_PROXY even without TLS. */
 export function environmentProxy(
   address: string,
   env: NodeJS.ProcessEnv = process.env,
+  variable: 'HTTPS_PROXY' | 'HTTP_PROXY' = 'HTTPS_PROXY',
 ): EnvironmentProxy | null {
-  const [found] = setOf(VARIABLES, env);
+  const found = readVariable(variable, env);
   if (found === undefined) return null;
-  const [exceptions] = setOf(EXCEPTIONS, env);
+  const exceptions = readVariable('NO_PROXY', env);
   if (exceptions !== undefined && isExcepted(address, exceptions.value)) return null;
   const { name, value } = found;
   return { url: value.includes('://') ? value : `http://${value}`, variable: name };
 }
 
-function setOf(
-  names: readonly string[],
+function readVariable(
+  variable: string,
   env: NodeJS.ProcessEnv,
-): { name: string; value: string }[] {
-  return names
-    .flatMap((name) => [name, name.toUpperCase()])
+): { name: string; value: string } | undefined {
+  return [variable, variable.toLowerCase()]
     .map((name) => ({ name, value: (env[name] ?? '').trim() }))
-    .filter(({ value }) => value !== '');
+    .find(({ value }) => value !== '');
 }
 
 function isExcepted(address: string, list: string): boolean {

@@ -2,6 +2,7 @@
 
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { unescape as percentDecode } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import { SocksClient, SocksClientError } from 'socks';
 import { CodedError, errorMessage } from '../base/errors.ts';
@@ -9,6 +10,7 @@ import type { Text } from '../base/message.ts';
 import type { ContractErrorCode } from '../contract/errors.ts';
 import { remoteMessage } from '../messages/remote.ts';
 import { tunnelMessage } from '../messages/tunnels.ts';
+import { clientTlsContext } from './tls-context.ts';
 import type { Tunnel } from './tunnel.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -37,10 +39,13 @@ export class ProxyTunnel implements Tunnel {
   }
 
   #connect(host: string, port: number): Promise<Duplex> {
-    const { protocol, username, password } = this.#url;
+    const { protocol, origin, username, password } = this.#url;
     const where = `${host.includes(':') ? `[${host}]` : host}:${port}`;
-    const login = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
-    const request = (protocol === 'https:' ? httpsRequest : httpRequest)(this.#url, {
+    const login = `${percentDecode(username)}:${percentDecode(password)}`;
+    const isSecure = protocol === 'https:';
+    // Credentials in the URL would also be sent as Authorization, which is meant for the target.
+    const request = (isSecure ? httpsRequest : httpRequest)(origin, {
+      ...(isSecure ? { secureContext: clientTlsContext() } : {}),
       method: 'CONNECT',
       path: where,
       headers: {
@@ -83,7 +88,7 @@ export class ProxyTunnel implements Tunnel {
           type: protocol.startsWith('socks4') ? 4 : 5,
           ...(username === ''
             ? {}
-            : { userId: decodeURIComponent(username), password: decodeURIComponent(password) }),
+            : { userId: percentDecode(username), password: percentDecode(password) }),
         },
         destination: { host, port },
         timeout: TIMEOUT_MS,

@@ -3,12 +3,14 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import { errorMessage } from '../base/errors.ts';
 import type { Message, Text } from '../base/message.ts';
 import { remoteMessage } from '../messages/remote.ts';
 import { RemoteError } from './errors.ts';
 import { decoded, type PemBlock, pemBlocks } from './pem.ts';
+import { clientTlsContext } from './tls-context.ts';
+import { tlsErrorKind } from './tls-errors.ts';
 
 /** The source of a certificate or key. */
 export type PemSource =
@@ -20,7 +22,7 @@ export type PemSource =
   | { kind: 'lost'; isLocked: () => boolean };
 
 export interface TlsSettings {
-  /** The trusted CAs. The default is Node's list. */
+  /** The trusted CAs. The default is the public CAs and those of the system. */
   ca?: PemSource | undefined;
   /** May also contain the key, as a PKCS#12 file does. */
   cert?: PemSource | undefined;
@@ -61,18 +63,16 @@ export function loadTls(settings: TlsSettings): TlsMaterial {
   const { ca, serverName, skipVerify } = settings;
   const identity = readIdentity(settings);
   try {
-    const context = createSecureContext({
+    const context = clientTlsContext({
       ...identity,
       ...(ca === undefined ? {} : { ca: readAuthorities(ca) }),
-      // An intermediate CA can be trusted without its root.
-      allowPartialTrustChain: true,
     });
     const hasCertificate = Object.keys(identity).length > 0;
     const hasAuthority = ca !== undefined;
     return { context, hasAuthority, hasCertificate, serverName: serverName ?? null, skipVerify };
   } catch (error) {
     if (error instanceof RemoteError) throw error;
-    throw pfxProblem(errorMessage(error));
+    throw pfxProblem(error as Error);
   }
 }
 
@@ -181,20 +181,19 @@ function asPem(certificate: string | Buffer): string | null {
   }
 }
 
-function pfxProblem(cause: string): RemoteError {
-  if (/mac verify failure/i.test(cause)) {
+function pfxProblem(error: Error): RemoteError {
+  const [kind, cause] = [tlsErrorKind(error), error.message];
+  if (kind === 'wrongPassphrase') {
     return unusable(remoteMessage('pkcs12Passphrase'), remoteMessage('passphraseHint'));
   }
-  if (/unsupported/i.test(cause)) {
+  if (kind === 'unsupportedCipher') {
     return unusable(remoteMessage('pkcs12Legacy'), remoteMessage('pkcs12LegacyHint'));
   }
   return unusable(remoteMessage('unreadable', { step: CERT, cause }), remoteMessage('pkcs12Hint'));
 }
 
-/** Reads a source. `name` describes its content in error messages. */ export function readSource(
-  source: PemSource,
-  name: Message | 'password',
-): Buffer {
+/** Reads a source. `name` describes its content in error messages. */
+export function readSource(source: PemSource, name: Message | 'password'): Buffer {
   const step = name === 'password' ? remoteMessage('password') : name;
   if (source.kind === 'lost') {
     if (source.isLocked()) {

@@ -6,6 +6,7 @@ import { connect, type PeerCertificate, type TLSSocket } from 'node:tls';
 import { type Clock, systemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import { remoteMessage } from '../messages/remote.ts';
+import { clientTlsContext } from './tls-context.ts';
 import type { TlsMaterial } from './tls-material.ts';
 
 /** The HTTP/2 preface and an empty SETTINGS frame. etcd detects the protocol before it responds. */
@@ -60,7 +61,7 @@ export function probeTls(
         host,
         rejectUnauthorized: false,
         ALPNProtocols: ['h2'],
-        ...(material === null ? {} : { secureContext: material.context }),
+        secureContext: material?.context ?? clientTlsContext({ ca: [] }),
         ...(serverName === null ? {} : { servername: serverName }),
       });
     } catch (error) {
@@ -100,7 +101,8 @@ export function speaksPlaintext(
     socket.once('data', (chunk: Buffer) => end(chunk[FRAME_TYPE_AT] === SETTINGS_FRAME));
     socket.once('error', () => end(false));
     socket.once('close', () => end(false));
-    socket.write(PREFACE);
+    if (socket.destroyed) end(false);
+    else socket.write(PREFACE);
   });
 }
 

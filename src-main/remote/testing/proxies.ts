@@ -22,7 +22,8 @@ export async function httpProxy(members: Members, password?: string): Promise<Te
     socket.on('error', () => {});
     const where = request.url ?? '';
     asked.push(where);
-    if (password !== undefined && request.headers['proxy-authorization'] !== wanted) {
+    const { authorization, 'proxy-authorization': given } = request.headers;
+    if (authorization !== undefined || (password !== undefined && given !== wanted)) {
       socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n');
       return;
     }

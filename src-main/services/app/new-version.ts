@@ -1,4 +1,8 @@
+import { once } from 'node:events';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import type { NewVersion } from '../../contract/app/app.ts';
+import { clientTlsContext } from '../../remote/tls-context.ts';
 
 const TIMEOUT_MS = 10_000;
 
@@ -9,9 +13,15 @@ export function releasesOf(homepage: string | undefined): string | null {
 
 /** Reads the latest version from GitHub's redirect, whose URL ends in the release tag. Nothing is downloaded. */
 export async function findNewer(releases: string, version: string): Promise<NewVersion | null> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const { headers } = await fetch(releases, { method: 'HEAD', redirect: 'manual', signal });
-  const newest = /\/releases\/tag\/v(\d+\.\d+\.\d+)$/.exec(headers.get('location') ?? '')?.[1];
+  const options = { method: 'HEAD', agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
+  const request = releases.startsWith('https:')
+    ? httpsRequest(releases, { ...options, ...{ secureContext: clientTlsContext() } })
+    : httpRequest(releases, options);
+  const [response] = (await once(request.on('error', () => {}).end(), 'response')) as [
+    IncomingMessage,
+  ];
+  const { headers } = response.resume();
+  const newest = /\/releases\/tag\/v(\d+\.\d+\.\d+)$/.exec(headers.location ?? '')?.[1];
   if (newest === undefined || !isNewer(newest, version)) return null;
   return { version: newest, url: releases };
 }

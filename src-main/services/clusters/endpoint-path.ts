@@ -7,10 +7,13 @@ import type { Text } from '../../base/message.ts';
 import type { EndpointProblem } from '../../contract/clusters/profiles.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { remoteMessage } from '../../messages/remote.ts';
+import { tunnelMessage } from '../../messages/tunnels.ts';
 import type { Access } from '../../remote/access.ts';
 import { type Endpoint, hostAndPort } from '../../remote/endpoint.ts';
+import { type TlsErrorKind, tlsErrorKind } from '../../remote/tls-errors.ts';
 import type { TlsMaterial } from '../../remote/tls-material.ts';
 import { probeTls, speaksPlaintext, type TlsProbe } from '../../remote/tls-probe.ts';
+import { PortUnreachable } from '../../remote/tunnel.ts';
 
 const TIMEOUT_MS = 3_000;
 /** OpenSSL's codes for a certificate that does not chain to a trusted CA. */
@@ -36,6 +39,9 @@ export async function checkPath(endpoint: Endpoint, access: Access): Promise<voi
   const material = endpoint.secure ? ownMaterial(access) : null;
   const socket = await dial(endpoint, access);
   if (material === null) {
+    // A tunnel reports a closed port only after it has opened, so wait for the first response.
+    if (access.forwarderTo(endpoint) !== null) await speaksPlaintext(socket, TIMEOUT_MS);
+    if (socket.errored instanceof CodedError) throw tunnelFailure(socket.errored);
     socket.destroy();
     return;
   }
@@ -67,7 +73,7 @@ async function dial(endpoint: Endpoint, access: Access): Promise<Duplex> {
 
 function tunnelFailure(error: unknown): EndpointFailure {
   return new EndpointFailure(
-    'way',
+    error instanceof PortUnreachable ? 'refused' : 'way',
     errorMessage(error),
     error instanceof CodedError ? (error.hint ?? null) : null,
   );
@@ -124,14 +130,18 @@ async function diagnoseTls(
   access: Access,
 ): Promise<EndpointFailure | null> {
   const { verifyError, broken } = probe;
+  const kind = broken && tlsErrorKind(broken);
+  const isAlert = kind === 'certificateAlert' || kind === 'otherAlert';
   if (!probe.isTls) {
     const reason = broken?.message ?? String(clustersMessage('testNoTls'));
     const isPlain =
-      /wrong version number|packet length too long/i.test(reason) ||
-      (await speaksPlaintext(await dial(endpoint, access), TIMEOUT_MS));
+      kind === 'notTls' || (await speaksPlaintext(await dial(endpoint, access), TIMEOUT_MS));
     if (isPlain) return new EndpointFailure('plainExpected', reason);
-    if (/alert/i.test(reason))
-      return new EndpointFailure(certificateProblem(reason, material), reason);
+    if (isAlert) return new EndpointFailure(alertProblem(kind, material), reason);
+    if (kind === 'keyUsage') {
+      const hint = tunnelMessage('tlsKeyUsageHint');
+      return new EndpointFailure('tlsFailed', tunnelMessage('tlsKeyUsage'), hint);
+    }
     return new EndpointFailure(broken?.code === 'ETIMEDOUT' ? 'timeout' : 'tlsFailed', reason);
   }
   if (verifyError !== null && !material.skipVerify) {
@@ -157,15 +167,15 @@ async function diagnoseTls(
       isSignedByOther ? clustersMessage('testWrongCaHint') : null,
     );
   }
-  if (broken !== null && /alert/i.test(broken.message)) {
-    return new EndpointFailure(certificateProblem(broken.message, material), broken.message);
+  if (broken !== null && isAlert) {
+    return new EndpointFailure(alertProblem(kind, material), broken.message);
   }
   // A server that requires a client certificate may also just close the connection, which the next step detects.
   return null;
 }
 
-function certificateProblem(reason: string, material: TlsMaterial): EndpointProblem {
-  if (!/certificate|unknown ca/i.test(reason)) return 'tlsFailed';
+function alertProblem(kind: TlsErrorKind, material: TlsMaterial): EndpointProblem {
+  if (kind !== 'certificateAlert') return 'tlsFailed';
   return material.hasCertificate ? 'certificateRefused' : 'certificateDemanded';
 }
 

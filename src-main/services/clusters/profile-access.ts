@@ -1,3 +1,4 @@
+import { unescape as percentDecode } from 'node:querystring';
 import type { AccessInput, PemInput, Via } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
@@ -49,7 +50,7 @@ function tunnelOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Tunnel {
   if (via.kind === 'kubernetes') return new KubernetesTunnel(via);
   const url = URL.canParse(via.url) ? new URL(via.url) : null;
   const isKept = url !== null && url.username !== '' && url.password === '';
-  if (isKept && proxyPassword !== undefined) url.password = proxyPassword;
+  if (isKept && proxyPassword !== undefined) url.password = encodeURIComponent(proxyPassword);
   return new ProxyTunnel(url?.href ?? via.url, 'set for this connection');
 }
 
@@ -57,7 +58,7 @@ function tunnelOf(via: Via, { proxyPassword }: Secrets, ssh: Ssh): Tunnel {
 export function withoutPassword(via: Via): { open: Via; password: string | undefined } {
   if (via.kind !== 'proxy' || !URL.canParse(via.url)) return { open: via, password: undefined };
   const url = new URL(via.url);
-  const password = url.password === '' ? undefined : decodeURIComponent(url.password);
+  const password = url.password === '' ? undefined : percentDecode(url.password);
   url.password = '';
   return { open: { ...via, url: url.href }, password };
 }

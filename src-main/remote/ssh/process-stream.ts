@@ -1,14 +1,16 @@
-import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { Duplex } from 'node:stream';
+import type { ChildProcessByStdio } from 'node:child_process';
+import { Duplex, type Readable, type Writable } from 'node:stream';
+
+export type PipedChild = ChildProcessByStdio<Writable, Readable, Readable | null>;
 
 /**
  * Wraps the stdin and stdout of a child process as a connection. If the process fails, the stream fails with
  * `failure()`.
  */
 export class ProcessStream extends Duplex {
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: PipedChild;
 
-  constructor(child: ChildProcessWithoutNullStreams, failure: () => Error) {
+  constructor(child: PipedChild, failure: () => Error) {
     super();
     this.#child = child;
     child.stdout.on('data', (chunk: Buffer) => {

@@ -15,6 +15,10 @@ it('names the single hosts of the settings and of those that they include', asyn
   await writeFile(join(dir, 'config.d', 'a.conf'), 'Host first bastion\r\n  HostName 10.0.0.1\r\n');
   await writeFile(join(dir, 'config.d', 'b.txt'), 'Host unseen\n');
   expect(await sshHosts(file)).toEqual(['first', 'bastion', 'eu one', 'last']);
+  await mkdir(join(dir, 'team', 'a'), { recursive: true });
+  await writeFile(file, 'Host web # the old one\nInclude team/*/config\n');
+  await writeFile(join(dir, 'team', 'a', 'config'), 'Host db#1\nInclude config.d/?.txt\n');
+  expect(await sshHosts(file)).toEqual(['web', 'db#1', 'unseen']);
   await writeFile(file, 'Include config\nHost again\n');
   expect(await sshHosts(file)).toEqual(['again']);
   await rm(dir, { recursive: true, force: true });

@@ -3,44 +3,52 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 
 const MAX_DEPTH = 8;
-const LINE = /^\s*(host|include)(?:\s+|\s*=\s*)(.+?)\s*$/gim;
+const LINE = /^[ \t]*(host|include)(?:[ \t]*=[ \t]*|[ \t]+)(.+?)\s*$/gim;
 
 /** Lists the host aliases of ~/.ssh/config in file order, without wildcard patterns. */
-export async function sshHosts(
-  path = join(homedir(), '.ssh', 'config'),
-  depth = 0,
+export async function sshHosts(path = join(homedir(), '.ssh', 'config')): Promise<string[]> {
+  return [...new Set(await hostsIn(path, dirname(path), new Set(), 0))];
+}
+
+/** Every relative Include is resolved against `base`, also in an included file. */
+async function hostsIn(
+  path: string,
+  base: string,
+  seen: Set<string>,
+  depth: number,
 ): Promise<string[]> {
+  if (seen.has(path) || depth > MAX_DEPTH) return [];
+  seen.add(path);
   // The file is optional.
   const text = await readFile(path, 'utf8').catch(() => '');
   const found: string[] = [];
   for (const [, keyword = '', value = ''] of text.matchAll(LINE)) {
-    const words = (value.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ''));
-    if (keyword.toLowerCase() === 'host')
-      found.push(...words.filter((word) => !/[*?!]/.test(word)));
-    else if (depth < MAX_DEPTH) {
-      for (const word of words) found.push(...(await included(word, dirname(path), depth + 1)));
+    for (const word of argumentsOf(value)) {
+      if (keyword.toLowerCase() === 'include') {
+        const files = await expand(resolve(base, word.replace(/^~(?=\/)/, homedir())));
+        for (const file of files) found.push(...(await hostsIn(file, base, seen, depth + 1)));
+      } else if (!/[*?!]/.test(word)) found.push(word);
     }
   }
-  return [...new Set(found)];
+  return found;
 }
 
-/** Lists the hosts of an Include directive. A relative path is resolved against `dir`. */
-async function included(word: string, dir: string, depth: number): Promise<string[]> {
-  const pattern = resolve(dir, word.replace(/^~(?=\/)/, homedir()));
-  const names = await matching(pattern);
-  return (await Promise.all(names.map((name) => sshHosts(name, depth)))).flat();
+/** An unquoted argument that starts with # begins a comment. */
+function argumentsOf(value: string): string[] {
+  const words = value.match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
+  const comment = words.findIndex((word) => word.startsWith('#'));
+  return words.slice(0, comment < 0 ? undefined : comment).map((word) => word.replace(/["']/g, ''));
 }
 
-/** Expands wildcards in the last path segment only, which covers the usual "config.d/*". */
-async function matching(pattern: string): Promise<string[]> {
-  if (!pattern.includes('*')) return [pattern];
-  const parts = basename(pattern)
-    .split('*')
-    .map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
-  const wanted = new RegExp(`^${parts.join('.*')}$`);
-  const names = await readdir(dirname(pattern)).catch(() => []);
-  return names
-    .filter((name) => wanted.test(name))
-    .sort()
-    .map((name) => join(dirname(pattern), name));
+/** Expands * and ? in every segment of a path. */
+async function expand(pattern: string): Promise<string[]> {
+  if (!/[*?]/.test(pattern)) return [pattern];
+  const escaped = basename(pattern).replace(/[.+^${}()|[\]\\]/g, '\\$&');
+  const wanted = new RegExp(`^${escaped.replaceAll('*', '.*').replaceAll('?', '.')}$`);
+  const found: string[] = [];
+  for (const dir of await expand(dirname(pattern))) {
+    const names = (await readdir(dir).catch(() => [])).filter((name) => wanted.test(name));
+    found.push(...names.sort().map((name) => join(dir, name)));
+  }
+  return found;
 }

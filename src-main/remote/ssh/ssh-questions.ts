@@ -3,12 +3,12 @@
  * which forwards each prompt to this process over a socket.
  */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
 import type { SshQuestion } from '../../contract/clusters/ssh.ts';
+import { makeSocketFolder } from '../socket-folder.ts';
 
 type Listener = (questions: SshQuestion[]) => void;
 
@@ -56,6 +56,8 @@ export class SshQuestions implements Disposable {
     return {
       SSH_ASKPASS: join(dir, 'ask'),
       SSH_ASKPASS_REQUIRE: 'force',
+      // Before OpenSSH 8.4, SSH_ASKPASS is only used if this variable is set.
+      DISPLAY: process.env.DISPLAY || ':0',
       RAFTDECK_ASK: join(dir, 'socket'),
       RAFTDECK_ASK_HOST: host,
     };
@@ -70,7 +72,7 @@ export class SshQuestions implements Disposable {
 
   #listen(): { dir: string } {
     if (this.#server !== null) return this.#server;
-    const dir = mkdtempSync(join(tmpdir(), 'raftdeck-ask-'));
+    const dir = makeSocketFolder('raftdeck-ask-');
     const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
     // This variable makes the Electron binary behave like Node.
     const program = `ELECTRON_RUN_AS_NODE=1 exec ${quoted(process.execPath)} -e ${quoted(ASK)} "$1"`;

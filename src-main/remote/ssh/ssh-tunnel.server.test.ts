@@ -58,7 +58,9 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
     ]);
     ssh.dispose();
     const silent = answering({});
-    await expect(read('locked', silent)).rejects.toThrow(/^ssh to locked: .*Permission denied/);
+    await expect(read('locked', silent)).rejects.toThrow(
+      /^the SSH login to locked failed: .*Permission denied/,
+    );
     silent.dispose();
   });
 
@@ -80,7 +82,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('a cluster behind a host with SSH', () => 
   it('is not waited for where nobody could answer', async () => {
     const ssh = new Ssh();
     await expect(read('bastion', ssh)).rejects.toMatchObject({
-      message: 'ssh to bastion: Host key verification failed.',
+      message: 'the host key of the SSH host bastion has not been accepted',
       hint: 'Check that "ssh bastion" works in a terminal.',
     });
   });

@@ -1,9 +1,11 @@
-import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFile } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
+import { makeSocketFolder } from '../socket-folder.ts';
 import { SshQuestions } from './ssh-questions.ts';
+
+const COMMAND_TIMEOUT_MS = 10_000;
 
 /** The SSH session that all connections through one host share. */
 export interface SshLogin {
@@ -11,18 +13,19 @@ export interface SshLogin {
   path: string | null;
   /** Serializes logins, so that the user is prompted only once. */
   loggingIn: Promise<unknown>;
+  /** Options that replace those of the user's configuration. */
+  overrides: string[];
+  hasJumpHost: boolean;
 }
 
-/** Sends a control command to a session. Resolves when the session responds or turns out not to exist. */
-export function controlSession(
-  host: string,
-  path: string | null,
-  command: 'check' | 'exit',
-): Promise<unknown> {
-  const child = spawn('ssh', ['-S', path ?? 'none', '-O', command, '--', host], {
-    stdio: 'ignore',
+/** Runs a short ssh command, such as a control command. Resolves with its output, or with null if it fails. */
+export function runSsh(args: readonly string[], host: string): Promise<string | null> {
+  return new Promise((resolve) => {
+    const options = { timeout: COMMAND_TIMEOUT_MS, windowsHide: true };
+    execFile('ssh', [...args, '--', host], options, (error, stdout) =>
+      resolve(error ? null : stdout),
+    );
   });
-  return new Promise((resolve) => child.once('error', resolve).once('exit', resolve));
 }
 
 /** Owns the SSH sessions of this process and their prompts. */
@@ -35,7 +38,7 @@ export class Ssh implements Disposable {
     const known = this.#logins.get(host);
     if (known !== undefined) return known;
     const path = process.platform === 'win32' ? null : this.#newPath();
-    const login = { path, loggingIn: Promise.resolve() };
+    const login = { path, loggingIn: Promise.resolve(), overrides: [], hasJumpHost: false };
     this.#logins.set(host, login);
     return login;
   }
@@ -43,7 +46,9 @@ export class Ssh implements Disposable {
   dispose(): void {
     this.questions.dispose();
     const dir = this.#dir;
-    const ends = [...this.#logins].map(([host, { path }]) => controlSession(host, path, 'exit'));
+    const ends = [...this.#logins].map(
+      ([host, { path }]) => path && runSsh(['-S', path, '-O', 'exit'], host),
+    );
     this.#logins.clear();
     this.#dir = null;
     if (dir !== null)
@@ -51,7 +56,7 @@ export class Ssh implements Disposable {
   }
 
   #newPath(): string {
-    this.#dir ??= mkdtempSync(join(tmpdir(), 'raftdeck-ssh-'));
+    this.#dir ??= makeSocketFolder('raftdeck-ssh-');
     return join(this.#dir, String(this.#logins.size));
   }
 }

@@ -1,7 +1,7 @@
 /** Runs a real local sshd, and provides an `ssh` wrapper with the test's own configuration. */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -15,8 +15,8 @@ if (!hasSshd) console.warn(`SKIPPED: tests of SSH. There is no ${SSHD} or no ${S
 
 export interface TestSshd {
   /**
-   * The wrapper knows three hosts: "bastion" has a plain key, and "locked" a key with the passphrase "word". "slow" is
-   * like "locked", but takes a second after the login to move to the background.
+   * The wrapper knows four hosts: "bastion" has a plain key, and "locked" a key with the passphrase "word". "slow" is
+   * like "locked", but takes a second after the login to move to the background. "restricted" may not forward ports.
    */
   dir: string;
   /** A PATH with the wrapper first. */
@@ -33,9 +33,17 @@ export async function startSshd(): Promise<TestSshd> {
   key('host');
   key('plain');
   key('locked', 'word');
+  key('restricted');
+  await writeFile(
+    file('restricted.pub'),
+    `no-port-forwarding ${await readFile(file('restricted.pub'))}`,
+  );
   const settings = [
     ...[`Port ${port}`, 'ListenAddress 127.0.0.1', `HostKey ${file('host')}`, 'PidFile none'],
-    ...[`AuthorizedKeysFile ${file('plain.pub')} ${file('locked.pub')}`, 'UsePAM no'],
+    ...[
+      `AuthorizedKeysFile ${file('plain.pub')} ${file('locked.pub')} ${file('restricted.pub')}`,
+      'UsePAM no',
+    ],
     ...['StrictModes no', 'PasswordAuthentication no', 'KbdInteractiveAuthentication no'],
   ];
   await writeFile(file('sshd_config'), `${settings.join('\n')}\n`);
@@ -44,7 +52,10 @@ export async function startSshd(): Promise<TestSshd> {
     `Host ${name}\n  HostName 127.0.0.1\n  Port ${port}\n  User ${username}\n  IdentityFile ${file(identity)}\n` +
     `  IdentitiesOnly yes\n  UserKnownHostsFile ${file(`known-${name}`)}\n`;
   const slow = `${host('slow', 'locked')}  PermitLocalCommand yes\n  LocalCommand sleep 1\n`;
-  await writeFile(file('ssh_config'), host('bastion', 'plain') + host('locked', 'locked') + slow);
+  await writeFile(
+    file('ssh_config'),
+    host('bastion', 'plain') + host('locked', 'locked') + host('restricted', 'restricted') + slow,
+  );
   mkdirSync(file('bin'));
   await writeFile(file('bin/ssh'), `#!/bin/sh\nexec ${SSH} -F ${file('ssh_config')} "$@"\n`);
   await chmod(file('bin/ssh'), 0o755);

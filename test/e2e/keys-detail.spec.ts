@@ -72,7 +72,7 @@ test.describe('the detail of a key', () => {
     await screenshots(page, 'detail-bomb');
     await expectKind('/v/f.pb', 'protobuf', '1: "inner"');
     await expectKind('/v/g.k8s', 'kubernetes', 'namespace: kube-system');
-    await expect(page.getByTestId('value-facts')).toContainText('ConfigMap coredns');
+    await expect(page.getByTestId('value-decoded')).toContainText('ConfigMap kube-system/coredns');
     await screenshots(page, 'detail-k8s');
     await expectKind('/v/h.bin', 'hex', '00 ff fe 01');
 
@@ -336,6 +336,7 @@ test.describe('the detail of a key', () => {
       await expect(page.getByTestId('restore-confirm')).toBeFocused();
       await page.keyboard.press('Escape');
       await page.getByTestId('history-restore').press('Enter');
+      await expect(page.getByTestId('restore-confirm')).toBeEnabled();
       await page.getByTestId('restore-confirm').press('Enter');
       await expect(page.getByTestId('key-version')).toHaveText('40');
       expect(await client.get(key)).toBe(value(1));

@@ -3,7 +3,7 @@ import type { StoredValue } from '../../../src-main/contract/values/decoded.ts';
 import { type ContractClient, errorText } from '../../api/client.ts';
 import { useMessages } from '../../lib/context.ts';
 import DiffBody from './DiffBody.svelte';
-import { decodedDiff } from './decoded-text.ts';
+import { decodedDiff, type LineOptions } from './decoded-text.ts';
 import { decoderOf } from './decoder-client.svelte.ts';
 import { Latest } from './latest.svelte.ts';
 import { valueMessages } from './messages.ts';
@@ -22,9 +22,20 @@ interface Props {
   isInline?: boolean;
   /** Replaces the sentence for equal values. */
   equalText?: string | undefined;
+  /** Formats a value that is not decoded. The default is text, indented JSON or hex. */
+  plain?: LineOptions['plain'];
 }
 
-const { client, before, after, label, testid, isInline = false, equalText }: Props = $props();
+const {
+  client,
+  before,
+  after,
+  label,
+  testid,
+  isInline = false,
+  equalText,
+  plain,
+}: Props = $props();
 const w = useMessages(valueMessages);
 
 const pair = $derived([before, after]);
@@ -35,7 +46,7 @@ const diff = new Latest(() => {
     (side) => side && { ...side, decoder: decoderOf(client, side.clusterId) },
   );
   void [from?.decoder.settings, to?.decoder.settings];
-  return decodedDiff(from, to, { reveal });
+  return decodedDiff(from, to, { reveal, plain });
 });
 const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isSensitive));
 </script>

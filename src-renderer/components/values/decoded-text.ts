@@ -86,7 +86,8 @@ export async function decodedDiff(
   const [from, to] = [a?.lines ?? [], b?.lines ?? []];
   const { hunks, gaveUp } = compareLines(from, to);
   const sides = [a, b].filter((side) => side != null);
-  const isSame = before !== null && after !== null && equalBytes(before.value, after.value);
+  const none = new Uint8Array();
+  const isSame = equalBytes(before?.value ?? none, after?.value ?? none);
   const isFolded = !options.managedFields && sides.some((side) => side.decoded?.hasManagedFields);
   if (hunks.length === 0 && !isSame && isFolded) {
     // The change may be in the folded part.

@@ -1,7 +1,6 @@
 const en = {
   reveal: 'Reveal',
   hide: 'Hide',
-  managedFields: 'managedFields',
   showManagedFields: 'Show metadata.managedFields',
   foldManagedFields: 'Fold metadata.managedFields',
   masked: 'Secret data is masked',
@@ -26,7 +25,6 @@ export const valueMessages = {
   zh: {
     reveal: '显示',
     hide: '隐藏',
-    managedFields: 'managedFields',
     showManagedFields: '展开 metadata.managedFields',
     foldManagedFields: '折叠 metadata.managedFields',
     masked: '机密数据已遮盖',

@@ -1,32 +1,29 @@
 <script lang="ts">
-import ExactText from '../../components/ExactText.svelte';
+import type { ContractClient } from '../../api/client.ts';
 import TruncatedKey from '../../components/TruncatedKey.svelte';
+import ValuePreview from '../../components/values/ValuePreview.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
 import type { LogEvent } from './event-log.ts';
-import { preview } from './event-text.ts';
 import { watchMessages } from './messages.ts';
 
-const { event }: { event: LogEvent } = $props();
+interface Props {
+  event: LogEvent;
+  client: ContractClient;
+  clusterId: string;
+  /** The watched prefix and the keys of the neighbouring rows, in display form. */
+  prefix: string;
+  above: string | undefined;
+  below: string | undefined;
+}
+
+const { event, client, clusterId, prefix, above, below }: Props = $props();
 const w = useMessages(watchMessages);
 
 const key = $derived(displayBytes(event.key));
 const isPut = $derived(event.type === 'put');
-// Computed once, for both the text check and the preview.
-const plain = $derived(
-  isPut && event.value !== null && event.value.length > 0 ? preview(event.value) : null,
-);
-const isPlain = $derived(plain !== null);
-const text = $derived.by(() => {
-  if (plain !== null) return plain;
-  if (!isPut) {
-    return event.prevValue === null
-      ? w('deletedUnknown')
-      : w('deletedWas', { size: formatBytes(event.prevValue.length) });
-  }
-  return event.value === null || event.value.length === 0 ? w('emptyValue') : w('binary');
-});
+const NO_VALUE = new Uint8Array();
 </script>
 
 <div class="cells watch-columns" data-testid="watch-event" data-type={event.type} data-seq={event.seq}>
@@ -37,13 +34,17 @@ const text = $derived.by(() => {
   {/if}
   <span role="gridcell" class="num more">{formatInteger(event.modRevision)}</span>
   <span role="gridcell" class={isPut ? 'put' : 'del'}>{isPut ? w('put') : w('del')}</span>
-  <span role="gridcell" class="ell" title={key}><TruncatedKey shown={key} /></span>
+  <span role="gridcell" class="ell" title={key}><TruncatedKey shown={key} {prefix} {above} {below} /></span>
   <span role="gridcell" class="num faint more">
     {isPut ? formatBytes(event.value?.length ?? 0) : ''}
   </span>
-  <span role="gridcell" class={['ell dim', isPlain ? 'mono' : 'faint']}
-    >{#if isPlain}<ExactText shown={text} />{:else}{text}{/if}</span
-  >
+  {#if isPut}
+    <span role="gridcell" class="ell dim"><ValuePreview {client} {clusterId} key={event.key} value={event.value ?? NO_VALUE} /></span>
+  {:else}
+    <span role="gridcell" class="ell faint">
+      {event.prevValue === null ? w('deletedUnknown') : w('deletedWas', { size: formatBytes(event.prevValue.length) })}
+    </span>
+  {/if}
 </div>
 
 <style>

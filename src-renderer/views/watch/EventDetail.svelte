@@ -1,47 +1,39 @@
 <script lang="ts">
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import type { ContractClient } from '../../api/client.ts';
 import ActionCode from '../../components/ActionCode.svelte';
 import Button from '../../components/Button.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
-import DiffView from '../../components/DiffView.svelte';
 import Drawer from '../../components/Drawer.svelte';
 import ExactText from '../../components/ExactText.svelte';
-import { displayBytes, plainText } from '../../lib/bytes.ts';
+import ValueDiff from '../../components/values/ValueDiff.svelte';
+import ValueText from '../../components/values/ValueText.svelte';
+import { displayBytes, equalBytes, plainText } from '../../lib/bytes.ts';
 import { toEtcdctl } from '../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../lib/code/typescript.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatClockMs, formatInteger } from '../../lib/format.ts';
-import { compareLines, countChanged, diffRows, splitLines } from '../../lib/line-diff.ts';
 import type { LogEvent } from './event-log.ts';
-import { detailText, MAX_DETAIL_BYTES } from './event-text.ts';
 import { watchMessages } from './messages.ts';
 
 interface Props {
   event: LogEvent;
+  client: ContractClient;
+  clusterId: string;
   reach: Reach;
   onclose: () => void;
 }
 
-const { event, reach, onclose }: Props = $props();
+const { event, client, clusterId, reach, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(watchMessages);
 
 const key = $derived(displayBytes(event.key));
 const isPut = $derived(event.type === 'put');
-const now = $derived(event.value === null ? null : detailText(event.value));
-const before = $derived(event.prevValue === null ? null : detailText(event.prevValue));
-const diff = $derived(
-  now?.text == null || before?.text == null ? null : compare(before.text, now.text),
-);
-
-function compare(was: string, is: string) {
-  const a = splitLines(was);
-  const b = splitLines(is);
-  const { hunks, gaveUp } = compareLines(a, b);
-  return { ...countChanged(hunks), gaveUp, rows: diffRows(a, b, hunks) };
-}
-
-const isCut = $derived((now?.isCut ?? false) || (before?.isCut ?? false));
+const { value, prevValue } = $derived(event);
+const isChange = $derived(value !== null && prevValue !== null && !equalBytes(value, prevValue));
+const shown = $derived(isPut ? value : prevValue);
+const side = (bytes: Uint8Array | null) => bytes && { clusterId, key: event.key, value: bytes };
 const size = (value: Uint8Array | null) => formatBytes(value?.length ?? 0);
 const read = $derived({
   kind: 'get' as const,
@@ -70,36 +62,25 @@ const read = $derived({
   </dl>
   <section>
     <div class="section-head">
-      <h2>{diff === null ? (isPut ? w('value') : w('previous')) : w('changes')}</h2>
-      <span class="note">
-        {#if diff !== null && (diff.added > 0 || diff.removed > 0)}
-          {w('changeCount', { added: diff.added, removed: diff.removed })}
-        {/if}
-      </span>
+      <h2>{isPut ? w(isChange ? 'changes' : 'value') : w('previous')}</h2>
     </div>
-    {#if diff !== null && diff.added === 0 && diff.removed === 0}
-      <p class="sm dim">{w('changeNone')}</p>
-    {:else if diff?.gaveUp}
-      <p class="sm dim">{w('changeCoarse')}</p>
-    {:else if isPut && before === null}
-      <p class="sm dim">{w('noPrevious')}</p>
-    {:else if isPut && diff === null && event.prevValue !== null}
-      <p class="sm dim">
-        {w('binaryChange', { was: size(event.prevValue), now: size(event.value) })}
-      </p>
-    {:else if !isPut}
+    {#if !isPut}
       <p class="sm dim">{w('wasDeleted')}</p>
+    {:else if !isChange}
+      <p class="sm dim">{prevValue === null ? w('noPrevious') : w('changeNone')}</p>
     {/if}
-    {#if isCut}<p class="sm t-warn">{w('cut', { size: formatBytes(MAX_DETAIL_BYTES) })}</p>{/if}
   </section>
-  {#if diff !== null && (diff.added > 0 || diff.removed > 0)}
-    <DiffView rows={diff.rows} label={w('changes')} isInline testid="watch-diff" />
-  {/if}
-  {#if diff === null || diff.added + diff.removed === 0}
-    {@const shown = isPut ? now : before}
-    {#if shown?.text != null && shown.text !== ''}
-      <pre class="mono" data-testid="watch-value"><ExactText lines={shown.text} /></pre>
-    {/if}
+  {#if isPut && isChange}
+    <ValueDiff {client} before={side(prevValue)} after={side(value)} label={w('changes')} isInline testid="watch-diff" />
+  {:else if shown !== null}
+    <ValueText
+      {client}
+      {clusterId}
+      key={event.key}
+      value={shown}
+      modRevision={isPut ? event.modRevision : undefined}
+      testid="watch-value"
+    />
   {/if}
   {#snippet footer()}
     <div class="foot">
@@ -140,17 +121,10 @@ const read = $derived({
     color: var(--fg-3);
   }
   section {
-    padding: 0 var(--gutter) var(--s-2);
+    padding: 0 var(--gutter) var(--s-1);
   }
   .section-head {
     margin-bottom: 2px;
-  }
-  pre {
-    padding: var(--s-2) var(--gutter);
-    border-top: 1px solid var(--line-1);
-    line-height: 19px;
-    white-space: pre-wrap;
-    overflow-wrap: anywhere;
   }
   .foot {
     display: grid;

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { onDestroy, type Snippet, tick, untrack } from 'svelte';
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
+import type { ContractClient } from '../../api/client.ts';
 import ColumnHead from '../../components/ColumnHead.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
@@ -28,6 +29,8 @@ import { targetText } from './watch-target.ts';
 
 interface Props {
   session: WatchSession;
+  client: ContractClient;
+  clusterId: string;
   isActive: boolean;
   reach: Reach;
   /** Lists the ranges that this user has permission to watch. */
@@ -37,7 +40,8 @@ interface Props {
   ontoggle: () => void;
 }
 
-const { session, isActive, reach, readable, menu, onactivate, ontoggle }: Props = $props();
+const { session, client, clusterId, isActive, reach, readable, menu, onactivate, ontoggle }: Props =
+  $props();
 const w = useMessages(watchMessages);
 const events = $derived(session.events);
 
@@ -70,6 +74,13 @@ const count = $derived(
     ? w('footMatch', { n: events.kept, shown: events.matching })
     : w('footKept', { n: events.kept }),
 );
+
+const prefix = $derived(session.target.scope === 'prefix' ? displayBytes(session.target.key) : '');
+
+function keyAt(index: number): string | undefined {
+  const event = events.at(index);
+  return event === undefined || gapOf(event) !== null ? undefined : displayBytes(event.key);
+}
 
 const intent = scrollIntent();
 
@@ -189,7 +200,7 @@ function resume(): void {
             {#if gap}
               <GapCell {gap} />
             {:else if event}
-              <EventCells {event} />
+              <EventCells {event} {client} {clusterId} {prefix} above={keyAt(index - 1)} below={keyAt(index + 1)} />
             {/if}
           {/snippet}
         </VirtualList>
@@ -198,6 +209,8 @@ function resume(): void {
     {#if detail}
       <EventDetail
         event={detail}
+        {client}
+        {clusterId}
         {reach}
         onclose={() => {
           session.closeDetail();
@@ -276,16 +289,16 @@ function resume(): void {
   /* A narrow pane shows the value instead of the size and revision, which the event details include. */
   @container watch-list (max-width: 640px) {
     .pane :global(.watch-columns) {
-      grid-template-columns: 92px 34px minmax(0, 1.1fr) minmax(0, 1fr);
+      grid-template-columns: 92px 34px minmax(0, 1.6fr) minmax(0, 1fr);
       column-gap: var(--s-3);
     }
     .pane :global(.watch-columns .more) {
       display: none;
     }
   }
-  @container watch-list (max-width: 380px) {
+  @container watch-list (max-width: 480px) {
     .pane :global(.watch-columns) {
-      grid-template-columns: 34px minmax(0, 1.1fr) minmax(0, 1fr);
+      grid-template-columns: 34px minmax(0, 2fr) minmax(0, 1fr);
     }
     .pane :global(.watch-columns > :first-child) {
       display: none;

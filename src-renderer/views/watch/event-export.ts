@@ -1,4 +1,7 @@
+import type { DecodedValue } from '../../../src-main/contract/values/decoded.ts';
+import { isSensitive } from '../../../src-main/contract/values/sensitive.ts';
 import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
+import type { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
 import { toBase64, utf8Decode } from '../../lib/bytes.ts';
 import { gapOf } from './gap.ts';
 
@@ -6,6 +9,8 @@ import { gapOf } from './gap.ts';
 const SLICE = 500;
 
 type Bytes = { [name: string]: string };
+type Events = Iterable<WatchEventView> | AsyncIterable<WatchEventView>;
+type Decoder = Pick<DecoderClient, 'decodeAll'>;
 
 /** Returns a text field for valid UTF-8, and otherwise a base64 field with the suffix `Base64`. */
 function bytesField(name: string, bytes: Uint8Array | null): Bytes {
@@ -14,16 +19,34 @@ function bytesField(name: string, bytes: Uint8Array | null): Bytes {
   return text === null ? { [`${name}Base64`]: toBase64(bytes) } : { [name]: text };
 }
 
-/** Serializes one event as a line of JSON, without the line break. */
-export function jsonLine(event: WatchEventView): string {
+/** Returns the fields of a value: its bytes unless they expose secret data, and its decoded, masked text. */
+function valueFields(
+  name: string,
+  key: Uint8Array,
+  value: Uint8Array | null,
+  decoded: DecodedValue | null | undefined,
+): Record<string, string | boolean> {
+  if (value === null) return {};
+  const exposes = isSensitive(key, value) || (decoded?.isSensitive && decoded.encryption === null);
+  return {
+    ...(exposes ? { [`${name}Masked`]: true } : bytesField(name, value)),
+    ...(decoded?.text != null && { [`${name}Decoded`]: decoded.text }),
+  };
+}
+
+/** Serializes one event as a line of JSON, without the line break. `decoded` has its value and previous value. */
+export function jsonLine(
+  event: WatchEventView,
+  decoded: readonly (DecodedValue | null)[] = [],
+): string {
   const gap = gapOf(event);
   if (gap !== null) return JSON.stringify({ type: 'gap', from: gap.from, to: gap.to });
   const { type, modRevision, createRevision, version, lease, receivedAtMs } = event;
   return JSON.stringify({
     type,
     ...bytesField('key', event.key),
-    ...bytesField('value', event.value),
-    ...bytesField('prevValue', event.prevValue),
+    ...valueFields('value', event.key, event.value, decoded[0]),
+    ...valueFields('prevValue', event.key, event.prevValue, decoded[1]),
     modRevision,
     ...(type === 'put' ? { createRevision, version } : {}),
     ...(lease === null ? {} : { lease }),
@@ -33,22 +56,33 @@ export function jsonLine(event: WatchEventView): string {
 
 /** Serializes events as JSON Lines and counts them. Yields between slices to keep the UI responsive. */
 export async function exportJsonLines(
-  events: Iterable<WatchEventView>,
+  events: Events,
+  decoder: Decoder,
   pause: () => Promise<void>,
 ): Promise<{ blob: Blob; count: number }> {
   const parts: string[] = [];
-  let lines = '';
+  let slice: WatchEventView[] = [];
   let count = 0;
-  for (const event of events) {
-    lines += `${jsonLine(event)}\n`;
-    if (gapOf(event) !== null) continue;
-    count++;
-    if (count % SLICE !== 0) continue;
-    parts.push(lines);
-    lines = '';
+  for await (const event of events) {
+    slice.push(event);
+    if (gapOf(event) !== null || ++count % SLICE !== 0) continue;
+    parts.push(await jsonLines(slice, decoder));
+    slice = [];
     await pause();
   }
-  return { blob: new Blob([...parts, lines], { type: 'application/x-ndjson' }), count };
+  parts.push(await jsonLines(slice, decoder));
+  return { blob: new Blob(parts, { type: 'application/x-ndjson' }), count };
+}
+
+async function jsonLines(events: readonly WatchEventView[], decoder: Decoder): Promise<string> {
+  const none = new Uint8Array();
+  const decoded = await decoder.decodeAll(
+    events.flatMap(({ key, value, prevValue, modRevision }) => [
+      { key, value: value ?? none, modRevision },
+      { key, value: prevValue ?? none },
+    ]),
+  );
+  return events.map((event, i) => `${jsonLine(event, decoded.slice(2 * i, 2 * i + 2))}\n`).join('');
 }
 
 /** Builds a file name from the watch target, using only letters, digits, dots and dashes. */
@@ -60,13 +94,15 @@ export function exportName(target: string, nowMs: number): string {
 
 /** Downloads the events as a JSON Lines file. */
 export async function saveEvents(
-  events: Iterable<WatchEventView>,
+  events: Events,
+  decoder: Decoder,
   target: string,
   nowMs: number,
 ): Promise<{ name: string; count: number }> {
   const name = exportName(target, nowMs);
   const { blob, count } = await exportJsonLines(
     events,
+    decoder,
     () => new Promise((resolve) => setTimeout(resolve)),
   );
   const url = URL.createObjectURL(blob);

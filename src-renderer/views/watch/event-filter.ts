@@ -1,4 +1,7 @@
+import type { StoredValue } from '../../../src-main/contract/values/decoded.ts';
+import { isSensitive } from '../../../src-main/contract/values/sensitive.ts';
 import type { EventBatch } from '../../../src-main/contract/watch/batch.ts';
+import type { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
 import { ByteSearch } from './byte-search.ts';
 import type { EventLog } from './event-log.ts';
 import { isGapAt } from './gap.ts';
@@ -7,18 +10,33 @@ export type ShownType = 'all' | 'put' | 'delete';
 
 /** The number of events to scan between two checks of the time budget. */
 const STRIDE = 64;
+/** The number of events whose decoded values are searched in one call. */
+const DECODED_PER_CALL = 250;
 
-/** Filters a log by event type and by text in the key or value. It is incremental: each event is scanned once. */
+export type FilterDecoder = Pick<DecoderClient, 'needs' | 'match'>;
+
+/**
+ * Filters a log by event type and by text in the key or value. It is incremental: each event is scanned once. A value
+ * that needs decoding is searched as it is shown, which the main process does for many events at a time.
+ */
 export class EventFilter {
   readonly #type: ShownType;
   readonly #search: ByteSearch;
+  readonly #text: string;
+  readonly #decoder: FilterDecoder | undefined;
   /** The sequence numbers of the matches, ascending. Those before `#head` were evicted from the log. */
   #seqs: number[] = [];
   #head = 0;
   /** The last sequence number that was scanned. */
   #scannedTo = 0;
+  /** The results for decoded values, by sequence number, until the scan reaches them. */
+  readonly #decoded = new Map<number, boolean>();
+  /** Whether the scan has stopped at a value that needs `decodeNext`. */
+  isWaiting = false;
 
-  constructor(type: ShownType, text: string) {
+  constructor(type: ShownType, text: string, decoder?: FilterDecoder) {
+    this.#text = text;
+    this.#decoder = decoder;
     this.#type = type;
     this.#search = new ByteSearch(text);
   }
@@ -52,28 +70,54 @@ export class EventFilter {
   /** Drops evicted events and scans new ones while the time budget lasts. Returns whether the scan is complete. */
   follow(log: EventLog, hasTimeLeft: () => boolean): boolean {
     this.#drop(log.firstSeq);
+    this.isWaiting = false;
     let seq = Math.max(this.#scannedTo + 1, log.firstSeq);
     while (seq <= log.lastSeq) {
       const run = log.runOf(seq);
       if (run === undefined) break;
       const end = Math.min(log.lastSeq, run.baseSeq + run.batch.length - 1, seq + STRIDE);
       for (; seq <= end; seq++) {
-        const index = seq - run.baseSeq;
-        if (this.shows(run.batch, index)) this.#seqs.push(seq);
+        const isShown = this.#decoded.get(seq) ?? this.#shows(run.batch, seq - run.baseSeq);
+        this.isWaiting = typeof isShown !== 'boolean';
+        if (this.isWaiting) break;
+        if (isShown) this.#seqs.push(seq);
       }
       this.#scannedTo = seq - 1;
-      if (!hasTimeLeft()) break;
+      if (this.isWaiting || !hasTimeLeft()) break;
     }
     return this.#scannedTo >= log.lastSeq || log.length === 0;
   }
 
-  /** Returns whether an event matches. A gap always does, because the missing events might have matched. */
-  shows(batch: EventBatch, index: number): boolean {
+  /** Searches the decoded values of the next events, so that `follow` can continue. */
+  async decodeNext(log: EventLog): Promise<void> {
+    const from = Math.max(this.#scannedTo + 1, log.firstSeq);
+    const pending = new Map<number, StoredValue>();
+    for (let seq = from; seq <= log.lastSeq && seq < from + DECODED_PER_CALL; seq++) {
+      const run = log.runOf(seq);
+      const shows = run && this.#shows(run.batch, seq - run.baseSeq);
+      if (typeof shows === 'object') pending.set(seq, shows);
+    }
+    const found = await this.#decoder?.match([...pending.values()], this.#text).catch(() => []);
+    this.#decoded.clear();
+    for (const [i, [seq, { key, value }]] of [...pending].entries()) {
+      // If the main process is unreachable, the stored bytes are the best that can be searched.
+      this.#decoded.set(seq, found?.[i] ?? (!isSensitive(key, value) && this.#search.isIn(value)));
+    }
+  }
+
+  /**
+   * Returns whether an event matches, or its value if that must be decoded first. A gap always matches, because the
+   * missing events might have.
+   */
+  #shows(batch: EventBatch, index: number): boolean | StoredValue {
     if (isGapAt(batch, index)) return true;
     if (this.#type !== 'all' && (this.#type === 'delete') !== batch.isDelete(index)) return false;
-    if (this.#search.isEmpty || this.#search.isIn(batch.key(index))) return true;
+    const key = batch.key(index);
+    if (this.#search.isEmpty || this.#search.isIn(key)) return true;
     const value = batch.value(index);
-    return value !== null && this.#search.isIn(value);
+    if (value === null) return false;
+    if (!this.#decoder?.needs(key, value)) return this.#search.isIn(value);
+    return { key, value, modRevision: batch.modRevision(index) };
   }
 
   #drop(firstSeq: number): void {

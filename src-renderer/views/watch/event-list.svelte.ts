@@ -1,4 +1,4 @@
-import { EventFilter, type ShownType } from './event-filter.ts';
+import { EventFilter, type FilterDecoder, type ShownType } from './event-filter.ts';
 import { EventLog, type LogEvent } from './event-log.ts';
 import type { Schedule } from './frame-schedule.ts';
 import { gapOf, isGapAt } from './gap.ts';
@@ -18,6 +18,9 @@ export class EventList {
 
   readonly #log: EventLog;
   readonly #schedule: Schedule;
+  readonly #decoder: FilterDecoder | undefined;
+  /** The filter that is waiting for the main process, if any. */
+  #decoding: EventFilter | null = null;
   #filter = new EventFilter('all', '');
   /** The number of events that were discarded before this log was created. */
   #droppedBefore: number;
@@ -26,7 +29,13 @@ export class EventList {
   #gaps: number[] = [];
   #cancelSearch: (() => void) | null = null;
 
-  constructor(schedule: Schedule, log = new EventLog(), droppedBefore = 0) {
+  constructor(
+    schedule: Schedule,
+    log = new EventLog(),
+    droppedBefore = 0,
+    decoder?: FilterDecoder,
+  ) {
+    this.#decoder = decoder;
     this.#schedule = schedule;
     this.#log = log;
     this.#droppedBefore = droppedBefore;
@@ -105,13 +114,12 @@ export class EventList {
   }
 
   /** Iterates over a snapshot of the current rows, which later events do not affect. */
-  *rows(): Generator<LogEvent> {
+  async *rows(): AsyncGenerator<LogEvent> {
     const log = this.#log.copy();
-    const filter = new EventFilter(this.shownType, this.searchText);
-    for (let seq = log.firstSeq; seq <= log.lastSeq; seq++) {
-      const run = log.runOf(seq);
-      if (run === undefined || !filter.shows(run.batch, seq - run.baseSeq)) continue;
-      const event = log.read(seq);
+    const filter = new EventFilter(this.shownType, this.searchText, this.#decoder);
+    while (!filter.follow(log, () => true)) await filter.decodeNext(log);
+    for (let index = 0; index < filter.length; index++) {
+      const event = log.read(filter.seqAt(index));
       if (event !== undefined) yield event;
     }
   }
@@ -120,7 +128,7 @@ export class EventList {
   narrow(shownType: ShownType, searchText: string): void {
     this.shownType = shownType;
     this.searchText = searchText;
-    this.#filter = new EventFilter(shownType, searchText);
+    this.#filter = new EventFilter(shownType, searchText, this.#decoder);
     this.#search();
   }
 
@@ -143,15 +151,27 @@ export class EventList {
   dispose(): void {
     this.#cancelSearch?.();
     this.#cancelSearch = null;
+    this.#decoding = null;
   }
 
   /** Scans new events. A long search continues in the next frame. */
   #search(): void {
-    this.dispose();
+    this.#cancelSearch?.();
+    this.#cancelSearch = null;
     const untilMs = performance.now() + SEARCH_SLICE_MS;
     this.isSearching =
       !this.#filter.isOff && !this.#filter.follow(this.#log, () => performance.now() < untilMs);
     this.#version++;
-    if (this.isSearching) this.#cancelSearch = this.#schedule(() => this.#search());
+    if (this.#filter.isWaiting) void this.#decodeNext(this.#filter);
+    else if (this.isSearching) this.#cancelSearch = this.#schedule(() => this.#search());
+  }
+
+  async #decodeNext(filter: EventFilter): Promise<void> {
+    if (this.#decoding === filter) return;
+    this.#decoding = filter;
+    await filter.decodeNext(this.#log);
+    if (this.#decoding !== filter) return;
+    this.#decoding = null;
+    this.#search();
   }
 }

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { tick, untrack } from 'svelte';
+import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
@@ -8,6 +9,7 @@ import type { MenuItem } from '../../components/Menu.svelte';
 import Notice from '../../components/Notice.svelte';
 import ReadableRanges from '../../components/ReadableRanges.svelte';
 import Segments from '../../components/Segments.svelte';
+import { decoderOf } from '../../components/values/decoder-client.svelte.ts';
 import { typedBytes } from '../../lib/bytes.ts';
 import { copyText } from '../../lib/clipboard.ts';
 import type { KeyAction } from '../../lib/code/actions.ts';
@@ -175,8 +177,13 @@ async function copy(text: string): Promise<void> {
 
 async function exportEvents(session: WatchSession): Promise<void> {
   const target = targetText(session.target, '');
-  const { name, count } = await saveEvents(session.events.rows(), target, Date.now());
-  app.toasts.done(w('exported', { n: count, name }));
+  const decoder = decoderOf(client, cluster.id);
+  try {
+    const { name, count } = await saveEvents(session.events.rows(), decoder, target, Date.now());
+    app.toasts.done(w('exported', { n: count, name }));
+  } catch (error) {
+    app.toasts.failed(errorText(error));
+  }
 }
 
 function menuOf(session: WatchSession): MenuItem[] {
@@ -296,6 +303,8 @@ function menuOf(session: WatchSession): MenuItem[] {
           <WatchPane
             bind:this={panes[session.id]}
             {session}
+            {client}
+            clusterId={cluster.id}
             reach={cluster}
             {readable}
             isActive={session.id === board.activeId}

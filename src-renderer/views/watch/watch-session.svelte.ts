@@ -1,6 +1,7 @@
 import { EventBatch } from '../../../src-main/contract/watch/batch.ts';
 import type { WatchItem } from '../../../src-main/contract/watch/watch.ts';
 import { asCallError, type ContractClient } from '../../api/client.ts';
+import { decoderOf } from '../../components/values/decoder-client.svelte.ts';
 import { EventList } from './event-list.svelte.ts';
 import type { EventLog, LogEvent } from './event-log.ts';
 import type { Schedule } from './frame-schedule.ts';
@@ -83,7 +84,8 @@ export class WatchSession {
     this.id = options.id;
     this.target = options.target;
     this.#options = options;
-    this.events = new EventList(options.schedule, options.log, options.dropped);
+    const decoder = decoderOf(options.client, options.clusterId);
+    this.events = new EventList(options.schedule, options.log, options.dropped, decoder);
     this.lag = new Lag(options.seen ?? new ObservedRevisions());
     this.rate = new RateHistory(options.nowMs());
     this.#position = new StreamPosition(options.target.startRevision);

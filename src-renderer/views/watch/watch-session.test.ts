@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { StreamInput } from '../../../src-main/contract/streams.ts';
 import { ContractCallError } from '../../api/client.ts';
 import { jsonLine } from './event-export.ts';
+import type { EventList } from './event-list.svelte.ts';
 import { EventLog, type LogEvent } from './event-log.ts';
 import { gapOf } from './gap.ts';
 import { MAX_HELD_EVENTS } from './hold.svelte.ts';
@@ -11,6 +12,12 @@ import { MAX_WAITING_EVENTS, type WatchSession } from './watch-session.svelte.ts
 import type { WatchTarget } from './watch-target.ts';
 
 type WatchInput = StreamInput<'watch.open'>;
+
+async function rowsOf({ events }: { events: EventList }): Promise<LogEvent[]> {
+  const rows: LogEvent[] = [];
+  for await (const row of events.rows()) rows.push(row);
+  return rows;
+}
 
 describe('a watch', () => {
   test('asks for a key, a prefix, a range and every key as the contract has it', () => {
@@ -149,7 +156,7 @@ describe('a watch', () => {
     ]);
   });
 
-  test('narrows the list to a type and a text, and shows what comes if it matches', () => {
+  test('narrows the list to a type and a text, and shows what comes if it matches', async () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, batch(event(11, { name: 'a' }), event(12, { name: 'b', type: 'delete' })));
@@ -164,12 +171,12 @@ describe('a watch', () => {
     bench.draw();
     expect([session.events.length, session.events.kept]).toEqual([2, 4]);
     expect([session.events.indexOfSeq(3), session.events.indexOfSeq(2)]).toEqual([1, -1]);
-    expect([...session.events.rows()].map((row) => row.modRevision)).toEqual([11, 13]);
+    expect((await rowsOf(session)).map((row) => row.modRevision)).toEqual([11, 13]);
     session.events.narrow('all', '');
     expect(session.events.length).toBe(4);
   });
 
-  test('reports a break, and offers the earliest revision after a compaction', () => {
+  test('reports a break, and offers the earliest revision after a compaction', async () => {
     const bench = new Bench();
     const session = bench.session(5);
     bench.send({ kind: 'reconnecting', nextRevision: 7, error: 'connection refused' });
@@ -185,7 +192,9 @@ describe('a watch', () => {
     expect(gapOf(session.events.at(0) as LogEvent)).toEqual({ from: 5, to: 89 });
     session.events.narrow('delete', 'x');
     expect([session.events.matching, session.events.length]).toEqual([0, 1]);
-    expect([...session.events.rows()].map(jsonLine)).toEqual(['{"type":"gap","from":5,"to":89}']);
+    expect((await rowsOf(session)).map((row) => jsonLine(row))).toEqual([
+      '{"type":"gap","from":5,"to":89}',
+    ]);
   });
 
   test('shows what comes after the store was restored to an older state', () => {

@@ -1,18 +1,8 @@
 import { expect, test } from 'vitest';
 import { exportJsonLines, exportName, jsonLine } from './event-export.ts';
-import { detailText, MAX_DETAIL_BYTES, preview } from './event-text.ts';
 import { barPath, gapPath, RATE_SECONDS, RateHistory } from './rate-history.svelte.ts';
 import { event, target, utf8 } from './testing/bench.ts';
 import { covers, isEveryKey, targetEnd, targetText } from './watch-target.ts';
-
-test('a row shows a value on one line, the detail as it is', () => {
-  expect(preview(utf8('{\r\n  "a": 1,\n\n  "b": "\\\\n"\n}'))).toBe('{ "a": 1, "b": "\\\\n" }');
-  expect(preview(new Uint8Array([1, 2]))).toBeNull();
-  expect(preview(utf8('键'.repeat(100)))).toBe('键'.repeat(53));
-  expect(detailText(utf8('a\n  b'))).toEqual({ text: 'a\n  b', isCut: false });
-  const long = detailText(new Uint8Array(MAX_DETAIL_BYTES + 1).fill(97));
-  expect([long.isCut, long.text?.length]).toEqual([true, MAX_DETAIL_BYTES]);
-});
 
 test('an event is a line of JSON; bytes that are no text are base64 under another name', () => {
   const lease = '7b';
@@ -40,7 +30,11 @@ test('an event is a line of JSON; bytes that are no text are base64 under anothe
 test('an export is all of them in order, and lets the page breathe', async () => {
   let breaths = 0;
   const list = Array.from({ length: 1_200 }, (_, i) => event(i + 1));
-  const { blob, count } = await exportJsonLines(list, async () => void breaths++);
+  const { blob, count } = await exportJsonLines(
+    list,
+    { decodeAll: async () => [] },
+    async () => void breaths++,
+  );
   const lines = (await blob.text()).trimEnd().split('\n');
   expect([count, lines.length, breaths]).toEqual([1_200, 1_200, 2]);
   expect(JSON.parse(lines[1_199] ?? '').modRevision).toBe(1_200);

@@ -1,7 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../../api/client.ts';
+import { asCallError, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import Checkbox from '../../../components/Checkbox.svelte';
 import DiffView from '../../../components/DiffView.svelte';
@@ -62,6 +62,10 @@ let saveButton: HTMLButtonElement | undefined = $state();
 
 const checked = new TextIssue(() => ({ language: draft.checkedAs, text: draft.text }));
 const issue = $derived(checked.found);
+const language = $derived(kindLabel(w, draft.checkedAs));
+const saveLabel = $derived(
+  issue === null || draft.message !== null ? viewMessages('save') : w('saveInvalid', { language }),
+);
 const bytes = $derived(draft.bytes);
 const isSaving = $derived(draft.save.kind === 'saving');
 const problem = $derived.by(() => {
@@ -174,14 +178,19 @@ export function focus(): void {
 {/if}
 {#if problem !== null}
   <p class="under sm t-danger" role="alert" data-testid="draft-problem">{problem}</p>
+{:else if draft.save.kind === 'invalid'}
+  <Notice tone="danger" testid="draft-invalid">{errorText(draft.save.error)}</Notice>
 {:else if issue !== null}
-  <p class="under med t-warn" role="status" data-testid="draft-issue">
-    {w('issueLine', { language: kindLabel(w, draft.checkedAs), line: issue.line, message: issue.message })}
-  </p>
+  <Notice tone="warn" testid="draft-issue">
+    {draft.message === null
+      ? w('issueLine', { language, line: issue.line, message: issue.message })
+      : w('messageIssue', { line: issue.line, message: issue.message })}
+  </Notice>
 {/if}
 {#if draft.save.kind === 'failed'}
   <Notice tone="danger" testid="draft-failed">
-    {viewMessages('saveFailed', { error: errorText(draft.save.error) })} {viewMessages('saveUnknown')}
+    {viewMessages('saveFailed', { error: errorText(draft.save.error) })}
+    {#if asCallError(draft.save.error).code !== 'PermissionDenied'}{viewMessages('saveUnknown')}{/if}
   </Notice>
 {/if}
 <div class="foot-bar save" data-testid="save-bar">
@@ -198,7 +207,7 @@ export function focus(): void {
     {/if}
   </span>
   <span class="faint grow ell">{w('mergeGuard', { revision: draft.baseModRevision })}</span>
-  {#if bytes.ok}
+  {#if bytes.ok && draft.message === null}
     <CopyAs
       {reach}
       testid="draft-copy-as"
@@ -231,7 +240,7 @@ export function focus(): void {
     bind:element={saveButton}
     testid={isReview ? 'draft-confirm' : 'draft-save'}
     onclick={onsave}
-  >{isReview || !reviewFirst ? viewMessages('save') : w('review')}</Button>
+  >{isReview || !reviewFirst ? saveLabel : w('review')}</Button>
 </div>
 
 <style>

@@ -27,13 +27,17 @@ const MODES: readonly DraftMode[] = ['text', 'json', 'yaml', 'xml', 'hex', 'base
     onclick={() => void draft.reformat()}
   >{w('format')}</Button>
 {/if}
-<Select
-  value={draft.mode}
-  label={w('viewAs')}
-  hideLabel
-  size="sm"
-  width="168px"
-  options={MODES.map((mode) => ({ value: mode, label: kindLabel(w, mode) }))}
-  testid="draft-mode"
-  onchange={(mode) => draft.setMode(mode)}
-/>
+{#if draft.message !== null}
+  <span class="sm dim ell" data-testid="draft-type">{draft.message.type}</span>
+{:else}
+  <Select
+    value={draft.mode}
+    label={w('viewAs')}
+    hideLabel
+    size="sm"
+    width="168px"
+    options={MODES.map((mode) => ({ value: mode, label: kindLabel(w, mode) }))}
+    testid="draft-mode"
+    onchange={(mode) => draft.setMode(mode)}
+  />
+{/if}

@@ -3,15 +3,18 @@ import { onMount, tick, untrack } from 'svelte';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
 import { asCallError, type ContractClient, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
-import DiffView from '../../../components/DiffView.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
 import IconButton from '../../../components/IconButton.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
+import DiffBody from '../../../components/values/DiffBody.svelte';
+import { decoderOf } from '../../../components/values/decoder-client.svelte.ts';
+import RevealButton from '../../../components/values/RevealButton.svelte';
 import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
 import { isTextField } from '../../../lib/keyboard.ts';
+import { undoAction } from '../../../lib/undo-edit.ts';
 import CopyAs from './CopyAs.svelte';
 import type { ViewKind } from './content.ts';
 import { type HistoryEntry, KeyHistory } from './key-history.svelte.ts';
@@ -24,15 +27,32 @@ interface Props {
   /** The current mod revision of the key, or 0 if the key does not exist. */
   modRevision: number;
   view: ViewKind;
+  /** Whether the user chose to see the stored bytes instead of the decoded value. */
+  isRaw: boolean;
+  /** False hides Restore. */
+  isWritable: boolean;
   reach: Reach;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   onrestored: (revision: number) => void;
+  onundone: () => void;
   onback: () => void;
 }
 
-const { key, client, clusterId, modRevision, view, reach, refusal, onrestored, onback }: Props =
-  $props();
+const {
+  key,
+  client,
+  clusterId,
+  modRevision,
+  view,
+  isRaw,
+  isWritable,
+  reach,
+  refusal,
+  onrestored,
+  onundone,
+  onback,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(keyDetailMessages);
 
@@ -64,8 +84,9 @@ onMount(() => {
   return () => history.dispose();
 });
 $effect(() => {
-  const next = view;
-  untrack(() => history.setView(next));
+  const [next, raw] = [view, isRaw];
+  void decoderOf(client, clusterId).settings;
+  untrack(() => history.setView(next, raw));
 });
 
 function change(item: HistoryEntry): string {
@@ -94,7 +115,8 @@ async function restore(): Promise<void> {
   const { revision } = entry;
   try {
     const now = await history.restore(revision, modRevision);
-    app.toasts.done(w('restored', { revision, now }));
+    const undo = undoAction(app, client, clusterId, history.undoId, onundone);
+    app.toasts.done(w('restored', { revision, now }), undo);
     onrestored(now);
   } catch (error) {
     const isConflict = asCallError(error).code === 'Conflict';
@@ -222,12 +244,16 @@ function onkey(event: KeyboardEvent): void {
         </span>
         <span class="t-put">+{comparison.added}</span>
         <span class="t-danger">−{comparison.removed}</span>
+        {#if comparison.sides.some((side) => side.isSensitive)}
+          <RevealButton isRevealed={comparison.isRevealed} onchange={(on) => history.reveal(on)} />
+        {/if}
       </div>
-      {#if comparison.added + comparison.removed === 0}
-        <p class="equal dim">{entry?.kind === 'delete' ? w('emptyBoth') : w('noDifference')}</p>
-      {:else}
-        <DiffView rows={comparison.rows} label={w('diffLabel')} testid="history-diff" />
-      {/if}
+      <DiffBody
+        diff={comparison}
+        label={w('diffLabel')}
+        equalText={entry?.kind === 'delete' ? w('emptyBoth') : w('noDifference')}
+        testid="history-diff"
+      />
     {:else if comparison.kind === 'loading'}
       <Skeleton rows={6} columns={['60%']} />
     {/if}
@@ -262,12 +288,14 @@ function onkey(event: KeyboardEvent): void {
           ? [{ verb: 'Read', action: () => ({ kind: 'get', key, revision: entry.revision - 1 }) }]
           : [{ verb: 'Read', action: () => ({ kind: 'get', key, revision: entry.revision }) }]}
       />
-      <Button
-        disabled={restoreRefusal !== null}
-        title={restoreRefusal ?? ''}
-        testid="history-restore"
-        onclick={askRestore}
-      >{w('restore', { revision: entry.revision })}</Button>
+      {#if isWritable}
+        <Button
+          disabled={restoreRefusal !== null}
+          title={restoreRefusal ?? ''}
+          testid="history-restore"
+          onclick={askRestore}
+        >{w('restore', { revision: entry.revision })}</Button>
+      {/if}
     {/if}
   </div>
 {/if}
@@ -288,6 +316,7 @@ function onkey(event: KeyboardEvent): void {
   }
   .difference {
     border-left: 1px solid var(--line-1);
+    --edge: var(--s-3);
   }
   /* Give the diff the full width. */
   @container key (max-width: 520px) {
@@ -345,8 +374,8 @@ function onkey(event: KeyboardEvent): void {
     align-items: center;
     gap: var(--s-3);
     flex: none;
-    height: 28px;
-    padding: 0 var(--s-3) 0 var(--edge, var(--s-3));
+    min-height: 28px;
+    padding: 1px var(--s-3) 1px var(--edge);
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
   }
@@ -356,10 +385,6 @@ function onkey(event: KeyboardEvent): void {
   }
   .t-put {
     color: var(--put);
-  }
-  .equal {
-    padding: var(--s-3) var(--edge, var(--s-3));
-    font-size: var(--text-sm);
   }
   .wrap {
     white-space: normal;

@@ -6,6 +6,7 @@ import type { ContractClient } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
 import ExactText from '../../../components/ExactText.svelte';
+import IconButton from '../../../components/IconButton.svelte';
 import { plainText } from '../../../lib/bytes.ts';
 import { deleteIf } from '../../../lib/code/actions.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
@@ -29,11 +30,16 @@ interface Props {
   reach: Reach;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
+  /** The reason that this value cannot be edited as it is shown, or null. */
+  editRefusal: string | null;
+  /** False hides Edit, Delete and Restore. */
+  isWritable: boolean;
   client: ContractClient;
   clusterId: string;
   onedit: () => void;
   onrestore: () => void;
   ondelete: () => void;
+  onclose: () => void;
   /** Called when the lease has expired, which has probably deleted the key. */
   onexpired: () => void;
 }
@@ -47,11 +53,14 @@ const {
   restoreRefusal,
   reach,
   refusal,
+  editRefusal,
+  isWritable,
   client,
   clusterId,
   onedit,
   onrestore,
   ondelete,
+  onclose,
   onexpired,
 }: Props = $props();
 const app = useApp();
@@ -113,7 +122,7 @@ const leaseText = $derived.by(() => {
   </h2>
   <CopyButton text={plainText(key)} label={viewMessages('copyKey')} />
   <span class="acts">
-    {#if detail !== null && isPast}
+    {#if detail !== null && isWritable && isPast}
       <Button
         size="sm"
         icon="history"
@@ -122,13 +131,13 @@ const leaseText = $derived.by(() => {
         testid="past-restore"
         onclick={onrestore}
       >{pastMessages('restore')}</Button>
-    {:else if detail !== null && !isEditing}
+    {:else if detail !== null && isWritable && !isEditing}
       <Button
         size="sm"
         icon="edit"
         kbd="E"
-        disabled={refusal !== null}
-        title={refusal ?? ''}
+        disabled={(refusal ?? editRefusal) !== null}
+        title={refusal ?? editRefusal ?? ''}
         testid="key-edit"
         onclick={onedit}
       >{viewMessages('edit')}</Button>
@@ -150,6 +159,8 @@ const leaseText = $derived.by(() => {
           { verb: 'Delete', action: () => deleteIf(key, modRevision) },
         ]}
       />
+    {/if}
+    {#if detail !== null && isWritable}
       <Button
         size="sm"
         variant="danger"
@@ -159,6 +170,7 @@ const leaseText = $derived.by(() => {
         onclick={ondelete}
       >{viewMessages('delete')}</Button>
     {/if}
+    <IconButton icon="close" size="sm" label={viewMessages('closeKey')} testid="key-close" onclick={onclose} />
   </span>
 </header>
 {#if detail !== null}

@@ -13,11 +13,13 @@ import { displayBytes } from '../../../lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useMessages } from '../../../lib/context.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
 import { reveal } from '../../../lib/reveal.ts';
+import { undoAction } from '../../../lib/undo-edit.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
 import ConflictPanel from './ConflictPanel.svelte';
-import type { ViewKind } from './content.ts';
+import { isDecodedKind, type ViewKind } from './content.ts';
+import DecodedPane from './DecodedPane.svelte';
 import DraftPane from './DraftPane.svelte';
 import DraftTools from './DraftTools.svelte';
 import { DetailModel } from './detail-model.svelte.ts';
@@ -28,7 +30,8 @@ import KeyHeader from './KeyHeader.svelte';
 import { kindLabel } from './kind-label.ts';
 import MergePane from './MergePane.svelte';
 import { keyDetailMessages } from './messages.ts';
-import ValuePane from './ValuePane.svelte';
+import DecoderDialogs from './schemas/DecoderDialogs.svelte';
+import { decoderMessages } from './schemas/messages.ts';
 import { folderOf } from './viewer-memory.ts';
 
 interface Props {
@@ -36,6 +39,8 @@ interface Props {
   client: ContractClient;
   clusterId: string;
   reach: Reach;
+  /** False hides Edit, Delete and Restore: on a snapshot, or without permission. */
+  isWritable?: boolean;
   /** The reason that writes are disabled, or null. */
   refusal: string | null;
   /** The reason that restoring a past value is disabled, or null. */
@@ -52,6 +57,7 @@ const {
   client,
   clusterId,
   reach,
+  isWritable = true,
   refusal,
   restoreRefusal,
   ondelete,
@@ -62,18 +68,27 @@ const app = useApp();
 const w = useMessages(keyDetailMessages);
 const viewMessages = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
+const decoderText = useMessages(decoderMessages);
 
 const model = untrack(() => new DetailModel(browser, clusterId));
-const { preferences } = model;
+const { preferences, decoding } = model;
 const { opened, editor } = $derived(browser);
 const { tab, key, detail, draft, text, content, kind, isGone, merge } = $derived(model);
 let draftPane: DraftPane | undefined = $state();
 let mergePane: MergePane | undefined = $state();
 /** The draft that the user started most recently. */
 let begun = $state.raw<Draft | null>(null);
+let dialog = $state<'schemas' | 'encryption' | null>(null);
+const editRefusal = $derived(model.editObstacle && decoderText(model.editObstacle));
+const isBinary = $derived(content?.text === null && kind !== 'kubernetes');
 
+$effect(() => void decoding.load());
 $effect(() => {
-  if (detail !== null && model.isAwaited(detail)) untrack(edit);
+  if (detail !== null && !decoding.isPending && model.isAwaited(detail)) untrack(edit);
+});
+// An editor without changes must not keep a Secret visible after the user has opened another key.
+$effect(() => {
+  if (draft !== null && decoding.hidesBytes && !draft.isChanged) editor.discard(draft);
 });
 // A newly opened key starts on the Value tab.
 $effect(() => {
@@ -82,6 +97,7 @@ $effect(() => {
 });
 
 onMount(() => {
+  void decoding.decoder.refresh();
   void model.restoreDrafts().then((n) => {
     if (n > 0) app.toasts.done(w('restoredDrafts', { n }));
   });
@@ -94,6 +110,7 @@ onMount(() => {
 });
 $effect(() => model.persistDrafts());
 
+const editing = { id: 'keys.edit', label: () => viewMessages('edit'), icon: 'edit', run: edit };
 const history = {
   label: () => w('openHistory'),
   run: () => model.toggleHistory(),
@@ -106,7 +123,7 @@ $effect(() =>
     key === null
       ? []
       : [
-          { id: 'keys.edit', label: () => viewMessages('edit'), icon: 'edit', run: edit },
+          ...(isWritable ? [editing] : []),
           { id: 'keys.history', icon: 'history', ...history },
           ...(detail === null || refusal !== null ? [] : [deleting(detail)]),
           ...(draft === null ? [] : [discarding(draft)]),
@@ -137,9 +154,10 @@ function deleting(of: KeyDetail): PaletteAction {
 }
 
 export function edit(): void {
-  if (refusal !== null) return;
+  if (refusal !== null || !isWritable) return;
   const outcome = model.edit();
   if (outcome === 'full') app.toasts.failed(viewMessages('tooManyDrafts', { max: MAX_DRAFTS }));
+  else if (outcome === 'refused') app.toasts.failed(editRefusal ?? '');
   else if (outcome === 'open') draftPane?.focus();
   else if (outcome === 'begun') begun = model.draft;
 }
@@ -159,7 +177,8 @@ export async function save(): Promise<void> {
 
 async function afterSave(outcome: SaveOutcome): Promise<void> {
   if (outcome !== 'saved') return;
-  app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }));
+  const undo = undoAction(app, client, clusterId, editor.undoId, () => void browser.refresh());
+  app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }), undo);
   await tick();
   // The focused element may have been removed with the editor.
   if (isFocusLost()) onback();
@@ -181,13 +200,15 @@ function choose(next: ViewKind | 'auto'): void {
 <!-- Another tab may have changed the key while this tab was hidden. -->
 <svelte:document
   onvisibilitychange={() => {
-    if (!document.hidden && detail !== null) void opened.reload();
+    if (document.hidden) return;
+    void decoding.decoder.refresh();
+    if (detail !== null) void opened.reload();
   }}
 />
 
 {#snippet viewer()}
   {#if content !== null && detail !== null && draft === null && tab === 'value'}
-    {#if content.text !== null}
+    {#if content.text !== null && !isDecodedKind(kind) && !decoding.hidesBytes}
       <CopyButton text={content.text} label={viewMessages('copyValue')} />
     {/if}
     <Button
@@ -222,9 +243,7 @@ function choose(next: ViewKind | 'auto'): void {
 {/snippet}
 
 <section class="pane" aria-label={text === '' ? viewMessages('detailLabel') : text} data-testid="key-pane">
-  {#if key === null}
-    <EmptyState title={viewMessages('detailNone')} text={viewMessages('detailHint')} />
-  {:else}
+  {#if key !== null}
     <KeyHeader
       {text}
       {key}
@@ -237,8 +256,14 @@ function choose(next: ViewKind | 'auto'): void {
       }}
       {reach}
       {refusal}
+      {editRefusal}
+      {isWritable}
       {client}
       {clusterId}
+      onclose={() => {
+        browser.opened.close();
+        onback();
+      }}
       onedit={edit}
       ondelete={() => {
         if (detail !== null) ondelete(detail);
@@ -270,6 +295,9 @@ function choose(next: ViewKind | 'auto'): void {
             {clusterId}
             modRevision={detail?.modRevision ?? 0}
             view={kind}
+            isRaw={model.chosen !== null && !isDecodedKind(kind)}
+            {isWritable}
+            onundone={() => void browser.refresh()}
             {reach}
             {refusal}
             onrestored={() => void browser.refresh()}
@@ -322,7 +350,10 @@ function choose(next: ViewKind | 'auto'): void {
           {/key}
         {/if}
       {:else if detail !== null}
-        <ValuePane
+        <DecodedPane
+          {decoding}
+          {isBinary}
+          ondialog={(name) => (dialog = name)}
           value={detail.value}
           {kind}
           wrap={preferences.wrap}
@@ -353,6 +384,12 @@ function choose(next: ViewKind | 'auto'): void {
     </div>
   {/if}
 </section>
+<DecoderDialogs
+  bind:dialog
+  decoder={decoding.decoder}
+  key={isBinary ? key : null}
+  onsaved={() => isBinary && model.choose(null)}
+/>
 
 <style>
   .pane,

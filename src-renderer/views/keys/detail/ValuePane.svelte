@@ -29,22 +29,15 @@ const later = $derived(now === null ? render(value, kind) : null);
 
 function factText(fact: Fact): string {
   if (fact.kind === 'invalidJson') return w('factInvalidJson');
-  if (fact.kind === 'unpacked') {
-    const { from, bytes, as } = fact;
-    return w('factUnpacked', { from, size: formatBytes(bytes), kind: kindLabel(w, as) });
-  }
-  const { object, name, namespace, apiVersion } = fact;
-  return namespace === ''
-    ? w('factObject', { object, name, apiVersion })
-    : w('factNamespaced', { object, name, namespace, apiVersion });
+  const { from, bytes, as } = fact;
+  return w('factUnpacked', { from, size: formatBytes(bytes), kind: kindLabel(w, as) });
 }
 
 function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
   if (problem.reason === 'tooLarge') {
     return w('problemTooLarge', { max: formatBytes(problem.maxBytes) });
   }
-  if (problem.reason === 'broken') return w('problemBroken');
-  return problem.reason === 'notMessage' ? w('problemMessage') : w('problemKubernetes');
+  return problem.reason === 'broken' ? w('problemBroken') : w('problemMessage');
 }
 </script>
 
@@ -60,7 +53,7 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
   {:else}
     {#if shown.facts.length > 0}
       <p class="facts sm dim" data-testid="value-facts">
-        <span class="ell">{shown.facts.map(factText).join(' · ')}</span>
+        <span class="ell" class:t-warn={shown.facts.some((fact) => fact.kind === 'invalidJson')}>{shown.facts.map(factText).join(' · ')}</span>
         {#if shown.kind === 'text'}<CopyButton text={shown.text} label={viewMessages('copyValue')} />{/if}
       </p>
     {/if}

@@ -1,10 +1,16 @@
 import { fromBase64, isPlainText, utf8Decode } from '../../../lib/bytes.ts';
 import { checkJson } from '../../../lib/json-text.ts';
-import { isKubernetes } from './kubernetes.ts';
 import { type LegacyEncoding, legacyEncodingOf } from './legacy-text.ts';
 import { messagePackText } from './message-pack.ts';
 import { type Packing, packingOf } from './unpack.ts';
 import { looksLikeMessage } from './wire.ts';
+
+/** The formats that the main process decodes: a Kubernetes object, or a protobuf message with a schema. */
+type DecodedKind = 'kubernetes' | 'message';
+
+export function isDecodedKind(kind: ViewKind): kind is DecodedKind {
+  return kind === 'kubernetes' || kind === 'message';
+}
 
 /** The formats in which a value can be shown. */
 export type ViewKind =
@@ -12,7 +18,7 @@ export type ViewKind =
   | 'yaml'
   | 'xml'
   | 'text'
-  | 'kubernetes'
+  | DecodedKind
   | 'protobuf'
   | 'msgpack'
   | LegacyEncoding
@@ -51,7 +57,7 @@ function textKinds(text: string): ViewKind[] {
   const kinds: ViewKind[] = [];
   const isJson = text !== '' && checkJson(text).ok;
   // Only objects and arrays open as JSON. A bare 42 reads best as text.
-  if (isJson && /^\s*[[{]/.test(text)) kinds.push('json');
+  if (isJson ? /^\s*[[{]/.test(text) : isBrokenJson(text)) kinds.push('json');
   else if (looksLikeXml(text)) kinds.push('xml');
   else if (looksLikeYaml(text)) kinds.push('yaml');
   kinds.push('text');
@@ -64,8 +70,7 @@ function textKinds(text: string): ViewKind[] {
 
 function binaryKinds(value: Uint8Array, packing: Packing | null): ViewKind[] {
   const kinds: ViewKind[] = [];
-  if (isKubernetes(value)) kinds.push('kubernetes');
-  else if (packing !== null) kinds.push('unpacked');
+  if (packing !== null) kinds.push('unpacked');
   else if (messagePackText(value) !== null) kinds.push('msgpack');
   else if (looksLikeMessage(value)) kinds.push('protobuf');
   const encoding = packing === null ? legacyEncodingOf(value) : null;
@@ -81,6 +86,15 @@ function lineEndingOf(text: string): LineEnding {
 
 function looksLikeJson(text: string): boolean {
   return /^\s*(\{|\[\s*[[{"\d-])/.test(text);
+}
+
+/** Returns whether invalid text was clearly meant to be JSON, unlike a template or a log line. */
+function isBrokenJson(text: string): boolean {
+  return (
+    /^\s*(\[\s*)?\{\s*"[^"\n]*"\s*:/.test(text) &&
+    /[}\]]$/.test(text.trimEnd()) &&
+    !/^\{.*\}\r?\n\{/.test(text)
+  );
 }
 
 function looksLikeXml(text: string): boolean {

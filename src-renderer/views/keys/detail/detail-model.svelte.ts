@@ -2,6 +2,7 @@ import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { displayBytes, equalBytes, toHex } from '../../../lib/bytes.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { type Content, inspectContent, type ViewKind } from './content.ts';
+import { Decoding } from './decoding.svelte.ts';
 import type { Draft } from './draft.svelte.ts';
 import { BrowserDraftClaims } from './draft-claims.ts';
 import { DraftJournal } from './draft-journal.ts';
@@ -14,6 +15,7 @@ import { type TextStore, ViewerMemory } from './viewer-memory.ts';
 export class DetailModel {
   tab = $state<'value' | 'history'>('value');
   readonly preferences: Preferences;
+  readonly decoding: Decoding;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
   readonly #persister: DraftPersister;
@@ -29,6 +31,7 @@ export class DetailModel {
     drafts: DraftStore = new BrowserDraftStore(),
   ) {
     this.#browser = browser;
+    this.decoding = new Decoding(browser.editor.decoder, () => browser.opened.detail);
     this.preferences = new Preferences(storage);
     this.#memory = new ViewerMemory(storage, clusterId);
     const journal = new DraftJournal(storage, clusterId);
@@ -49,9 +52,17 @@ export class DetailModel {
     return this.key === null || past !== null ? null : editor.of(this.key);
   });
 
-  readonly content: Content | null = $derived(
+  readonly #stored: Content | null = $derived(
     this.detail === null ? null : inspectContent(this.detail.value),
   );
+  /** The formats of the value. A value that cannot be decoded falls back to those of its stored bytes. */
+  readonly content: Content | null = $derived.by(() => {
+    const [stored, { decoded }] = [this.#stored, this.decoding];
+    if (stored === null || decoded === null) return stored;
+    if (decoded.text === null && !decoded.isMasked && decoded.format !== 'encrypted') return stored;
+    const best = decoded.format === 'protobuf' ? 'message' : 'kubernetes';
+    return { ...stored, best, kinds: [best, ...stored.kinds] };
+  });
   /** The viewer that the user chose, if it can show the value. */
   readonly chosen: ViewKind | null = $derived.by(() => {
     void this.#choices;
@@ -59,6 +70,13 @@ export class DetailModel {
     return kind !== null && this.content?.kinds.includes(kind) ? kind : null;
   });
   readonly kind: ViewKind = $derived(this.chosen ?? this.content?.best ?? 'text');
+
+  /** Why the value cannot be edited as it is shown. An object that is stored as JSON is edited as that JSON. */
+  readonly editObstacle: 'revealToEdit' | 'useKubectl' | null = $derived.by(() => {
+    if (this.draft !== null) return null;
+    if (this.kind === 'kubernetes' && this.content?.text === null) return 'useKubectl';
+    return this.decoding.hidesBytes ? 'revealToEdit' : null;
+  });
 
   /** The latest known mod revision of the key, if it differs from the base revision of the draft. */
   readonly newerRevision: number | null = $derived.by(() => {
@@ -80,16 +98,20 @@ export class DetailModel {
   );
 
   /**
-   * Starts a draft. Returns `open` if the key already has one, `full` if there are too many drafts, and `awaited` if
-   * the value is still loading (see `isAwaited`).
+   * Starts a draft. Returns `open` if the key already has one, `full` if there are too many drafts, `refused` if
+   * there is an `editObstacle`, and `awaited` if the value is still loading or decoding (see `isAwaited`).
    */
-  edit(): 'begun' | 'open' | 'full' | 'awaited' {
+  edit(): 'begun' | 'open' | 'full' | 'refused' | 'awaited' {
     const { detail, draft } = this;
-    this.#awaited = detail === null ? this.key : null;
-    if (detail === null) return 'awaited';
+    const { decoded, isPending } = this.decoding;
+    this.#awaited = detail === null || isPending ? this.key : null;
+    if (detail === null || isPending) return 'awaited';
+    if (this.editObstacle !== null) return 'refused';
     this.tab = 'value';
     if (draft !== null) return 'open';
-    return this.#browser.editor.begin(detail, this.kind) === null ? 'full' : 'begun';
+    const isMessage = this.kind === 'message' && decoded?.text != null;
+    const message = isMessage ? { type: decoded.title, json: decoded.text ?? '' } : undefined;
+    return this.#browser.editor.begin(detail, this.kind, message) === null ? 'full' : 'begun';
   }
 
   /** Returns whether the user asked to edit this key while it was loading, and clears that request. */
@@ -105,7 +127,9 @@ export class DetailModel {
     if (draft === null || !draft.isChanged || !draft.bytes.ok) return 'refused';
     if (draft.save.kind === 'conflict') return 'refused';
     if (draft.stage === 'edit' && this.preferences.reviewFirst && draft.baseText !== null) {
-      draft.stage = 'review';
+      const fits =
+        draft.message === null || (await this.#browser.editor.encode(draft, draft.message));
+      if (fits) draft.stage = 'review';
       return 'refused';
     }
     return this.#browser.editor.save(draft);
@@ -114,7 +138,7 @@ export class DetailModel {
   /** Compares the draft with the current value, without attempting to save. */
   compare(): void {
     const { draft, detail } = this;
-    if (draft !== null && detail !== null) draft.save = { kind: 'conflict', theirs: detail };
+    if (draft !== null && detail !== null) void this.#browser.editor.showConflict(draft, detail);
   }
 
   toggleHistory(): void {

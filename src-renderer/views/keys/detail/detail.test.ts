@@ -237,6 +237,7 @@ describe('the history of a key', () => {
   }
   function historyOf(store: Store): KeyHistory {
     const fake = new FakeClient();
+    fake.answer('values.settings', () => ({ assignments: [], decryptionKeys: [] }));
     fake.answer('keys.history', store.history);
     fake.answer('keys.deletions', store.deletions);
     fake.answer('keys.get', store.get);

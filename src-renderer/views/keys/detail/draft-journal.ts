@@ -53,18 +53,24 @@ export class DraftJournal {
 }
 
 function jsonOf(record: DraftRecord): Record<string, unknown> {
-  return { ...record, key: toBase64(record.key), baseValue: toBase64(record.baseValue) };
+  const message = record.message && { ...record.message, stored: toBase64(record.message.stored) };
+  return { ...record, key: toBase64(record.key), baseValue: toBase64(record.baseValue), message };
 }
 
 function recordOf(value: unknown): DraftRecord | undefined {
-  const { key, baseValue, baseModRevision, mode, text, oneLine } = Object(value);
+  const { key, baseValue, baseModRevision, mode, text, oneLine, message } = Object(value);
   if (typeof key !== 'string' || typeof baseValue !== 'string' || typeof text !== 'string') {
     return undefined;
   }
   const [keyBytes, baseBytes] = [fromBase64(key), fromBase64(baseValue)];
   if (keyBytes === null || baseBytes === null || !isMode(mode)) return undefined;
   if (!Number.isSafeInteger(baseModRevision) || typeof oneLine !== 'boolean') return undefined;
-  return { key: keyBytes, baseValue: baseBytes, baseModRevision, mode, text, oneLine };
+  const record = { key: keyBytes, baseValue: baseBytes, baseModRevision, mode, text, oneLine };
+  if (message == null) return record;
+  const stored = fromBase64(String(message.stored));
+  return stored === null
+    ? undefined
+    : { ...record, message: { type: String(message.type), stored } };
 }
 
 function isMode(value: unknown): value is DraftMode {

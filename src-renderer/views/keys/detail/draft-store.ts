@@ -170,7 +170,9 @@ export class BrowserDraftStore implements DraftStore {
 
 /** Copies the bytes, because storing a view into a response would store the response's entire buffer. */
 function compact(record: DraftRecord): DraftRecord {
-  return { ...record, key: record.key.slice(), baseValue: record.baseValue.slice() };
+  const message = record.message && { ...record.message, stored: record.message.stored.slice() };
+  const bytes = { key: record.key.slice(), baseValue: record.baseValue.slice() };
+  return { ...record, ...bytes, ...(message && { message }) };
 }
 
 function done<T>(request: IDBRequest<T>): Promise<T> {

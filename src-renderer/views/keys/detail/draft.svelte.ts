@@ -19,11 +19,23 @@ export type DraftProblem =
 export type SaveState =
   | { kind: 'idle' }
   | { kind: 'saving' }
-  /** Another client wrote first. `theirs` is the current value, or null if the key was deleted. */
-  | { kind: 'conflict'; theirs: KeyDetail | null }
+  /**
+   * Another client wrote first. `theirs` is the current value, or null if the key was deleted.
+   * For a message it holds the JSON, and `stored` the bytes.
+   */
+  | { kind: 'conflict'; theirs: KeyDetail | null; stored?: Uint8Array | undefined }
+  /** The JSON does not fit the message type, so nothing was sent. */
+  | { kind: 'invalid'; error: unknown }
   | { kind: 'failed'; error: unknown };
 
 export type DraftBytes = { ok: true; bytes: Uint8Array } | { ok: false; problem: DraftProblem };
+
+/** The protobuf message behind a draft. The draft's own values, such as `baseValue`, are the message's JSON. */
+export interface DraftMessage {
+  type: string;
+  /** The stored bytes of the base value. A save copies their unknown fields. */
+  stored: Uint8Array;
+}
 
 /** The stored form of a draft. */
 export interface DraftRecord {
@@ -33,6 +45,7 @@ export interface DraftRecord {
   mode: DraftMode;
   text: string;
   oneLine: boolean;
+  message?: DraftMessage;
 }
 
 /** Shorter single-line JSON is edited without indenting it. */
@@ -53,6 +66,8 @@ export class Draft {
   /** The mod revision that a save expects. 0 means that the key does not exist and the save creates it. */
   baseModRevision = $state(0);
   save = $state.raw<SaveState>({ kind: 'idle' });
+  /** Null unless a protobuf message is edited as JSON. */
+  message = $state.raw<DraftMessage | null>(null);
   mode = $state<DraftMode>('text');
   text = $state('');
   /** Whether JSON is indented for editing and minified again on save. */
@@ -80,12 +95,23 @@ export class Draft {
     this.text = this.oneLine ? formatJson(stored) : stored;
   }
 
+  /** Starts a draft of a protobuf message, given as JSON. */
+  static ofMessage(detail: KeyDetail, type: string, json: string): Draft {
+    const draft = new Draft({ ...detail, value: utf8Encode(json) }, 'json');
+    draft.message = { type, stored: detail.value };
+    draft.oneLine = false;
+    draft.canBeOneLine = false;
+    draft.text = json;
+    return draft;
+  }
+
   static restore(record: DraftRecord): Draft {
     const draft = new Draft({
       key: record.key,
       value: record.baseValue,
       modRevision: record.baseModRevision,
     });
+    draft.message = record.message ?? null;
     draft.mode = record.mode;
     draft.oneLine = record.oneLine;
     draft.canBeOneLine ||= record.oneLine;
@@ -126,13 +152,14 @@ export class Draft {
   }
 
   record(): DraftRecord {
-    const { key, baseValue, baseModRevision, mode, text, oneLine } = this;
-    return { key, baseValue, baseModRevision, mode, text, oneLine };
+    const { key, baseValue, baseModRevision, mode, text, oneLine, message } = this;
+    return { key, baseValue, baseModRevision, mode, text, oneLine, ...(message && { message }) };
   }
 
   type(text: string): void {
     this.text = text;
     this.note = null;
+    if (this.save.kind === 'invalid') this.save = { kind: 'idle' };
   }
 
   /** Formats the text, unless formatting would change its meaning. */
@@ -189,7 +216,7 @@ function editMode(
 ): DraftMode {
   if (view === 'hex' || view === 'base64') return view;
   if (text === null || lineEnding === 'mixed') return 'hex';
-  const wanted = view === 'decoded' ? best : view;
+  const wanted = view === 'decoded' || view === 'kubernetes' ? best : view;
   return wanted === 'json' || wanted === 'yaml' || wanted === 'xml' ? wanted : 'text';
 }
 

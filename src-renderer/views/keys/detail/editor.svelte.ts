@@ -1,17 +1,27 @@
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { asCallError, type ContractClient } from '../../../api/client.ts';
-import { equalBytes } from '../../../lib/bytes.ts';
+import { type DecoderClient, decoderOf } from '../../../components/values/decoder-client.svelte.ts';
+import { equalBytes, utf8Encode } from '../../../lib/bytes.ts';
 import type { ViewKind } from './content.ts';
-import { Draft, type DraftRecord } from './draft.svelte.ts';
+import { Draft, type DraftMessage, type DraftRecord } from './draft.svelte.ts';
 
 /** The maximum number of open drafts. Each draft holds its value twice. */
 export const MAX_DRAFTS = 50;
 
 export type SaveOutcome = 'saved' | 'conflict' | 'failed' | 'refused';
 
+/** The bytes of a draft's text and the bytes to store. They differ only for a protobuf message. */
+interface Encoded {
+  typed: Uint8Array;
+  value: Uint8Array;
+}
+
 /** The drafts of one cluster. A draft lasts until it is saved or discarded, even while another key is open. */
 export class Editor {
   drafts = $state.raw<readonly Draft[]>([]);
+  /** The operation that undoes the last save, if it was recorded. */
+  undoId: string | undefined;
+  readonly decoder: DecoderClient;
   readonly #client: ContractClient;
   readonly #clusterId: string;
   readonly #onSaved: (key: Uint8Array, revision: number) => void;
@@ -21,6 +31,7 @@ export class Editor {
     clusterId: string,
     onSaved: (key: Uint8Array, revision: number) => void,
   ) {
+    this.decoder = decoderOf(client, clusterId);
     this.#client = client;
     this.#clusterId = clusterId;
     this.#onSaved = onSaved;
@@ -39,15 +50,21 @@ export class Editor {
 
   /**
    * Returns the key's draft, creating it if necessary, or null if there are too many drafts. A new draft uses the
-   * notation of `view` if that is editable.
+   * notation of `view` if that is editable, or the JSON of `message`.
    */
-  begin(detail: KeyDetail, view?: ViewKind): Draft | null {
+  begin(
+    detail: KeyDetail,
+    view?: ViewKind,
+    message?: { type: string; json: string },
+  ): Draft | null {
     const open = this.of(detail.key);
     if (open !== null) return open;
     // Drop drafts that have no changes.
     const kept = this.drafts.filter((draft) => draft.isChanged);
     if (kept.length >= MAX_DRAFTS) return null;
-    const draft = new Draft(detail, view);
+    const draft = message
+      ? Draft.ofMessage(detail, message.type, message.json)
+      : new Draft(detail, view);
     this.drafts = [...kept, draft];
     return draft;
   }
@@ -63,7 +80,8 @@ export class Editor {
   /** Resolves a conflict by overwriting the version that was shown. A newer version causes another conflict. */
   overwrite(draft: Draft): Promise<SaveOutcome> {
     if (draft.save.kind !== 'conflict') return Promise.resolve('refused');
-    const { theirs } = draft.save;
+    const { theirs, stored = new Uint8Array() } = draft.save;
+    draft.message &&= { ...draft.message, stored };
     draft.baseValue = theirs?.value ?? new Uint8Array();
     draft.baseModRevision = theirs?.modRevision ?? 0;
     return this.#put(draft, draft.baseModRevision);
@@ -81,31 +99,64 @@ export class Editor {
     draft.save = { kind: 'idle' };
   }
 
-  async #put(draft: Draft, expected: number): Promise<SaveOutcome> {
-    const value = draft.bytes;
-    if (!value.ok || draft.save.kind === 'saving') return 'refused';
-    draft.save = { kind: 'saving' };
+  /** Shows the conflict between a draft and the current value, which is null if the key was deleted. */
+  async showConflict(draft: Draft, theirs: KeyDetail | null): Promise<void> {
+    if (theirs === null || draft.message === null) {
+      draft.save = { kind: 'conflict', theirs };
+      return;
+    }
+    const decoded = await this.decoder.decode(theirs).catch(() => null);
+    const json = decoded?.format === 'protobuf' ? decoded.text : null;
+    const shown = json === null ? theirs : { ...theirs, value: utf8Encode(json) };
+    draft.save = { kind: 'conflict', theirs: shown, stored: theirs.value };
+  }
+
+  /** Encodes the JSON of a message. Returns null if it does not fit the type, and the draft then shows the reason. */
+  async encode(draft: Draft, { type, stored }: DraftMessage): Promise<Encoded | null> {
+    const { text } = draft;
     try {
-      const { revision } = await this.#client.call('keys.put', {
+      return { typed: utf8Encode(text), value: await this.decoder.encode(type, text, stored) };
+    } catch (error) {
+      draft.save = { kind: 'invalid', error };
+      draft.stage = 'edit';
+      return null;
+    }
+  }
+
+  async #put(draft: Draft, expected: number): Promise<SaveOutcome> {
+    const { bytes, message } = draft;
+    if (!bytes.ok || draft.save.kind === 'saving') return 'refused';
+    draft.save = { kind: 'saving' };
+    const encoded =
+      message === null
+        ? { typed: bytes.bytes, value: bytes.bytes }
+        : await this.encode(draft, message);
+    if (encoded === null) return 'refused';
+    this.undoId = undefined;
+    try {
+      const { revision, undoId } = await this.#client.call('keys.put', {
         clusterId: this.#clusterId,
         key: draft.key,
-        value: value.bytes,
+        value: encoded.value,
         expectModRevision: expected,
-        expectValue: draft.baseValue,
+        expectValue: message?.stored ?? draft.baseValue,
+        undoable: true,
       });
-      return this.#saved(draft, value.bytes, revision);
+      this.undoId = undoId;
+      return this.#saved(draft, encoded, revision);
     } catch (error) {
-      if (asCallError(error).code === 'Conflict') return this.#conflict(draft, value.bytes);
+      if (asCallError(error).code === 'Conflict') return this.#conflict(draft, encoded);
       draft.save = { kind: 'failed', error };
       return 'failed';
     }
   }
 
-  #saved(draft: Draft, value: Uint8Array, revision: number): SaveOutcome {
+  #saved(draft: Draft, { typed, value }: Encoded, revision: number): SaveOutcome {
     const now = draft.bytes;
-    if (now.ok && !equalBytes(now.bytes, value)) {
+    if (now.ok && !equalBytes(now.bytes, typed)) {
       // The user kept typing during the save, so rebase the draft on the saved value.
-      draft.baseValue = value;
+      draft.baseValue = typed;
+      draft.message &&= { ...draft.message, stored: value };
       draft.baseModRevision = revision;
       draft.save = { kind: 'idle' };
       draft.stage = 'edit';
@@ -116,15 +167,15 @@ export class Editor {
     return 'saved';
   }
 
-  async #conflict(draft: Draft, value: Uint8Array): Promise<SaveOutcome> {
+  async #conflict(draft: Draft, encoded: Encoded): Promise<SaveOutcome> {
     try {
       const input = { clusterId: this.#clusterId, key: draft.key };
       const theirs = await this.#client.call('keys.get', input);
-      if (theirs !== null && equalBytes(theirs.value, value)) {
+      if (theirs !== null && equalBytes(theirs.value, encoded.value)) {
         // An earlier save succeeded although its response was lost, or another client wrote the same value.
-        return this.#saved(draft, value, theirs.modRevision);
+        return this.#saved(draft, encoded, theirs.modRevision);
       }
-      draft.save = { kind: 'conflict', theirs };
+      await this.showConflict(draft, theirs);
       return 'conflict';
     } catch (error) {
       draft.save = { kind: 'failed', error };

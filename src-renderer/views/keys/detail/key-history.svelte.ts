@@ -1,12 +1,11 @@
 import type { KeyVersion } from '../../../../src-main/contract/keys/rows.ts';
 import type { ContractClient } from '../../../api/client.ts';
 import {
-  countChanged,
-  type DiffGap,
-  type DiffRow,
-  diffLines,
-  diffRows,
-} from '../../../lib/line-diff.ts';
+  type DecodedDiff,
+  type DiffSide,
+  decodedDiff,
+} from '../../../components/values/decoded-text.ts';
+import { decoderOf } from '../../../components/values/decoder-client.svelte.ts';
 import type { ViewKind } from './content.ts';
 import { linesOf } from './render.ts';
 
@@ -34,15 +33,13 @@ export type HistoryEnd =
 export type Comparison =
   | { kind: 'none' }
   | { kind: 'loading' }
-  | {
+  | (DecodedDiff & {
       kind: 'ready';
-      rows: readonly (DiffRow | DiffGap)[];
-      added: number;
-      removed: number;
+      isRevealed: boolean;
       /** The revision compared against, or null if there is no earlier version. */
       from: number | null;
       to: number;
-    }
+    })
   | { kind: 'failed'; error: unknown };
 
 /** The versions of one key back to the last compaction, and the diff between two of them. */
@@ -74,6 +71,10 @@ export class KeyHistory {
   #reachedCreation = false;
   #comparing: AbortController | null = null;
   #view: ViewKind = 'text';
+  /** Whether the user chose a viewer for the stored bytes instead of the decoded value. */
+  #isRaw = false;
+  /** The operation that undoes the last restore, if it was recorded. */
+  undoId: string | undefined;
 
   constructor(client: ContractClient, clusterId: string, key: Uint8Array) {
     this.#client = client;
@@ -198,10 +199,15 @@ export class KeyHistory {
     void this.#compare();
   }
 
-  setView(view: ViewKind): void {
-    if (view === this.#view) return;
+  setView(view: ViewKind, isRaw = false): void {
     this.#view = view;
+    this.#isRaw = isRaw;
     void this.#compare();
+  }
+
+  /** Reveals or masks the secret data of the current comparison. The next comparison is masked again. */
+  reveal(isRevealed: boolean): void {
+    void this.#compare(isRevealed);
   }
 
   /**
@@ -224,7 +230,9 @@ export class KeyHistory {
         value,
         expectModRevision,
         expectValue: now ?? undefined,
+        undoable: true,
       });
+      this.undoId = put.undoId;
       return put.revision;
     } finally {
       this.restoring = false;
@@ -246,7 +254,7 @@ export class KeyHistory {
     return this.end === 'more' ? undefined : null;
   }
 
-  async #compare(): Promise<void> {
+  async #compare(isRevealed = false): Promise<void> {
     this.#comparing?.abort();
     const abort = new AbortController();
     this.#comparing = abort;
@@ -262,15 +270,16 @@ export class KeyHistory {
     if (this.comparison.kind !== 'ready') this.comparison = { kind: 'loading' };
     try {
       const [from, to] = await Promise.all([
-        other === null ? [] : this.#lines(other, abort.signal),
-        this.#lines(newer, abort.signal),
+        this.#side(other, abort.signal),
+        this.#side(newer, abort.signal),
       ]);
+      const plain = (value: Uint8Array) => linesOf(value, this.#view);
+      const diff = await decodedDiff(from, to, { plain, isRaw: this.#isRaw, reveal: isRevealed });
       if (abort.signal.aborted) return;
-      const hunks = diffLines(from, to);
       this.comparison = {
         kind: 'ready',
-        rows: diffRows(from, to, hunks),
-        ...countChanged(hunks),
+        ...diff,
+        isRevealed,
         from: other?.revision ?? null,
         to: newer.revision,
       };
@@ -279,10 +288,9 @@ export class KeyHistory {
     }
   }
 
-  async #lines(entry: HistoryEntry, signal: AbortSignal): Promise<string[]> {
-    if (entry.kind === 'delete') return [];
-    const value = await this.#valueAt(entry.revision, signal);
-    return value === null ? [] : linesOf(value, this.#view);
+  async #side(entry: HistoryEntry | null, signal: AbortSignal): Promise<DiffSide | null> {
+    const value = entry?.kind === 'put' ? await this.#valueAt(entry.revision, signal) : null;
+    return value && { key: this.key, value, decoder: decoderOf(this.#client, this.#clusterId) };
   }
 
   async #valueAt(revision: number, signal: AbortSignal): Promise<Uint8Array | null> {

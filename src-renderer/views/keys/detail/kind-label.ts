@@ -8,6 +8,7 @@ const KEYS = {
   xml: 'kindXml',
   text: 'kindText',
   kubernetes: 'kindKubernetes',
+  message: 'kindMessage',
   protobuf: 'kindProtobuf',
   msgpack: 'kindMsgpack',
   gbk: 'kindGbk',

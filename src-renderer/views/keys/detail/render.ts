@@ -3,7 +3,6 @@ import { fromBase64, toBase64, utf8Decode } from '../../../lib/bytes.ts';
 import { toHexText } from '../../../lib/hex.ts';
 import { checkJson, formatJson } from '../../../lib/json-text.ts';
 import { inspectContent, type ViewKind } from './content.ts';
-import { decodeKubernetes } from './kubernetes.ts';
 import { format, type Language } from './languages.ts';
 import { decodeLegacy } from './legacy-text.ts';
 import { messagePackText } from './message-pack.ts';
@@ -14,13 +13,12 @@ export type Shown =
   | { kind: 'text'; text: string; language: Language; facts: Fact[] }
   | { kind: 'bytes'; bytes: Uint8Array; facts: Fact[] }
   | { kind: 'problem'; reason: 'tooLarge'; maxBytes: number }
-  | { kind: 'problem'; reason: 'broken' | 'notMessage' | 'notKubernetes' };
+  | { kind: 'problem'; reason: 'broken' | 'notMessage' };
 
 /** Extra information shown above a value. */
 export type Fact =
   | { kind: 'invalidJson' }
-  | { kind: 'unpacked'; from: 'gzip' | 'zlib' | 'base64'; bytes: number; as: ViewKind }
-  | { kind: 'object'; apiVersion: string; object: string; name: string; namespace: string };
+  | { kind: 'unpacked'; from: 'gzip' | 'zlib' | 'base64'; bytes: number; as: ViewKind };
 
 /** The maximum number of nested compression and base64 layers to decode. */
 const MAX_LAYERS = 3;
@@ -50,8 +48,6 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     case 'gbk':
     case 'latin1':
       return asText(decodeLegacy(value, kind), 'text');
-    case 'kubernetes':
-      return renderKubernetes(value);
     default:
       return null;
   }
@@ -94,14 +90,6 @@ async function layered(
 
 function renderJson(text: string): Shown {
   return asText(formatJson(text), 'json', checkJson(text).ok ? [] : [{ kind: 'invalidJson' }]);
-}
-
-function renderKubernetes(value: Uint8Array): Shown {
-  const object = decodeKubernetes(value);
-  if (object === null) return { kind: 'problem', reason: 'notKubernetes' };
-  const { apiVersion, kind, name, namespace, text } = object;
-  const fact: Fact = { kind: 'object', apiVersion, object: kind, name, namespace };
-  return { kind: 'text', text, language: 'yaml', facts: [fact] };
 }
 
 /** Returns the lines to diff: the viewer's text if it has any, otherwise a hex dump. */

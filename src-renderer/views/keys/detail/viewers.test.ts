@@ -2,7 +2,6 @@ import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';
 import { fromHex, utf8Encode } from '../../../lib/bytes.ts';
 import { inspectContent, looksLikeYaml } from './content.ts';
-import { decodeKubernetes } from './kubernetes.ts';
 import { renderNow } from './render.ts';
 import { packingOf, unpack } from './unpack.ts';
 import { folderOf, MAX_REMEMBERED, type TextStore, ViewerMemory } from './viewer-memory.ts';
@@ -139,75 +138,6 @@ describe('protobuf without a schema', () => {
   });
 });
 
-describe('Kubernetes objects', () => {
-  const meta = message(
-    [1, 'web'],
-    [3, 'default'],
-    [5, '0d1f-uid'],
-    [7, 2],
-    [8, message([1, 1_700_000_000])],
-    [11, message([1, 'app'], [2, 'web'])],
-    [11, message([1, 'tier'], [2, 'true'])],
-    [13, message([1, 'ReplicaSet'], [3, 'web-1'], [5, 'apps/v1'], [6, 1])],
-    [14, 'keep'],
-    [17, message([1, 'kubectl'])],
-  );
-  const object = message([1, meta], [2, message([1, 3], [9, 'Always'])]);
-  const envelope = message(
-    [1, message([1, 'apps/v1'], [2, 'Deployment'])],
-    [2, object],
-    [3, ''],
-    [4, ''],
-  );
-  const value = Uint8Array.from([...utf8Encode('k8s\0'), ...envelope]);
-
-  it('are known by their magic and decoded without a schema', () => {
-    expect(best(value)).toBe('kubernetes');
-    expect(decodeKubernetes(value)).toMatchObject({
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      name: 'web',
-      namespace: 'default',
-    });
-    expect(decodeKubernetes(value)?.text).toBe(
-      [
-        'apiVersion: apps/v1',
-        'kind: Deployment',
-        'metadata:',
-        '  name: web',
-        '  namespace: default',
-        '  uid: "0d1f-uid"',
-        '  generation: 2',
-        '  creationTimestamp: "2023-11-14T22:13:20Z"',
-        '  labels:',
-        '    app: web',
-        '    tier: "true"',
-        '  ownerReferences:',
-        '    - kind: ReplicaSet',
-        '      name: web-1',
-        '      apiVersion: apps/v1',
-        '      controller: true',
-        '  finalizers:',
-        '    - keep',
-        '  managedFields: []  # 1',
-        'fields:',
-        '  2:',
-        '    1: 3',
-        '    9: Always',
-      ].join('\n'),
-    );
-  });
-
-  it('that are broken are told from those that are not', () => {
-    expect(decodeKubernetes(utf8Encode('k8s\0garbage'))).toBeNull();
-    expect(decodeKubernetes(value.subarray(0, 30))).toBeNull();
-    const odd = message([1, message([1, 'v1'], [2, 'Odd'])], [2, message([2, 5])]);
-    const decoded = decodeKubernetes(Uint8Array.from([...utf8Encode('k8s\0'), ...odd]));
-    expect(decoded).toMatchObject({ kind: 'Odd', name: '' });
-    expect(decoded?.text).toContain('fields:\n  2: 5');
-  });
-});
-
 describe('unpacking', () => {
   it('gives back what was packed', async () => {
     const bytes = utf8Encode('{"a":1}'.repeat(100));
@@ -272,15 +202,19 @@ describe('the remembered viewer', () => {
 describe('invalid JSON', () => {
   const value = utf8Encode('{"a": 1,}');
 
-  it('opens as text and can still be viewed as JSON, marked as invalid', () => {
+  it('opens as JSON, marked as invalid', () => {
     expect(inspectContent(value)).toMatchObject({
-      best: 'text',
-      kinds: ['text', 'json', 'hex', 'base64'],
+      best: 'json',
+      kinds: ['json', 'text', 'hex', 'base64'],
     });
     expect(renderNow(value, 'json')).toMatchObject({
       text: '{"a": 1,}',
       facts: [{ kind: 'invalidJson' }],
     });
+  });
+
+  it('is not confused with a template or with JSON Lines', () => {
+    expect(['{{ .name }}', '{"a":1}\n{"a":2}'].map(best)).toEqual(['text', 'text']);
   });
 
   it('is not confused with an INI section', () => {

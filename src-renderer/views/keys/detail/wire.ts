@@ -129,7 +129,7 @@ function printFields(fields: readonly WireField[], depth: number, lines: string[
 }
 
 /** Prints a scalar as an unsigned number, followed by its signed or floating-point interpretation. */
-export function printScalar(field: WireField): string {
+function printScalar(field: WireField): string {
   if (field.kind === 'varint') {
     const signed = BigInt.asIntN(64, field.value);
     return signed < 0n ? `${field.value}  # ${signed}` : String(field.value);
@@ -147,7 +147,7 @@ function hexBigEndian(bytes: Uint8Array): string {
 }
 
 /** Prints up to 64 bytes in hex, followed by the total length. */
-export function printBytes(bytes: Uint8Array): string {
+function printBytes(bytes: Uint8Array): string {
   const shown = toHex(bytes.subarray(0, MAX_SHOWN_BYTES));
   const rest = bytes.length > MAX_SHOWN_BYTES ? '…' : '';
   return `0x${shown}${rest}  # ${bytes.length} B`;

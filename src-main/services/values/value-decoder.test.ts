@@ -1,0 +1,149 @@
+import { describe, expect, it } from 'vitest';
+import { plainPreview } from '../../contract/values/preview.ts';
+import { isSensitive, mayBeKubernetes } from '../../contract/values/sensitive.ts';
+import { envelope, field } from '../kubernetes-codec/testing/protobuf.ts';
+import { storedObject, storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import { ENCRYPTION_CONFIGURATION, encrypt, secret } from './testing/secrets.ts';
+import { ValueDecoder } from './value-decoder.ts';
+
+const item = (key: string, value: string | Uint8Array) => ({
+  key: Buffer.from(key),
+  value: Buffer.from(value),
+});
+const PASSWORD = 'hunter2hunter2';
+const BASE64 = Buffer.from(PASSWORD).toString('base64');
+const LEAK = new RegExp(`${PASSWORD}|${BASE64}`);
+const asJson = (kind: string, name: string, more = {}) =>
+  JSON.stringify({ apiVersion: 'v1', kind, metadata: { name }, data: { a: BASE64 }, ...more });
+
+const SECRETS = {
+  protobuf: item('/anywhere', secret({ password: PASSWORD })),
+  truncated: item('/anywhere', secret({ password: PASSWORD, z: 'z' }).subarray(0, -12)),
+  json: item('/anywhere', asJson('Secret', 'db')),
+  'JSON without metadata': item('/anywhere', ` {"kind": "Secret", "data": {"a": "${BASE64}"}}`),
+  'a list': item(
+    '/anywhere',
+    asJson('List', '', { data: 0, items: [JSON.parse(asJson('Secret', 'db'))] }),
+  ),
+  'a Helm 3 release': item(
+    '/registry/configmaps/shop/sh.helm.release.v1.web.v1',
+    asJson('ConfigMap', 'sh.helm.release.v1.web.v1'),
+  ),
+  'a Helm 2 release': item(
+    '/registry/configmaps/kube-system/web.v1',
+    envelope(
+      'v1',
+      'ConfigMap',
+      field(1, field(1, 'web.v1'), field(11, field(1, 'OWNER'), field(2, 'TILLER'))),
+      field(2, field(1, 'release'), field(2, PASSWORD)),
+    ),
+  ),
+};
+
+describe('Kubernetes objects', () => {
+  const decoder = new ValueDecoder(null);
+
+  it('are YAML with the mod revision, and have managedFields only on request', async () => {
+    const { key, value } = storedObject('/registry/deployments/shop/web');
+    const items = [{ ...item(key, value), modRevision: 42 }, item('/plain', '{"kind": 1}')];
+    const [object, plain] = await decoder.decode(items);
+    expect(plain).toBeNull();
+    expect(object).toMatchObject({ title: 'Deployment shop/web', hasManagedFields: true });
+    expect(object?.text).toContain('resourceVersion: "42"');
+    expect(object?.text).not.toContain('managedFields');
+    expect((await decoder.decode(items, { managedFields: true }))[0]?.text).toContain(
+      'managedFields',
+    );
+    expect((await decoder.previews(items))[0]?.text).toMatch(/^spec: \{.*replicas: \d/);
+  });
+
+  it('of an unknown kind are marked as incomplete', async () => {
+    const value = envelope('x/v1', 'Odd', field(1, field(1, 'one')), field(2, 5));
+    const [decoded] = await decoder.decode([item('/k', value)]);
+    expect(decoded).toMatchObject({
+      isComplete: false,
+      text: expect.stringContaining('unknown field 2'),
+    });
+    expect(decoded?.problems[0]?.message).toContain('Odd');
+  });
+
+  it('are recognised without the decoder, and only Secrets count as sensitive', () => {
+    for (const { key, value } of storedObjects()) {
+      const found = [key, mayBeKubernetes(value), isSensitive(Buffer.from(key), value)];
+      expect(found).toEqual([key, true, key.startsWith('/registry/secrets/')]);
+    }
+    const gateway = item('/g', asJson('Gateway', 'g', { spec: { ref: { kind: 'Secret' } } }));
+    expect(isSensitive(gateway.key, gateway.value)).toBe(false);
+  });
+
+  it.each(Object.entries(SECRETS))('never expose a secret until revealed: %s', async (_, one) => {
+    const searched = (await decoder.searchable([one])).map((bytes) =>
+      Buffer.from(bytes).toString(),
+    );
+    const [decoded] = await decoder.decode([one]);
+    const shown = [
+      decoded,
+      searched,
+      await decoder.previews([one]),
+      plainPreview(one.key, one.value),
+    ];
+    expect(JSON.stringify(shown)).not.toMatch(LEAK);
+    expect([decoded?.isMasked, isSensitive(one.key, one.value)]).toEqual([true, true]);
+    const [revealed] = await decoder.decode([one], { reveal: true });
+    expect(revealed?.isMasked).toBe(false);
+    expect(revealed?.text ?? one.value.toString()).toMatch(LEAK);
+  });
+
+  it('are decrypted only while the keys are loaded, and stay masked', async () => {
+    const items = [item('/registry/secrets/shop/db', encrypt(secret({ password: PASSWORD })))];
+    const locked = { format: 'encrypted', text: null, title: 'aescbc:key1' };
+    expect(await decoder.decode(items)).toMatchObject([locked]);
+    decoder.loadDecryptionKeys(ENCRYPTION_CONFIGURATION.replace('name: key1', 'name: key2'));
+    expect((await decoder.decode(items))[0]?.problems[0]?.message).toContain('key1');
+    decoder.loadDecryptionKeys(ENCRYPTION_CONFIGURATION);
+    const decrypted = await decoder.decode(items);
+    expect(decrypted).toMatchObject([{ title: 'Secret shop/db', encryption: { keyName: 'key1' } }]);
+    expect(JSON.stringify([decrypted, await decoder.previews(items)])).not.toMatch(LEAK);
+    expect((await decoder.decode(items, { reveal: true }))[0]?.text).toContain(BASE64);
+    decoder.forgetDecryptionKeys();
+    expect(await decoder.decode(items)).toMatchObject([locked]);
+  });
+});
+
+describe('assignments', () => {
+  const content = Buffer.from(
+    'syntax = "proto3"; message A { int32 a = 1; } message B { int32 b = 1; }',
+  );
+  const files = [{ name: 'ab.proto', content }];
+  const assign = (prefix: string, type: string) => ({ prefix: Buffer.from(prefix), type });
+
+  it('apply by the longest prefix, and a value that does not fit falls back', async () => {
+    const decoder = new ValueDecoder(null);
+    await decoder.setSchemas(files, [assign('/x/y/', 'B'), assign('/x/', 'A')]);
+    const items = ['/x/1', '/x/y/1', '/z'].map((key) => item(key, field(1, 7)));
+    const texts = (await decoder.decode(items)).map((one) => one && JSON.parse(one.text ?? ''));
+    expect(texts).toEqual([{ a: 7 }, { b: 7 }, null]);
+    const text = item('/x/text', 'plain text');
+    expect(await decoder.decode([text])).toMatchObject([{ text: null, problems: [{}] }]);
+    expect(await decoder.previews([text])).toMatchObject([{ kind: 'text', text: 'plain text' }]);
+    expect((await decoder.searchable([text]))[0]).toBe(text.value);
+  });
+
+  it('stay as they were if the new ones are invalid', async () => {
+    const decoder = new ValueDecoder(null);
+    await decoder.setSchemas(files, [assign('/', 'A')]);
+    await expect(decoder.setSchemas(files, [assign('/', 'C')])).rejects.toThrow(
+      'no message type C',
+    );
+    const twice = [assign('/', 'A'), assign('/', 'B')];
+    await expect(decoder.setSchemas(files, twice)).rejects.toThrow('more than one');
+    expect((await decoder.settings()).assignments).toEqual([assign('/', 'A')]);
+  });
+});
+
+it('previews text on one line, without splitting a character', () => {
+  const textOf = (value: string) => plainPreview(Buffer.from('k'), Buffer.from(value)).text;
+  expect(textOf('{\r\n  "a": 1,\n\n  "b": 2\n}')).toBe('{ "a": 1, "b": 2 }');
+  expect(textOf('键'.repeat(100))).toBe('键'.repeat(53));
+  expect(plainPreview(Buffer.from('k'), Uint8Array.of(1, 2)).kind).toBe('binary');
+});

@@ -1,0 +1,146 @@
+<script lang="ts">
+import { errorText } from '../../../api/client.ts';
+import { asSentence } from '../../../api/errors.ts';
+import Button from '../../../components/Button.svelte';
+import CopyButton from '../../../components/CopyButton.svelte';
+import EmptyState from '../../../components/EmptyState.svelte';
+import Notice from '../../../components/Notice.svelte';
+import Skeleton from '../../../components/Skeleton.svelte';
+import DecodeNotes from '../../../components/values/DecodeNotes.svelte';
+import { valueMessages } from '../../../components/values/messages.ts';
+import RevealButton from '../../../components/values/RevealButton.svelte';
+import { displayText } from '../../../lib/bytes.ts';
+import { useMessages } from '../../../lib/context.ts';
+import { keysMessages } from '../messages.ts';
+import CodeEditor from './CodeEditor.svelte';
+import { isDecodedKind, type ViewKind } from './content.ts';
+import type { Decoding } from './decoding.svelte.ts';
+import { decoderMessages } from './schemas/messages.ts';
+import ValuePane from './ValuePane.svelte';
+
+/** Shows the open value: decoded if that is its viewer, otherwise as stored, and in both cases masked. */
+interface Props {
+  decoding: Decoding;
+  value: Uint8Array;
+  kind: ViewKind;
+  /** Whether the value may be a protobuf message. */
+  isBinary: boolean;
+  wrap: boolean;
+  onhex: () => void;
+  ondialog: (dialog: 'schemas' | 'encryption') => void;
+}
+
+const { decoding, value, kind, isBinary, wrap, onhex, ondialog }: Props = $props();
+const viewMessages = useMessages(keysMessages);
+const shared = useMessages(valueMessages);
+const w = useMessages(decoderMessages);
+
+const { decoded, isPending, isRevealed, isSensitive, hidesBytes } = $derived(decoding);
+const isDecoded = $derived(isDecodedKind(kind));
+const text = $derived(isDecoded && !isPending ? (decoded?.text ?? null) : null);
+const locked = $derived(decoded?.format === 'encrypted' ? decoded.encryption : null);
+const offersSchema = $derived(
+  decoded === null
+    ? isBinary && !isPending && !isSensitive && (kind === 'protobuf' || kind === 'hex')
+    : decoded.format === 'protobuf',
+);
+/** Partly decoded or masked text looks like a manifest, but would create a different object. */
+const canCopy = $derived(
+  decoded?.format === 'protobuf' || (decoded?.isComplete === true && !decoded.isMasked),
+);
+const title = $derived.by(() => {
+  if (decoded === null) return offersSchema ? w('noSchema') : '';
+  if (locked !== null) return shared('encrypted', { ...locked });
+  const { encryption } = decoded;
+  const name = displayText(decoded.title);
+  return encryption === null ? name : `${name} · ${shared('decrypted', { ...encryption })}`;
+});
+</script>
+
+{#if (title !== '' || isSensitive) && !(locked !== null && isDecoded)}
+  <div class="facts sm" data-testid="value-decoded">
+    <span class="dim ell" {title}>{title}</span>
+    {#if isDecoded && decoded?.hasManagedFields}
+      <Button
+        variant="quiet"
+        size="sm"
+        icon={decoding.showsManagedFields ? 'down' : 'right'}
+        expanded={decoding.showsManagedFields}
+        title={shared(decoding.showsManagedFields ? 'foldManagedFields' : 'showManagedFields')}
+        testid="value-managed"
+        onclick={() => (decoding.showsManagedFields = !decoding.showsManagedFields)}
+      >managedFields</Button>
+    {/if}
+    {#if offersSchema}
+      <Button variant="quiet" size="sm" testid="value-schemas" onclick={() => ondialog('schemas')}>
+        {decoded === null ? w('assignType') : w('editSchemas')}
+      </Button>
+    {:else if decoded?.encryption}
+      <Button variant="quiet" size="sm" icon="key" testid="value-keys" onclick={() => ondialog('encryption')}>
+        {w('keys')}
+      </Button>
+    {/if}
+    {#if text !== null && canCopy}
+      <CopyButton {text} label={w(decoded?.language === 'json' ? 'copyJson' : 'copyYaml')} testid="value-copy" />
+    {/if}
+    {#if isSensitive}
+      <RevealButton {isRevealed} onchange={(on) => decoding.reveal(on)} />
+    {/if}
+  </div>
+{/if}
+{#if decoding.error !== null}
+  <Notice tone="danger">{shared('failed', { error: errorText(decoding.error) })}</Notice>
+{:else if locked === null}
+  <DecodeNotes values={[decoded]} />
+{/if}
+{#if isPending}
+  <Skeleton rows={6} columns={['60%']} />
+{:else if text !== null && decoded !== null}
+  <div class="value" data-mode={kind} data-testid="value-pane">
+    <CodeEditor
+      text={text.replace(/\n$/, '')}
+      language={decoded.language}
+      label={viewMessages('valueLabel')}
+      testid="key-value"
+      readOnly
+      {wrap}
+    />
+  </div>
+{:else if locked !== null && isDecoded}
+  <EmptyState
+    {title}
+    text={decoded?.problems.map(({ message, ref }) => asSentence(message, ref)).join(' ')}
+    testid="value-encrypted"
+  >
+    {#if locked.provider !== 'kms'}
+      <Button icon="key" testid="value-keys" onclick={() => ondialog('encryption')}>{w('loadKeys')}</Button>
+    {/if}
+  </EmptyState>
+{:else if hidesBytes || isDecoded}
+  <EmptyState title={shared('masked')} text={shared('maskedText')} testid="value-masked" />
+{:else}
+  <ValuePane {value} {kind} {wrap} {onhex} />
+{/if}
+
+<style>
+  .facts {
+    display: flex;
+    align-items: center;
+    gap: var(--s-1);
+    flex: none;
+    min-height: 32px;
+    padding: 0 var(--s-3) 0 var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+  }
+  .facts .ell {
+    flex: 1;
+    min-width: 0;
+  }
+  .value {
+    display: flex;
+    flex-direction: column;
+    flex: 1;
+    min-width: 0;
+    min-height: 0;
+  }
+</style>

@@ -1,0 +1,81 @@
+import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
+import type { DecodedValue, StoredValue } from '../../../../src-main/contract/values/decoded.ts';
+import { isSensitive } from '../../../../src-main/contract/values/sensitive.ts';
+import type { DecoderClient } from '../../../components/values/decoder-client.svelte.ts';
+import { equalBytes } from '../../../lib/bytes.ts';
+
+interface Result {
+  of: StoredValue;
+  isRevealed: boolean;
+  decoded: DecodedValue | null;
+  error: unknown;
+}
+
+/** The decoded form of the open value. Revealing applies to that value only, not to another key or revision. */
+export class Decoding {
+  readonly decoder: DecoderClient;
+  showsManagedFields = $state(false);
+  readonly #detail: () => KeyDetail | null;
+  #last: StoredValue | null = null;
+  #revealed = $state.raw<StoredValue | null>(null);
+  #result = $state.raw<Result | null>(null);
+  #requests = 0;
+
+  constructor(decoder: DecoderClient, detail: () => KeyDetail | null) {
+    this.decoder = decoder;
+    this.#detail = detail;
+  }
+
+  /** It keeps its identity when the same revision is read again, so that a refresh does not reset the viewer. */
+  readonly #item: StoredValue | null = $derived.by(() => {
+    const [detail, last] = [this.#detail(), this.#last];
+    const isSame =
+      detail !== null &&
+      last?.modRevision === detail.modRevision &&
+      equalBytes(last.key, detail.key) &&
+      equalBytes(last.value, detail.value);
+    if (!isSame) this.#last = detail;
+    return this.#last;
+  });
+  readonly #isNeeded: boolean = $derived.by(
+    () => this.#item !== null && this.decoder.needs(this.#item.key, this.#item.value),
+  );
+  readonly #current: Result | null = $derived(
+    this.#isNeeded && this.#result?.of === this.#item ? this.#result : null,
+  );
+
+  readonly isRevealed: boolean = $derived(this.#item !== null && this.#revealed === this.#item);
+  /** Null for an ordinary value, and until the first result. */
+  readonly decoded: DecodedValue | null = $derived(this.#current?.decoded ?? null);
+  readonly error: unknown = $derived(this.#current?.error ?? null);
+  /** Whether nothing may be shown yet: there is no result, or it holds secrets that were hidden again. */
+  readonly isPending: boolean = $derived(
+    this.#isNeeded && (this.#current === null || (this.#current.isRevealed && !this.isRevealed)),
+  );
+  /** Whether the stored bytes expose secret data. Those of an encrypted value do not. */
+  readonly #exposes: boolean = $derived.by(() => {
+    const [item, decoded] = [this.#item, this.decoded];
+    if (item !== null && isSensitive(item.key, item.value)) return true;
+    return decoded?.isSensitive === true && decoded.encryption === null;
+  });
+  readonly isSensitive: boolean = $derived(this.#exposes || this.decoded?.isSensitive === true);
+  /** Whether the stored bytes must not be shown, copied or edited. */
+  readonly hidesBytes: boolean = $derived(this.#exposes && !this.isRevealed);
+
+  reveal(isRevealed: boolean): void {
+    this.#revealed = isRevealed ? this.#item : null;
+  }
+
+  /** Decodes the open value. It reads its inputs synchronously, so an effect calls it again when one changes. */
+  async load(): Promise<void> {
+    const [of, isRevealed, request] = [this.#item, this.isRevealed, ++this.#requests];
+    const options = { reveal: isRevealed, managedFields: this.showsManagedFields };
+    void this.decoder.settings;
+    if (of === null || !this.#isNeeded) return;
+    const outcome = await this.decoder.decode(of, options).then(
+      (decoded) => ({ decoded, error: null }),
+      (error: unknown) => ({ decoded: null, error }),
+    );
+    if (request === this.#requests) this.#result = { of, isRevealed, ...outcome };
+  }
+}

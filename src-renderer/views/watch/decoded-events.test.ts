@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { until } from '../../../src-main/base/testing/wait.ts';
+import { valueHandlers } from '../../../src-main/services/values/handlers.ts';
+import { secret } from '../../../src-main/services/values/testing/secrets.ts';
+import { ValueDecoder } from '../../../src-main/services/values/value-decoder.ts';
+import type { ContractClient } from '../../api/client.ts';
+import { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
+import { exportJsonLines } from './event-export.ts';
+import { EventList } from './event-list.svelte.ts';
+import { batchOf, event, utf8 } from './testing/bench.ts';
+
+/** Returns a client of the real decoder, and the number of values in each of its calls. */
+function setup() {
+  const { calls } = valueHandlers(() => new ValueDecoder(null));
+  const sizes: number[] = [];
+  const call = async (name: keyof typeof calls, input: { items?: unknown[] }) => {
+    if (input.items !== undefined) sizes.push(input.items.length);
+    return calls[name](input as never, {} as never);
+  };
+  return { sizes, decoder: new DecoderClient({ call } as unknown as ContractClient, 'c1') };
+}
+
+test('the filter and the export use decoded values, and never secret data', async () => {
+  const { decoder } = setup();
+  const soon = (run: () => void) => {
+    const timer = setImmediate(run);
+    return () => clearImmediate(timer);
+  };
+  const list = new EventList(soon, undefined, 0, decoder);
+  const value = secret({ password: 'hunter2' });
+  const events = Array.from({ length: 600 }, (_, i) =>
+    event(i + 1, { value: i % 2 === 0 ? value : utf8('hunter2') }),
+  );
+  list.push([{ batch: batchOf(...events), from: 0, pastTo: 0 }]);
+  const firstMatch = async (text: string) => {
+    list.narrow('all', text);
+    await until('the search ends', () => !list.isSearching);
+    return [list.length, list.at(0)?.modRevision];
+  };
+  expect(await firstMatch('hunter2')).toEqual([300, 2]);
+  expect(await firstMatch('type: opaque')).toEqual([300, 1]);
+
+  const { blob, count } = await exportJsonLines(list.rows(), decoder, async () => {});
+  const line = JSON.parse((await blob.text()).split('\n')[0] ?? '');
+  expect([count, line.valueMasked, line.value, line.valueBase64]).toEqual([
+    300,
+    true,
+    undefined,
+    undefined,
+  ]);
+  expect(line.valueDecoded).toContain('password: <masked');
+});
+
+test('rows that are visible together share a call, and withdrawn rows are not decoded', async () => {
+  const { decoder, sizes } = setup();
+  const item = { key: utf8('k'), value: secret({ password: 'hunter2' }) };
+  const texts: string[] = [];
+  const withdrawals = Array.from({ length: 5_000 }, () =>
+    decoder.preview(item, ({ text }) => texts.push(text)),
+  );
+  for (const withdraw of withdrawals.slice(30)) withdraw();
+  await until('the previews arrive', () => texts.length === 30);
+  expect([sizes, texts[0]]).toEqual([[30], 'password']);
+});

@@ -89,6 +89,8 @@ export interface MemberTable {
   waiting: MemberWait | null;
   /** The list has only the members that responded, because a gRPC proxy provides no member list. */
   isPartial?: boolean;
+  /** The members of a remote cluster are Raftdeck nodes, which etcd cannot join. */
+  isRaftdeck?: boolean;
   /** In this etcd version a learner with changed peer URLs cannot be promoted. It must be removed and added again. */
   isLearnerUrlFixed?: boolean;
   /** The risks of promoting a learner in this etcd version. Set only if there is a learner. */

@@ -128,6 +128,17 @@ describe.skipIf(!hasEtcd)('members of a local cluster', () => {
     await listWhere(allUp(3));
   });
 
+  it('hands over the leadership only from the node that leads', inFull, async () => {
+    const { members, leaderId } = await listWhere(allUp(3));
+    const named = (isLeader: boolean) =>
+      members.find(({ id }) => (id === leaderId) === isLeader)?.name ?? '';
+    const admin = app.clusters.get(clusterId).members;
+    await admin.handOver(named(false));
+    expect((await admin.list()).leaderId).toBe(leaderId);
+    await admin.handOver(named(true));
+    await listWhere((table) => table.leaderId !== null && table.leaderId !== leaderId);
+  });
+
   it('refuses to remove a member that the quorum needs, unless insisted on', async () => {
     await client.call('nodes.kill', { clusterId, node: 'n3' });
     const table = await listWhere((t) => t.members.some((m) => m.name === 'n3' && !m.isUp));

@@ -47,6 +47,7 @@ export class MemberAdmin implements Disposable {
   readonly #options: MemberAdminOptions;
   readonly #changer: MemberChanger;
   #cancelSettle: () => void = () => {};
+  #isRaftdeck: boolean | undefined;
   #disposed = false;
   /** The members at the start of the last change. */
   #found: readonly Member[] = [];
@@ -75,7 +76,25 @@ export class MemberAdmin implements Disposable {
     const canUpdate = supervisor === null && hasLearner;
     const isLearnerUrlFixed = canUpdate && (await etcd.mayBe('learnerUpdateMakesVoter'));
     const promotionRisks = hasLearner ? await this.#promotionRisks() : [];
-    return { ...this.#table(members), isLearnerUrlFixed, promotionRisks };
+    const isRaftdeck = supervisor === null && (await this.#runsRaftdeck());
+    return {
+      ...this.#table(members),
+      isLearnerUrlFixed,
+      promotionRisks,
+      ...(isRaftdeck && { isRaftdeck }),
+    };
+  }
+
+  /** Only Raftdeck nodes have the Inspect service, even if they reject this user. A definite result is cached. */
+  async #runsRaftdeck(): Promise<boolean> {
+    const { etcd, monitor } = this.#options;
+    const online = monitor.overview().nodes.find(({ reach }) => reach === 'answers');
+    if (this.#isRaftdeck !== undefined || online === undefined) return this.#isRaftdeck ?? false;
+    this.#isRaftdeck = await etcd.inspectRaft(online.clientUrl, Number.MAX_SAFE_INTEGER).then(
+      () => true,
+      ({ code }: { code?: string }) => ({ PermissionDenied: true, Unsupported: false })[code ?? ''],
+    );
+    return this.#isRaftdeck ?? false;
   }
 
   /** A gRPC proxy does not provide the member list, so this lists the members that have responded. */
@@ -206,7 +225,7 @@ export class MemberAdmin implements Disposable {
     );
   }
 
-  async moveLeader(input: CallParsed<'members.moveLeader'>): Promise<Record<string, never>> {
+  async moveLeader(input: { id: string }): Promise<Record<string, never>> {
     const { nodes } = await this.#options.monitor.freshOverview();
     const leader = nodes.find((node) => node.role === 'leader');
     if (leader === undefined) throw failure('NoLeader', featuresMessage('noLeader'));
@@ -221,6 +240,15 @@ export class MemberAdmin implements Disposable {
     }
     this.#options.monitor.poke();
     return {};
+  }
+
+  /** Moves the leadership away from a node, if it leads and another voter is online. */
+  async handOver(name: string): Promise<void> {
+    const { nodes, leader } = await this.#options.monitor.freshOverview();
+    const id = nodes.find(
+      ({ role, reach }) => role === 'follower' && reach === 'answers',
+    )?.memberId;
+    if (leader === name && id) await this.moveLeader({ id });
   }
 
   dispose(): void {

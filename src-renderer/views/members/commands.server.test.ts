@@ -79,6 +79,16 @@ describe.skipIf(!hasEtcd)('the command that starts a new member', () => {
   });
 });
 
+it('listens on all interfaces for a host name, and starts a Raftdeck node among Raftdeck nodes', () => {
+  const table = { members: [], isRaftdeck: true } as unknown as MemberTable;
+  const command = startCommand(table, 'new', [
+    'http://etcd-4.internal:2380',
+    'https://[fd00::4]:2381',
+  ])('bash');
+  expect(command).toMatch(/^raftdeck node /);
+  expect(command).toContain('--listen-peer-urls=http://0.0.0.0:2380,https://[fd00::4]:2381');
+});
+
 it('gives each member a name of its own', () => {
   const row = (id: string, name: string, peerUrls: string[]) => ({ id, name, peerUrls });
   const rows = [row('a1', 'n1', ['http://a:1', 'http://a:2']), row('b2', 'mine', ['http://b:1'])];

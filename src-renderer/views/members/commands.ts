@@ -42,6 +42,12 @@ export function changeCommand(reach: Reach, table: MemberTable, change: Change):
   }
 }
 
+/** etcd cannot bind to a host name, so it listens on all interfaces instead. */
+function listenUrl(url: string): string {
+  const isBindable = /\/\/(localhost|[\d.]+|\[.*\]):\d+$/.test(url);
+  return isBindable ? url : url.replace(/\/\/.*:/, '//0.0.0.0:');
+}
+
 /**
  * Returns the command that starts the new member on its host. etcd matches members by peer URL and requires all of
  * them, including those that never started. The names only have to be unique.
@@ -56,10 +62,10 @@ export function startCommand(table: MemberTable, name: string, urls: readonly st
   ];
   return inShell({
     words: [
-      'etcd',
+      ...(table.isRaftdeck ? ['raftdeck', 'node'] : ['etcd']),
       `--name=${name}`,
       `--initial-advertise-peer-urls=${urls.join(',')}`,
-      `--listen-peer-urls=${urls.join(',')}`,
+      `--listen-peer-urls=${[...new Set(urls.map(listenUrl))].join(',')}`,
       `--initial-cluster=${members.join(',')}`,
       '--initial-cluster-state=existing',
     ],

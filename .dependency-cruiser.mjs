@@ -36,7 +36,7 @@ const FOLDERS = [
   [
     'src-main/remote/kubernetes/',
     main('remote/', 'contract/', 'base/'),
-    ['node:*', 'ws', 'yaml', 'zod'],
+    ['node:*', 'cross-spawn', 'ws', 'yaml', 'zod'],
   ],
   [
     'src-main/supervisor/',

@@ -2,6 +2,7 @@
 import type { z } from 'zod';
 import { APP_STREAMS } from './app/app.ts';
 import { CLUSTER_STREAMS } from './clusters/clusters.ts';
+import { KUBERNETES_STREAMS } from './clusters/kubernetes.ts';
 import { SECRET_STREAMS } from './clusters/secrets.ts';
 import { SSH_STREAMS } from './clusters/ssh.ts';
 import { DATABASE_STREAMS } from './database/database.ts';
@@ -28,6 +29,7 @@ export const STREAMS = {
   ...SECRET_STREAMS,
   ...SNAPSHOT_STREAMS,
   ...SSH_STREAMS,
+  ...KUBERNETES_STREAMS,
   ...OVERVIEW_STREAMS,
   ...KEY_SEARCH_STREAMS,
   ...KEY_BULK_STREAMS,

@@ -1,4 +1,6 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { hasKubernetes, TestKubernetes } from '../../src-main/remote/testing/kubernetes.ts';
 import {
@@ -8,6 +10,7 @@ import {
 } from '../../src-main/remote/testing/kubernetes-pods.ts';
 import { SecureEtcd } from '../../src-main/remote/testing/secure-etcd.ts';
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test } from './fixtures.ts';
 
 test.describe('an etcd inside Kubernetes', { tag: [inFull.tag, ownApp.tag] }, () => {
@@ -40,10 +43,28 @@ test.describe('an etcd inside Kubernetes', { tag: [inFull.tag, ownApp.tag] }, ()
   });
 
   test('is chosen from what a context has, and brings its certificates', async ({ page }) => {
+    const loggedIn = join(kubernetes.dir, 'logged-in');
+    const script = `echo 'Open https://login.example/device and enter ABCD-1234' >&2
+      while [ ! -e "$0" ]; do sleep 0.1; done; echo '{"status":{"token":"admin"}}'`;
+    const exec = {
+      apiVersion: 'client.authentication.k8s.io/v1',
+      command: 'sh',
+      args: ['-c', script, loggedIn],
+    };
+    const config = parse(await readFile(kubernetes.kubeconfig, 'utf8'));
+    await writeFile(
+      kubernetes.kubeconfig,
+      stringify({ ...config, users: [{ name: 'admin', user: { exec } }] }),
+    );
     await page.getByTestId('add-cluster').click();
     await page.getByTestId('remote-connect').click();
     const reach = page.getByTestId('connect-reach');
     await reach.getByRole('radio', { name: 'In Kubernetes' }).click();
+    await expect(page.getByTestId('plugin-output')).toContainText('enter ABCD-1234');
+    await expectAccessible(page, 'plugin-output');
+    await screenshots(page, 'kubernetes-device-code');
+    await writeFile(loggedIn, '');
+    await expect(page.getByTestId('plugin-output')).toBeHidden();
     const found = page.getByTestId('connect-etcd');
     await expect(found).toHaveText([/Control plane.*kube-system/, /vcluster.*team.*:2379/]);
     await found.first().click();

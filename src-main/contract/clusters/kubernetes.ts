@@ -1,6 +1,7 @@
 /** Calls that discover etcd clusters inside Kubernetes. */
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
+import { none } from '../fields.ts';
 import type { SecretFile } from './secret-file.ts';
 
 /** Selects a Kubernetes cluster. A profile stores nothing else from the kubeconfig. */
@@ -45,6 +46,19 @@ export const KUBERNETES_CALLS = {
     effect: 'app',
   },
 } as const satisfies Calls;
+
+export const KUBERNETES_STREAMS = {
+  /** Sends the output of the running credential plugins, immediately and after every change. */
+  'kubernetes.plugins': { input: none, output: gives<PluginOutput[]>(), effect: 'app' },
+} as const satisfies Calls;
+
+export interface PluginOutput {
+  /** Identifies one run of the plugin. */
+  id: string;
+  command: string;
+  /** What the plugin has printed on stderr, such as a URL and a device code. */
+  text: string;
+}
 
 export interface KubeContexts {
   /** The files that were read. */

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { fullPath, lacksShellPath } from './shell-path.ts';
+import { lacksShellPath, shellEnvironment } from './shell-path.ts';
 
 let home: string;
 beforeEach(async () => {
@@ -13,7 +13,8 @@ afterEach(() => rm(home, { recursive: true, force: true }));
 /** Returns the PATH from a real shell that has this profile script. */
 async function pathWith(profile: string, timeoutMs?: number): Promise<string> {
   await writeFile(join(home, '.bash_profile'), profile);
-  return fullPath({ HOME: home, SHELL: '/bin/bash', PATH: '/usr/bin:/bin' }, timeoutMs);
+  const env = { HOME: home, SHELL: '/bin/bash', PATH: '/usr/bin:/bin' };
+  return (await shellEnvironment(env, timeoutMs)).PATH as string;
 }
 
 describe.skipIf(process.platform === 'win32')('the PATH of the user’s shell', () => {
@@ -32,8 +33,20 @@ export PATH="/opt/my tools/bin:/usr/bin"`);
     await expect.poll(() => isAlive(pid)).toBe(false);
   });
 
+  it('comes with the variables of kubectl and proxies, unless the app has its own', async () => {
+    const profile = 'export KUBECONFIG=/a:/b=c AWS_PROFILE=shell https_proxy=p NODE_OPTIONS=x';
+    await writeFile(join(home, '.bash_profile'), profile);
+    const env = { HOME: home, SHELL: '/bin/bash', AWS_PROFILE: 'own' };
+    const { PATH: _, ...added } = await shellEnvironment(env);
+    expect(added).toMatchObject({ KUBECONFIG: '/a:/b=c', https_proxy: 'p' });
+    expect([added.AWS_PROFILE, added.NODE_OPTIONS]).toEqual([undefined, undefined]);
+  });
+
   it('is guessed where there is no such shell', async () => {
-    const path = await fullPath({ SHELL: join(home, 'none'), PATH: '/usr/local/bin:/bin' });
+    const { PATH: path } = await shellEnvironment({
+      SHELL: join(home, 'none'),
+      PATH: '/usr/local/bin:/bin',
+    });
     expect(path).toBe('/opt/homebrew/bin:/usr/local/bin:/bin');
   });
 });

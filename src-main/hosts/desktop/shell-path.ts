@@ -1,6 +1,6 @@
 /**
- * An app started from the Finder has only the system's PATH, without additions such as Homebrew's etcdctl. The full
- * PATH has to come from the user's shell, whose startup files may prompt, hang or print.
+ * An app started from the Finder has only the system's PATH, and lacks variables such as KUBECONFIG, AWS_PROFILE and
+ * HTTPS_PROXY. They have to come from the user's shell, whose startup files may prompt, hang or print.
  */
 import { spawn } from 'node:child_process';
 
@@ -13,22 +13,36 @@ const USUAL = '/opt/homebrew/bin:/usr/local/bin';
 /** These variables stop common startup files from updating themselves or starting tmux. */
 const QUIET = { TERM: 'dumb', DISABLE_AUTO_UPDATE: 'true', ZSH_TMUX_AUTOSTART: 'false' };
 
+/** The variables of kubectl and its credential plugins, of proxies and of trust stores. */
+const IMPORTED =
+  /^((KUBE|AWS_|AZURE_|AAD_|CLOUDSDK_|GOOGLE_|USE_GKE_|OCI_|TELEPORT_|VAULT_|SSL_CERT_)\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS)$/i;
+
 /** Every shell sets SHLVL, so its absence means that the app was not started from a terminal. */
 export function lacksShellPath(platform: NodeJS.Platform, env: NodeJS.ProcessEnv): boolean {
   return platform === 'darwin' && env.SHLVL === undefined;
 }
 
-/** Returns the shell's PATH followed by the current one. */
-export async function fullPath(env: NodeJS.ProcessEnv, timeoutMs = TIMEOUT_MS): Promise<string> {
-  const found = (await readShellPath(env, timeoutMs)) ?? USUAL;
+/** Returns the variables to add to `env`. PATH is the shell's, followed by the current one. */
+export async function shellEnvironment(
+  env: NodeJS.ProcessEnv,
+  timeoutMs = TIMEOUT_MS,
+): Promise<Record<string, string>> {
+  const entries = ((await readShellVariables(env, timeoutMs)) ?? '')
+    .split('\0')
+    .map((entry): [string, string] => {
+      const [name = '', ...value] = entry.split('=');
+      return [name, value.join('=')];
+    });
+  const found = entries.find(([name]) => name === 'PATH')?.[1] || USUAL;
   const folders = `${found}:${env.PATH ?? ''}`.split(':').filter((folder) => folder !== '');
-  return [...new Set(folders)].join(':');
+  const added = entries.filter(([name]) => IMPORTED.test(name) && env[name] === undefined);
+  return { ...Object.fromEntries(added), PATH: [...new Set(folders)].join(':') };
 }
 
-/** Resolves with null if the shell prints no PATH in time. */
-function readShellPath(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string | null> {
-  // printenv is used because shells differ in how they format lists.
-  const script = `echo '${MARK}'; /usr/bin/printenv PATH; echo '${MARK}'`;
+/** Resolves with null if the shell prints nothing in time. */
+function readShellVariables(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string | null> {
+  // env is used because shells differ in how they format lists.
+  const script = `echo '${MARK}'; /usr/bin/env -0; echo '${MARK}'`;
   // In a separate session, startup files cannot prompt the user or block on a terminal.
   const child = spawn(env.SHELL || '/bin/zsh', ['-i', '-l', '-c', script], {
     env: { ...env, ...QUIET },

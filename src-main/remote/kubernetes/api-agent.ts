@@ -6,6 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import { isLoopback } from '../endpoint.ts';
 import { environmentProxy } from '../proxy-env.ts';
 import { ProxyTunnel } from '../proxy-tunnel.ts';
+import { clientTlsContext } from '../tls-context.ts';
 import type { Tunnel } from '../tunnel.ts';
 import { type Credentials, material } from './credentials.ts';
 import type { KubeCluster } from './kubeconfig.ts';
@@ -26,7 +27,10 @@ export async function apiAgent(
   const proxy = proxyTo(server, port, cluster['proxy-url']);
   const { 'certificate-authority-data': data, 'certificate-authority': path } = cluster;
   const tls = {
-    ...{ host, ca: await material(data, path), cert, key },
+    host,
+    secureContext: isSecure
+      ? clientTlsContext({ ca: await material(data, path), cert, key })
+      : undefined,
     servername: cluster['tls-server-name'] || (isIP(host) === 0 ? host : ''),
     rejectUnauthorized: !cluster['insecure-skip-tls-verify'],
   };
@@ -56,6 +60,10 @@ function proxyTo(server: URL, port: number, given: string | null | undefined): T
   if (given) return new ProxyTunnel(given, 'kubeconfig proxy-url');
   const address = `${server.hostname}:${port}`;
   if (isLoopback({ url: server.href, address, secure: true })) return null;
-  const found = environmentProxy(address);
+  const found = environmentProxy(
+    address,
+    process.env,
+    server.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY',
+  );
   return found === null ? null : new ProxyTunnel(found.url, found.variable);
 }

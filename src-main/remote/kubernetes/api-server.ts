@@ -1,11 +1,12 @@
 /** A minimal Kubernetes API client that reads objects and forwards ports. */
 
 import { type Agent, type IncomingMessage, request } from 'node:http';
-import type { Duplex } from 'node:stream';
+import { type Duplex, pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import { WebSocket } from 'ws';
 import type { z } from 'zod';
+import { type Clock, sleep, systemClock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { CodedError } from '../../base/errors.ts';
 import { remoteMessage } from '../../messages/remote.ts';
@@ -14,10 +15,14 @@ import { type Credentials, credentialsOf } from './credentials.ts';
 import { apiFailure, unreachable } from './errors.ts';
 import { ForwardedPort, PORT_PROTOCOL } from './forwarded-port.ts';
 import { Kubeconfig } from './kubeconfig.ts';
+import { EARLY_MS } from './plugin.ts';
 
 const OK = 200;
-/** Credentials are renewed this long before they expire. */
-const EARLY_MS = 10_000;
+const TOO_MANY_REQUESTS = 429;
+const SERVER_ERROR = 500;
+/** Limits for responses with Retry-After. The count is kubectl's. */
+const MAX_RETRIES = 10;
+const MAX_RETRY_SECONDS = 30;
 
 export interface KubeTarget {
   /** The default is the file that kubectl would use. */
@@ -36,8 +41,10 @@ interface Login {
 export class ApiServer implements Disposable {
   readonly #place: KubeTarget;
   #login: Promise<Login> | null = null;
+  readonly #clock: Clock;
 
-  constructor(place: KubeTarget) {
+  constructor(place: KubeTarget, clock: Clock = systemClock) {
+    this.#clock = clock;
     this.#place = place;
   }
 
@@ -48,22 +55,18 @@ export class ApiServer implements Disposable {
   /** Reads an object. Throws KubeForbidden, Unauthenticated, Unavailable or NotFound. */
   get<T>(path: string, schema: z.ZodType<T>): Promise<T> {
     return this.#withLogin(async (login) => {
-      const { agent, credentials } = login;
-      const headers = { ...credentials.headers, 'accept-encoding': 'gzip' };
-      const pending = request(target(login, 'http:', path), {
-        agent,
-        headers,
-        timeout: TIMEOUT_MS,
-      });
-      const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        pending.once('response', resolve).once('error', reject);
-        pending
-          .once('timeout', () => pending.destroy(new Error(String(remoteMessage('timedOut')))))
-          .end();
-      });
-      const body = await bodyOf(response);
-      if (response.statusCode !== OK) throw apiFailure(response.statusCode ?? 0, body);
-      return schema.parse(JSON.parse(body));
+      for (let retries = 0; ; retries++) {
+        const response = await send(login, path);
+        const body = await bodyOf(response);
+        const status = response.statusCode ?? 0;
+        if (status === OK) return schema.parse(JSON.parse(body));
+        const seconds = Number(response.headers['retry-after']);
+        const isTransient = status === TOO_MANY_REQUESTS || status >= SERVER_ERROR;
+        if (!isTransient || !(seconds <= MAX_RETRY_SECONDS) || retries === MAX_RETRIES) {
+          throw apiFailure(status, body);
+        }
+        await sleep(seconds * 1_000, this.#clock);
+      }
     });
   }
 
@@ -73,7 +76,8 @@ export class ApiServer implements Disposable {
       const path = `/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`;
       const socket = new WebSocket(target(login, 'ws:', path), [PORT_PROTOCOL], {
         agent: login.agent,
-        headers: login.credentials.headers,
+        // ws passes arrays on to Node, although its types do not say so.
+        headers: login.credentials.headers as Record<string, string>,
         handshakeTimeout: TIMEOUT_MS,
         perMessageDeflate: false,
       });
@@ -102,24 +106,23 @@ export class ApiServer implements Disposable {
   /**
    * Retries once with fresh credentials after a 401, because they may have expired or been renewed in the kubeconfig.
    */
-  async #withLogin<T>(action: (login: Login) => Promise<T>): Promise<T> {
-    const isFresh = this.#login === null;
-    const login = await this.#loggedIn();
+  async #withLogin<T>(action: (login: Login) => Promise<T>, isRetry = false): Promise<T> {
+    const login = await this.#loggedIn(isRetry);
     try {
       return await action(login);
     } catch (error) {
       const isUnknown = error instanceof CodedError && error.code === 'Unauthenticated';
-      if (!isUnknown || isFresh) throw unreachable(login.server, error);
+      if (!isUnknown || isRetry) throw unreachable(login.server, error);
       this.dispose();
-      return this.#withLogin(action);
+      return this.#withLogin(action, true);
     }
   }
 
-  async #loggedIn(): Promise<Login> {
+  async #loggedIn(isStale = false): Promise<Login> {
     const expiresAtMs = (await this.#login)?.credentials.expiresAtMs ?? Number.POSITIVE_INFINITY;
     if (expiresAtMs - EARLY_MS < Date.now()) this.dispose();
     if (this.#login !== null) return this.#login;
-    const login = logIn(this.#place);
+    const login = logIn(this.#place, isStale);
     this.#login = login;
     // A failed login is not cached.
     login.catch(() => {
@@ -129,12 +132,24 @@ export class ApiServer implements Disposable {
   }
 }
 
-async function logIn({ kubeconfig, context }: KubeTarget): Promise<Login> {
+async function logIn({ kubeconfig, context }: KubeTarget, isStale: boolean): Promise<Login> {
   const found = new Kubeconfig(kubeconfig).context(context);
-  const credentials = await credentialsOf(found);
+  const credentials = await credentialsOf(found, isStale);
   const server = new URL(found.cluster.server);
   const agent = await apiAgent(server, found.cluster, credentials);
   return { server, namespace: found.namespace, credentials, agent };
+}
+
+function send(login: Login, path: string): Promise<IncomingMessage> {
+  const headers = { ...login.credentials.headers, 'accept-encoding': 'gzip' };
+  const options = { agent: login.agent, headers, timeout: TIMEOUT_MS };
+  const pending = request(target(login, 'http:', path), options);
+  return new Promise((resolve, reject) => {
+    pending.once('response', resolve).on('error', reject);
+    pending
+      .once('timeout', () => pending.destroy(new Error(String(remoteMessage('timedOut')))))
+      .end();
+  });
 }
 
 /** The agent handles TLS, so the URL always has the plain-text protocol. */
@@ -144,5 +159,5 @@ function target({ server }: Login, protocol: 'http:' | 'ws:', path: string): URL
 
 function bodyOf(response: IncomingMessage): Promise<string> {
   const isGzipped = response.headers['content-encoding'] === 'gzip';
-  return text(isGzipped ? response.pipe(createGunzip()) : response);
+  return text(isGzipped ? pipeline(response, createGunzip(), () => {}) : response);
 }

@@ -1,50 +1,50 @@
 /** Resolves the user of a kubeconfig to credentials for the API server. */
 
-import { spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { text } from 'node:stream/consumers';
-import { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
 import { kubeError } from './errors.ts';
-import type { KubeCluster, KubeContext, KubeExec, KubeUser } from './kubeconfig.ts';
+import type { KubeCluster, KubeContext, KubeUser } from './kubeconfig.ts';
+import { pluginStatus } from './plugin.ts';
 
 export interface Credentials {
-  headers: Record<string, string>;
+  headers: Record<string, string | string[]>;
   cert?: string | Buffer | undefined;
   key?: string | Buffer | undefined;
   /** null if the expiry time is unknown. */
   expiresAtMs: number | null;
 }
 
-/** A plugin may wait while the user logs in through a browser. */
-const PLUGIN_TIMEOUT_MS = 180_000;
-const execCredentialSchema = z.object({
-  status: z.object({
-    token: z.string().nullish(),
-    clientCertificateData: z.string().nullish(),
-    clientKeyData: z.string().nullish(),
-    expirationTimestamp: z.string().nullish(),
-  }),
-});
+/** The cluster extension that holds a plugin's settings. */
+const EXEC_EXTENSION = 'client.authentication.k8s.io/exec';
 
-/** Throws if a file is missing or the user must log in first. */
-export async function credentialsOf({ cluster, user }: KubeContext): Promise<Credentials> {
-  const found: Credentials = {
-    headers: impersonation(user),
-    cert: await material(user['client-certificate-data'], user['client-certificate']),
-    key: await material(user['client-key-data'], user['client-key']),
-    expiresAtMs: null,
-  };
+/** Throws if a file is missing or the user must log in first. `isStale` is set after the server has rejected a login. */
+export async function credentialsOf(
+  { cluster, user }: KubeContext,
+  isStale = false,
+): Promise<Credentials> {
+  // Like kubectl, send no credentials without TLS.
+  if (!cluster.server.startsWith('https:'))
+    return { headers: impersonation(user), expiresAtMs: null };
   const { exec, username, password } = user;
-  if (exec) return { ...found, ...(await pluginCredentials(exec, cluster, found.headers)) };
-  const token = (await tokenOf(user)) ?? '';
-  if (token !== '') found.headers.authorization = `Bearer ${token}`;
+  const cert = await material(user['client-certificate-data'], user['client-certificate']);
+  const key = await material(user['client-key-data'], user['client-key']);
+  const token = await tokenOf(user);
+  const headers = impersonation(user);
+  if (token) headers.authorization = `Bearer ${token}`;
   else if (username) {
-    const login = Buffer.from(`${username}:${password ?? ''}`).toString('base64');
-    found.headers.authorization = `Basic ${login}`;
+    headers.authorization = `Basic ${Buffer.from(`${username}:${password ?? ''}`).toString('base64')}`;
   }
-  return found;
+  if (!exec || headers.authorization || (cert && key))
+    return { headers, cert, key, expiresAtMs: null };
+  const status = await pluginStatus(exec, await clusterInfo(cluster), isStale);
+  if (status.token) headers.authorization = `Bearer ${status.token}`;
+  return {
+    headers,
+    cert: status.clientCertificateData || undefined,
+    key: status.clientKeyData || undefined,
+    expiresAtMs: Date.parse(status.expirationTimestamp ?? '') || null,
+  };
 }
 
 /** Reads a kubeconfig value that is given either inline in base64 or as a file. */
@@ -64,7 +64,11 @@ export async function material(
 
 async function tokenOf(user: KubeUser): Promise<string | undefined> {
   // A token file takes precedence, because it gets rotated.
-  if (user.tokenFile) return String(await material(null, user.tokenFile)).trim();
+  const fromFile = await material(null, user.tokenFile).catch((error: unknown) => {
+    if (!user.token) throw error;
+  });
+  const rotated = fromFile?.toString().trim();
+  if (rotated) return rotated;
   const provider = user['auth-provider'];
   if (user.token || !provider) return user.token ?? undefined;
   const token = provider.config?.['id-token'] ?? provider.config?.['access-token'];
@@ -91,64 +95,25 @@ function isExpired(jwt: string): boolean {
   }
 }
 
-function impersonation(user: KubeUser): Record<string, string> {
-  return {
-    ...(user.as ? { 'impersonate-user': user.as } : {}),
-    ...(user['as-uid'] ? { 'impersonate-uid': user['as-uid'] } : {}),
-    ...(user['as-groups']?.length ? { 'impersonate-group': user['as-groups'].join(',') } : {}),
-  };
+/** An array is sent as one header per value. */
+function impersonation(user: KubeUser): Credentials['headers'] {
+  const extra = Object.entries(user['as-user-extra'] ?? {}).map(
+    ([name, values]) => [`extra-${encodeURIComponent(name)}`, values] as const,
+  );
+  const fields = { user: user.as, uid: user['as-uid'], group: user['as-groups'] };
+  const headers: Credentials['headers'] = {};
+  for (const [name, value] of [...Object.entries(fields), ...extra]) {
+    // Node writes headers as Latin-1, and Kubernetes reads them as UTF-8.
+    const values = [value || []].flat().map((text) => Buffer.from(text).toString('latin1'));
+    if (values.length > 0) headers[`impersonate-${name}`] = values;
+  }
+  return headers;
 }
 
-/** https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins */
-async function pluginCredentials(
-  exec: KubeExec,
-  cluster: KubeCluster,
-  headers: Record<string, string>,
-): Promise<Credentials> {
-  const output = await run(exec, cluster);
-  const parsed = execCredentialSchema.safeParse(output);
-  if (!parsed.success) {
-    throw kubeError('Unauthenticated', tunnelMessage('kubePluginEmpty', { command: exec.command }));
-  }
-  const { token, clientCertificateData, clientKeyData, expirationTimestamp } = parsed.data.status;
-  return {
-    headers: { ...headers, ...(token ? { authorization: `Bearer ${token}` } : {}) },
-    cert: clientCertificateData ?? undefined,
-    key: clientKeyData ?? undefined,
-    expiresAtMs: expirationTimestamp ? Date.parse(expirationTimestamp) : null,
-  };
-}
-
-async function run(exec: KubeExec, cluster: KubeCluster): Promise<unknown> {
-  const { apiVersion, command, args, env, provideClusterInfo } = exec;
-  const spec = { interactive: false, ...(provideClusterInfo ? { cluster } : {}) };
-  const child = spawn(command, args ?? [], {
-    env: {
-      ...process.env,
-      ...Object.fromEntries((env ?? []).map(({ name, value }) => [name, value])),
-      KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: 'ExecCredential', spec }),
-    },
-    // There is no terminal, so a plugin that prompts reads end-of-file.
-    stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: PLUGIN_TIMEOUT_MS,
-  });
-  const ended = new Promise<number | null>((resolve, reject) => {
-    child.once('error', reject).once('close', resolve);
-  });
-  try {
-    const [out, stderr, code] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
-    if (code === 0) return JSON.parse(out);
-    throw new Error(
-      stderr.trim().split('\n').at(-1) || String(tunnelMessage('exitCode', { code: String(code) })),
-    );
-  } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    throw kubeError(
-      'Unauthenticated',
-      tunnelMessage('kubePluginFailed', { command, cause: errorMessage(error) }),
-      isMissing
-        ? (exec.installHint ?? tunnelMessage('kubePluginMissingHint'))
-        : tunnelMessage('kubePluginFailedHint'),
-    );
-  }
+/** Returns the description of the cluster that a plugin receives. */
+async function clusterInfo(cluster: KubeCluster): Promise<object> {
+  const { 'certificate-authority': path, extensions, ...rest } = cluster;
+  const ca = await material(cluster['certificate-authority-data'], path);
+  const config = extensions?.find(({ name }) => name === EXEC_EXTENSION)?.extension ?? null;
+  return { ...rest, 'certificate-authority-data': ca?.toString('base64'), config };
 }

@@ -5,12 +5,14 @@ import type { KubeCredentials } from '../../contract/clusters/kubernetes.ts';
 import type { SecretFile } from '../../contract/clusters/secret-file.ts';
 import { pemBlocks } from '../pem.ts';
 import { etcdContainer, type Pod, setting } from './etcd-pods.ts';
+import { pathOnNode, secretFilesAt, secretsOf } from './pod-files.ts';
 
 /** The extended key usage clientAuth. */
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 /** kubeadm's file names for the CA and for a client certificate in the same folder. */
 const KUBEADM_CA = 'ca.crt';
 const KUBEADM_CLIENT = 'healthcheck-client';
+const RKE2_FILES = ['/server-ca.crt', '/server-client.crt', '/server-client.key'];
 const ROOT_PASSWORD = 'ETCD_ROOT_PASSWORD';
 const MINIKUBE = '/var/lib/minikube/';
 /** Certificates with these names are preferred if several are valid. */
@@ -21,17 +23,14 @@ export type Secrets = ReadonlyMap<string, ReadonlyMap<string, Buffer>>;
 
 interface Found {
   file: SecretFile;
+  /** The first certificate of the file, which is the leaf of a chain. */
   certificate: X509Certificate;
+  chain: X509Certificate[];
 }
 
 export function secretNames(pod: Pod): string[] {
-  const names = pod.spec.volumes.flatMap(secretsOf);
+  const names = pod.spec.volumes.flatMap(secretsOf).map(({ name }) => name);
   return [...new Set([...names, loginOf(pod)?.password.name].filter((name) => name !== undefined))];
-}
-
-function secretsOf({ secret, projected }: Pod['spec']['volumes'][number]): string[] {
-  const names = (projected?.sources ?? []).map((source) => source.secret?.name);
-  return [secret?.secretName, ...names].filter((name) => name !== undefined);
 }
 
 /** Finds the root password of Bitnami's chart, which passes it in a variable or, in newer versions, in a file. */
@@ -41,22 +40,8 @@ export function loginOf(pod: Pod): KubeCredentials['login'] {
   const password = variable(ROOT_PASSWORD)?.valueFrom?.secretKeyRef;
   if (password !== undefined) return { user: 'root', password };
   const path = variable(`${ROOT_PASSWORD}_FILE`)?.value ?? '';
-  const [name] = volumesAt(pod, path).flatMap(({ volume }) => secretsOf(volume));
-  return name === undefined
-    ? null
-    : { user: 'root', password: { name, key: posix.basename(path) } };
-}
-
-/** Returns the volumes that are mounted at or above a path. */
-function volumesAt(pod: Pod, path: string) {
-  const mounts = etcdContainer(pod)?.volumeMounts ?? [];
-  return mounts
-    .filter(({ mountPath }) => path.startsWith(posix.join(mountPath, '/')))
-    .flatMap(({ name, mountPath }) =>
-      pod.spec.volumes
-        .filter((volume) => volume.name === name)
-        .map((volume) => ({ volume, rest: posix.relative(mountPath, path) })),
-    );
+  const [file] = secretFilesAt(pod, path);
+  return file === undefined ? null : { user: 'root', password: file };
 }
 
 /** Returns the node's paths of the CA, a client certificate and its key, or null if they are not on the node. */
@@ -67,15 +52,17 @@ export function nodeFiles(pod: Pod): string[] | null {
   );
   const files = flags.map((path) => path && pathOnNode(pod, path));
   const [ca] = files;
-  if (!ca || !files.every((path) => path !== null)) return null;
+  if (!ca || !files.every((path) => path !== null)) return rke2Files(pod);
   if (posix.basename(ca) !== KUBEADM_CA) return files as string[];
   const client = posix.join(posix.dirname(ca), KUBEADM_CLIENT);
   return [ca, `${client}.crt`, `${client}.key`];
 }
 
-function pathOnNode(pod: Pod, path: string): string | null {
-  const [found] = volumesAt(pod, path);
-  return found?.volume.hostPath ? posix.join(found.volume.hostPath.path, found.rest) : null;
+/** RKE2 passes the paths in a configuration file, but mounts each file separately. */
+function rke2Files(pod: Pod): string[] | null {
+  const paths = pod.spec.volumes.flatMap(({ hostPath }) => hostPath?.path ?? []);
+  const files = RKE2_FILES.flatMap((name) => paths.find((path) => path.endsWith(name)) ?? []);
+  return files.length === RKE2_FILES.length ? files : null;
 }
 
 /** Returns a command that prints files of a node. The nodes of kind and minikube are local containers or VMs. */
@@ -95,24 +82,32 @@ export function certificatesIn(
   const files = [...secrets].flatMap(([name, texts]) =>
     [...texts].map(([key, text]) => ({ file: { name, key }, text })),
   );
-  const all = files.flatMap(({ file, text }) => {
-    const certificate = certificateOf(text);
-    return certificate === null ? [] : [{ file, certificate }];
+  const all = files.flatMap(({ file, text }): Found[] => {
+    const chain = certificatesOf(text);
+    return chain[0] === undefined ? [] : [{ file, certificate: chain[0], chain }];
   });
   const container = etcdContainer(pod);
   const flag = (name: string) => (container && setting(pod, container, name)) ?? '';
-  const named = (path: string) => all.find(({ file }) => file.key === posix.basename(path));
+  const at = (path: string) =>
+    secretFilesAt(pod, path)
+      .map(({ name, key }) => all.find(({ file }) => file.name === name && file.key === key))
+      .find((found) => found !== undefined);
   const authorities = all.filter(({ certificate }) => certificate.ca);
-  const issuerOf = (found: Found | undefined) =>
-    authorities.find(({ certificate }) => found?.certificate.checkIssued(certificate));
+  const server = at(flag('cert-file'));
+  const serverAuthority = server && authorities.find((one) => hasSigned(one, server));
   /** The CA for clients may differ from the CA of the server's certificate. */
-  const authority = named(flag('trusted-ca-file')) ?? authorities[0];
-  const ca = (issuerOf(named(flag('cert-file'))) ?? authority)?.file ?? null;
-  if (authority === undefined || /^(false)?$/.test(flag('client-cert-auth'))) {
-    return { ca, cert: null, key: null };
-  }
+  const authority = at(flag('trusted-ca-file')) ?? serverAuthority ?? authorities[0];
+  const isCommon = server === undefined || (authority && hasSigned(authority, server));
+  // If no Secret has the server's CA, its certificate is trusted directly.
+  const ca = (isCommon ? authority : (serverAuthority ?? server))?.file ?? null;
+  // etcd requires a client certificate if either flag is set. A configuration file may set them too.
+  const isRequired =
+    flag('trusted-ca-file') !== '' ||
+    flag('config-file') !== '' ||
+    /^(1|t|true)$/i.test(flag('client-cert-auth'));
+  if (authority === undefined || !isRequired) return { ca, cert: null, key: null };
   const clients = all
-    .filter(({ certificate }) => !certificate.ca && certificate.checkIssued(authority.certificate))
+    .filter((found) => !found.certificate.ca && hasSigned(authority, found))
     // A certificate without extended key usages is valid for all purposes.
     .filter(({ certificate }) => certificate.keyUsage?.includes(CLIENT_AUTH) ?? true)
     .sort((a, b) => Number(isForClients(b)) - Number(isForClients(a)));
@@ -123,16 +118,22 @@ export function certificatesIn(
   return { ca, cert: null, key: null };
 }
 
+/** Checks the signature too, because two CAs may have the same name. */
+function hasSigned(authority: Found, { chain }: Found): boolean {
+  return authority.chain.some((issuer) =>
+    chain.some((one) => one.checkIssued(issuer) && one.verify(issuer.publicKey)),
+  );
+}
+
 const isForClients = ({ file }: Found) => FOR_CLIENTS.test(`${file.name}/${file.key}`);
 
-/** Returns the first certificate of a chain, which is the leaf. */
-function certificateOf(text: Buffer): X509Certificate | null {
-  const first = pemBlocks(text).find(({ label }) => label === 'CERTIFICATE');
+function certificatesOf(text: Buffer): X509Certificate[] {
   try {
-    return first === undefined ? null : new X509Certificate(first.text);
+    const blocks = pemBlocks(text).filter(({ label }) => label === 'CERTIFICATE');
+    return blocks.map((block) => new X509Certificate(block.text));
   } catch {
     // etcd cannot use a malformed certificate either.
-    return null;
+    return [];
   }
 }
 

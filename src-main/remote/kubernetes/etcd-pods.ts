@@ -22,13 +22,20 @@ const containerSchema = z.object({
       }),
     )
     .default([]),
-  volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })).default([]),
+  workingDir: z.string().default(''),
+  volumeMounts: z
+    .array(z.object({ name: z.string(), mountPath: z.string(), subPath: z.string().default('') }))
+    .default([]),
 });
-const secret = z.object({ name: z.string() });
+/** The keys to mount and their paths. Without it, every key is mounted under its own name. */
+const items = z.array(z.object({ key: z.string(), path: z.string() })).optional();
+const secret = z.object({ name: z.string(), items });
 const volumeSchema = z.object({
   name: z.string(),
-  secret: z.object({ secretName: z.string() }).optional(),
-  projected: z.object({ sources: z.array(z.object({ secret: secret.optional() })) }).optional(),
+  secret: z.object({ secretName: z.string(), items }).optional(),
+  projected: z
+    .object({ sources: z.array(z.object({ secret: secret.optional() })).nullish() })
+    .optional(),
   hostPath: z.object({ path: z.string() }).optional(),
 });
 export const podSchema = z.object({
@@ -57,7 +64,11 @@ export const podSchema = z.object({
 });
 export const podListSchema = z.object({
   metadata: z.object({ continue: z.string().optional() }).default({}),
-  items: z.array(podSchema),
+  // A pod that does not fit the schema must not hide the others.
+  items: z
+    .array(z.unknown())
+    .nullish()
+    .transform((pods) => (pods ?? []).flatMap((pod) => podSchema.safeParse(pod).data ?? [])),
 });
 export type Pod = z.infer<typeof podSchema>;
 type Container = z.infer<typeof containerSchema>;
@@ -95,21 +106,39 @@ export function etcdContainer({ metadata, spec, status }: Pod): Container | null
   return spec.containers.find(runsEtcd) ?? null;
 }
 
-/** Groups pods into clusters by namespace and stable labels. */
-export function etcdClusters(pods: readonly Pod[]): KubeEtcd[] {
+/** Returns whether a pod's settings are in a file, as in RKE2, so that only a connection can show if it uses TLS. */
+export function isTlsUnknown(pod: Pod): boolean {
+  const container = etcdContainer(pod);
+  return (
+    container !== null &&
+    clientUrlOf(pod, container) === null &&
+    setting(pod, container, 'cert-file') === null
+  );
+}
+
+/** Groups pods into clusters by namespace and stable labels. `secure` has the pods that were found to use TLS. */
+export function etcdClusters(
+  pods: readonly Pod[],
+  secure: ReadonlySet<Pod> = new Set(),
+): KubeEtcd[] {
   const members = new Map<string, Pod[]>();
   for (const pod of pods) {
     if (etcdContainer(pod) === null) continue;
     const id = `${pod.metadata.namespace} ${stableLabels(pod)}`;
     members.set(id, [...(members.get(id) ?? []), pod]);
   }
-  return [...members.values()].map(describe);
+  return [...members.values()].map((group) =>
+    describe(
+      group,
+      group.some((pod) => secure.has(pod)),
+    ),
+  );
 }
 
-function describe(pods: Pod[]): KubeEtcd {
+function describe(pods: Pod[], usesTls: boolean): KubeEtcd {
   const [first] = pods as [Pod, ...Pod[]];
   const { namespace, labels } = first.metadata;
-  const endpoints = [...new Set(pods.map(endpointOf))];
+  const endpoints = [...new Set(pods.map((pod) => endpointOf(pod, usesTls)))];
   const { image } = etcdContainer(first) as Container;
   const signs = [`namespace=${namespace}`, image, ...pairs(labels)].join(' ');
   return {
@@ -138,16 +167,23 @@ function pairs(labels: Record<string, string>): string[] {
 }
 
 /** Returns the advertised client URL, which is the name that the member's certificate is valid for. */
-function endpointOf(pod: Pod): string {
-  const container = etcdContainer(pod) as Container;
+function clientUrlOf(pod: Pod, container: Container): URL | null {
   const [url = null] = ['advertise-client-urls', 'listen-client-urls']
     .flatMap((flag) => (setting(pod, container, flag) ?? '').split(','))
     // Cilium writes [10.0.0.1], which etcd accepts.
     .map((text) => text.replace(/\[([\d.]+)\]/, '$1'))
     .filter((text) => URL.canParse(text) && !text.includes('$'))
     .map((text) => new URL(text));
+  return url;
+}
+
+function endpointOf(pod: Pod, usesTls = false): string {
+  const container = etcdContainer(pod) as Container;
+  const url = clientUrlOf(pod, container);
   const isSecure =
-    url === null ? setting(pod, container, 'cert-file') !== null : url.protocol === 'https:';
+    url === null
+      ? usesTls || setting(pod, container, 'cert-file') !== null
+      : url.protocol === 'https:';
   const host = stableHost(pod, url?.hostname ?? '0.0.0.0');
   return `${isSecure ? 'https' : 'http'}://${host}:${url?.port || CLIENT_PORT}`;
 }
@@ -173,7 +209,12 @@ export function setting(pod: Pod, { command, args, env }: Container, flag: strin
     ]),
   );
   const commandLine = [...command, ...args].join(' ');
-  const typed = new RegExp(`--${flag}(?:=|\\s+)("[^"]*"|'[^']*'|[^\\s'"]+)`).exec(commandLine)?.[1];
+  const value = `(?:=|\\s+(?![-\\\\]))("[^"]*"|'[^']*'|[^\\s'"]+)`;
+  const given = [
+    ...commandLine.matchAll(new RegExp(`(?<![\\w-])--?${flag}(?:${value}|(?![\\w=-]))`, 'g')),
+  ].at(-1);
+  // The last occurrence wins, and a flag without a value is true.
+  const typed = given && (given[1] ?? 'true');
   const variable = `ETCD_${flag.replaceAll('-', '_').toUpperCase()}`;
   let text = typed?.replace(/^["']|["']$/g, '') ?? variables.get(variable) ?? null;
   // Variables may refer to other variables.

@@ -4,25 +4,28 @@ import type {
   FoundInKubernetes,
   KubeContexts,
   KubeCredentials,
+  KubeEtcd,
   ViaKubernetes,
 } from '../../contract/clusters/kubernetes.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
+import { tlsErrorKind } from '../tls-errors.ts';
+import { probeTls } from '../tls-probe.ts';
 import { ApiServer, type KubeTarget } from './api-server.ts';
 import { KubeForbidden, kubeError } from './errors.ts';
-import { etcdClusters, type Pod, podListSchema } from './etcd-pods.ts';
+import {
+  clientPort,
+  etcdClusters,
+  etcdContainer,
+  isReady,
+  isTlsUnknown,
+  type Pod,
+  podListSchema,
+} from './etcd-pods.ts';
 import { Kubeconfig } from './kubeconfig.ts';
 import { MemberPods } from './member-pods.ts';
 
-/** The number of pods that are searched without a filter. Further pods are found only by well-known etcd labels. */
 const PAGE = 500;
-const KNOWN_LABELS = [
-  'component=etcd',
-  'app in (etcd,vcluster-etcd)',
-  'app.kubernetes.io/name=etcd',
-  'app.kubernetes.io/component=etcd',
-  'k8s-app in (calico-etcd,clustermesh-apiserver,etcd)',
-  'etcd_cluster',
-];
+const PROBE_TIMEOUT_MS = 3_000;
 /** The namespace of the control plane. */
 const SYSTEM = 'kube-system';
 
@@ -41,7 +44,11 @@ export async function findEtcd(
   try {
     if (place.namespace !== undefined) return await searchNamespaces(api, [place.namespace]);
     try {
-      return { clusters: etcdClusters(await podsIn(api, null)), namespaces: null, refused: null };
+      return {
+        clusters: await clustersOf(api, await podsIn(api, null)),
+        namespaces: null,
+        refused: null,
+      };
     } catch (error) {
       if (!(error instanceof KubeForbidden)) throw error;
       return await searchNamespaces(api, [...new Set([await api.namespace(), SYSTEM])]);
@@ -70,7 +77,8 @@ async function searchNamespaces(api: ApiServer, namespaces: string[]): Promise<F
   // The first error is for the user's own namespace, if that failed. An etcd there needs no access to kube-system.
   const [forbidden] = errors as KubeForbidden[];
   return {
-    clusters: etcdClusters(
+    clusters: await clustersOf(
+      api,
       results.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])),
     ),
     namespaces: namespaces.filter((_, index) => results[index]?.status === 'fulfilled'),
@@ -79,16 +87,28 @@ async function searchNamespaces(api: ApiServer, namespaces: string[]): Promise<F
 }
 
 async function podsIn(api: ApiServer, namespace: string | null): Promise<Pod[]> {
-  const path = `/api/v1${namespace === null ? '' : `/namespaces/${namespace}`}/pods`;
-  const { items, metadata } = await api.get(`${path}?limit=${PAGE}`, podListSchema);
-  if (!metadata.continue) return items;
-  const labelled = await Promise.all(
-    KNOWN_LABELS.map((labels) =>
-      api.get(`${path}?labelSelector=${encodeURIComponent(labels)}`, podListSchema),
-    ),
-  );
-  const all = [...items, ...labelled.flatMap((list) => list.items)];
-  return [
-    ...new Map(all.map((pod) => [`${pod.metadata.namespace}/${pod.metadata.name}`, pod])).values(),
-  ];
+  const path = `/api/v1${namespace === null ? '' : `/namespaces/${namespace}`}/pods?limit=${PAGE}`;
+  const pods: Pod[] = [];
+  let next = '';
+  do {
+    const page = await api.get(`${path}&continue=${encodeURIComponent(next)}`, podListSchema);
+    pods.push(...page.items.filter((pod) => etcdContainer(pod) !== null));
+    next = page.metadata.continue ?? '';
+  } while (next !== '');
+  return pods;
+}
+
+async function clustersOf(api: ApiServer, pods: readonly Pod[]): Promise<KubeEtcd[]> {
+  const unknown = pods.filter((pod) => isTlsUnknown(pod) && isReady(pod));
+  const results = await Promise.all(unknown.map((pod) => usesTls(api, pod)));
+  return etcdClusters(pods, new Set(unknown.filter((_, i) => results[i])));
+}
+
+async function usesTls(api: ApiServer, pod: Pod): Promise<boolean> {
+  const { namespace, name } = pod.metadata;
+  // A missing permission to forward ports is reported when the user selects this etcd.
+  const socket = await api.forward(namespace, name, clientPort(pod)).catch(() => null);
+  if (socket === null) return false;
+  const { isTls, broken } = await probeTls(socket, '127.0.0.1', null, PROBE_TIMEOUT_MS);
+  return isTls || (broken !== null && tlsErrorKind(broken)?.endsWith('Alert') === true);
 }

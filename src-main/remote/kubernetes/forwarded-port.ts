@@ -1,6 +1,7 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { tunnelMessage } from '../../messages/tunnels.ts';
+import { PortUnreachable } from '../tunnel.ts';
 import { kubeError } from './errors.ts';
 
 /** Each message starts with a channel number. One channel carries data and the other carries errors. */
@@ -54,8 +55,7 @@ export class ForwardedPort extends Duplex {
 type PodPort = { pod: string; port: number };
 function portFailure(port: PodPort, text: string): Error {
   if (/connection refused/i.test(text)) {
-    return kubeError(
-      'Unavailable',
+    return new PortUnreachable(
       tunnelMessage('podPortClosed', port),
       tunnelMessage('podPortClosedHint'),
     );

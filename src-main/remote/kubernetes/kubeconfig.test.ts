@@ -24,7 +24,7 @@ function write(name: string, config: object): string {
 
 test('several files are one, in which the first that has something wins', () => {
   const first = write('config', {
-    clusters: [{ name: 'home', cluster: { server } }],
+    clusters: [{ name: 'home', cluster: { server: 'localhost:8080' } }],
     contexts: [{ name: 'home', context: { cluster: 'home', user: 'jane', namespace: 'shop' } }],
   });
   const second = write('work/config', {
@@ -40,7 +40,11 @@ test('several files are one, in which the first that has something wins', () => 
   const KUBECONFIG = [join(dir, 'none'), first, second].join(delimiter);
   const config = new Kubeconfig(undefined, { KUBECONFIG });
   expect([config.names, config.current]).toEqual([['home', 'work', 'broken'], 'work']);
-  expect(config.context('home')).toMatchObject({ user: { token: 'abc' }, namespace: 'shop' });
+  expect(config.context('home')).toMatchObject({
+    cluster: { server: 'http://localhost:8080' },
+    user: { token: 'abc' },
+    namespace: 'shop',
+  });
   expect(config.context('work')).toMatchObject({
     cluster: { 'certificate-authority': join(dir, 'work', 'ca.crt') },
     namespace: 'default',
@@ -52,14 +56,14 @@ test('several files are one, in which the first that has something wins', () => 
   expect(() => new Kubeconfig(text)).toThrow(`${text} is not a kubeconfig`);
 });
 
-test('a user is known by a token, or by what a program of his says', async () => {
+test('authenticates with a token or a credential plugin', async () => {
   const of = (user: KubeUser) =>
     credentialsOf({ cluster: { server }, user, namespace: 'default' }).then(
       ({ headers }) => headers,
     );
   expect(await of({ token: 'abc', as: 'root' })).toEqual({
     authorization: 'Bearer abc',
-    'impersonate-user': 'root',
+    'impersonate-user': ['root'],
   });
   const exec = (script: string) => ({
     exec: {

@@ -3,28 +3,35 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { parse } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { errorMessage } from '../../base/errors.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
 import { kubeError } from './errors.ts';
 
 const text = z.string().nullish();
+/** kubectl reads YAML 1.1, in which yes and on are true. */
+const flag = z
+  .union([z.boolean(), z.stringbool({ truthy: ['y', 'yes', 'on'], falsy: ['n', 'no', 'off'] })])
+  .nullish();
+const named = z.array(z.looseObject({ name: text })).nullish();
 const execSchema = z.object({
   apiVersion: z.string(),
   command: z.string().min(1),
   args: z.array(z.string()).nullish(),
-  env: z.array(z.object({ name: z.string(), value: z.string() })).nullish(),
+  env: z.array(z.object({ name: z.string(), value: text })).nullish(),
   installHint: text,
-  provideClusterInfo: z.boolean().nullish(),
+  provideClusterInfo: flag,
 });
 const clusterSchema = z.object({
-  server: z.url(),
+  server: z.string().min(1),
   'certificate-authority': text,
   'certificate-authority-data': text,
-  'insecure-skip-tls-verify': z.boolean().nullish(),
+  'insecure-skip-tls-verify': flag,
   'tls-server-name': text,
   'proxy-url': text,
+  'disable-compression': flag,
+  extensions: named,
 });
 const userSchema = z.object({
   token: text,
@@ -38,13 +45,13 @@ const userSchema = z.object({
   as: text,
   'as-uid': text,
   'as-groups': z.array(z.string()).nullish(),
+  'as-user-extra': z.record(z.string(), z.array(z.string()).nullish()).nullish(),
   exec: execSchema.nullish(),
   'auth-provider': z
     .object({ name: z.string(), config: z.record(z.string(), z.string()).nullish() })
     .nullish(),
 });
 const contextSchema = z.object({ cluster: z.string(), user: text, namespace: text });
-const named = z.array(z.looseObject({ name: z.string() })).nullish();
 const fileSchema = z.object({
   clusters: named,
   contexts: named,
@@ -74,6 +81,8 @@ interface Entry {
 /** The fields that contain file paths. */
 const PATHS = ['certificate-authority', 'client-certificate', 'client-key', 'tokenFile'];
 
+const MAX_ALIASES = 10_000;
+
 export class Kubeconfig {
   readonly files: readonly string[];
   readonly current: string | null = null;
@@ -94,7 +103,7 @@ export class Kubeconfig {
         tunnelMessage('kubeconfigMissingHint'),
       );
     }
-    for (const path of there) this.current ??= this.#read(path);
+    this.current = there.map((path) => this.#read(path)).find((name) => name !== null) ?? null;
   }
 
   get names(): string[] {
@@ -104,22 +113,22 @@ export class Kubeconfig {
   /** Resolves a context. Throws NotFound, or InvalidArgument if an entry is malformed. */
   context(name: string): KubeContext {
     const context = this.#entry('contexts', name, contextSchema);
-    return {
-      cluster: this.#entry('clusters', context.cluster, clusterSchema),
-      user: context.user ? this.#entry('users', context.user, userSchema) : {},
-      namespace: context.namespace || 'default',
-    };
+    const cluster = this.#entry('clusters', context.cluster, clusterSchema);
+    const user = context.user ? this.#entry('users', context.user, userSchema) : {};
+    const url = cluster.server.includes('://') ? cluster.server : `http://${cluster.server}`;
+    const server = parsed(this.files.join(', '), z.url(), () => url);
+    return { cluster: { ...cluster, server }, user, namespace: context.namespace || 'default' };
   }
 
   /** Merges a file and returns its current context. Entries of earlier files take precedence. */
   #read(path: string): string | null {
     const dir = dirname(path);
-    const file = parsed(path, fileSchema, () => parse(readFileSync(path, 'utf8')) ?? {});
+    const file = parsed(path, fileSchema, () => firstDocument(readFileSync(path)) ?? {});
     for (const table of ['clusters', 'contexts', 'users'] as const) {
       const known = this.#tables[table];
       for (const { name, ...rest } of file[table] ?? []) {
         const value = rest[table.slice(0, -1)] ?? {};
-        if (!known.has(name)) known.set(name, { value, dir });
+        if (!known.has(name ?? '')) known.set(name ?? '', { value, dir });
       }
     }
     return file['current-context'] || null;
@@ -138,10 +147,25 @@ export class Kubeconfig {
     const found = parsed(`${this.files.join(', ')} (${what})`, schema, () => value);
     const fields = found as Record<string, unknown>;
     for (const field of PATHS) {
-      if (typeof fields[field] === 'string') fields[field] = resolve(dir, fields[field]);
+      if (fields[field]) fields[field] = resolve(dir, fields[field] as string);
     }
+    // A command without a folder is looked up in PATH.
+    const { exec } = found as KubeUser;
+    if (exec && /[/\\]/.test(exec.command)) exec.command = resolve(dir, exec.command);
     return found;
   }
+}
+
+/** kubectl takes UTF-16, merge keys and repeated keys, and ignores further documents. */
+function firstDocument(bytes: Buffer): unknown {
+  const bom = bytes.toString('hex', 0, 2);
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bom] ?? 'utf-8';
+  const options = { merge: true, uniqueKeys: false, prettyErrors: true };
+  const [document] = parseAllDocuments(new TextDecoder(encoding).decode(bytes), options);
+  const [error] = document?.errors ?? [];
+  // The rest of the message quotes the file, which contains secrets.
+  if (error !== undefined) throw new Error(error.message.split(/:?\n/)[0]);
+  return document?.toJS({ maxAliasCount: MAX_ALIASES });
 }
 
 function parsed<T>(where: string, schema: z.ZodType<T>, read: () => unknown): T {
@@ -149,10 +173,12 @@ function parsed<T>(where: string, schema: z.ZodType<T>, read: () => unknown): T 
     return schema.parse(read());
   } catch (error) {
     const [issue] = error instanceof z.ZodError ? error.issues : [];
-    if (issue?.path.length === 0)
+    if (issue?.path.length === 0 && issue.code === 'invalid_type')
       throw kubeError('InvalidArgument', tunnelMessage('notKubeconfig', { where }));
     const why =
-      issue === undefined ? errorMessage(error) : `${issue.path.join('.')}: ${issue.message}`;
+      issue === undefined
+        ? errorMessage(error)
+        : [issue.path.join('.'), issue.message].filter(Boolean).join(': ');
     throw kubeError('InvalidArgument', tunnelMessage('kubeconfigInvalid', { where, details: why }));
   }
 }

@@ -113,6 +113,16 @@ describe.skipIf(!hasKubernetes || !hasEtcd)('an etcd inside Kubernetes', inFull,
     await until('the new pod answers', () => calls.revision().catch(() => undefined));
   });
 
+  it('is probed for TLS if its settings are in a file, as in RKE2', async () => {
+    const metadata = { name: 'etcd-rke2', namespace: 'default', labels: { app: 'rke2' } };
+    const containers = [
+      { name: 'etcd', image: 'rancher/hardened-etcd', args: ['--config-file=/config'] },
+    ];
+    await kubernetes.createPod({ metadata, spec: { containers } }, '10.244.0.20');
+    kubernetes.kubelet.ports.set('default/etcd-rke2:2379', port);
+    expect((await find('other')).endpoints).toEqual(['https://127.0.0.1:2379']);
+  });
+
   it('is reached with the certificates of its Secret, as they are now', async () => {
     const cluster = await find('vcluster');
     const { ca, cert, key, refused } = await findCredentials({ ...place(), ...cluster });

@@ -20,7 +20,7 @@ import { clientPort, etcdContainer, isReady, type Pod, podListSchema } from './e
 const FRESH_MS = 1_000;
 const secretSchema = z.object({ data: z.record(z.string(), z.string()).default({}) });
 
-/** The pods of one cluster. Each connection results up its pod again, so that a replaced pod is found. */
+/** The pods of one cluster. Each connection looks up its pod again, so that a replaced pod is found. */
 export class MemberPods implements Tunnel {
   readonly #via: Omit<ViaKubernetes, 'kind'>;
   readonly #api: ApiServer;
@@ -30,7 +30,7 @@ export class MemberPods implements Tunnel {
   constructor(via: Omit<ViaKubernetes, 'kind'>, clock: Clock = systemClock) {
     this.#clock = clock;
     this.#via = via;
-    this.#api = new ApiServer(via);
+    this.#api = new ApiServer(via, clock);
   }
 
   async open(host: string, port: number): Promise<Duplex> {

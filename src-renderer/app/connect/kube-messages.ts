@@ -2,6 +2,11 @@ import type { Messages, Translation } from '../../lib/i18n/catalogue.ts';
 
 /** Messages for connecting to an etcd in Kubernetes. */
 const en = {
+  pluginTitle: 'Log in to Kubernetes',
+  pluginText:
+    '{command} is waiting. Follow its instructions; this dialog closes when you have logged in.',
+  pluginCopy: 'Copy text',
+  pluginHide: 'Hide',
   context: 'Context',
   namespace: 'Namespace',
   allNamespaces: 'all',
@@ -32,6 +37,10 @@ const en = {
 } as const;
 
 const zh: Translation<typeof en> = {
+  pluginTitle: '登录 Kubernetes',
+  pluginText: '{command} 正在等待。请按其提示操作，登录完成后此对话框会自动关闭。',
+  pluginCopy: '复制文本',
+  pluginHide: '隐藏',
   context: '上下文',
   namespace: '命名空间',
   allNamespaces: '全部',

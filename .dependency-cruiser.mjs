@@ -84,6 +84,11 @@ const FOLDERS = [
   ],
   // $1 is the view's own folder: a view never imports another view.
   ['src-renderer/views/', [...SHARED_UI, ...renderer('views/$1/')], ['svelte', 'node-diff3']],
+  [
+    'src-renderer/views/storage/usage/',
+    [...SHARED_UI, ...renderer('views/storage/')],
+    ['svelte', 'd3-hierarchy', '@types/d3-hierarchy'],
+  ],
   // The editor and its languages are large, so they are only loaded when a value is edited.
   [
     'src-renderer/views/keys/detail/',

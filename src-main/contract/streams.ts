@@ -7,6 +7,7 @@ import { SECRET_STREAMS } from './clusters/secrets.ts';
 import { SSH_STREAMS } from './clusters/ssh.ts';
 import { DATABASE_STREAMS } from './database/database.ts';
 import type { Calls, OutputOf } from './define.ts';
+import { DIFF_STREAMS } from './diff/diff.ts';
 import { KEY_BULK_STREAMS } from './keys/bulk.ts';
 import { KEY_OPERATION_STREAMS } from './keys/operations.ts';
 import { KEY_SEARCH_STREAMS } from './keys/search.ts';
@@ -35,6 +36,7 @@ export const STREAMS = {
   ...KEY_BULK_STREAMS,
   ...KEY_OPERATION_STREAMS,
   ...KEY_TRANSFER_STREAMS,
+  ...DIFF_STREAMS,
   ...WATCH_STREAMS,
   ...KUBERNETES_STORE_STREAMS,
   ...LEASE_STREAMS,

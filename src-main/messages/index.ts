@@ -1,8 +1,10 @@
 import type { Templates } from '../base/message.ts';
 import { clustersMessage } from './clusters.ts';
 import { databaseMessage } from './database.ts';
+import { diffMessage } from './diff.ts';
 import { editsMessage } from './edits.ts';
 import { experimentsMessage } from './experiments.ts';
+import { exportsMessage } from './exports.ts';
 import { featuresMessage } from './features.ts';
 import { keysMessage } from './keys.ts';
 import { kubernetesMessage } from './kubernetes.ts';
@@ -19,8 +21,10 @@ import { valuesMessage } from './values.ts';
 export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...clustersMessage.templates,
   ...databaseMessage.templates,
+  ...diffMessage.templates,
   ...editsMessage.templates,
   ...experimentsMessage.templates,
+  ...exportsMessage.templates,
   ...featuresMessage.templates,
   ...keysMessage.templates,
   ...kubernetesCodecMessage.templates,

@@ -6,6 +6,7 @@ import { VIEWS, type ViewName } from '../stores/router.svelte.ts';
 export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
   overview: 'overview',
   keys: 'key',
+  diff: 'diff',
   watch: 'activity',
   kubernetes: 'cube',
   leases: 'clock',
@@ -19,10 +20,11 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
 };
 
 const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
+  diff: 'history',
   watch: 'watch',
   kubernetes: 'kubernetes',
   leases: 'leases',
-  storage: 'maintenance',
+  storage: 'usage',
   raft: 'raft',
   members: 'members',
   database: 'database',
@@ -34,6 +36,12 @@ const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
 export function sectionsOf(cluster: ClusterSummary | null): ViewName[] {
   if (cluster === null) return ['notes'];
   return VIEWS.filter((view) => REQUIRES[view] === undefined || can(cluster, REQUIRES[view]));
+}
+
+/** Returns the views that have a digit shortcut, in its order. Newer views have none, so that the digits stay put. */
+export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
+  const isNumbered = (view: string) => view !== 'diff' && view !== 'kubernetes';
+  return sectionsOf(cluster).filter(isNumbered).slice(0, 9);
 }
 
 /** Returns the requested view, or the closest view that this cluster supports. */

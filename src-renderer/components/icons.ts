@@ -28,6 +28,8 @@ export const ICONS = {
   upload: 'M12 15V4M8 8l4-4 4 4M5 19h14',
   download: 'M12 4v11M8 11l4 4 4-4M5 19h14',
   history: 'M4 12a8 8 0 1 0 2.6-5.9L4 8.5M4 4v4.5h4.5M12 8v4.5l3 1.7',
+  diff: 'M12 4v10M7 9h10M7 19h10',
+  swap: 'M8 20V5M4 9l4-4 4 4M16 4v15M12 15l4 4 4-4',
   refresh:
     'M20 11a8 8 0 0 0-14.6-3.6L4 9M4 4.5V9h4.5M4 13a8 8 0 0 0 14.6 3.6L20 15M20 19.5V15h-4.5',
   tree: 'M6 4v14h5M6 9h5M14 9h5M14 18h5',

@@ -3,6 +3,7 @@ import type { ViewParams } from '../lib/view.ts';
 export const VIEWS = [
   'overview',
   'keys',
+  'diff',
   'kubernetes',
   'watch',
   'leases',

@@ -3,6 +3,7 @@ import type { Cluster } from '../clusters/cluster.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
 import { snapshotHandlers } from '../clusters/snapshot-handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
+import { diffHandlers } from '../diff/handlers.ts';
 import { bulkHandlers } from '../keys/bulk/handlers.ts';
 import { keyHandlers } from '../keys/handlers.ts';
 import { kubernetesStoreHandlers } from '../kubernetes/handlers.ts';
@@ -36,6 +37,7 @@ export function createHandlers(services: Services): Handlers {
     clusterHandlers(clusters),
     snapshotHandlers(clusters.snapshots, services),
     databaseHandlers(cluster),
+    diffHandlers(cluster),
     bulkHandlers(cluster),
     keyHandlers(cluster),
     kubernetesStoreHandlers(cluster),

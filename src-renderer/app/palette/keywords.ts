@@ -22,6 +22,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'action-storage.snapshot': BACKUP,
   'action-storage.restore': `${RESTORE} ${BACKUP}`,
   'action-storage.compact': COMPACT,
+  'action-storage.space': 'usage size largest quota treemap measure 用量 大小 占用 配额',
   'action-storage.defragment': DEFRAGMENT,
   'action-kubernetes.export': `${RESTORE} k8s kubectl yaml namespace 清单 命名空间`,
 
@@ -35,6 +36,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 
   'view-overview': 'overview status dashboard 概览 状态',
   'view-keys': 'keys values delete import export transaction 键 值 删除 导入 导出 事务',
+  'view-diff': 'changes diff compare sync revert 变更 差异 比较 对比 同步 还原',
   'view-watch': 'watch subscribe 监听 订阅',
   'view-leases': 'leases ttl revoke renew 租约 续约 撤销租约',
   'view-storage': `storage quota alarm nospace 存储 配额 告警 ${BACKUP} ${RESTORE} ${COMPACT} ${DEFRAGMENT}`,

@@ -1,6 +1,7 @@
 /** Defines the subcommands and flags of `raftdeck keys`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../../contract/keys/file-formats.ts';
+import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '../../../contract/storage/usage.ts';
 import {
   addCredentials,
   CONFIRM_HELP,
@@ -11,14 +12,18 @@ import {
 } from '../options.ts';
 import type { Output } from '../output.ts';
 import { addSnapshotFlag } from '../program-open.ts';
-import type { ExportFlags, ImportFlags } from './files.ts';
+import { decoding } from './decode-options.ts';
+import type { ExportFlags } from './export.ts';
+import type { ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
 import type { ManyFlags, RenameFlags } from './many.ts';
 import type { OperationFlags } from './operations.ts';
+import { defineDiff, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import type { PutFlags } from './put.ts';
 import type { GetFlags, ListFlags, SearchFlags } from './read.ts';
 import type { Piece } from './scope.ts';
+import type { UsageFlags } from './usage.ts';
 
 const KEYS_HELP = `
 Without --cluster or --endpoints, commands use the only saved cluster. They also read etcdctl's
@@ -52,11 +57,13 @@ export function addKeys(program: Command, output: Output, report: Report): void 
     .description('read, write, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
   addReaders(keys, output, report);
+  defineDiff(common(keys.command('diff')), output, report);
   addWriters(keys, output, report);
   addMany(keys, output, report);
   addFiles(keys, output, report);
   addManifests(common(keys.command('manifests')), output, report);
   addOperations(keys, output, report);
+  addSnapshotFlag(keys, ['diff', 'copy']);
   addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage']);
 }
 
@@ -68,10 +75,21 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     .option('--limit <n>', 'maximum number of keys', count)
     .option('--rev <revision>', 'read at this revision', revision)
     .option('--deleted', 'list deleted keys that can be restored, newest first')
+    .addOption(
+      new Option(
+        '--one-level',
+        'list only the keys and folders directly below the prefix',
+      ).conflicts(['deleted', 'start']),
+    )
+    .addOption(
+      new Option('--separator <text>', 'what ends a folder in --one-level (default: /)')
+        .argParser(nonEmpty)
+        .implies({ oneLevel: true }),
+    )
     .action(async (prefix: string | undefined, flags: ListFlags) => {
       report(await (await load()).listKeys(prefix, flags, output));
     });
-  common(keys.command('get'))
+  decoding(common(keys.command('get')))
     .description('print the value of a key')
     .argument('<key>', KEY_HELP, nonEmpty)
     .option('--rev <revision>', 'read at this revision', revision)
@@ -79,7 +97,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     .action(async (key: string, flags: GetFlags) => {
       report(await (await load()).getKey(key, flags, output));
     });
-  ranged(common(keys.command('search')))
+  decoding(ranged(common(keys.command('search'))))
     .description('find keys that contain a text')
     .argument('<text>', 'the text to search for')
     .argument('[prefix]', PREFIX_HELP)
@@ -90,13 +108,23 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     .action(async (text: string, prefix: string | undefined, flags: SearchFlags) => {
       report(await (await load()).searchKeys(text, prefix, flags, output));
     });
-  common(keys.command('history'))
+  decoding(common(keys.command('history')))
     .description('list the versions of a key, newest first')
     .argument('<key>', KEY_HELP, nonEmpty)
     .option('--limit <n>', 'maximum number of versions (default: 20)', count)
     .action(async (key: string, flags: HistoryFlags) => {
       const { keyHistory } = await import('./history.ts');
       report(await keyHistory(key, flags, output));
+    });
+  common(keys.command('usage'))
+    .description('rank prefixes and keys by the size of all their retained versions')
+    .argument('[prefix]', PREFIX_HELP)
+    .addOption(new Option('--sort <order>', 'ranking (default: bytes)').choices(USAGE_ORDERS))
+    .option('--limit <n>', 'rows per table (default: 20)', integer(1, MAX_USAGE_ENTRIES))
+    .option('--dry-run', 'show what the scan would read')
+    .action(async (prefix: string | undefined, flags: UsageFlags) => {
+      const { keyUsage } = await import('./usage.ts');
+      report(await keyUsage(prefix, flags, output));
     });
 }
 
@@ -142,9 +170,11 @@ function addWriters(keys: Command, output: Output, report: Report): void {
 function addMany(keys: Command, output: Output, report: Report): void {
   const load = () => import('./many.ts');
   for (const kind of ['copy', 'move'] as const) {
-    many(keys.command(kind))
-      .description(`${kind} keys to another prefix`)
-      .requiredOption('--to <prefix>', 'the new prefix')
+    const command = many(keys.command(kind));
+    const isCopy = kind === 'copy';
+    (isCopy ? withSecondCluster(command) : command)
+      .description(`${kind} keys to another prefix${isCopy ? ' or cluster' : ''}`)
+      .addOption(new Option('--to <prefix>', 'the new prefix').makeOptionMandatory(!isCopy))
       .option('--from <prefix>', 'the prefix that --to replaces (default: the given prefix or key)')
       .option('--overwrite', 'replace existing keys')
       .action(async (args: string[], flags: RenameFlags) => {
@@ -174,13 +204,18 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     '--format <format>',
     'file format (default: detected from the content)',
   );
-  scoped(common(keys.command('export')))
+  decoding(scoped(common(keys.command('export'))))
     .description('export keys and values to a file (default: all keys)')
-    .option('-o, --output <file>', 'a new file (default: standard output)', nonEmpty)
+    .option(
+      '-o, --output <file>',
+      'a new file, compressed if it ends in .gz (default: standard output)',
+      nonEmpty,
+    )
     .addOption(exported.choices(EXPORT_FORMATS))
     .option('--rev <revision>', 'read at this revision', revision)
     .action(async (args: string[], flags: ExportFlags) => {
-      report(await (await load()).exportKeys(args, flags, output));
+      const { exportKeys } = await import('./export.ts');
+      report(await exportKeys(args, flags, output));
     });
   common(keys.command('import'))
     .description('import keys from a file')

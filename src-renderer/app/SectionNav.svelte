@@ -20,6 +20,9 @@ const sections = $derived(sectionsOf(cluster));
 const sizeBytes = $derived(
   Math.max(-1, ...(app.overview.current?.nodes ?? []).map((node) => node.dbSizeBytes ?? -1)),
 );
+const storageTone = $derived(
+  cluster.alarms.length > 0 ? 'alarm' : cluster.quotaWarning && 'warning',
+);
 
 function count(section: ViewName): string {
   // The counts of a stopped or unreachable cluster are out of date.
@@ -34,6 +37,7 @@ function count(section: ViewName): string {
     case 'storage':
       if (cluster.alarms.length > 0)
         return cluster.alarms.includes('NOSPACE') ? t('nav.full') : t('alarm.differs');
+      if (cluster.quotaWarning !== undefined) return `${cluster.quotaWarning.percent}%`;
       return sizeBytes < 0 ? '' : formatBytes(sizeBytes);
     default:
       return '';
@@ -56,7 +60,7 @@ function count(section: ViewName): string {
       <Icon name={SECTION_ICONS[section]} size={16} />
       {#if !isNarrow.current}{name}{/if}
       {#if n !== ''}
-        <span class="n" class:alarm={section === 'storage' && cluster.alarms.length > 0}>{n}</span>
+        <span class={['n', section === 'storage' && storageTone]}>{n}</span>
       {/if}
     </a>
   </li>
@@ -111,6 +115,10 @@ function count(section: ViewName): string {
     font-size: var(--text-xs);
     font-weight: var(--weight-regular);
     color: var(--fg-3);
+  }
+  .warning {
+    color: var(--warn);
+    font-weight: var(--weight-medium);
   }
   .alarm {
     color: var(--danger);

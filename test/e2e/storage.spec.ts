@@ -175,7 +175,7 @@ async function leadOut(page: Page, culprit: string, reclaims: string): Promise<v
   await goTo(page, 'storage');
   await expect(page.getByTestId('alarm-nospace')).toBeVisible();
   const step = (id: string) => page.getByTestId(`recovery-${id}`);
-  await expect(step('findUsage')).toContainText('A scan reads all current keys');
+  await expect(step('findUsage')).toContainText(/A scan reads \d+ keys? and/);
   await screenshots(page, 'storage-alarm');
   await page.getByTestId('recovery-scan').click();
   await expect(page.getByTestId('recovery-culprits').getByRole('button').first()).toHaveText(

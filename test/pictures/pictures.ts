@@ -1,13 +1,16 @@
 // Takes the manual's screenshots, one for each view, with a small example data set.
 import { join } from 'node:path';
 import { expect, type Locator, type Page, test } from '@playwright/test';
+import { addRemote } from '../e2e/fixtures.ts';
 import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';
-import { ROOT, removeDir, tempDir } from '../support/cluster.ts';
+import { fillLikeKubernetes, RUNAWAY_KEY } from '../e2e/runaway-key.ts';
+import { ROOT, removeDir, startMember, tempDir } from '../support/cluster.ts';
 import { Shop } from './shop.ts';
 
 const PICTURES = join(ROOT, 'docs/pictures');
 const WIDTH = 1280;
-const STORAGE_HEIGHT = 970;
+const STORAGE_HEIGHT = 900;
+const QUOTA_BYTES = 32 * 1024 * 1024;
 /** Text stays sharp at this quality, and the file is half the size of a PNG. */
 const QUALITY = 90;
 
@@ -117,18 +120,6 @@ test('leases', async () => {
   await take('leases', 400);
 });
 
-test('storage', async () => {
-  await goTo('storage');
-  // The whole view must fit, or a click would scroll it.
-  await page.setViewportSize({ width: WIDTH, height: STORAGE_HEIGHT });
-  const forecast = page.getByTestId('storage-forecast');
-  await expect(forecast).toHaveAttribute('data-kind', 'hits', { timeout: 100_000 });
-  await page.getByTestId('space-start').click();
-  await page.getByTestId('space-row').getByRole('button').first().click();
-  await expect(page.getByTestId('space-row')).toHaveCount(8);
-  await take('storage', STORAGE_HEIGHT);
-});
-
 test('overview', async () => {
   await goTo('overview');
   await take('overview', 800);
@@ -196,4 +187,24 @@ test('raft', async () => {
   await expect(leader).toHaveCount(1);
   await withoutToasts();
   await take('raft', 720);
+});
+
+// This comes last, because its cluster would appear in the other screenshots.
+test('storage', async () => {
+  const etcd = await startMember('etcd', ['--quota-backend-bytes', String(QUOTA_BYTES)]);
+  try {
+    await fillLikeKubernetes(etcd.client, QUOTA_BYTES);
+    const runAway = async () => {
+      for (let i = 0; i < 1_000; i++) await etcd.client.put(RUNAWAY_KEY, 'x'.repeat(200_000));
+    };
+    await expect(runAway()).rejects.toThrow(/space exceeded/);
+    await addRemote(page, etcd.address, 'staging', 'degraded');
+    await goTo('storage');
+    await page.getByTestId('recovery-scan').click();
+    await expect(page.getByTestId('recovery-culprits')).toBeVisible();
+    await withoutToasts();
+    await take('storage', STORAGE_HEIGHT);
+  } finally {
+    await etcd.dispose();
+  }
 });

@@ -23,7 +23,7 @@ const size = $derived(formatBytes(outlook.remainingBytes));
 <div class="sm" data-testid="space-outlook" data-futile={outlook.isFutile}>
   {#if outlook.isFutile && quotaBytes !== null}
     <p class="t-warn">
-      {w('outlookFutile', { history, size, percent: formatPercent(outlook.remainingBytes / quotaBytes) })}
+      {w('outlookFutile', { size, percent: formatPercent(outlook.remainingBytes / quotaBytes) })}
     </p>
     <Remedies {model} {quotaBytes} {onraise} />
   {:else}

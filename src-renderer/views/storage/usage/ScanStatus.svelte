@@ -13,7 +13,9 @@ const w = useMessages(usageMessages);
 const { plan, progress } = $derived(model);
 const planText = $derived.by(() => {
   if (plan === null) return w('planUnknown');
-  const { keys, revisions, maxBytes, bytesPerSecond } = plan;
+  const { maxBytes, bytesPerSecond } = plan;
+  const keys = w('keyCount', { n: plan.keys });
+  const revisions = w('revisionCount', { n: plan.revisions });
   const reads =
     maxBytes === null
       ? w('plan', { keys, revisions })

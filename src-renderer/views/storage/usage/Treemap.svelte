@@ -118,7 +118,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   .tile {
     position: absolute;
     border-radius: 2px;
-    background: linear-gradient(to top, var(--history-tint) var(--history), var(--current-tint) 0);
+    background: linear-gradient(to left, var(--history-tint) var(--history), var(--current-tint) 0);
   }
   .group {
     background: var(--bg-2);

@@ -216,7 +216,7 @@ async function open({ key, isFolder }: UsageEntry): Promise<void> {
   }
   .tables {
     display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(100%, 680px), 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 610px), 1fr));
     gap: var(--s-3) var(--s-8);
   }
 </style>

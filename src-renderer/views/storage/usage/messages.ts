@@ -11,9 +11,10 @@ const en = {
   scanAgain: 'Scan again',
   cancel: 'Cancel',
   planUnknown: 'A scan reads every key and its history once.',
-  plan: 'A scan reads all current keys ({keys}) and the history (revisions: {revisions}).',
-  planSized:
-    'A scan reads all current keys ({keys}) and the history (revisions: {revisions}), at most {size}.',
+  plan: 'A scan reads {keys} and {revisions} of history.',
+  planSized: 'A scan reads {keys} and {revisions} of history, at most {size}.',
+  keyCount: { one: '1 key', other: '{n} keys' },
+  revisionCount: { one: '1 revision', other: '{n} revisions' },
   planPaced: 'It is limited to {rate} per second, and you can cancel it.',
   planHeavy:
     'Replaying this much history takes a lot of CPU and memory on etcd, and delays writes. Consider saving a snapshot and scanning that instead.',
@@ -69,10 +70,10 @@ const en = {
   culprit: { one: 'in 1 version, {percent} history', other: 'in {n} versions, {percent} history' },
   culpritDeleted: { one: 'in 1 version, deleted', other: 'in {n} versions, deleted' },
   outlook:
-    'Compacting all history removes {history}. Defragmenting then shrinks the database to {size} or a little more.',
+    'Compacting all history removes {history}. Defragmenting then shrinks the database to about {size}, plus overhead.',
   outlookNoHistory: 'There is no history to compact. The current values need at least {size}.',
   outlookFutile:
-    'Compaction will not help: it removes only {history}. The current values need about {size}, which is {percent} of the quota.',
+    'Compaction will not help: the current values alone need about {size}, which is {percent} of the quota.',
   remedyDelete: 'Delete keys that you no longer need, then compact and defragment.',
   remedyQuotaLocal: 'Or give the database more space.',
   remedyRaise: 'Raise quota…',
@@ -92,8 +93,10 @@ const zh: Translation<typeof en> = {
   scanAgain: '重新扫描',
   cancel: '取消',
   planUnknown: '扫描会将每个键及其历史读取一次。',
-  plan: '扫描将读取 {keys} 个现有的键和 {revisions} 个修订版本的历史。',
-  planSized: '扫描将读取 {keys} 个现有的键和 {revisions} 个修订版本的历史，最多 {size}。',
+  plan: '扫描将读取 {keys}和 {revisions}的历史。',
+  planSized: '扫描将读取 {keys}和 {revisions}的历史，最多 {size}。',
+  keyCount: '{n} 个键',
+  revisionCount: '{n} 个修订版本',
   planPaced: '速度限制为每秒 {rate}，可随时取消。',
   planHeavy: '重放这么多历史会占用 etcd 大量 CPU 和内存，并延迟写入。建议保存快照后改为扫描快照。',
   progress: '扫描进度',
@@ -146,9 +149,10 @@ const zh: Translation<typeof en> = {
 
   culprit: '共 {n} 个版本，历史占 {percent}',
   culpritDeleted: '共 {n} 个版本，已删除',
-  outlook: '压缩全部历史可移除 {history}。之后进行碎片整理，数据库将缩小到 {size} 或略多。',
+  outlook:
+    '压缩全部历史可移除 {history}。之后进行碎片整理，数据库将缩小到约 {size}，另加存储开销。',
   outlookNoHistory: '没有可压缩的历史。当前值至少需要 {size}。',
-  outlookFutile: '压缩无济于事：只能移除 {history}。当前值约需 {size}，占配额的 {percent}。',
+  outlookFutile: '压缩无济于事：仅当前值就约需 {size}，占配额的 {percent}。',
   remedyDelete: '删除不再需要的键，然后压缩并进行碎片整理。',
   remedyQuotaLocal: '或为数据库提供更多空间。',
   remedyRaise: '提高配额…',

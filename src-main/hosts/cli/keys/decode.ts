@@ -23,7 +23,7 @@ export type Decode = (items: readonly StoredValue[]) => Promise<(DecodedValue | 
 /** Uses the cluster's saved protobuf types unless the flags give one. */
 export async function decoderFor(
   { client, clusterId }: Target,
-  flags: DecodeFlags,
+  flags: DecodeFlags & { fold?: boolean },
 ): Promise<Decode> {
   const decoder = new ValueDecoder(null);
   if (flags.encryptionConfig !== undefined) {
@@ -43,8 +43,8 @@ export async function decoderFor(
     const { assignments } = await client.call('values.settings', { clusterId });
     await decoder.setSchemas(files, assignments);
   }
-  const { decode: format, reveal, showManagedFields: managedFields } = flags;
-  return (items) => decoder.decode(items, { format, reveal, managedFields });
+  const { decode: format, reveal, showManagedFields: managedFields, fold } = flags;
+  return (items) => decoder.decode(items, { format, reveal, managedFields, fold });
 }
 
 /** Also reads pipes, so that keys can come from another command without touching the disk. */

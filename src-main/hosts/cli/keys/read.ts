@@ -225,7 +225,7 @@ function searchDecoded(
   const pattern = patternOf(text, flags);
   return withCluster({ ...flags, isLong: true }, output, async (target) => {
     const { decoderFor, readPages } = await import('./decode.ts');
-    const decode = await decoderFor(target, flags);
+    const decode = await decoderFor(target, { ...flags, fold: false });
     let found = 0;
     let skipped = 0;
     await readPages(target, input, async (rows) => {

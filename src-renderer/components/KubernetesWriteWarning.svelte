@@ -4,12 +4,19 @@ import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts
 import { storePrefixOf, touchedPrefix } from '../../src-main/contract/kubernetes/store.ts';
 import type { KeyPlace } from '../lib/access.ts';
 import { displayText } from '../lib/bytes.ts';
-import { useMessages } from '../lib/context.ts';
+import { useApp, useMessages } from '../lib/context.ts';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 import Notice from './Notice.svelte';
 
-const { cluster, places }: { cluster: ClusterSummary | null; places: readonly KeyPlace[] } =
-  $props();
+interface Props {
+  /** Defaults to the view's cluster. */
+  cluster?: ClusterSummary | null | undefined;
+  places: readonly KeyPlace[];
+}
+
+const { cluster: target, places }: Props = $props();
+const app = useApp();
+const cluster = $derived(target ?? app.cluster);
 const w = useMessages(kubernetesMessages);
 
 const text = $derived.by((): string | null => {

@@ -6,6 +6,10 @@ const en = {
   bypassText: 'No validation, admission or finalizers run. Use kubectl if you can.',
 
   open: 'Export as manifests…',
+  openOne: 'Export manifest…',
+  noneSelected: 'The selected keys are new, so they have no earlier version to export.',
+  tooMany:
+    'Too many keys are selected. Select fewer, or export a namespace from the Kubernetes view.',
   title: 'Export as manifests',
   intro: 'Saves YAML for kubectl apply, so that the API server validates and creates the objects.',
   reading: { one: 'Exporting: {n} object', other: 'Exporting: {n} objects' },
@@ -38,6 +42,9 @@ const zh: Translation<typeof en> = {
   bypassText: '不会执行校验、准入控制和终结器。请尽量使用 kubectl。',
 
   open: '导出为清单…',
+  openOne: '导出清单…',
+  noneSelected: '所选的键是新建的，没有可导出的早期版本。',
+  tooMany: '所选的键过多。请减少选择，或在 Kubernetes 视图中导出整个命名空间。',
   title: '导出为清单',
   intro: '保存供 kubectl apply 使用的 YAML，由 API 服务器校验并创建对象。',
   reading: '正在导出：{n} 个对象',

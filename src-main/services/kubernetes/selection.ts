@@ -83,6 +83,7 @@ async function selectKeys(
 ): Promise<Selection> {
   const revisions = new Map(listed.map((one) => [nameOf(one.key), one.revision || revision]));
   const keys = [...revisions.keys()].map((name) => Buffer.from(name, 'latin1')).sort(compareBytes);
+  await skipCompacted(reader, keys, revisions);
   const undated = keys.filter((key) => revisions.get(nameOf(key)) === 0);
   const now = undated[0] === undefined ? 0 : await reader.currentRevision(undated[0]);
   const present = await reader.find(undated, now, true);
@@ -110,6 +111,23 @@ async function selectKeys(
     strangers,
     has: (key) => revisions.has(nameOf(key)),
   };
+}
+
+/** A version that survived a compaction can be read only at the compact revision or later, not at its own. */
+async function skipCompacted(
+  reader: StoreReader,
+  keys: readonly Buffer[],
+  revisions: Map<string, number>,
+): Promise<void> {
+  const revisionOf = (key: Buffer): number => revisions.get(nameOf(key)) ?? 0;
+  const dated = keys.filter((key) => revisionOf(key) > 0);
+  if (dated[0] === undefined) return;
+  const oldest = await reader.compactRevision(dated[0]);
+  const compacted = dated.filter((key) => revisionOf(key) < oldest);
+  for (const row of await reader.find(compacted, oldest, true)) {
+    if (row !== null && row.modRevision <= revisionOf(row.key))
+      revisions.set(nameOf(row.key), oldest);
+  }
 }
 
 async function selectObjects(

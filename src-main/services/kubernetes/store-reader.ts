@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { replayDeletions } from '../keys/deletion-replay.ts';
+import { historyBounds } from '../keys/history-bounds.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import type { KeyReader } from '../keys/stale-reads.ts';
@@ -44,6 +45,12 @@ export class StoreReader {
   async currentRevision(key: Buffer): Promise<number> {
     const { keys, signal } = this.#access;
     return (await keys.range({ key, countOnly: true }, { signal })).header?.revision ?? 0;
+  }
+
+  /** Returns 0 if the store was never compacted. The user must have permission to read `key`. */
+  async compactRevision(key: Buffer): Promise<number> {
+    const { etcd, signal } = this.#access;
+    return (await historyBounds(etcd, null, { signal }, key)).compactedAt;
   }
 
   /** Reads a related object. Returns null if it is missing, unreadable or forbidden. */

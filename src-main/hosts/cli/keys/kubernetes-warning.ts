@@ -32,7 +32,6 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
       return [{ prefix: (input as StreamParsed<'keys.importCheck'>).prefix ?? new Uint8Array() }];
     case 'keys.bulkUndo':
     case 'keys.goOn':
-    case 'diff.apply':
       return [EVERY_KEY];
     default:
       return null;

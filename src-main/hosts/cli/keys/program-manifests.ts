@@ -8,7 +8,7 @@ const HELP = `
 Without --rev, a deleted namespace or object is exported as it was before its deletion.
 
 Examples:
-  raftdeck keys manifests --namespace shop --secrets -o shop.yaml
+  raftdeck keys manifests --snapshot backup.db --namespace shop --secrets -o shop.yaml
   raftdeck keys manifests --namespace shop --kind Deployment --name web | kubectl apply -f -`;
 
 /** `command` already has the flags that select a cluster. */

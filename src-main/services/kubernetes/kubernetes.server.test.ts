@@ -1,0 +1,302 @@
+/** Tests recognition, the inventory and the export on a real etcd that holds the sample objects. */
+import { createCipheriv } from 'node:crypto';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import {
+  etcdctl,
+  removeDir,
+  startMember,
+  type TestMember,
+  tempDir,
+} from '../../../test/support/cluster.ts';
+import { prefixEnd } from '../../base/bytes.ts';
+import { until } from '../../base/testing/wait.ts';
+import { said } from '../../hosts/cli/testing/in-process.ts';
+import { EtcdConnection } from '../../remote/connection.ts';
+import { hasEtcd } from '../../remote/testing/etcd.ts';
+import { enableAuth } from '../../remote/testing/etcdctl.ts';
+import type { App } from '../app/app.ts';
+import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import { inParallel } from '../shared/parallel.ts';
+import { openApp, TestClient, text } from '../testing/client.ts';
+import { findPrefixes } from './find-store.ts';
+import { fillStore, storedValue } from './testing/fill-store.ts';
+
+const SECRET = '/registry/secrets/shop/db';
+const SETTINGS = '/registry/configmaps/shop/settings';
+const AES_KEY = Buffer.alloc(32, 7);
+
+function encrypted(value: Buffer): Buffer {
+  const iv = Buffer.alloc(16, 1);
+  const cipher = createCipheriv('aes-256-cbc', AES_KEY, iv);
+  return Buffer.concat([
+    Buffer.from('k8s:enc:aescbc:v1:key1:'),
+    iv,
+    cipher.update(value),
+    cipher.final(),
+  ]);
+}
+
+function truncated(value: Buffer): Buffer {
+  return value.subarray(0, value.length - 20);
+}
+
+const namesIn = (yaml: string): string[] =>
+  parseAllDocuments(yaml).map((one) => `${one.get('kind')} ${one.getIn(['metadata', 'name'])}`);
+
+describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
+  const dir = tempDir();
+  const { signal } = new AbortController();
+  let member: TestMember;
+  let etcd: EtcdConnection;
+  let app: App;
+  let client: TestClient;
+
+  const put = (key: string, value: Buffer | string) =>
+    etcd.put({ key: Buffer.from(key), value: Buffer.from(value) });
+  const remove = (prefix: string) =>
+    etcd.deleteRange({ key: Buffer.from(prefix), rangeEnd: prefixEnd(Buffer.from(prefix)) });
+  const keys = (...args: string[]) =>
+    said(['keys', ...args, '--endpoints', member.clientUrl, '--data-dir', join(dir, 'cli')]);
+  const inventoryOf = async (clusterId: string) => {
+    const { items, ends } = client.open('kubernetesStore.inventory', {
+      clusterId,
+      store: '/registry/',
+    });
+    await until('the scan ends', () => ends.length > 0 || undefined);
+    const last = items.at(-1);
+    if (last?.kind !== 'done') throw new Error(ends[0]?.message);
+    return last.inventory;
+  };
+
+  beforeAll(async () => {
+    member = await startMember('etcd', ['--bcrypt-cost', '4']);
+    etcd = new EtcdConnection([member.clientUrl]);
+    app = await openApp(join(dir, 'app'));
+    client = new TestClient(app);
+  });
+  beforeEach(async () => {
+    await remove('/');
+    const { header } = await put('start', '');
+    await etcd.compact({ revision: header?.revision ?? 0, physical: false });
+  });
+  afterAll(async () => {
+    await app?.close();
+    etcd?.dispose();
+    await member?.dispose();
+    removeDir(dir);
+  });
+
+  it('is found below any prefix with few requests, and is not confused with similar keys', async () => {
+    const others = Array.from({ length: 600 }, (_, i) => `/${['app/a/', 'flat', 'z/'][i % 3]}${i}`);
+    await inParallel(others, 64, async (key) => void (await put(key, 'x')));
+    await put('/registry/services/specs/shop/web', '10.0.0.7:80');
+    await put(
+      '/git/pods/shop/web',
+      '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web","namespace":"shop"}}',
+    );
+    expect(await findPrefixes(etcd, null, signal)).toEqual([]);
+
+    await Promise.all(
+      ['/clusters/a/registry/', '/clusters/b/registry/'].map((one) => fillStore(etcd, one)),
+    );
+    await put('/kubernetes.io/secrets/shop/db', encrypted(storedValue(SECRET)));
+    await put(
+      '/tenant/example.com/widgets/team-0/w-0',
+      storedValue('/registry/example.com/widgets/team-0/w-0'),
+    );
+    const range = vi.spyOn(etcd, 'range');
+    expect(await findPrefixes(etcd, null, signal)).toEqual([
+      ...['/clusters/a/registry/', '/clusters/b/registry/', '/kubernetes.io/', '/tenant/'],
+    ]);
+    expect(range.mock.calls.length).toBeLessThan(25);
+    range.mockRestore();
+  });
+
+  it('is reported in the summary, and its inventory adds up', async () => {
+    await fillStore(etcd);
+    for (let i = 0; i < 3; i++) await put(SETTINGS, storedValue(SETTINGS));
+    await put('/registry/secrets/shop/sealed', encrypted(storedValue(SECRET)));
+    await put('/registry/configmaps/shop/cut', truncated(storedValue(SETTINGS)));
+    await remove('/registry/minions/');
+    const input = { endpoints: [member.clientUrl] };
+    expect(await client.call('clusters.testEndpoints', input)).toMatchObject([
+      { isKubernetesStore: true },
+    ]);
+    const { id } = await client.call('clusters.addRemote', { name: 'k8s', ...input });
+    const { cluster } = await client.overviewWhere(
+      id,
+      (one) => !!one.cluster.kubernetes,
+      'the store is found',
+    );
+    expect(cluster.kubernetes).toEqual({ prefixes: ['/registry/'] });
+
+    const { cells, kinds, mostRewritten, largest, undecoded } = await inventoryOf(id);
+    await client.call('clusters.remove', { clusterId: id, deleteData: false });
+    const { kvs } = await etcd.range({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
+    const sizes = kvs.map(({ key, value }) => key.length + value.length);
+    expect(cells.reduce((sum, { count }) => sum + count, 0)).toBe(storedObjects().length + 1);
+    expect(cells.reduce((sum, { currentBytes }) => sum + currentBytes, 0)).toBe(
+      sizes.reduce((a, b) => a + b),
+    );
+    expect(
+      cells.find((one) => one.resource === 'configmaps' && one.namespace === 'shop'),
+    ).toMatchObject({
+      ...{ count: 3, writes: 6 },
+      historyBytes: 3 * (SETTINGS.length + storedValue(SETTINGS).length),
+    });
+    expect(cells.find((one) => one.resource === 'minions')).toMatchObject({
+      namespace: '',
+      count: 0,
+      writes: 2,
+    });
+    expect(kinds).toMatchObject({
+      minions: 'Node',
+      'services/specs': 'Service',
+      'example.com/widgets': 'Widget',
+    });
+    expect(mostRewritten.map(({ key, writes }) => [text(key), writes])).toEqual([
+      [SETTINGS, 4],
+      ['/registry/minions/node-1', 2],
+    ]);
+    expect(largest[0]?.currentBytes).toBe(Math.max(...sizes));
+    expect(undecoded.map(({ key, reason }) => `${text(key)} ${reason}`).sort()).toEqual([
+      '/registry/configmaps/shop/cut damaged',
+      '/registry/secrets/shop/sealed encrypted',
+    ]);
+  });
+
+  it('exports a deleted namespace from history, without Secrets or partly decoded objects', async () => {
+    await fillStore(etcd);
+    await put('/registry/configmaps/shop/cut\nkind: Evil', truncated(storedValue(SETTINGS)));
+    await remove('/registry/');
+    const { code, stdout, stderr } = await keys(
+      'manifests',
+      '--namespace',
+      'shop',
+      '--store',
+      '/registry',
+    );
+    const names = namesIn(stdout);
+    expect(names.slice(0, 3)).toEqual([
+      'Namespace shop',
+      'LimitRange limits',
+      'ServiceAccount default',
+    ]);
+    expect(names).toEqual(
+      expect.arrayContaining(['Deployment web', 'Endpoints outside', 'Pod dying']),
+    );
+    expect(names.join()).not.toMatch(/Secret|Event|Lease|Evil|Widget/);
+    expect(stdout).not.toMatch(
+      /^ {2}(uid|resourceVersion|managedFields|ownerReferences|deletionTimestamp):|^status:/m,
+    );
+    expect(stderr).toContain('Secret shop/db, Secret shop/pull. Add --secrets');
+    expect(stderr).toContain('cannot be decoded completely: /registry/configmaps/shop/cut');
+    expect(stderr).toContain('(before the deletion)');
+    expect(code).toBe(1);
+  });
+
+  it('exports an encrypted, deleted Secret only with consent and the configuration', async () => {
+    await fillStore(etcd);
+    await put(SECRET, encrypted(storedValue(SECRET)));
+    await remove(SECRET);
+    const [file, config] = [join(dir, 'db.yaml'), join(dir, 'encryption.json')];
+    const providers = [
+      { aescbc: { keys: [{ name: 'key1', secret: AES_KEY.toString('base64') }] } },
+    ];
+    const resources = [{ resources: ['secrets'], providers }];
+    writeFileSync(
+      config,
+      JSON.stringify({
+        apiVersion: 'apiserver.config.k8s.io/v1',
+        kind: 'EncryptionConfiguration',
+        resources,
+      }),
+    );
+    const secret = ['manifests', '-n', 'shop', '--kind', 'Secret', '--name', 'db', '-o', file];
+    expect(await keys(...secret, '--secrets')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('--encryption-config'),
+    });
+    expect(await keys(...secret, '--encryption-config', config)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('--secrets'),
+    });
+    expect(await keys(...secret, '--encryption-config', config, '--secrets')).toMatchObject({
+      code: 0,
+    });
+    const [document, ...rest] = parseAllDocuments(readFileSync(file, 'utf8'));
+    expect(document?.toJS().data).toEqual(
+      storedObjects().find(({ key }) => key === SECRET)?.object.data,
+    );
+    expect([rest.length, statSync(file).mode & 0o777]).toEqual([0, 0o600]);
+  });
+
+  it('exports a version that survived a compaction, but not a compacted one', async () => {
+    await fillStore(etcd);
+    const first = (await put(SETTINGS, storedValue(SETTINGS))).header?.revision ?? 0;
+    await put(SETTINGS, storedValue(SETTINGS));
+    await put('later', '');
+    await etcd.compact({ revision: first + 2, physical: false });
+    const survivor = await keys('manifests', SETTINGS, '--rev', `${first + 1}`);
+    expect(namesIn(survivor.stdout)).toEqual(['ConfigMap settings']);
+    expect(await keys('manifests', SETTINGS, '--rev', `${first}`)).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('compacted'),
+    });
+  });
+
+  it('explains a selection that has no objects', async () => {
+    await fillStore(etcd);
+    expect((await keys('manifests', '--kind', 'gadget')).stderr).toContain(
+      'no objects of the kind gadget',
+    );
+    expect((await keys('manifests', '-n', 'nowhere')).stderr).toContain(
+      'no matching Kubernetes objects',
+    );
+    expect(namesIn((await keys('manifests', '--kind', 'Widget')).stdout)).toEqual(['Widget w-0']);
+    expect((await keys('manifests')).code).toBe(2);
+  });
+
+  it('makes the command line warn about writes below its prefix only', async () => {
+    await fillStore(etcd);
+    const warns = async (...args: string[]) => {
+      const { code, stderr } = await keys(...args);
+      expect(code, stderr).toBe(0);
+      return stderr.split('bypass the Kubernetes API server').length - 1;
+    };
+    expect(await warns('put', '/app/a', '1')).toBe(0);
+    expect(await warns('copy', '--prefix', '/registry/minions/', '--to', '/old/')).toBe(0);
+    expect(await warns('put', '/registry/a', '1')).toBe(1);
+    expect(await warns('delete', '--prefix', '/registry/pods/', '--yes')).toBe(1);
+    expect(await warns('restore', '/registry/pods/shop/web-1')).toBe(1);
+    expect(await warns('move', '--prefix', '/old/', '--to', '/registry/old/')).toBe(1);
+  });
+
+  it('shows a restricted user the part that the user may read', async () => {
+    await fillStore(etcd);
+    const ctl = (...args: string[]) => etcdctl([member.clientUrl], ...args);
+    ctl('user', 'add', 'jane:secret');
+    ctl('role', 'add', 'config');
+    ctl('role', 'grant-permission', 'config', 'read', '/registry/configmaps/shop/', '--prefix');
+    ctl('user', 'grant-role', 'jane', 'config');
+    enableAuth(ctl);
+    const user = { name: 'jane', password: 'secret' };
+    const { id } = await client.call('clusters.addRemote', {
+      name: 'jane',
+      endpoints: [member.clientUrl],
+      user,
+    });
+    await client.overviewWhere(id, (one) => !!one.cluster.kubernetes, 'the store is found');
+    expect(await inventoryOf(id)).toMatchObject({
+      isRestricted: true,
+      cells: [{ resource: 'configmaps', count: 2 }],
+    });
+    const { stdout, stderr } = await keys('manifests', '-n', 'shop', '--user', 'jane:secret');
+    expect(namesIn(stdout), stderr).toEqual(['ConfigMap frozen', 'ConfigMap settings']);
+    expect(stderr).toContain('no permission');
+  });
+});

@@ -11,10 +11,12 @@ import {
   kindText,
   leaderlessKey,
   outOfReachKey,
+  quotaTexts,
   startingKey,
   upText,
 } from '../lib/health.ts';
 import type { AppState } from './app-state.svelte.ts';
+import CurrentUser from './CurrentUser.svelte';
 import ClusterBadges from './clusters/ClusterBadges.svelte';
 import { titleMenu } from './clusters/cluster-menu.ts';
 
@@ -45,7 +47,7 @@ const statusText = $derived.by(() => {
     case 'unreachable':
       return t(outOfReachKey(cluster));
     default:
-      return upText(cluster, t);
+      return [...quotaTexts(cluster, t), upText(cluster, t)].join(' · ');
   }
 });
 
@@ -105,6 +107,8 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
     <kbd class="kbd">{app.shortcuts.display('mod+k')}</kbd>
   </button>
   {#if cluster !== null}
+  <div class="end">
+    <CurrentUser {app} {cluster} />
     <div
       class={['right', tone]}
       role="status"
@@ -115,6 +119,7 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       {#if tone === 'ok'}<Icon name="check" size={14} />{:else if tone !== 'plain'}<Icon name="alert" size={14} />{/if}
       <span class="ell" title={statusText}>{statusText}</span>
     </div>
+  </div>
   {/if}
 </header>
 
@@ -215,6 +220,13 @@ const items = $derived(cluster === null ? [] : titleMenu(app, cluster));
       width: 1px;
       clip-path: inset(50%);
     }
+  }
+  .end {
+    display: flex;
+    align-items: center;
+    justify-content: flex-end;
+    gap: var(--s-2);
+    min-width: 0;
   }
   .right {
     display: flex;

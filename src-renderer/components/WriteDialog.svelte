@@ -8,6 +8,7 @@ import { useApp, useMessages } from '../lib/context.ts';
 import Dialog from './Dialog.svelte';
 import ExactText from './ExactText.svelte';
 import Icon from './Icon.svelte';
+import KubernetesWriteWarning from './KubernetesWriteWarning.svelte';
 import UnverifiedTls from './UnverifiedTls.svelte';
 import { writeMessages } from './write-messages.ts';
 
@@ -38,6 +39,7 @@ const target = $derived(cluster ?? app.cluster);
       {#if target.skipsTlsVerification}<UnverifiedTls />{/if}
     {/if}
   {/snippet}
+  <KubernetesWriteWarning cluster={target} {places} />
   {@render children()}
 </Dialog>
 

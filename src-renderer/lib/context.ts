@@ -65,6 +65,8 @@ export interface AppContext {
    * removed or the window closes.
    */
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
+  /** Opens the dialog that enables TLS and authentication for a local cluster. Side panes do not have it. */
+  secureCluster?(): void;
   /** Opens the dialog that saves diagnostics. */
   showDiagnostics(): void;
   /** The suggestions for a new user. Null once they are dismissed or the user has more clusters. */

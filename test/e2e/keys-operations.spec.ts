@@ -109,3 +109,49 @@ test('a move can be resumed after the app was killed', inFull, async () => {
   await app.close();
   removeDir(dataDir);
 });
+
+test('undoes a create, a save and a delete, from the toast and from Operations', async ({
+  page,
+  target: { client },
+}) => {
+  const key = '/registry-of-shops/deployments/production-europe-west/checkout-service';
+  const toast = page.getByTestId('toast');
+  await goTo(page, 'keys');
+  await page.getByTestId('keys-new').click();
+  await expect(page.getByTestId('dialog-cluster')).toHaveText('dev');
+  await page.getByTestId('create-key').fill(key);
+  await page.getByTestId('create-value').fill('one');
+  await page.getByTestId('create-submit').click();
+  await toast.getByRole('button', { name: 'Undo' }).click();
+  await expect(page.getByTestId('key-row')).toHaveCount(0);
+  await toast.getByRole('button', { name: 'Redo' }).click();
+  await page.getByTestId('key-row').click();
+
+  await page.getByTestId('key-edit').click();
+  await expect(page.getByTestId('draft-input')).toBeFocused();
+  await page.keyboard.press('ControlOrMeta+A');
+  await page.keyboard.insertText('two');
+  await page.getByTestId('draft-save').click();
+  await page.getByTestId('draft-confirm').click();
+  await expect.poll(() => client.get(key)).toBe('two');
+  await toast.getByRole('button', { name: 'Undo' }).click();
+  await expect(page.getByTestId('value-pane')).toContainText('one');
+
+  await page.getByTestId('key-delete').click();
+  await screenshots(page, 'delete-named');
+  await page.getByTestId('delete-submit').click();
+  await expect(toast).toContainText('Deleted');
+  await client.put(key, 'theirs');
+  await toast.getByRole('button', { name: 'Undo' }).click();
+  await expect(toast).toContainText('Cannot undo: The key was written again later');
+  expect(await client.get(key)).toBe('theirs');
+
+  await toast.getByRole('button', { name: 'Close' }).click();
+  await page.getByTestId('keys-operations').click();
+  const titles = ['Delete', 'Undo: Save', 'Save', 'Redo: Create', 'Undo: Create', 'Create'];
+  await expect(page.getByTestId('operations-row')).toContainText(
+    titles.map((title) => new RegExp(`^\\s*${title} ….*/checkout-service`)),
+  );
+  await expect(page.getByTestId('bulk-outcome')).toContainText('1 key deleted');
+  await screenshots(page, 'operations-edits');
+});

@@ -117,6 +117,8 @@ test(
     // Revoking the last leases removes the list, so the focus moves to the search field.
     await page.getByTestId('leases-list').getByRole('checkbox').first().check();
     await page.getByTestId('leases-list').press('Delete');
+    // Unlike a click, a key press does not wait until the button is enabled.
+    await expect(page.getByTestId('revoke-submit')).toBeEnabled();
     await page.getByTestId('revoke-submit').press('Enter');
     await expect(page.getByTestId('leases-empty')).toBeVisible();
     await expect(page.getByTestId('leases-search')).toBeFocused();

@@ -1,3 +1,4 @@
+import { inFull } from '../support/full.ts';
 import { etcdctl } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
@@ -23,9 +24,12 @@ test(
     await page.getByTestId('role-name').fill('invoices');
     await expectAccessible(page, 'users-dialog');
     await page.getByTestId('role-key').fill('/billing/');
+    await expect(dialog.getByLabel('Access')).toHaveValue('read');
+    await dialog.getByLabel('Access').selectOption('both');
     await page.getByRole('button', { name: 'Add permission' }).click();
     const second = page.getByTestId('role-permission').nth(1);
     await second.getByTestId('role-key').fill('/config/limits');
+    await second.getByLabel('Access').selectOption('both');
     // A range without an end would be a single key.
     await second.getByTestId('role-reach').selectOption('range');
     await page.getByTestId('users-do').click();
@@ -158,3 +162,51 @@ test(
     expect(ctl('role get audit')).not.toContain('/audit/');
   },
 );
+
+test.describe('a user who can only read one prefix', inFull, () => {
+  test('is named, lands there and is offered no writes', ownApp, async ({ page }) => {
+    const nodes = await endpoints(page);
+    for (const key of ['/admin/a', '/app/public/a']) etcdctl(nodes, 'put', key, '1');
+    await goTo(page, 'users');
+    await expect(page.getByTestId('current-user')).toHaveCount(0);
+    await page.getByTestId('users-secure').click();
+    await expect(page.getByRole('dialog')).toContainText('Secure dev?');
+    await page.keyboard.press('Escape');
+
+    const save = async () => {
+      await page.getByTestId('users-do').click();
+      await expect(page.getByTestId('users-dialog')).toBeHidden();
+    };
+    await page.getByTestId('user-new').click();
+    await page.getByTestId('user-name').fill('viewer');
+    await page.getByTestId('user-password').fill('word');
+    await page.getByTestId('user-adds-role').check();
+    await page.getByTestId('users-do').click();
+    await expect(page.getByTestId('users-dialog')).toContainText('Enter a prefix');
+    await page.getByTestId('user-role-prefix').fill('/app/public/');
+    await expectAccessible(page, 'users-dialog');
+    await screenshots(page, 'users-new-with-role');
+    await save();
+    expect(etcdctl(nodes, 'role', 'get', 'viewer').stdout).toMatch(
+      /prefix \/app\/public\/\)\nKV Write:\n$/,
+    );
+    await page.getByTestId('access-switch').click();
+    await page.getByTestId('root-password').fill('secret');
+    await save();
+    await expect(page.getByTestId('current-user')).toHaveText('root');
+
+    await page.getByTestId('users-login').click();
+    await page.getByTestId('login-name').fill('viewer');
+    await page.getByTestId('login-password').fill('word');
+    await page.getByTestId('login-password').press('Enter');
+    await expect(page.getByTestId('current-user')).toHaveText(/viewer\s+read only/);
+    await goTo(page, 'keys');
+    await page.getByTestId('key-row').filter({ hasText: '/app/public/a' }).click();
+    await expect(page.getByTestId('key-name')).toContainText('/app/public/a');
+    const writes = page.getByRole('button', { name: /^(New key|Edit|Delete)/, disabled: false });
+    await expect(writes).toHaveCount(0);
+    await screenshots(page, 'keys-restricted');
+    await goTo(page, 'leases');
+    await expect(page.getByTestId('leases-grant')).toHaveCount(0);
+  });
+});

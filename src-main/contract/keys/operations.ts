@@ -43,7 +43,7 @@ export interface KeyOperation {
   /**
    * unreadable: the journal is corrupt or from a later version. `error` has the cause, and it can only be dismissed.
    */
-  kind: BulkAction['kind'] | 'import' | 'edit' | 'undo' | 'unreadable';
+  kind: BulkAction['kind'] | 'import' | 'edit' | 'apply' | 'undo' | 'unreadable';
   /** null for an import, an edit or an undo. */
   action: BulkAction | null;
   /** The first few of the `placeCount` folders and keys that the operation covers. */
@@ -55,6 +55,8 @@ export interface KeyOperation {
   file?: string;
   /** Set for an undo that applies the original change again. */
   isRedo?: boolean;
+  /** For applied differences: the prefix that was written, and their source. Revision 0 was the current one. */
+  applied?: { prefix: Uint8Array; source: { name: string; prefix: Uint8Array; revision: number } };
   /** For an undo: the operation that it reverts. */
   undoes: string | null;
   startedAtMs: number;

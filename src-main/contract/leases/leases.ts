@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster } from '../fields.ts';
+import type { LockList } from './locks.ts';
 
 /** The maximum number of leases in one `leases.look`. It exceeds what any window can show. */
 export const MAX_LOOKED_AT = 200;
@@ -85,6 +86,13 @@ export const LEASE_STREAMS = {
   'leases.count': {
     input: inCluster({}),
     output: gives<{ total: number }>(),
+    effect: 'read',
+    needs: 'leases',
+  },
+  /** Sends the locks and elections about once a second. */
+  'leases.locks': {
+    input: inCluster({}),
+    output: gives<LockList>(),
     effect: 'read',
     needs: 'leases',
   },

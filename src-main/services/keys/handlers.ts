@@ -2,17 +2,19 @@ import type { Clock } from '../../base/clock.ts';
 import type { KEY_CALLS } from '../../contract/keys/keys.ts';
 import type { KEY_LEVEL_CALLS } from '../../contract/keys/level.ts';
 import type { KEY_PAST_CALLS } from '../../contract/keys/past.ts';
-import type { KEY_SEARCH_STREAMS } from '../../contract/keys/search.ts';
+import type { KEY_PREVIEW_CALLS, KEY_SEARCH_STREAMS } from '../../contract/keys/search.ts';
 import type { KEY_TRASH_CALLS } from '../../contract/keys/trash.ts';
 import type { KEY_TXN_CALLS } from '../../contract/keys/txn.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import type { ValueDecoder } from '../values/value-decoder.ts';
 import { historyBounds } from './history-bounds.ts';
 import { type EditCluster, editKey, removeKeys } from './key-edit.ts';
 import { keyDeletions, keyHistory } from './key-history.ts';
 import { countFolders, keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
+import { previewKeys } from './key-previews.ts';
 import { openSearch, weighSearch } from './key-search.ts';
 import { keyTrash } from './key-trash.ts';
 import { runTxn } from './key-txn.ts';
@@ -24,6 +26,7 @@ import { type KeyReader, readerOf } from './stale-reads.ts';
 type Names = keyof (typeof KEY_CALLS &
   typeof KEY_LEVEL_CALLS &
   typeof KEY_PAST_CALLS &
+  typeof KEY_PREVIEW_CALLS &
   typeof KEY_SEARCH_STREAMS &
   typeof KEY_TRASH_CALLS &
   typeof KEY_TXN_CALLS);
@@ -31,6 +34,7 @@ type Names = keyof (typeof KEY_CALLS &
 interface KeysCluster extends EditCluster {
   monitor: ClusterMonitor;
   pageEnds: PageEnds;
+  values: ValueDecoder;
   times: { clock: Clock };
   storage: { readonly compactRevision: number | null };
 }
@@ -46,6 +50,8 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.trash': (input, context) => keyTrash(etcd(input), input, context, clock(input)),
       'keys.bounds': (input, context) =>
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
+      'keys.previews': (input, context) =>
+        previewKeys(reader(input), cluster(input).values, input, context),
       'keys.txn': (input, context) => runTxn(etcd(input), input, context),
       'keys.level': (input, context) => keyLevel(reader(input), input, context, clock(input)),
       'keys.countFolders': (input, context) => countFolders(reader(input), input, context),
@@ -64,7 +70,12 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.search': {
         mode: 'queue',
         weigh: weighSearch,
-        open: ({ clusterId, ...search }, sink) => openSearch(reader({ clusterId }), search, sink),
+        open: (input, sink) => openSearch(reader(input), input, sink, cluster(input).values),
+      },
+      'keys.sort': {
+        mode: 'queue',
+        weigh: weighSearch,
+        open: (input, sink) => openSearch(reader(input), input, sink, cluster(input).values),
       },
     },
   };

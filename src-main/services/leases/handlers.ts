@@ -26,6 +26,10 @@ export function leaseHandlers(
         mode: 'latest',
         open: (input, sink) => cluster(input).leases.count(sink),
       },
+      'leases.locks': {
+        mode: 'latest',
+        open: (input, sink) => cluster(input).leases.locks(sink),
+      },
       'leases.orphans': {
         mode: 'latest',
         open: (input, sink) => cluster(input).leases.orphans(sink),

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
 import type { LeaseChange, OrphanCheck } from '../../contract/leases/leases.ts';
+import type { LockList } from '../../contract/leases/locks.ts';
 import { featuresMessage } from '../../messages/features.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
@@ -16,6 +17,7 @@ import { LeaseFeed } from './lease-feed.ts';
 import { checkOrphans } from './lease-orphans.ts';
 import { inOrder } from './lease-reader.ts';
 import { EXPIRING_MS, LeaseRegister, type WithKeys } from './lease-register.ts';
+import { followLocks } from './lock-tracker.ts';
 
 const POLL_MS = 1_000;
 /** How often the ids are read. With a subscriber and at most FEW_IDS leases, they are read in every round. */
@@ -88,6 +90,10 @@ export class LeaseInspector implements Disposable {
       else if (error !== null && this.#isBroken) sink.end(error);
       if (error === null) lastTotal = total;
     });
+  }
+
+  locks(sink: StreamSink<LockList>): StreamSource {
+    return followLocks(this.#etcd, this.#clock, sink);
   }
 
   orphans(sink: StreamSink<OrphanCheck>): StreamSource {

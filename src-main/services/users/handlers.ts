@@ -9,13 +9,18 @@ type Names =
   `users.${'table' | 'current' | 'add' | 'setRoles' | 'remove' | 'setRole' | 'removeRole'}`;
 
 export function userHandlers(
-  cluster: ClusterLookup<{ etcd: EtcdConnection; user: string | null }>,
+  cluster: ClusterLookup<{
+    etcd: EtcdConnection;
+    user: string | null;
+    certificateUser: string | null;
+  }>,
 ): FeatureHandlers<Names> {
   const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
   return {
     calls: {
       'users.table': (input) => userTable(etcd(input), cluster(input).user),
-      'users.current': (input) => currentUser(etcd(input), cluster(input).user),
+      'users.current': (input) =>
+        currentUser(etcd(input), cluster(input).user ?? cluster(input).certificateUser),
       'users.add': (input) => done(addUser(etcd(input), input)),
       'users.setRoles': (input) => done(setRoles(etcd(input), input)),
       'users.remove': (input) => done(removeUser(etcd(input), input.name, cluster(input).user)),

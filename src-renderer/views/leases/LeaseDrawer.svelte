@@ -5,17 +5,20 @@ import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import CopyButton from '../../components/CopyButton.svelte';
 import Drawer from '../../components/Drawer.svelte';
-import ExactText from '../../components/ExactText.svelte';
 import Meter from '../../components/Meter.svelte';
 import Notice from '../../components/Notice.svelte';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
 import VirtualList from '../../components/VirtualList.svelte';
+import { useAccess } from '../../lib/access.svelte.ts';
 import { displayBytes } from '../../lib/bytes.ts';
 import { etcdctl } from '../../lib/code/etcdctl.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
-import { formatInteger, formatTtl } from '../../lib/format.ts';
+import { formatClock, formatInteger, formatTtl } from '../../lib/format.ts';
 import { EXPIRING_MS, remainingShare, wholeSeconds } from './countdown.ts';
 import type { LeaseItem } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
+import type { LockRole } from './locks/locks-model.svelte.ts';
+import { locksMessages } from './locks/messages.ts';
 import { leasesMessages } from './messages.ts';
 
 interface Props {
@@ -25,25 +28,42 @@ interface Props {
   reach: Reach;
   /** The reason that writes are disabled, or empty. */
   refusal: string;
+  /** False for a snapshot and a read-only cluster. */
+  isWritable: boolean;
+  role: LockRole | undefined;
+  onlock: (name: string) => void;
   onrevoke: () => void;
   onclose: () => void;
 }
 
-const { model, id, item, reach, refusal, onrevoke, onclose }: Props = $props();
+const { model, id, item, reach, refusal, isWritable, role, onlock, onrevoke, onclose }: Props =
+  $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
+const l = useMessages(locksMessages);
+const access = useAccess();
 
 const language = $derived(app.i18n.language);
 const isGone = $derived(item === null || item.goneAtMs !== null);
 const leftMs = $derived(item === null ? 0 : model.table.leftMs(item));
 const isRead = $derived(item?.isRead ?? false);
 const isExpiring = $derived(leftMs < EXPIRING_MS);
-const left = $derived(isRead ? formatTtl(wholeSeconds(leftMs), language) : '…');
+const { isFrozen } = $derived(model.table);
+const left = $derived(isRead && !isFrozen ? formatTtl(wholeSeconds(leftMs), language) : '…');
 const ttl = $derived(isRead ? formatTtl(item?.row.grantedTtl ?? 0, language) : '…');
 const isKept = $derived(item?.row.keepAlive ?? false);
 const isBusy = $derived(model.busy.has(id));
 const firstKey = $derived(item?.row.firstKey ? displayBytes(item.row.firstKey) : null);
 const keys = $derived(model.keys.kind === 'ready' ? model.keys.keys : []);
+
+/** etcd requires write permission for every key of a lease. */
+const canChange = $derived(isWritable && keys.every((key) => access.canWrite(key)));
+const renewal = $derived.by(() => {
+  if (isFrozen) return w('frozenText');
+  if (isKept) return w('keepAliveSay');
+  const atMs = item?.renewal?.atMs ?? null;
+  return atMs === null ? w('keepAliveNot') : w('renewedAt', { time: formatClock(atMs) });
+});
 
 let problem = $state('');
 
@@ -71,6 +91,11 @@ function keepAlive(): Promise<void> {
   }, 'keepFailed');
 }
 
+function keyAt(index: number): string | undefined {
+  const key = keys[index];
+  return key === undefined ? undefined : displayBytes(key);
+}
+
 function openKey(index: number): void {
   const key = keys[index];
   if (key === undefined) return;
@@ -83,7 +108,7 @@ function openKey(index: number): void {
   {#snippet header()}
     <div class="who">
       {#if firstKey !== null}
-        <span class="mono name ell" title={firstKey}><ExactText shown={firstKey} /></span>
+        <span class="name" title={firstKey}><TruncatedKey shown={firstKey} /></span>
       {/if}
       <span class={['mono ell', firstKey === null ? 'name' : 'xs dim']} title={id}>{id}</span>
     </div>
@@ -95,8 +120,8 @@ function openKey(index: number): void {
     {:else}
       <div class="part">
         <p class="big">
-          <b class={isExpiring ? 't-danger' : ''} data-testid="lease-left">{left}</b>
-          <span class="dim">{w('leftOf', { ttl })}</span>
+          <b class={isExpiring ? 't-danger' : ''} data-testid="lease-left">{isFrozen ? ttl : left}</b>
+          <span class="dim">{isFrozen ? w('granted') : w('leftOf', { ttl })}</span>
         </p>
         <Meter
           value={!isRead ? 0 : remainingShare(leftMs, item?.row.grantedTtl ?? 0)}
@@ -104,8 +129,15 @@ function openKey(index: number): void {
           label={w('colLeft')}
           valueText={w('meterLabel', { left, ttl })}
         />
-        <p class="sm dim keep">{isKept ? w('keepAliveSay') : w('keepAliveNot')}</p>
-        <div class="acts">
+        <p class="sm dim keep" data-testid="lease-renewal">{renewal}</p>
+        {#if role !== undefined}
+          {@const { lock, position } = role}
+          <p class="sm role">
+            {position === 0 ? l('holds', { name: lock.id }) : l('waits', { name: lock.id, n: position })}
+            <Button size="sm" testid="lease-lock" onclick={() => onlock(lock.id)}>{l('showLock')}</Button>
+          </p>
+        {/if}
+        <div class="acts" hidden={!canChange && !isKept}>
           <Button disabled={isBusy} onclick={() => void renew()}>{w('renewOnce')}</Button>
           <Button
             disabled={isBusy}
@@ -124,16 +156,18 @@ function openKey(index: number): void {
         {#if model.keys.kind === 'ready'}
           <span class="note">{formatInteger(keys.length)}</span>
         {/if}
-        <div class="acts">
-          <Button
-            size="sm"
-            icon="plus"
-            disabled={refusal !== ''}
-            title={refusal}
-            testid="lease-attach"
-            onclick={() => app.navigate('keys', { lease: id })}
-          >{w('attach')}</Button>
-        </div>
+        {#if canChange && access.canWriteSome()}
+          <div class="acts">
+            <Button
+              size="sm"
+              icon="plus"
+              disabled={refusal !== ''}
+              title={refusal}
+              testid="lease-attach"
+              onclick={() => app.navigate('keys', { lease: id })}
+            >{w('attach')}</Button>
+          </div>
+        {/if}
       </div>
       {#if model.keys.kind === 'failed'}
         <p class="part sm t-danger">{w('attachedFailed', { error: errorText(model.keys.error) })}</p>
@@ -148,10 +182,10 @@ function openKey(index: number): void {
           onopen={openKey}
         >
           {#snippet row(index)}
-            {@const key = keys[index]}
-            <span class="key mono ell" title={w('openInKeys')}
-              >{#if key !== undefined}<ExactText shown={displayBytes(key)} />{/if}</span
-            >
+            {@const shown = keyAt(index) ?? ''}
+            <span class="key" title="{shown}&#10;{w('openInKeys')}">
+              <TruncatedKey {shown} above={keyAt(index - 1)} below={keyAt(index + 1)} />
+            </span>
           {/snippet}
         </VirtualList>
       {/if}
@@ -173,6 +207,7 @@ function openKey(index: number): void {
     min-width: 0;
   }
   .name {
+    min-width: 0;
     font-size: var(--text-md);
   }
   .part {
@@ -192,7 +227,15 @@ function openKey(index: number): void {
   .keep {
     margin: var(--s-3) 0;
   }
-  .part .acts {
+  .role {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s-2);
+    margin-bottom: var(--s-3);
+    overflow-wrap: anywhere;
+  }
+  .part .acts:not([hidden]) {
     display: flex;
     flex-wrap: wrap;
     gap: var(--s-2);

@@ -2,18 +2,21 @@
 import Checkbox from '../../components/Checkbox.svelte';
 import ColumnHead from '../../components/ColumnHead.svelte';
 import VirtualList from '../../components/VirtualList.svelte';
+import { displayBytes } from '../../lib/bytes.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import LeaseRowCells from './LeaseRowCells.svelte';
 import { MAX_MARKED, type SortColumn } from './lease-table.svelte.ts';
 import type { LeasesModel } from './leases-model.svelte.ts';
+import type { LockRole } from './locks/locks-model.svelte.ts';
 import { leasesMessages } from './messages.ts';
 
 interface Props {
   model: LeasesModel;
+  roles: ReadonlyMap<string, LockRole>;
   onrevoke: (ids: readonly string[]) => void;
 }
 
-const { model, onrevoke }: Props = $props();
+const { model, roles, onrevoke }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 
@@ -41,6 +44,11 @@ function onkey(event: KeyboardEvent, index: number): void {
   else if (event.key === 'Escape') table.clearMarks();
   else return;
   event.preventDefault();
+}
+
+function keyAt(index: number): string | undefined {
+  const key = rows[index]?.row.firstKey;
+  return key ? displayBytes(key) : undefined;
 }
 
 function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
@@ -106,6 +114,9 @@ function sortedBy(column: SortColumn): 'ascending' | 'descending' | null {
       <LeaseRowCells
         {item}
         found={model.lookup.found.get(item.row.id)}
+        above={keyAt(index - 1)}
+        below={keyAt(index + 1)}
+        role={roles.get(item.row.id)}
         leftMs={table.leftMs(item)}
         marked={table.marked.has(item.row.id)}
         onmark={() => mark(index)}

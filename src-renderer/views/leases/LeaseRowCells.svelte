@@ -1,4 +1,5 @@
 <script lang="ts">
+import Badge from '../../components/Badge.svelte';
 import Checkbox from '../../components/Checkbox.svelte';
 import Icon from '../../components/Icon.svelte';
 import Meter from '../../components/Meter.svelte';
@@ -8,21 +9,31 @@ import { useApp, useMessages } from '../../lib/context.ts';
 import { formatTtl } from '../../lib/format.ts';
 import { EXPIRING_MS, remainingShare, wholeSeconds } from './countdown.ts';
 import type { LeaseItem } from './lease-table.svelte.ts';
+import type { LockRole } from './locks/locks-model.svelte.ts';
+import { locksMessages } from './locks/messages.ts';
 import { leasesMessages } from './messages.ts';
 
 interface Props {
   item: LeaseItem;
   /** The attached key that matched the search. */
   found: Uint8Array | undefined;
+  /** The first keys of the neighbouring rows. */
+  above: string | undefined;
+  below: string | undefined;
+  role: LockRole | undefined;
+  /** Infinite in a snapshot. */
   leftMs: number;
   marked: boolean;
   onmark: () => void;
 }
 
-const { item, found, leftMs, marked, onmark }: Props = $props();
+const { item, found, above, below, role, leftMs, marked, onmark }: Props = $props();
 const app = useApp();
 const w = useMessages(leasesMessages);
 
+const l = useMessages(locksMessages);
+
+const isFrozen = $derived(item.isRead && !Number.isFinite(leftMs));
 const language = $derived(app.i18n.language);
 const isGone = $derived(item.goneAtMs !== null);
 const isKnown = $derived(item.isRead && !item.isStale);
@@ -31,6 +42,7 @@ const isExpiring = $derived(leftMs < EXPIRING_MS && !item.isStale);
 const UNKNOWN = '…';
 const left = $derived.by(() => {
   if (isGone) return w('expired');
+  if (isFrozen) return w('frozen');
   return isKnown ? formatTtl(wholeSeconds(leftMs), language) : UNKNOWN;
 });
 const ttl = $derived.by(() => {
@@ -56,9 +68,18 @@ const isKept = $derived(item.row.keepAlive && !isGone);
   </span>
   <span role="gridcell" class="keys" title={firstKey ?? ''}>
     {#if firstKey !== null}
-      <TruncatedKey shown={firstKey} />
+      <TruncatedKey shown={firstKey} {above} {below} />
       {#if keyCount !== null && keyCount > 1}
         <span class="faint more">{w('moreKeys', { n: keyCount - 1 })}</span>
+      {/if}
+      {#if role !== undefined && !isGone}
+        <span class="more" title={role.lock.id}>
+          {#if role.position > 0}
+            <span class="xs dim">{l('role_waiter', { n: role.position })}</span>
+          {:else}
+            <Badge tone="ok">{l(role.lock.kind === 'lock' ? 'role_holder' : 'role_leader')}</Badge>
+          {/if}
+        </span>
       {/if}
     {:else}
       <span class="faint">{keyCount === null ? UNKNOWN : w('keyNone')}</span>
@@ -77,7 +98,7 @@ const isKept = $derived(item.row.keepAlive && !isGone);
   <span role="gridcell" class="mono ell dim">{item.row.id}</span>
   <span role="gridcell" class="wide" class:faint={!isKept}>
     <span class="keep">
-      {#if isKept}<Icon name="refresh" size={12} />{w('kept')}{:else}{w('notKept')}{/if}
+      {#if isKept}<Icon name="refresh" size={12} />{w('kept')}{:else if !isFrozen}{w(item.renewal?.atMs ? 'seenRenewed' : 'notKept')}{/if}
     </span>
   </span>
 </div>

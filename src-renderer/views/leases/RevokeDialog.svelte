@@ -4,9 +4,9 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CancelButton from '../../components/CancelButton.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
-import ExactText from '../../components/ExactText.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
+import TruncatedKey from '../../components/TruncatedKey.svelte';
 import WriteDialog from '../../components/WriteDialog.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
 import { linesOf } from '../../lib/code/command.ts';
@@ -35,6 +35,8 @@ const isChecked = $derived(plan.phase === 'ready' || plan.phase === 'running' ||
 const commands = $derived(
   linesOf(plan.ids.slice(0, MAX_COMMANDS).map((id) => etcdctl(reach, 'lease', 'revoke', id))),
 );
+
+const names = $derived(plan.sample.map(({ key }) => displayBytes(key)));
 
 async function run(): Promise<void> {
   if (plan.phase === 'failed') {
@@ -83,7 +85,7 @@ async function run(): Promise<void> {
         {#each plan.sample as attached, index (index)}
           {@const text = displayBytes(attached.key)}
           <div class="tr" role="row">
-            <span role="cell" class="mono" title={text}><ExactText shown={text} /></span>
+            <span role="cell" title={text}><TruncatedKey shown={text} above={names[index - 1]} below={names[index + 1]} /></span>
             <span role="cell" class="mono faint">{attached.lease}</span>
           </div>
         {/each}

@@ -1,27 +1,20 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
-import { errorText } from '../../api/client.ts';
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import { isLockKey } from '../../../src-main/contract/leases/lock-keys.ts';
 import Button from '../../components/Button.svelte';
-import CommandLine from '../../components/CommandLine.svelte';
-import EmptyState from '../../components/EmptyState.svelte';
-import Notice from '../../components/Notice.svelte';
 import Segments from '../../components/Segments.svelte';
-import Skeleton from '../../components/Skeleton.svelte';
-import TextField from '../../components/TextField.svelte';
-import { etcdctl } from '../../lib/code/etcdctl.ts';
+import { useAccess } from '../../lib/access.svelte.ts';
 import { registerAll, useApp, useMessages } from '../../lib/context.ts';
-import { formatClock, formatInteger, formatTtl, joinSentences } from '../../lib/format.ts';
-import { afterLastRow } from '../../lib/last-row.svelte.ts';
+import { formatTtl, joinSentences } from '../../lib/format.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import GrantDialog from './GrantDialog.svelte';
-import { MAX_LOOKED_UP } from './key-lookup.svelte.ts';
-import LeaseDrawer from './LeaseDrawer.svelte';
-import LeaseList from './LeaseList.svelte';
-import type { Filter } from './lease-table.svelte.ts';
+import LeasesPane from './LeasesPane.svelte';
 import { LeasesModel } from './leases-model.svelte.ts';
-import MarkedBar from './MarkedBar.svelte';
+import LocksPane from './locks/LocksPane.svelte';
+import { LocksModel } from './locks/locks-model.svelte.ts';
+import { locksMessages } from './locks/messages.ts';
 import { leasesMessages } from './messages.ts';
-import OrphanBar from './OrphanBar.svelte';
 import RevokeDialog from './RevokeDialog.svelte';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
 
@@ -30,6 +23,19 @@ const app = useApp();
 const w = useMessages(leasesMessages);
 const model = untrack(() => new LeasesModel(client, cluster.id));
 const { table, lookup } = model;
+const l = useMessages(locksMessages);
+const access = useAccess();
+const isLive = untrack(() => can(cluster, 'live'));
+const locks = untrack(() => new LocksModel(client, cluster.id, isLive));
+table.isFrozen = !isLive;
+
+type Tab = 'leases' | 'locks';
+const tab: Tab = $derived(params.tab === 'locks' || params.lock !== undefined ? 'locks' : 'leases');
+const canWrite = $derived(can(cluster, 'write') && access.canWriteSome());
+const isWritable = $derived(canWrite && !cluster.readOnly);
+/** The list of leases marks holders and waiters too, once it has shown the key of a lock. */
+let hasSeenLock = $state(false);
+const followsLocks = $derived(tab === 'locks' || hasSeenLock);
 
 /** The countdown interval, which is smooth enough for a meter 100 pixels wide. */
 const TICK_MS = 200;
@@ -37,7 +43,7 @@ const TICK_MS = 200;
 let granting = $state(false);
 let revoking = $state.raw<RevokePlan | null>(null);
 let search: HTMLInputElement | undefined = $state();
-let list: LeaseList | undefined = $state();
+let list: LeasesPane | undefined = $state();
 
 const isStopped = $derived(cluster.health === 'stopped');
 const hasNoQuorum = $derived(cluster.health === 'noQuorum');
@@ -45,20 +51,26 @@ const hasNoDatabase = $derived(cluster.health === 'noDatabase');
 /** The reason that granting is disabled, or empty. */
 const refusal = $derived.by(() => {
   if (isStopped) return w('stoppedNotice');
+  if (cluster.readOnly) return app.i18n.t('cluster.readOnlyWhy');
   if (hasNoDatabase) return app.i18n.t('cluster.noDatabase');
   if (cluster.health === 'unreachable') return app.i18n.t('cluster.unreachableWhy');
   return hasNoQuorum ? w('grantNoQuorum') : '';
 });
-const rows = $derived(table.visible);
-const counted = (label: string, count: number, isKnown: boolean) =>
-  table.loaded && isKnown ? `${label} ${formatInteger(count)}` : label;
-const noKeysLabel = $derived.by(() => {
-  const { noKeysCount: count, keysReadCount: read, livingCount } = table;
-  const isPart = read < livingCount;
-  if (isPart && !table.isPart) return w('filterNoKeysOf', { count, read });
-  return counted(w('filterNoKeys'), count, !isPart);
+const locksSentence = $derived.by(() => {
+  const { list, items } = locks;
+  if (list === null) return '';
+  const waiting = items.reduce((sum, lock) => sum + lock.waiting, 0);
+  const overdue = items.filter(({ isOverdue }) => isOverdue).length;
+  return joinSentences(
+    ...(items.length > 0 ? [l('summary', { held: items.length, waiting })] : []),
+    ...(overdue > 0 ? [l('overdue', { n: overdue })] : []),
+    ...(list.checked < list.leases
+      ? [l('checking', { checked: list.checked, leases: list.leases })]
+      : []),
+  );
 });
 const sentence = $derived.by(() => {
+  if (tab === 'locks') return locksSentence;
   if (!table.loaded) {
     const cannotLoad = isStopped || hasNoQuorum || hasNoDatabase || model.problem !== null;
     return cannotLoad ? '' : w('statusLoading');
@@ -86,6 +98,17 @@ $effect(() => {
   untrack(() => model.follow());
 });
 
+$effect(() => {
+  if (hasSeenLock || table.isPart) return;
+  hasSeenLock = table.items.some(({ row }) => row.firstKey && isLockKey(row.firstKey, row.id));
+});
+
+$effect(() => {
+  if (!followsLocks) return;
+  untrack(() => locks.follow());
+  return () => locks.stop();
+});
+
 $effect(() => lookup.search(table.query.trim()));
 
 onMount(() => {
@@ -98,14 +121,10 @@ onMount(() => {
 
 // Another view can link to a lease by ID, even while this view is mounted.
 $effect(() => {
-  const { id } = params;
+  const { id, lock } = params;
+  if (lock !== undefined) locks.chosenId = lock;
   if (id !== undefined) untrack(() => model.open(id));
 });
-
-afterLastRow(
-  () => rows.length > 0,
-  () => search?.focus(),
-);
 
 // The browser does not restore the focus when an open dialog is removed from the DOM.
 const hasDialog = $derived(granting || revoking !== null);
@@ -133,15 +152,24 @@ $effect(() =>
   ]),
 );
 $effect(() =>
-  app.offer(() => [{ id: 'leases.grant', label: () => w('grant'), icon: 'plus', run: grant }]),
+  app.offer(() => [
+    ...(canWrite
+      ? [{ id: 'leases.grant', label: () => w('grant'), icon: 'plus', run: grant }]
+      : []),
+    { id: 'leases.locks', label: () => l('title'), icon: 'lock', run: () => show('locks') },
+  ]),
 );
 
+function show(next: Tab): void {
+  app.navigate('leases', next === 'locks' ? { tab: next } : {});
+}
+
 function grant(): void {
-  if (refusal === '') granting = true;
+  if (canWrite && refusal === '') granting = true;
 }
 
 function revoke(ids: readonly string[]): void {
-  if (ids.length === 0) return;
+  if (ids.length === 0 || !isWritable) return;
   const plan = model.planRevoke(ids);
   revoking = plan;
   void plan.check();
@@ -157,132 +185,44 @@ function keysText(count: number): string {
     <h1>{w('title')}</h1>
     <p class="say ell" title={sentence} data-testid="leases-say">{sentence}</p>
     <div class="acts">
-      <Button
-        variant="primary"
-        icon="plus"
-        kbd="N"
-        disabled={refusal !== ''}
-        title={refusal}
-        testid="leases-grant"
-        onclick={grant}
-      >{w('grant')}</Button>
+      <Segments
+        value={tab}
+        label={l('show')}
+        options={[
+          { value: 'leases' as Tab, label: w('title') },
+          { value: 'locks' as Tab, label: l('title') },
+        ]}
+        testid="leases-tab"
+        onchange={show}
+      />
+      {#if canWrite}
+        <Button
+          variant="primary"
+          icon="plus"
+          kbd="N"
+          disabled={refusal !== ''}
+          title={refusal}
+          testid="leases-grant"
+          onclick={grant}
+        >{w('grant')}</Button>
+      {/if}
     </div>
   </header>
-  {#if isStopped && table.loaded}
-    <Notice testid="leases-stopped">{w('stoppedNotice')}</Notice>
-  {:else if model.problem !== null && table.loaded}
-    <Notice tone="warn" testid="leases-stale">
-      {w('staleNotice', { error: errorText(model.problem), time: formatClock(model.readAtMs) })}
-      {#snippet action()}
-        <Button size="sm" onclick={() => model.follow()}>{w('retry')}</Button>
-      {/snippet}
-    </Notice>
+  {#if tab === 'locks'}
+    <LocksPane
+      bind:search
+      model={locks}
+      {cluster}
+      nowMs={table.nowMs}
+      onrevoke={isWritable ? (id) => revoke([id]) : null}
+      onlease={(id) => {
+        model.open(id);
+        show('leases');
+      }}
+    />
+  {:else}
+    <LeasesPane bind:this={list} bind:search {model} {cluster} {refusal} {isWritable} roles={locks.roles} onrevoke={revoke} />
   {/if}
-  <div class="split beside" class:open={table.openId !== null}>
-    <div class="pane">
-      <div class="bar">
-        <TextField
-          bind:value={table.query}
-          bind:element={search}
-          label={w('searchLabel')}
-          hideLabel
-          placeholder={w('searchPlaceholder')}
-          icon="search"
-          kbd="/"
-          mono
-          width="240px"
-          testid="leases-search"
-          onkeydown={(event) => {
-            if (event.key === 'Escape') table.query = '';
-            else if (event.key === 'ArrowDown' || event.key === 'Enter') list?.focus();
-          }}
-        />
-        <Segments
-          value={table.filter}
-          label={w('filterLabel')}
-          options={[
-            { value: 'all' as Filter, label: counted(w('filterAll'), table.livingCount, true) },
-            { value: 'expiring' as Filter, label: counted(w('filterExpiring'), table.expiringCount, !table.isPart) },
-            { value: 'noKeys' as Filter, label: noKeysLabel },
-          ]}
-          onchange={(filter) => (table.filter = filter)}
-        />
-        {#if lookup.isCut}
-          <span class="sm faint ell">{w('searchCut', { n: MAX_LOOKED_UP })}</span>
-        {:else if table.unsearchedCount > 0}
-          <span class="sm faint ell">{w('unsearched', { n: table.unsearchedCount })}</span>
-        {:else if table.total > table.items.length && table.livingCount > 0}
-          <span class="sm faint ell">
-            {w('statusCut', { count: table.livingCount, total: table.total })}
-          </span>
-        {/if}
-      </div>
-      {#if table.filter === 'noKeys' && table.loaded}
-        <OrphanBar
-          search={model.check}
-          unknown={table.livingCount - table.keysReadCount}
-          disabled={isStopped}
-        />
-      {/if}
-      {#if !table.loaded && isStopped}
-        <EmptyState title={w('stoppedTitle')} text={w('stoppedText')} testid="leases-stopped">
-          <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
-        </EmptyState>
-      {:else if !table.loaded && (model.problem !== null || hasNoQuorum || hasNoDatabase)}
-        <EmptyState
-          title={w('failedTitle')}
-          text={hasNoQuorum ? w('failedQuorum') : hasNoDatabase ? refusal : errorText(model.problem)}
-          testid="leases-failed"
-        >
-          {#if hasNoQuorum}
-            <Button variant="primary" onclick={() => app.navigate('overview')}>
-              {w('failedWayOut')}
-            </Button>
-          {/if}
-          <Button onclick={() => model.follow()}>{w('retry')}</Button>
-        </EmptyState>
-      {:else if !table.loaded}
-        <Skeleton rows={10} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
-      {:else if table.items.length === 0}
-        <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="leases-empty">
-          <p class="sm faint next">{w('emptyCommand')}</p>
-          <CommandLine command={etcdctl(cluster, 'lease', 'grant', '60')} />
-        </EmptyState>
-      {:else if rows.length === 0 && lookup.isSearching}
-        <Skeleton rows={1} columns={['120px', '30%', '60px', '25%']} label={w('statusLoading')} />
-      {:else if rows.length === 0}
-        <EmptyState
-          title={w('noMatchTitle')}
-          text={table.query.trim() === '' ? '' : w('noMatchText')}
-          testid="leases-none"
-        >
-          <Button
-            onclick={() => {
-              table.query = '';
-              table.filter = 'all';
-            }}>{w('clearSearch')}</Button>
-        </EmptyState>
-      {:else}
-        <LeaseList bind:this={list} {model} onrevoke={revoke} />
-      {/if}
-      {#if table.marked.size > 0}<MarkedBar {model} onrevoke={revoke} />{/if}
-    </div>
-    {#if table.openId !== null}
-      {@const id = table.openId}
-      <LeaseDrawer
-        {model}
-        {id}
-        item={table.open}
-        reach={cluster}
-        {refusal}
-        onrevoke={() => revoke([id])}
-        onclose={() => {
-          model.close();
-          list?.focus();
-        }}
-      />
-    {/if}
-  </div>
 </div>
 
 {#if granting}
@@ -309,30 +249,3 @@ function keysText(count: number): string {
     onclose={() => (revoking = null)}
   />
 {/if}
-
-<style>
-  .split {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
-  .split.open {
-    grid-template-columns: minmax(0, 1fr) 372px;
-  }
-  .pane {
-    container: leases / inline-size;
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-  }
-  .next {
-    margin-bottom: var(--s-1);
-  }
-  @container pane (max-width: 1132px) {
-    .split.open {
-      grid-template-columns: minmax(0, 1fr) 332px;
-    }
-  }
-</style>

@@ -8,6 +8,8 @@ export type Filter = 'all' | 'expiring' | 'noKeys';
 
 /** How long an expired lease stays in the list, faded, so that the user can see which one it was. */
 export const FADE_MS = 1_500;
+/** Readings are rounded to seconds, so only a larger step of the expiry time proves a renewal. */
+const RENEWAL_MS = 2_000;
 const FINE_MS = 60_000;
 /** The maximum number of selected leases, which is the limit of one revoke call. */
 export const MAX_MARKED = 1_000;
@@ -23,6 +25,8 @@ export interface LeaseItem {
   isStale: boolean;
   /** When the lease was found to be gone, or null while it exists. */
   goneAtMs: number | null;
+  /** When the lease was last seen to refill, and its expiry time then or at its first reading. */
+  renewal?: { atMs: number | null; endMs: number };
 }
 
 /**
@@ -39,6 +43,8 @@ export class LeaseTable {
   filter = $state<Filter>('all');
   /** The default is remaining time, or ID if sorting by time would require reading thousands of leases. */
   readonly sort = $derived.by(() => this.#chosenSort ?? (this.#areMany ? 'id' : 'ttl'));
+  /** The leases of a snapshot never expire. */
+  isFrozen = false;
   descending = $state(false);
   marked = $state.raw<ReadonlySet<string>>(new Set());
   openId = $state<string | null>(null);
@@ -227,9 +233,19 @@ export class LeaseTable {
       return true;
     }
     const before = known.isRead ? known.endMs : null;
-    const endMs = estimateEnd(before, row.ttl, nowMs);
+    const endMs = this.isFrozen ? Number.POSITIVE_INFINITY : estimateEnd(before, row.ttl, nowMs);
+    const last = known.renewal ?? { atMs: null, endMs };
+    const renewal = endMs - last.endMs > RENEWAL_MS ? { atMs: nowMs, endMs } : last;
     this.#gone.delete(row.id);
-    this.#set({ row, isRead: true, endMs, readAtMs: nowMs, isStale: false, goneAtMs: null });
+    this.#set({
+      row,
+      isRead: true,
+      endMs,
+      readAtMs: nowMs,
+      isStale: false,
+      goneAtMs: null,
+      renewal,
+    });
     return true;
   }
 

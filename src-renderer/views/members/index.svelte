@@ -8,9 +8,9 @@ import Button from '../../components/Button.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
 import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
+import { useAccess } from '../../lib/access.svelte.ts';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
 import { joinSentences } from '../../lib/format.ts';
-import { useRootPermissions } from '../../lib/root-permissions.svelte.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import ChangeDialog from './ChangeDialog.svelte';
 import MembersTable from './MembersTable.svelte';
@@ -23,10 +23,10 @@ const t = useT();
 const w = useMessages(membersMessages);
 const model = untrack(() => new MembersModel(client, cluster.id));
 
-const rootRights = useRootPermissions(() => ({ client, cluster }));
+const access = useAccess();
 const refusal = $derived.by(() => {
   // Only root may change the membership.
-  if (rootRights.areMissing) return t('common.rootOnly', { user: cluster.user ?? '' });
+  if (access.isRestricted) return t('common.rootOnly', { user: access.user?.name ?? '' });
   return cluster.health === 'noQuorum' ? w('refuseNoQuorum') : null;
 });
 

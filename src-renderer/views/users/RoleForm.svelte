@@ -44,7 +44,7 @@ interface Row {
   end: string;
 }
 let nextId = 0;
-const newRow = (): Row => ({ id: nextId++, right: 'both', reach: 'prefix', key: '', end: '' });
+const newRow = (): Row => ({ id: nextId++, right: 'read', reach: 'prefix', key: '', end: '' });
 
 let name = $state('');
 let rows = $state<Row[]>(

@@ -1,11 +1,14 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import type { Right } from '../../../src-main/contract/users/rights.ts';
 import type { UserTable } from '../../../src-main/contract/users/users.ts';
 import Checkbox from '../../components/Checkbox.svelte';
 import TextField from '../../components/TextField.svelte';
+import { typedBytes } from '../../lib/bytes.ts';
 import { useMessages } from '../../lib/context.ts';
-import { allow, grantedTo, ROOT } from '../../lib/permissions.ts';
+import { allow, grantedTo, permissionFor, ROOT } from '../../lib/permissions.ts';
 import ChangeForm from './ChangeForm.svelte';
+import InlineRole from './InlineRole.svelte';
 import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
 import { isPassword } from './password-rule.ts';
@@ -50,15 +53,37 @@ const losesOwnRoot = $derived(
   user !== null && user === table.me && before.includes(ROOT) && !roles.includes(ROOT),
 );
 
+let addsRole = $state(false);
+let right = $state<Right>('read');
+let prefix = $state('');
+/** The role that an earlier attempt created before creating the user failed. */
+let createdRole = $state<string | null>(null);
+const roleName = $derived.by(() => {
+  const base = name.trim();
+  let free = base;
+  for (let n = 2; choices.includes(free); n++) free = `${base}-${n}`;
+  return createdRole ?? free;
+});
+const prefixError = $derived(addsRole && prefix === '' ? w('errPrefix') : null);
+
 function validate(): boolean {
   touched = true;
-  return user !== null || (nameError === null && passwordError === null);
+  return user !== null || (nameError ?? passwordError ?? prefixError) === null;
+}
+
+async function saveRole(): Promise<string> {
+  const permissions = [permissionFor('prefix', typedBytes(prefix), new Uint8Array(), right)];
+  const mustBeNew = createdRole === null ? { seen: null } : {};
+  await model.change('users.setRole', { name: roleName, permissions, ...mustBeNew });
+  createdRole = roleName;
+  return roleName;
 }
 
 async function run(): Promise<void> {
   const given = { roles: [...roles] };
   if (user !== null) await model.change('users.setRoles', { name: user, seen: before, ...given });
   else {
+    if (addsRole) given.roles.push(await saveRole());
     const added = { name: name.trim(), password: hasPassword ? password : null, ...given };
     await model.change('users.add', added);
   }
@@ -101,7 +126,14 @@ async function run(): Promise<void> {
         }}>{role}{role === ROOT ? ` (${w('everything')})` : ''}</Checkbox>
     {/each}
   </fieldset>
-  {#if choices.length === 1}<p class="sm dim">{w('onlyRoot')}</p>{/if}
+  {#if user === null}
+    <Checkbox bind:checked={addsRole} testid="user-adds-role">{w('inlineRole')}</Checkbox>
+    {#if addsRole}
+      <InlineRole name={roleName} bind:right bind:prefix error={touched ? prefixError : null} />
+    {/if}
+  {:else if choices.length === 1}
+    <p class="sm dim">{w('onlyRoot')}</p>
+  {/if}
   {#if losesOwnRoot}<p class="t-warn" data-testid="own-user">{w('ownUser', { name: user ?? '' })}</p>{/if}
   {#if lost.length > 0}
     <div data-testid="user-loses">

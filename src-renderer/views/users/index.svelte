@@ -133,6 +133,9 @@ function saved(kind: Chosen['kind'], name: string): void {
       {#if canSwitchToRoot(cluster) && !model.isStopped}
         <Button testid="users-root" onclick={() => void switchToRoot()}>{w('switchToRoot')}</Button>
       {/if}
+      {#if app.secureCluster && can(cluster, 'processes') && cluster.certificates === undefined && !cluster.readOnly}
+        <Button variant="quiet" icon="shield" testid="users-secure" onclick={() => app.secureCluster?.()}>{w('secure')}</Button>
+      {/if}
       {#if table !== null}
         {#if table.enabled && (table.isPartial || others.length > 0)}
           <Button variant="quiet" testid="users-login" onclick={() => openDialog('logIn')}>{w('logInAs')}</Button>

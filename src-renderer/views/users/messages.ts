@@ -14,6 +14,11 @@ const en = {
   openOverview: 'Open overview',
   switchOn: 'Enable authentication…',
   switchOff: 'Disable authentication…',
+  secure: 'Secure this cluster…',
+  inlineRole: 'Create a role for this user',
+  inlineRoleName: 'The role will be named {name}.',
+  prefix: 'Keys with prefix',
+  errPrefix: 'Enter a prefix, such as /app/.',
   newUser: 'New user',
   newRole: 'New role',
   users: 'Users',
@@ -133,6 +138,11 @@ const en = {
 } as const;
 
 const zh: Translation<typeof en> = {
+  secure: '启用安全防护…',
+  inlineRole: '为此用户创建角色',
+  inlineRoleName: '角色将命名为 {name}。',
+  prefix: '键前缀',
+  errPrefix: '请输入前缀，例如 /app/。',
   title: '用户与角色',
   summaryOn: '身份认证已启用。',
   summaryOff: '身份认证未启用：任何能连接到此集群的人都拥有全部权限。',

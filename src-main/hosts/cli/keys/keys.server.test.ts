@@ -56,6 +56,26 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
+  it('puts a key on a new lease with --ttl, and leaves no lease behind after a conflict', async () => {
+    const [written] = jsonLines(await result('put', '/t/a', 'one', '--ttl', '600', '--json'));
+    expect(written).toMatchObject({ ttl: 600 });
+    expect(jsonLines(await result('list', '/t/', '--json'))).toMatchObject([
+      { lease: written?.lease },
+    ]);
+    expect(await keys('put', '/t/a', 'two', '--ttl', '600', '--if-rev', '0')).toMatchObject({
+      code: 1,
+    });
+    const connection = new EtcdConnection([etcd?.clientUrl ?? '']);
+    onTestFinished(() => connection.dispose());
+    const { leases } = await connection.leases();
+    expect(leases.map(({ ID }) => ID.toString(16))).toEqual([written?.lease]);
+    for (const { ID } of leases) await connection.leaseRevoke(ID);
+    expect(await keys('put', '/t/a', 'x', '--ttl', '5', '--lease', 'a1')).toMatchObject({
+      code: 2,
+    });
+    expect(await keys('put', '/t/a', 'x', '--ttl', '0')).toMatchObject({ code: 2 });
+  });
+
   it('restores nothing from a search for deletions that ended early, and says so', async () => {
     await result('put', '/e/a', 'one');
     await keys('delete', '/e/a');

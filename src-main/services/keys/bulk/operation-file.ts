@@ -9,6 +9,7 @@ import { RecordFile } from '../../shared/record-file.ts';
 import type { UndoPlan } from '../edit-undo.ts';
 import type { BulkChange, BulkStep } from './bulk-change.ts';
 import { type Attempt, type BulkJournal, NOTHING_DONE, type RunProgress } from './bulk-runner.ts';
+import type { ApplyWork } from './staged-changes.ts';
 
 /** The version of the entries. A journal of another version is reported as unreadable. */
 const VERSION = 1;
@@ -26,6 +27,7 @@ export type Work =
   /** `revision` is the key's mod revision before the edit. */
   | { kind: 'edit'; revision: number; edit: EditInfo }
   | { kind: 'bulk'; scope: BulkScope; action: BulkAction; revision: number }
+  | ApplyWork
   | {
       kind: 'import';
       /** The format of the stored copy of the file. */
@@ -96,6 +98,7 @@ const listedFields = z.object({
       z.object({ kind: z.literal('bulk'), scope, action: z.object({ kind: z.string() }) }),
       z.object({ kind: z.literal('import') }),
       z.object({ kind: z.literal('edit'), edit: z.object({ bytes: z.number() }) }),
+      z.object({ kind: z.literal('apply'), source: range }),
       z.object({ kind: z.literal('undo'), of: z.string(), writesPerKey: z.number() }),
     ]),
   }),

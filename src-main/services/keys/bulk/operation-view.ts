@@ -61,6 +61,7 @@ export function toView(stored: StoredOperation, all: All, isRunning: boolean): K
     ...(edit === null ? {} : { edit: { verb: edit.verb, key: begun.place } }),
     ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
     ...(isRedo(stored, all) ? { isRedo: true } : {}),
+    ...(work.kind === 'apply' ? { applied: { prefix: work.prefix, source: work.source } } : {}),
     undoes: undoneOf(stored),
     startedAtMs,
     looked: undone === undefined ? total - now.behind : now.passed,

@@ -1,7 +1,7 @@
 <script lang="ts">
 import type { BulkCheck } from '../../../../src-main/contract/keys/bulk.ts';
-import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
 import { formatInteger } from '../../../lib/format.ts';
@@ -31,6 +31,8 @@ const leases = $derived.by(() => {
 /** A few keys are enough to identify the scope. More would push the buttons off screen. */
 const SHOWN = 5;
 const sample = $derived(check.sample.slice(0, SHOWN));
+const keys = $derived(sample.map(({ key }) => displayBytes(key)));
+const targets = $derived(sample.map(({ key, target }) => displayBytes(target ?? key)));
 const others = $derived(check.changes + check.occupied - sample.length);
 </script>
 
@@ -63,11 +65,11 @@ const others = $derived(check.changes + check.occupied - sample.length);
       {#each sample as one, index (index)}
         {@const text = displayBytes(one.key)}
         <li class="mono sm" class:two={one.target !== null}>
-          <span class="ell" title={text}><ExactText shown={text} /></span>
+          <span title={text}><TruncatedKey shown={text} above={keys[index - 1]} below={keys[index + 1]} /></span>
           {#if one.target !== null}
             {@const target = displayBytes(one.target)}
             <Icon name="right" size={12} label={w('becomes')} />
-            <span class="ell" title={target}><ExactText shown={target} /></span>
+            <span title={target}><TruncatedKey shown={target} above={targets[index - 1]} below={targets[index + 1]} /></span>
             <span class="xs t-warn">{one.exists ? w('exists') : ''}</span>
           {/if}
         </li>

@@ -3,8 +3,8 @@ import { onDestroy, untrack } from 'svelte';
 import type { LeftKey } from '../../../../src-main/contract/keys/operations.ts';
 import { type ContractClient, errorText } from '../../../api/client.ts';
 import CopyButton from '../../../components/CopyButton.svelte';
-import ExactText from '../../../components/ExactText.svelte';
 import Notice from '../../../components/Notice.svelte';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
@@ -25,6 +25,11 @@ const w = useMessages(keysBulkMessages);
 const MAX_ROWS = 8;
 const left = untrack(() => new SkippedKeys(client, clusterId, id));
 onDestroy(() => left.close());
+
+function nameAt(index: number): string | undefined {
+  const one = index < 0 ? undefined : left.at(index);
+  return one && displayBytes(one.key);
+}
 
 function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {
   if (why !== 'changed') return w(why);
@@ -49,7 +54,7 @@ function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {
           {#if one !== undefined}
             {@const name = displayBytes(one.key)}
             <div class="row">
-              <span class="mono ell" title={name}><ExactText shown={name} /></span>
+              <span title={name}><TruncatedKey shown={name} above={nameAt(i - 1)} below={nameAt(i + 1)} /></span>
               <span class="faint ell" title={whyOf(one)}>{whyOf(one)}</span>
             </div>
           {/if}

@@ -6,7 +6,6 @@ export type OutcomeVerb = 'delete' | 'copy' | 'move' | 'write' | 'change' | 'und
 /** Messages for bulk operations. */
 const en = {
   open: 'Change many keys',
-  more: 'Actions for all keys with this prefix',
   title_delete: 'Delete {what}',
   title_copy: 'Copy {what}',
   title_move: 'Move {what}',
@@ -110,7 +109,6 @@ const en = {
 
 const zh: Translation<typeof en> = {
   open: '批量更改键',
-  more: '对该前缀下所有键的操作',
   title_delete: '删除 {what}',
   title_copy: '复制 {what}',
   title_move: '移动 {what}',

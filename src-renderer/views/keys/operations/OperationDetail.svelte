@@ -3,6 +3,7 @@ import type { KeyOperation } from '../../../../src-main/contract/keys/operations
 import { asSentence, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import ExactText from '../../../components/ExactText.svelte';
+import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
 import Meter from '../../../components/Meter.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { displayBytes, equalBytes } from '../../../lib/bytes.ts';
@@ -66,6 +67,9 @@ const isAllOfFrom = $derived(
       >{w('resume')}</Button>
     {/if}
   </header>
+  {#if refusal === null && (progress.canUndo || operation.canGoOn)}
+    <KubernetesWriteWarning places={renaming === null ? places : [...places, { key: renaming.to, isPrefix: true }]} />
+  {/if}
   {#if model.actionError !== null}
     <Notice tone="danger" testid="operation-refused">
       {w('refused', { error: errorText(model.actionError) })}

@@ -18,6 +18,14 @@ const en = {
   edit_create: 'Create {key}',
   edit_save: 'Save {key}',
   edit_delete: 'Delete {key}',
+  applied: {
+    one: 'Apply {n} difference from {source}',
+    other: 'Apply {n} differences from {source}',
+  },
+  appliedAt: {
+    one: 'Apply {n} difference from {source} at revision {revision}',
+    other: 'Apply {n} differences from {source} at revision {revision}',
+  },
   importSome: 'Import keys',
   undoOf: 'Undo: {what}',
   redoOf: 'Redo: {what}',
@@ -80,6 +88,8 @@ const zh: Translation<typeof en> = {
   edit_create: '创建 {key}',
   edit_save: '保存 {key}',
   edit_delete: '删除 {key}',
+  applied: '应用来自 {source} 的 {n} 处差异',
+  appliedAt: '应用来自 {source}（修订版本 {revision}）的 {n} 处差异',
   importSome: '导入键',
   undoOf: '撤销：{what}',
   redoOf: '重做：{what}',

@@ -1,5 +1,5 @@
 import type { KeyOperation } from '../../../../src-main/contract/keys/operations.ts';
-import { displayBytes } from '../../../lib/bytes.ts';
+import { displayBytes, utf8Encode } from '../../../lib/bytes.ts';
 import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
 import type { OutcomeVerb } from '../bulk/messages.ts';
 import type { keysOperationsMessages } from './messages.ts';
@@ -24,6 +24,11 @@ export function operationTitle(
   if (operation.file !== undefined) return w('importFile', { file: operation.file });
   if (action === null) {
     if (kind === 'import') return total === 0 ? w('importSome') : w('import', { n: total });
+    if (operation.applied !== undefined) {
+      const { name, prefix, revision } = operation.applied.source;
+      const source = `${short(utf8Encode(name))} ${short(prefix)}`.trim();
+      return w(revision === 0 ? 'applied' : 'appliedAt', { n: total, source, revision });
+    }
     let [isRedone, undone] = [false, all.find(({ id }) => id === undoes)];
     while (undone?.kind === 'undo') {
       const { undoes } = undone;

@@ -1,13 +1,14 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
+import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { errorText } from '../../../api/client.ts';
 import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
 import CancelButton from '../../../components/CancelButton.svelte';
-import DiffView from '../../../components/DiffView.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
+import ValueDiff from '../../../components/values/ValueDiff.svelte';
 import WriteDialog from '../../../components/WriteDialog.svelte';
 import { displayShort } from '../../../lib/bytes.ts';
 import { putIf } from '../../../lib/code/actions.ts';
@@ -33,6 +34,10 @@ const action = $derived.by(() => {
   const keep = detail === null ? {} : { ignoreLease: true };
   return putIf(plan.old.key, plan.old.value, detail?.modRevision ?? 0, keep);
 });
+
+const side = ({ key, value }: KeyDetail) => ({ clusterId: plan.clusterId, key, value });
+const before = $derived(present.kind === 'ready' && present.detail ? side(present.detail) : null);
+const after = $derived(side(plan.old));
 
 onMount(() => void plan.read());
 
@@ -66,7 +71,7 @@ async function run(): Promise<void> {
   {:else}
     {#if present.detail === null}<p>{w('restoreNew')}</p>{/if}
     <div class="diff">
-      <DiffView rows={present.rows} label={w('restoreDiff')} isInline testid="past-diff" />
+      <ValueDiff client={plan.client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
     <ActionCode
       etcdctl={toEtcdctl(action, reach)}

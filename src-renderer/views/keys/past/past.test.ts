@@ -75,14 +75,14 @@ describe('a value of the past', () => {
       if (expected !== (now?.modRevision ?? 0)) throw new ContractCallError('Conflict', 'is 11');
       return { revision: 12 };
     });
-    const plan = new RestorePlan(fake.client, 'c1', detail('old\n', 4), 5, 'text');
+    const plan = new RestorePlan(fake.client, 'c1', detail('old\n', 4), 5);
     expect(await plan.run()).toBe(false);
     await plan.read();
-    expect(plan.present).toMatchObject({ kind: 'ready', rows: [{ sign: '-' }, { sign: '+' }, {}] });
+    expect(plan.present).toMatchObject({ kind: 'ready', detail: now });
     now = detail('newer\n', 11);
     expect(await plan.run()).toBe(false);
     expect(plan.hasConflict).toBe(true);
-    expect(plan.present).toMatchObject({ rows: [{ text: 'newer' }, { text: 'old' }, {}] });
+    expect(plan.present).toMatchObject({ detail: { modRevision: 11 } });
     expect(await plan.run()).toBe(true);
     expect(puts).toEqual([
       ['old\n', 9],

@@ -1,14 +1,10 @@
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { asCallError, type ContractClient } from '../../../api/client.ts';
 import { equalBytes } from '../../../lib/bytes.ts';
-import { type DiffGap, type DiffRow, diffLines, diffRows } from '../../../lib/line-diff.ts';
-import type { ViewKind } from '../detail/content.ts';
-import { linesOf } from '../detail/render.ts';
 
 export type Present =
   | { kind: 'reading' }
-  /** `rows` is the diff that the restore would apply. */
-  | { kind: 'ready'; detail: KeyDetail | null; rows: readonly (DiffRow | DiffGap)[] }
+  | { kind: 'ready'; detail: KeyDetail | null }
   | { kind: 'failed'; error: unknown };
 
 /** Restores the past value of one key, with a diff against its current value. */
@@ -22,22 +18,14 @@ export class RestorePlan {
   error = $state.raw<unknown>(null);
   /** The operation that undoes the restore. */
   undoId: string | undefined;
-  readonly #view: ViewKind;
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
+  readonly client: ContractClient;
+  readonly clusterId: string;
 
-  constructor(
-    client: ContractClient,
-    clusterId: string,
-    old: KeyDetail,
-    revision: number,
-    view: ViewKind,
-  ) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+  constructor(client: ContractClient, clusterId: string, old: KeyDetail, revision: number) {
+    this.client = client;
+    this.clusterId = clusterId;
     this.old = old;
     this.revision = revision;
-    this.#view = view;
   }
 
   readonly isSame: boolean = $derived.by(() => {
@@ -48,15 +36,13 @@ export class RestorePlan {
 
   readonly canRun: boolean = $derived(this.present.kind === 'ready' && !this.isSame);
 
-  /** Reads the current value and computes the diff. */
+  /** Reads the current value. */
   async read(): Promise<void> {
     this.present = { kind: 'reading' };
     try {
-      const input = { clusterId: this.#clusterId, key: this.old.key };
-      const detail = await this.#client.call('keys.get', input);
-      const now = detail === null ? [] : await linesOf(detail.value, this.#view);
-      const then = await linesOf(this.old.value, this.#view);
-      this.present = { kind: 'ready', detail, rows: diffRows(now, then, diffLines(now, then)) };
+      const input = { clusterId: this.clusterId, key: this.old.key };
+      const detail = await this.client.call('keys.get', input);
+      this.present = { kind: 'ready', detail };
     } catch (error) {
       this.present = { kind: 'failed', error };
     }
@@ -70,8 +56,8 @@ export class RestorePlan {
     this.hasConflict = false;
     this.error = null;
     try {
-      const written = await this.#client.call('keys.put', {
-        clusterId: this.#clusterId,
+      const written = await this.client.call('keys.put', {
+        clusterId: this.clusterId,
         key: this.old.key,
         value: this.old.value,
         expectModRevision: present.detail?.modRevision ?? 0,

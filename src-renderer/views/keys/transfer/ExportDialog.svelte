@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onDestroy } from 'svelte';
 import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import type { ExportFormat } from '../../../../src-main/contract/keys/file-formats.ts';
+import { type ExportFormat, extensionOf } from '../../../../src-main/contract/keys/file-formats.ts';
 import { errorText } from '../../../api/client.ts';
 import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
@@ -62,10 +62,11 @@ function start(): void {
           { value: 'yaml' as ExportFormat, label: w('yamlName') },
           { value: 'csv' as ExportFormat, label: w('csvName') },
           { value: 'env' as ExportFormat, label: w('envName') },
+          { value: 'decoded' as ExportFormat, label: w('decodedName') },
         ]}
         testid="export-format"
       />
-      <p class="sm dim">{w(`${run.format}Hint`)}</p>
+      <p class="sm dim">{w(`${run.format === 'json' ? 'jsonl' : run.format}Hint`)}</p>
     {:else}
       <Meter
         value={run.total === 0 ? 0 : run.keys / run.total}
@@ -96,7 +97,7 @@ function start(): void {
     {/if}
     {#if run.state !== 'running'}
       <ActionCode
-        raftdeck={exportCommand(place, scope, `keys.${run.format}`, past)}
+        raftdeck={exportCommand(place, scope, `keys.${extensionOf(run.format)}`, past)}
         folded
         testid="export-code"
       />

@@ -1,11 +1,13 @@
 <script lang="ts">
 import type { ImportCheck } from '../../../../src-main/contract/keys/transfer.ts';
+import { plainPreview } from '../../../../src-main/contract/values/preview.ts';
 import { localize } from '../../../api/client.ts';
 import Checkbox from '../../../components/Checkbox.svelte';
-import ExactText from '../../../components/ExactText.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Segments from '../../../components/Segments.svelte';
-import { displayBytes, displayShort } from '../../../lib/bytes.ts';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
+import PreviewText from '../../../components/values/PreviewText.svelte';
+import { displayBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
@@ -18,14 +20,18 @@ interface Props {
 const { run, check }: Props = $props();
 const w = useMessages(keysTransferMessages);
 type Choice = 'keep' | 'take';
-const VALUE_CHARS = 48;
 
 const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
 const isDone = $derived(check.faultCount === 0 && check.adds + check.changes + check.kept === 0);
 const present = $derived(check.sample.filter((one) => one.present !== null));
 const adds = $derived(check.sample.filter((one) => one.present === null));
+const names = $derived([...present, ...adds].map(({ key }) => displayBytes(key)));
 const unlistedCount = $derived(check.changes + check.kept - present.length);
 </script>
+
+{#snippet name(at: number)}
+  <span title={names[at]}><TruncatedKey shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></span>
+{/snippet}
 
 {#if check.faultCount > 0}
   <Notice tone="danger" testid="import-faults">{w('faults', { n: check.faultCount })}</Notice>
@@ -71,7 +77,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
         {@const choice: Choice = run.takes(one.key) ? 'take' : 'keep'}
         <li class="sm one" data-testid="import-choice">
           <span class={one.what === 'conflict' ? 't-warn' : 'faint'}>{w(one.what)}</span>
-          <span class="mono ell" title={text}><ExactText shown={text} /></span>
+          {@render name(index)}
           <Segments
             value={choice}
             size="sm"
@@ -84,19 +90,18 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
           />
           <span class="values" class:takes={choice === 'take'}>
             <span class="xs faint">{w('here')}</span>
-            <span class="mono ell here"><ExactText shown={displayShort(one.present ?? one.value, VALUE_CHARS)} /></span>
+            <span class="mono ell here"><PreviewText preview={plainPreview(one.key, one.present ?? one.value)} /></span>
             <span class="xs faint">{w('inFile')}</span>
-            <span class="mono ell file"><ExactText shown={displayShort(one.value, VALUE_CHARS)} /></span>
+            <span class="mono ell file"><PreviewText preview={plainPreview(one.key, one.value)} /></span>
           </span>
         </li>
       {/each}
       {#if unlistedCount > 0}<li class="sm faint all">{w('moreExist', { n: unlistedCount })}</li>{/if}
       {#each adds as one, index (index)}
-        {@const text = displayBytes(one.key)}
         <li class="sm new" data-testid="import-new">
           <span class="faint">{w('add')}</span>
-          <span class="mono ell" title={text}><ExactText shown={text} /></span>
-          <span class="mono ell dim"><ExactText shown={displayShort(one.value, VALUE_CHARS)} /></span>
+          {@render name(present.length + index)}
+          <span class="mono ell dim"><PreviewText preview={plainPreview(one.key, one.value)} /></span>
         </li>
       {/each}
       {#if check.adds > adds.length}
@@ -129,7 +134,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     display: block;
   }
   .list li.new {
-    grid-template-columns: 64px minmax(0, 1fr) minmax(0, 1fr);
+    grid-template-columns: 64px minmax(0, 2fr) minmax(0, 1fr);
   }
   .list li.one {
     grid-template-columns: 64px minmax(0, 1fr) auto;

@@ -1,5 +1,5 @@
 import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
-import type { ExportFormat } from '../../../../src-main/contract/keys/file-formats.ts';
+import { type ExportFormat, extensionOf } from '../../../../src-main/contract/keys/file-formats.ts';
 import type { ExportItem } from '../../../../src-main/contract/keys/transfer.ts';
 import type { ContractClient, StreamHandle } from '../../../api/client.ts';
 import { fileName, saveBlob } from '../../../lib/save-file.ts';
@@ -38,7 +38,7 @@ export class ExportRun {
   start(scope: BulkScope, revision: number | null, words: readonly string[], nowMs: number): void {
     if (this.state === 'running') return;
     this.#reset('running');
-    this.fileName = fileName(words, this.format, nowMs);
+    this.fileName = fileName(words, extensionOf(this.format), nowMs);
     const { format } = this;
     this.#stream = this.#client.open(
       'keys.export',

@@ -15,6 +15,9 @@ const en = {
   yamlName: 'YAML',
   csvName: 'CSV',
   envName: '.env',
+  decodedName: 'Decoded',
+  decodedHint:
+    'Kubernetes objects and protobuf messages as YAML, with secrets masked. For reading only: it is not a backup and cannot be imported.',
   jsonlHint: 'One key per line. Best for large exports and other tools.',
   yamlHint: 'Easy to read, and suitable for version control.',
   csvHint:
@@ -107,6 +110,9 @@ const zh: Translation<typeof en> = {
   yamlName: 'YAML',
   csvName: 'CSV',
   envName: '.env',
+  decodedName: '解码',
+  decodedHint:
+    '将 Kubernetes 对象和 protobuf 消息写为 YAML，机密数据已遮盖。仅供阅读：不是备份，也无法导入。',
   jsonlHint: '每行一个键：适合大量数据和其他工具。',
   yamlHint: '便于阅读，适合放入版本控制。',
   csvHint: '适合电子表格。形似公式的内容前会加撇号，导入时去掉。',

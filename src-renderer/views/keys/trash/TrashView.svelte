@@ -1,17 +1,23 @@
 <script lang="ts">
 import { onDestroy, onMount } from 'svelte';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
+import { storePrefixOf } from '../../../../src-main/contract/kubernetes/store.ts';
 import type { UserTable } from '../../../../src-main/contract/users/users.ts';
 import { asCallError, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
-import ExactText from '../../../components/ExactText.svelte';
+import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
+import ManifestsButton from '../../../components/ManifestsButton.svelte';
 import Notice from '../../../components/Notice.svelte';
 import ReadableRanges from '../../../components/ReadableRanges.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import TextField from '../../../components/TextField.svelte';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
-import { displayBytes, displayShort, isPlainText, typedBytes } from '../../../lib/bytes.ts';
+import ValueText from '../../../components/values/ValueText.svelte';
+import { writeMessages } from '../../../components/write-messages.ts';
+import { useAccess } from '../../../lib/access.svelte.ts';
+import { displayBytes, displayShort, typedBytes } from '../../../lib/bytes.ts';
 import { putIf } from '../../../lib/code/actions.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
@@ -38,14 +44,20 @@ const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keysTrashMessages);
 
-const SHOWN_CHARS = 20_000;
+const writeText = useMessages(writeMessages);
+const access = useAccess();
+
 // svelte-ignore state_referenced_locally (initial value only)
 let below = $state(prefix);
 
 const { last } = $derived(model);
 const keys = $derived(model.found?.keys ?? []);
 const chosenAt = $derived(model.chosen === null ? -1 : keys.indexOf(model.chosen));
-const shown = $derived(last.kind === 'ready' ? displayShort(last.detail.value, SHOWN_CHARS) : '');
+const restoreRefusal = $derived.by(() => {
+  if (refusal !== null || model.chosen === null || access.canWrite(model.chosen.key))
+    return refusal;
+  return writeText('notAllowed', { user: access.user?.name ?? '' });
+});
 
 let root: HTMLDivElement | undefined = $state();
 let list: VirtualList | undefined = $state();
@@ -64,6 +76,11 @@ onDestroy(() => model.dispose());
 function read(event: SubmitEvent): void {
   event.preventDefault();
   void model.read(typedBytes(below));
+}
+
+function nameAt(index: number): string | undefined {
+  const one = keys[index];
+  return one && displayBytes(one.key);
 }
 
 function choose(index: number): void {
@@ -139,7 +156,7 @@ async function restore(): Promise<void> {
           {@const one = keys[i]}
           {#if one !== undefined}
             <div class="row" data-testid="trash-row">
-              <span class="mono ell" title={displayBytes(one.key)}><ExactText shown={displayBytes(one.key)} /></span>
+              <span title={nameAt(i)}><TruncatedKey shown={displayBytes(one.key)} above={nameAt(i - 1)} below={nameAt(i + 1)} /></span>
               <span class="num">{formatInteger(one.deletedRevision)}</span>
             </div>
           {/if}
@@ -153,7 +170,7 @@ async function restore(): Promise<void> {
       <p class="note pad">{w('choose')}</p>
     {:else}
       <div class="pane-head">
-        <span class="mono ell name" title={displayBytes(model.chosen.key)}><ExactText shown={displayBytes(model.chosen.key)} /></span>
+        <span class="name" title={displayBytes(model.chosen.key)}><TruncatedKey shown={displayBytes(model.chosen.key)} /></span>
         {#if last.kind === 'ready'}
           {@const { key, value } = last.detail}
           <CopyAs
@@ -162,16 +179,18 @@ async function restore(): Promise<void> {
             testid="trash-copy-as"
           />
         {/if}
+        <ManifestsButton client={model.client} place={{ key: model.chosen.key, isPrefix: false }} revision={model.chosen.deletedRevision - 1} />
         <Button
-          variant="primary"
+          variant={storePrefixOf(app.cluster ?? {}, model.chosen.key) === null ? 'primary' : 'default'}
           busy={model.isRestoring}
           busyLabel={w('restoring')}
-          disabled={refusal !== null || last.kind !== 'ready'}
-          title={refusal ?? ''}
+          disabled={restoreRefusal !== null || last.kind !== 'ready'}
+          title={restoreRefusal ?? ''}
           testid="trash-restore"
           onclick={() => void restore()}
         >{w('restore')}</Button>
       </div>
+      {#if restoreRefusal === null}<KubernetesWriteWarning places={[{ key: model.chosen.key, isPrefix: false }]} />{/if}
       {#if model.restoreError !== null}
         <Notice tone="danger" testid="trash-error">
           {asCallError(model.restoreError).code === 'Conflict'
@@ -190,13 +209,9 @@ async function restore(): Promise<void> {
         </dl>
         <p class="note pad">
           {w('last', { revision: model.chosen.deletedRevision - 1 })}
-          {#if !isPlainText(detail.value)}· {w('notText')}{/if}
         </p>
         {#if detail.lease !== null}<p class="note pad">{w('leaseGone')}</p>{/if}
-        <pre class="mono" data-testid="trash-value"><ExactText {shown} /></pre>
-        {#if detail.valueBytes > SHOWN_CHARS}
-          <p class="note pad">{w('cut', { shown: formatBytes(SHOWN_CHARS), size: formatBytes(detail.valueBytes) })}</p>
-        {/if}
+        <ValueText client={model.client} clusterId={model.clusterId} key={detail.key} value={detail.value} testid="trash-value" />
       {:else}
         <Skeleton rows={4} columns={['70%']} />
       {/if}
@@ -235,7 +250,7 @@ async function restore(): Promise<void> {
   .head,
   .row {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) 140px;
+    grid-template-columns: minmax(0, 1fr) auto;
     gap: var(--s-2);
     padding: 0 var(--gutter);
   }
@@ -273,6 +288,7 @@ async function restore(): Promise<void> {
   }
   .name {
     flex: 1;
+    min-width: 0;
   }
   dl {
     display: flex;
@@ -283,13 +299,5 @@ async function restore(): Promise<void> {
   dt {
     font-size: var(--text-xs);
     color: var(--fg-3);
-  }
-  pre {
-    margin: 0 var(--gutter) var(--s-3);
-    padding: var(--s-2) var(--s-3);
-    border-radius: var(--r-1);
-    background: var(--bg-2);
-    white-space: pre-wrap;
-    overflow-wrap: anywhere;
   }
 </style>

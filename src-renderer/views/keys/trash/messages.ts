@@ -31,8 +31,6 @@ const en = {
   exists: 'Another client has recreated this key. Nothing was written.',
   notRestored: 'Cannot restore: {error}',
   gone: 'Cannot read the last value: {error}',
-  cut: 'Showing the first {shown} of {size}. Restoring writes the full value.',
-  notText: 'Binary value, shown with escapes',
 };
 
 const zh: Translation<typeof en> = {
@@ -65,8 +63,6 @@ const zh: Translation<typeof en> = {
   exists: '此键已被其他客户端重新创建。没有写入任何内容。',
   notRestored: '恢复失败：{error}',
   gone: '无法读取最后的值：{error}',
-  cut: '仅显示前 {shown}，共 {size}；恢复时会写入完整的值。',
-  notText: '二进制值，以转义形式显示',
 };
 
 export const keysTrashMessages: Messages<typeof en> = { en, zh };

@@ -1,20 +1,28 @@
 <script lang="ts">
 import type { TxnResult } from '../../../../src-main/contract/keys/txn.ts';
-import { asCallError, errorText } from '../../../api/client.ts';
+import { plainPreview } from '../../../../src-main/contract/values/preview.ts';
+import { asCallError, type ContractClient, errorText } from '../../../api/client.ts';
 import Badge from '../../../components/Badge.svelte';
-import ExactText from '../../../components/ExactText.svelte';
 import Notice from '../../../components/Notice.svelte';
-import { displayBytes, displayShort } from '../../../lib/bytes.ts';
+import TruncatedKey from '../../../components/TruncatedKey.svelte';
+import PreviewText from '../../../components/values/PreviewText.svelte';
+import ValuePreview from '../../../components/values/ValuePreview.svelte';
+import { displayBytes } from '../../../lib/bytes.ts';
 import { useMessages } from '../../../lib/context.ts';
 import { formatBytes } from '../../../lib/format.ts';
 import { MAX_TXN_ROWS } from '../../../lib/limits.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { TxnRun } from './txn-run.svelte.ts';
 
-const { run }: { run: TxnRun } = $props();
+interface Props {
+  run: TxnRun;
+  client: ContractClient;
+  clusterId: string;
+}
+
+const { run, client, clusterId }: Props = $props();
 const w = useMessages(keysTxnMessages);
 
-const VALUE_CHARS = 400;
 /** After these errors it is unknown whether the transaction was applied. */
 const UNCERTAIN = ['Unavailable', 'Timeout', 'Internal'];
 
@@ -49,16 +57,24 @@ function summary(result: TxnResult): string {
         <li data-testid="txn-outcome">
           <div class="head">
             <span class="kind">{w(result.kind)}</span>
-            <span class="mono ell" title={operation && displayBytes(operation.key)}>{#if operation}<ExactText shown={displayBytes(operation.key)} />{/if}</span>
+            <span title={operation && displayBytes(operation.key)}>{#if operation}<TruncatedKey shown={displayBytes(operation.key)} />{/if}</span>
             <span class="did">{summary(result)}</span>
           </div>
           {#if result.kind === 'get' && result.rows.length > 0}
+            {@const names = result.rows.map(({ key }) => displayBytes(key))}
             <dl>
-              {#each result.rows as row (displayBytes(row.key))}
+              {#each result.rows as row, at (names[at])}
                 <div>
-                  <dt class="mono ell" title={displayBytes(row.key)}><ExactText shown={displayBytes(row.key)} /></dt>
+                  <dt title={names[at]}><TruncatedKey shown={names[at] ?? ''} above={names[at - 1]} below={names[at + 1]} /></dt>
                   <dd class="rev">{row.modRevision}</dd>
-                  <dd class="mono value"><ExactText shown={displayShort(row.value, VALUE_CHARS)} />{#if row.valueBytes > row.value.length} <span class="dim">{w('cut', { size: formatBytes(row.valueBytes) })}</span>{/if}</dd>
+                  <dd class="mono value">
+                    {#if row.valueBytes > row.value.length}
+                      <PreviewText preview={plainPreview(row.key, row.value)} />
+                      <span class="dim">{w('cut', { size: formatBytes(row.valueBytes) })}</span>
+                    {:else}
+                      <ValuePreview {client} {clusterId} key={row.key} value={row.value} />
+                    {/if}
+                  </dd>
                 </div>
               {/each}
             </dl>
@@ -99,7 +115,7 @@ function summary(result: TxnResult): string {
   }
   dl > div {
     display: grid;
-    grid-template-columns: minmax(80px, 38%) 56px minmax(0, 1fr);
+    grid-template-columns: minmax(80px, 50%) 56px minmax(0, 1fr);
     gap: var(--s-2);
   }
   .rev {
@@ -108,7 +124,9 @@ function summary(result: TxnResult): string {
     font-variant-numeric: tabular-nums;
   }
   .value {
-    overflow-wrap: anywhere;
-    white-space: pre-wrap;
+    display: flex;
+    gap: var(--s-2);
+    min-width: 0;
+    white-space: nowrap;
   }
 </style>

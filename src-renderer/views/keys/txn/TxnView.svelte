@@ -5,6 +5,8 @@ import type { ContractClient } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import CommandLine from '../../../components/CommandLine.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
+import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
+import { typedBytes } from '../../../lib/bytes.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
 import { useMessages } from '../../../lib/context.ts';
@@ -102,6 +104,11 @@ function onkeydown(event: KeyboardEvent): void {
         </section>
       {/each}
     </div>
+    <KubernetesWriteWarning
+      places={[...draft.success, ...draft.failure]
+        .filter(({ kind }) => kind !== 'get')
+        .map(({ kind, key, isPrefix }) => ({ key: typedBytes(key), isPrefix: isPrefix && kind === 'delete' }))}
+    />
     <footer>
       <Button variant="quiet" testid="txn-close" kbd="Esc" onclick={onclose}>{w('close')}</Button>
       <span class="gap"></span>
@@ -119,7 +126,7 @@ function onkeydown(event: KeyboardEvent): void {
     </footer>
   </form>
   <div class="side">
-    <TxnResult {run} />
+    <TxnResult {run} {client} {clusterId} />
     {#if command !== null}
       <section>
         <div class="section-head">

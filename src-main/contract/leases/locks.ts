@@ -1,0 +1,39 @@
+/** The locks and elections of a cluster, as etcd's clients write them. */
+import type { ValuePreview } from '../values/preview.ts';
+
+export interface LockList {
+  /** Sorted by name. */
+  locks: Lock[];
+  /** The number of leases whose keys have been read, out of `leases`. */
+  checked: number;
+  leases: number;
+  /** Some locks may be missing: the user cannot read them, or they exceed a limit. */
+  isPartial: boolean;
+}
+
+export interface Lock {
+  /** The name that clients pass. The keys start with it and a slash. */
+  name: Uint8Array;
+  /** The keys of an election have values. */
+  kind: 'lock' | 'election';
+  /** The holder or leader. */
+  holder: Contender;
+  /** The first of `waiting` contenders, in the order in which they take over. */
+  waiters: Contender[];
+  waiting: number;
+  /** The holder's lease, in seconds; null if its key has none. */
+  lease: { ttl: number; grantedTtl: number } | null;
+  /** For how long the holder has held it; null if it took over before the stream was opened. */
+  heldMs: number | null;
+}
+
+export interface Contender {
+  key: Uint8Array;
+  createRevision: number;
+  lease: string | null;
+  value: ValuePreview;
+  /** Another key on the same lease. It often names the client, which etcd itself does not record. */
+  otherKey: Uint8Array | null;
+  /** The key is below the name, so clients wait for it, but it is not a contender for this lock. */
+  isForeign: boolean;
+}

@@ -1,0 +1,203 @@
+/**
+ * Finds and follows locks and elections. etcd has no list of them, but every contender's key is attached to a lease, so
+ * the keys of the leases reveal their names without a scan of the key space. Each round has a budget of requests.
+ */
+import { compareBytes } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isLockKey, lockNameOf } from '../../contract/leases/lock-keys.ts';
+import type { Lock, LockList } from '../../contract/leases/locks.ts';
+import type { EtcdConnection } from '../../remote/connection.ts';
+import type { StreamSink, StreamSource } from '../session/stream.ts';
+import { hexToLease, leaseToHex } from '../shared/ids.ts';
+import { inParallel } from '../shared/parallel.ts';
+import { Poller } from '../shared/poller.ts';
+import { LeaseReader } from './lease-reader.ts';
+import { type LockQueue, readQueue } from './lock-queue.ts';
+
+const POLL_MS = 1_000;
+const CONCURRENCY = 16;
+const MAX_LOCKS = 500;
+/** Leases per round that are read for the first time, and that are read again because keys have changed. */
+const FIRST_READS = 500;
+const REPEATED_READS = 100;
+const QUEUE_READS = 50;
+/** A long list of leases is reloaded less often: 10,000 leases every two seconds. */
+const LISTED_PER_MS = 5;
+/** Consecutive failed rounds before the stream fails, so that it survives an election. */
+const MAX_FAILED_ROUNDS = 5;
+const UNREAD = -1;
+
+type LockEtcd = Pick<EtcdConnection, 'range' | 'leases' | 'leaseTimeToLive'>;
+
+interface Tracked {
+  name: Uint8Array;
+  queue: LockQueue | null;
+  readAtRevision: number;
+  lease: { expiresAtMs: number; grantedTtl: number } | null;
+  heldSinceMs: number | null;
+}
+
+export function followLocks(
+  etcd: LockEtcd,
+  clock: Clock,
+  sink: StreamSink<LockList>,
+): StreamSource {
+  const tracker = new LockTracker(etcd, clock);
+  let failedRounds = 0;
+  let hasLoaded = false;
+  const intervalMs = () => (failedRounds === 0 && tracker.isCatchingUp ? POLL_MS / 10 : POLL_MS);
+  const poller = new Poller({ read: () => tracker.update(), intervalMs, clock });
+  poller.follow((error) => {
+    failedRounds = error === null ? 0 : failedRounds + 1;
+    hasLoaded ||= error === null;
+    if (error === null) sink.push(tracker.list());
+    else if (!hasLoaded || failedRounds >= MAX_FAILED_ROUNDS) sink.end(error);
+  });
+  return poller;
+}
+
+export class LockTracker {
+  readonly #etcd: LockEtcd;
+  readonly #clock: Clock;
+  readonly #reader: LeaseReader;
+  /** The revision at which the keys of each lease were read. Both maps have their oldest reading first. */
+  readonly #leases = new Map<bigint, number>();
+  readonly #locks = new Map<string, Tracked>();
+  /** For the leases of contenders: a key that is not part of any lock. */
+  readonly #otherKeys = new Map<bigint, Uint8Array>();
+  #revision = 0;
+  #listedAtMs = Number.NEGATIVE_INFINITY;
+  #unread = 0;
+  #isPartial = false;
+
+  constructor(etcd: LockEtcd, clock: Clock) {
+    this.#etcd = etcd;
+    this.#clock = clock;
+    this.#reader = new LeaseReader(etcd, clock);
+  }
+
+  /** Some leases or locks have never been read. */
+  get isCatchingUp(): boolean {
+    return this.#unread > 0 || [...this.#locks.values()].some(({ queue }) => queue === null);
+  }
+
+  async update(): Promise<void> {
+    if (this.#clock.nowMs() - this.#listedAtMs >= this.#leases.size / LISTED_PER_MS) {
+      await this.#listLeases();
+    }
+    await inParallel(this.#dueLeases(), CONCURRENCY, (id) => this.#readLease(id));
+    await inParallel(this.#dueLocks(), CONCURRENCY, (entry) => this.#readLock(...entry));
+  }
+
+  list(): LockList {
+    const locks = [...this.#locks.values()].flatMap((tracked) => this.#describe(tracked) ?? []);
+    locks.sort((a, b) => compareBytes(a.name, b.name));
+    const leases = this.#leases.size;
+    return { locks, checked: leases - this.#unread, leases, isPartial: this.#isPartial };
+  }
+
+  async #listLeases(): Promise<void> {
+    const { header, leases } = await this.#etcd.leases();
+    this.#listedAtMs = this.#clock.nowMs();
+    // Without a revision, anything may have changed.
+    this.#revision = header?.revision || this.#revision + 1;
+    const living = new Set(leases.map(({ ID }) => ID));
+    for (const id of this.#leases.keys()) {
+      if (living.has(id)) continue;
+      this.#leases.delete(id);
+      this.#otherKeys.delete(id);
+    }
+    for (const id of living) if (!this.#leases.has(id)) this.#leases.set(id, UNREAD);
+  }
+
+  /** A client can take a lock on an old lease, but that changes the revision, so an idle cluster needs no reads. */
+  #dueLeases(): bigint[] {
+    const unread: bigint[] = [];
+    const stale: bigint[] = [];
+    for (const [id, revision] of this.#leases) {
+      if (revision === UNREAD) unread.push(id);
+      else if (revision !== this.#revision && stale.length < REPEATED_READS) stale.push(id);
+    }
+    this.#unread = Math.max(0, unread.length - FIRST_READS);
+    return this.#unread > 0 ? unread.slice(0, FIRST_READS) : [...unread, ...stale];
+  }
+
+  /** New locks come first, and those whose holder's lease is gone. */
+  #dueLocks(): [string, Tracked][] {
+    const isUrgent = ({ queue }: Tracked) => {
+      const lease = queue?.contenders[0]?.lease;
+      return lease === undefined || (lease !== null && !this.#leases.has(hexToLease(lease)));
+    };
+    return [...this.#locks]
+      .sort(([, a], [, b]) => Number(isUrgent(b)) - Number(isUrgent(a)))
+      .slice(0, QUEUE_READS);
+  }
+
+  async #readLease(id: bigint): Promise<void> {
+    const { response, hasKeys } = await this.#reader.read(id, true);
+    if (!hasKeys && this.#leases.get(id) === UNREAD) this.#isPartial = true;
+    this.#leases.delete(id);
+    this.#leases.set(id, this.#revision);
+    if (!hasKeys) return;
+    const lease = leaseToHex(id);
+    const own = response.keys.filter((key) => isLockKey(key, lease));
+    const other = own.length > 0 && response.keys.find((key) => !isLockKey(key, lease));
+    if (other) this.#otherKeys.set(id, new Uint8Array(other));
+    else this.#otherKeys.delete(id);
+    for (const key of own) this.#track(new Uint8Array(lockNameOf(key)));
+  }
+
+  #track(name: Uint8Array): void {
+    const id = Buffer.from(name).toString('latin1');
+    if (this.#locks.has(id)) return;
+    if (this.#locks.size >= MAX_LOCKS) this.#isPartial = true;
+    else {
+      const unread = { queue: null, readAtRevision: UNREAD, lease: null, heldSinceMs: null };
+      this.#locks.set(id, { name, ...unread });
+    }
+  }
+
+  async #readLock(id: string, tracked: Tracked): Promise<void> {
+    const isCurrent = tracked.readAtRevision === this.#revision;
+    const queue = isCurrent ? tracked.queue : await readQueue(this.#etcd, tracked.name);
+    if (queue === null) this.#isPartial = true;
+    const holder = queue?.contenders[0];
+    const isLock = queue?.contenders.some(({ isForeign }) => !isForeign);
+    if (holder === undefined || !isLock) {
+      this.#locks.delete(id);
+      return;
+    }
+    const lease = await this.#readTtl(holder.lease);
+    const former = tracked.queue?.contenders[0];
+    const hasChanged = former !== undefined && former.createRevision !== holder.createRevision;
+    const heldSinceMs = hasChanged ? this.#clock.nowMs() : tracked.heldSinceMs;
+    this.#locks.delete(id);
+    this.#locks.set(id, { ...tracked, queue, lease, heldSinceMs, readAtRevision: this.#revision });
+  }
+
+  async #readTtl(lease: string | null): Promise<Tracked['lease']> {
+    if (lease === null) return null;
+    const { TTL, grantedTTL } = await this.#etcd.leaseTimeToLive(hexToLease(lease), false);
+    return { expiresAtMs: this.#clock.nowMs() + TTL * 1_000, grantedTtl: grantedTTL };
+  }
+
+  #describe({ name, queue, lease, heldSinceMs }: Tracked): Lock | null {
+    const contenders = (queue?.contenders ?? []).map((one) => ({
+      ...one,
+      otherKey: (one.lease === null ? null : this.#otherKeys.get(hexToLease(one.lease))) ?? null,
+    }));
+    const [holder, ...waiters] = contenders;
+    if (queue === null || holder === undefined) return null;
+    const nowMs = this.#clock.nowMs();
+    const hasValues = contenders.some(
+      ({ value, isForeign }) => !isForeign && value.kind !== 'empty',
+    );
+    const ttl = Math.max(0, ((lease?.expiresAtMs ?? 0) - nowMs) / 1_000);
+    return {
+      ...{ name, holder, waiters, waiting: queue.total - 1 },
+      kind: hasValues ? 'election' : 'lock',
+      lease: lease === null ? null : { ttl, grantedTtl: lease.grantedTtl },
+      heldMs: heldSinceMs === null ? null : nowMs - heldSinceMs,
+    };
+  }
+}

@@ -1,0 +1,59 @@
+<script lang="ts">
+// Shows who the app is logged in as, and links to that user's permissions.
+import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import ExactText from '../components/ExactText.svelte';
+import Icon from '../components/Icon.svelte';
+import { followAccess } from '../lib/access.svelte.ts';
+import { displayText } from '../lib/bytes.ts';
+import { useMessages } from '../lib/context.ts';
+import type { AppState } from './app-state.svelte.ts';
+import { userMessages } from './user-messages.ts';
+
+const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const w = useMessages(userMessages);
+const access = followAccess(() => ({ client: app.client, cluster }));
+
+const name = $derived(cluster.refusedUser === undefined ? access.user?.name : undefined);
+const level = $derived.by(() => {
+  if (!access.isRestricted) return 'full';
+  return access.canWriteSome() ? 'limited' : 'readOnly';
+});
+</script>
+
+{#if name !== undefined}
+  <button
+    type="button"
+    title={w(`about_${level}`, { name })}
+    aria-label={w(`about_${level}`, { name })}
+    data-testid="current-user"
+    onclick={() => app.navigate('users')}
+  >
+    <Icon name="user" size={14} />
+    <span class="ell"><ExactText shown={displayText(name)} /></span>
+    {#if level === 'readOnly'}<span class="faint level">{w('readOnly')}</span>{/if}
+  </button>
+{/if}
+
+<style>
+  button {
+    display: flex;
+    align-items: center;
+    gap: 5px;
+    min-width: 0;
+    height: var(--h-control);
+    padding: 0 var(--s-2);
+    border: 0;
+    border-radius: var(--r-2);
+    background: none;
+    color: var(--fg-2);
+    font-size: var(--text-sm);
+    white-space: nowrap;
+  }
+  button:hover {
+    background: var(--bg-2);
+  }
+  button :global(svg),
+  .level {
+    flex: none;
+  }
+</style>

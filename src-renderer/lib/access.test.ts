@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import type { Right } from '../../src-main/contract/users/rights.ts';
+import { UserAccess } from './access.svelte.ts';
+import { utf8Encode as bytes, displayBytes } from './bytes.ts';
+import { permissionFor, type RangeKind } from './permissions.ts';
+
+function accessWith(...rules: [Right, RangeKind, string, string?][]): UserAccess {
+  const permissions = rules.map(([right, kind, key, end = '']) =>
+    permissionFor(kind, bytes(key), bytes(end), right),
+  );
+  const access = new UserAccess();
+  access.user = { name: 'mia', roles: ['r'], isRoot: false, permissions };
+  return access;
+}
+
+test('everything is allowed while the user is unknown', () => {
+  const access = new UserAccess();
+  expect([access.canWrite(bytes('/a')), access.canWriteSome(), access.readable]).toEqual([
+    true,
+    true,
+    [],
+  ]);
+});
+
+test('a write needs read permission too, because it compares the key first', () => {
+  const access = accessWith(
+    ['read', 'prefix', '/app/'],
+    ['write', 'prefix', '/app/own/'],
+    ['write', 'one', '/x'],
+  );
+  const keys = ['/app/a', '/app/own/a', '/x', '/app0'];
+  expect(keys.map((key) => access.canRead(bytes(key)))).toEqual([true, true, false, false]);
+  expect(keys.map((key) => access.canWrite(bytes(key)))).toEqual([false, true, false, false]);
+  expect(access.canWritePrefix(bytes('/app/'))).toBe(false);
+  expect(['/app/', '/app/b'].map((key) => access.canWriteSome(bytes(key)))).toEqual([true, false]);
+  expect(accessWith(['read', 'all', '']).canWriteSome()).toBe(false);
+});
+
+test('adjacent ranges add up, and a gap does not', () => {
+  const covers = (start: string) =>
+    accessWith(['read', 'range', '/a/', '/a/m'], ['read', 'from', start]).canReadPrefix(
+      bytes('/a/'),
+    );
+  expect([covers('/a/m'), covers('/a/n')]).toEqual([true, false]);
+});
+
+test('readable places list prefixes first, without nested ones', () => {
+  const { readable } = accessWith(
+    ['read', 'one', '/a'],
+    ['both', 'prefix', '/b/c/'],
+    ['read', 'prefix', '/b/'],
+    ['write', 'prefix', '/c/'],
+  );
+  expect(readable.map(({ key, isPrefix }) => [displayBytes(key), isPrefix])).toEqual([
+    ['/b/', true],
+    ['/a', false],
+  ]);
+  expect(accessWith(['read', 'all', '']).readable).toEqual([]);
+});

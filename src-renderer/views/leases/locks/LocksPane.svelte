@@ -1,0 +1,112 @@
+<script lang="ts">
+import type { ClusterSummary } from '../../../../src-main/contract/clusters/summary.ts';
+import { errorText } from '../../../api/client.ts';
+import Button from '../../../components/Button.svelte';
+import CommandLine from '../../../components/CommandLine.svelte';
+import EmptyState from '../../../components/EmptyState.svelte';
+import Notice from '../../../components/Notice.svelte';
+import Skeleton from '../../../components/Skeleton.svelte';
+import TextField from '../../../components/TextField.svelte';
+import { etcdctl } from '../../../lib/code/etcdctl.ts';
+import { useMessages, useT } from '../../../lib/context.ts';
+import LockDetail from './LockDetail.svelte';
+import LockList from './LockList.svelte';
+import type { LocksModel } from './locks-model.svelte.ts';
+import { locksMessages } from './messages.ts';
+
+interface Props {
+  model: LocksModel;
+  cluster: ClusterSummary;
+  nowMs: number;
+  search?: HTMLInputElement | undefined;
+  /** Null if leases cannot be revoked on this cluster. */
+  onrevoke: ((lease: string) => void) | null;
+  onlease: (lease: string) => void;
+}
+
+let { model, cluster, nowMs, search = $bindable(), onrevoke, onlease }: Props = $props();
+const t = useT();
+const w = useMessages(locksMessages);
+let rows: LockList | undefined = $state();
+const { list } = $derived(model);
+</script>
+
+{#if list === null && model.problem !== null}
+  <EmptyState title={w('failed')} text={errorText(model.problem)} testid="locks-failed">
+    <Button onclick={() => model.follow()}>{t('common.retry')}</Button>
+  </EmptyState>
+{:else if list === null || (model.items.length === 0 && list.checked < list.leases)}
+  <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />
+{:else if model.items.length === 0}
+  {@const isExample = onrevoke !== null && !list.isPartial}
+  <EmptyState
+    title={w('emptyTitle')}
+    text={isExample ? w('emptyText') : w(list.isPartial ? 'partial' : 'method')}
+    testid="locks-empty"
+  >
+    {#if isExample}<CommandLine command={etcdctl(cluster, 'lock', '/locks/demo')} />{/if}
+  </EmptyState>
+{:else}
+  {#if model.problem !== null}
+    <Notice tone="warn" testid="locks-stale">{w('stale', { error: errorText(model.problem) })}</Notice>
+  {/if}
+  <div class="split beside">
+    <div class="pane">
+      <div class="bar">
+        <TextField
+          bind:value={model.query}
+          bind:element={search}
+          label={w('search')}
+          hideLabel
+          placeholder={w('search')}
+          icon="search"
+          kbd="/"
+          mono
+          width="240px"
+          testid="locks-search"
+          onkeydown={(event) => {
+            if (event.key === 'Escape') model.query = '';
+            else if (event.key === 'ArrowDown' || event.key === 'Enter') rows?.focus();
+          }}
+        />
+      </div>
+      {#if model.visible.length === 0}
+        <EmptyState title={w('noMatch')} />
+      {:else}
+        <LockList bind:this={rows} {model} {nowMs} />
+      {/if}
+      <p class="method xs faint">{w('method')} {list.isPartial ? w('partial') : ''}</p>
+    </div>
+    {#if model.chosen !== null}
+      {@const lock = model.chosen}
+      <LockDetail {lock} leftMs={model.leftMs(lock, nowMs)} {onrevoke} {onlease} />
+    {:else}
+      <p class="gone dim" role="status">{w('released', { name: model.chosenId ?? '' })}</p>
+    {/if}
+  </div>
+{/if}
+
+<style>
+  .split {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) clamp(332px, 36%, 520px);
+    flex: 1;
+    min-height: 0;
+  }
+  .pane {
+    container: locks / inline-size;
+    display: flex;
+    flex-direction: column;
+    min-width: 0;
+    min-height: 0;
+    border-right: 1px solid var(--line-1);
+  }
+  .method {
+    margin-top: auto;
+    padding: var(--s-2) var(--gutter);
+  }
+  .gone {
+    padding: var(--s-4) var(--gutter);
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,0 +1,22 @@
+import type { Contender } from '../../../../src-main/contract/leases/locks.ts';
+import { displayBytes, displayText } from '../../../lib/bytes.ts';
+import type { MessageLookup } from '../../../lib/i18n/i18n.svelte.ts';
+import type { locksMessages } from './messages.ts';
+
+export interface ContenderName {
+  /** Display text. */
+  text: string;
+  /** Where the name comes from. etcd knows only the lease. */
+  source: 'value' | 'otherKey' | 'lease' | 'foreign';
+}
+
+export function contenderName(
+  { key, value, otherKey, lease, isForeign }: Contender,
+  w: MessageLookup<typeof locksMessages.en>,
+): ContenderName {
+  if (isForeign) return { text: displayBytes(key), source: 'foreign' };
+  if (value.kind === 'text') return { text: displayText(value.text), source: 'value' };
+  const last = otherKey === null ? undefined : displayBytes(otherKey).split('/').findLast(Boolean);
+  if (last !== undefined) return { text: last, source: 'otherKey' };
+  return { text: w('leaseName', { id: lease ?? '' }), source: 'lease' };
+}

@@ -1,0 +1,45 @@
+<script lang="ts">
+// The fields of a role that is created together with a user: one prefix, named after the user.
+import type { Right } from '../../../src-main/contract/users/rights.ts';
+import Select from '../../components/Select.svelte';
+import TextField from '../../components/TextField.svelte';
+import { useMessages } from '../../lib/context.ts';
+import { usersMessages } from './messages.ts';
+
+interface Props {
+  name: string;
+  right: Right;
+  prefix: string;
+  error: string | null;
+}
+
+let { name, right = $bindable(), prefix = $bindable(), error }: Props = $props();
+const w = useMessages(usersMessages);
+const CHOICES = ['read', 'both'] as const;
+</script>
+
+<div class="row">
+  <Select
+    bind:value={right}
+    label={w('right')}
+    options={CHOICES.map((value) => ({ value, label: w(`right_${value}`) }))}
+    testid="user-role-right"
+  />
+  <TextField
+    bind:value={prefix}
+    label={w('prefix')}
+    mono
+    {error}
+    hint={name === '' ? undefined : w('inlineRoleName', { name })}
+    testid="user-role-prefix"
+  />
+</div>
+
+<style>
+  .row {
+    display: grid;
+    grid-template-columns: 156px minmax(0, 1fr);
+    align-items: start;
+    gap: var(--s-2);
+  }
+</style>

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Duplex, pipeline } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
 import { hostAndPort } from './endpoint.ts';
+import { makeSocketFolder } from './socket-folder.ts';
 import type { Tunnel } from './tunnel.ts';
 
 interface Listener {
@@ -75,7 +75,7 @@ export class PortForwarder implements Disposable {
   #path(): string {
     const name = randomUUID();
     if (process.platform === 'win32') return `\\\\.\\pipe\\raftdeck-${name}`;
-    this.#dir ??= mkdtempSync(join(tmpdir(), 'raftdeck-'));
+    this.#dir ??= makeSocketFolder('raftdeck-');
     // A socket path is limited to about 100 characters.
     return join(this.#dir, name.slice(0, 8));
   }

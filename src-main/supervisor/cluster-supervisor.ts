@@ -127,7 +127,7 @@ export class ClusterSupervisor {
     this.#changes.emit(this.snapshot());
   }
 
-  /** Lists the nodes that need a restart to apply the auto-compaction setting. */
+  /** Lists the nodes that need a restart to apply the quota or the auto-compaction setting. */
   outdated(): string[] {
     const names = [...this.#members].filter(([, { node }]) => node.isOutdated);
     return names.map(([name]) => name);
@@ -136,6 +136,11 @@ export class ClusterSupervisor {
   /** The setting applies to processes that are started later. */
   setAutoCompaction(autoCompaction: ClusterDefinition['autoCompaction']): Promise<void> {
     return this.#write({ ...this.#definition, autoCompaction });
+  }
+
+  /** The setting applies to processes that are started later. */
+  setQuota(quotaBytes: number): Promise<void> {
+    return this.#write({ ...this.#definition, quotaBytes });
   }
 
   /** The setting applies to processes that are started later. */

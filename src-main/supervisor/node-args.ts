@@ -72,9 +72,9 @@ function tlsArgs({ clusterDir }: NodePaths, prefixes: readonly string[]): string
   ]);
 }
 
-/** Extracts the auto-compaction flags from a command line. */
-export function autoCompactionIn(args: readonly string[]): string {
-  const isFlag = (arg: string | undefined) => arg?.startsWith('--auto-compaction-') === true;
+/** Extracts the auto-compaction and quota flags from a command line. */
+export function storageFlagsIn(args: readonly string[]): string {
+  const isFlag = (arg = '') => /^--(auto-compaction-|quota-backend-bytes)/.test(arg);
   return args.filter((arg, i) => isFlag(arg) || isFlag(args[i - 1])).join(' ');
 }
 

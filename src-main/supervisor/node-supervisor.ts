@@ -13,7 +13,7 @@ import { lastLines } from './last-lines.ts';
 import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts';
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
 import type { LogTail } from './log-tail.ts';
-import { autoCompactionIn, logsToStderr, nodeArgs, nodeEnvironment } from './node-args.ts';
+import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
 import {
   describeExit,
   exitReason,
@@ -137,11 +137,11 @@ export class NodeSupervisor {
     };
   }
 
-  /** Whether the running process has other auto-compaction settings than the cluster definition. */
+  /** Whether the running process has another quota or auto-compaction setting than the cluster definition. */
   get isOutdated(): boolean {
     const { cluster, node, paths } = this.#options;
-    const wanted = autoCompactionIn(nodeArgs(cluster(), node, paths));
-    return this.#child !== null && autoCompactionIn(this.#command) !== wanted;
+    const wanted = storageFlagsIn(nodeArgs(cluster(), node, paths));
+    return this.#child !== null && storageFlagsIn(this.#command) !== wanted;
   }
 
   /** Finds a process that an earlier supervisor left running, and applies the policy to it. */

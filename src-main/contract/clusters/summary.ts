@@ -1,6 +1,7 @@
 import type { ContractError } from '../errors.ts';
 import type { KubernetesStore } from '../kubernetes/store.ts';
 import type { SnapshotInfo } from '../snapshots/info.ts';
+import type { QuotaWarning } from '../storage/quota-warning.ts';
 import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
 
@@ -113,6 +114,8 @@ export interface ClusterSummary extends ClusterTraits, Reach {
   isLeaderUnknown?: boolean;
   /** Active alarms, such as NOSPACE. */
   alarms: string[];
+  /** Set from 80% of a known quota, or if the quota will be reached within an hour. It does not affect `health`. */
+  quotaWarning?: QuotaWarning | undefined;
   /** The user that the app logs in as, if the password is missing or was rejected. */
   refusedUser?: string | undefined;
   /** Set if a required pasted key or certificate is locked or was not stored. */

@@ -19,7 +19,7 @@ import { ControlServer } from '../control/server.ts';
 import { APP_ID } from '../desktop/app-id.ts';
 import { nativeMessages } from '../desktop/messages.ts';
 import { clusterIn, RecentClusters } from '../desktop/recent-clusters.ts';
-import { fullPath, lacksShellPath } from '../desktop/shell-path.ts';
+import { lacksShellPath, shellEnvironment } from '../desktop/shell-path.ts';
 import { streamLogger } from '../security/logger.ts';
 import { StaticFiles } from '../security/static-files.ts';
 import { CHANNELS, type IpcSender } from '../security/window-policy.ts';
@@ -60,9 +60,7 @@ function senderOf(event: Electron.IpcMainEvent): IpcSender {
 
 async function run(): Promise<void> {
   if (lacksShellPath(process.platform, process.env)) {
-    void fullPath(process.env).then((path) => {
-      process.env.PATH = path;
-    });
+    void shellEnvironment(process.env).then((added) => Object.assign(process.env, added));
   }
   await app.whenReady();
   secureSession(session.defaultSession, new StaticFiles(join(root, 'dist', 'renderer')));

@@ -205,6 +205,11 @@ export class Cluster implements Disposable {
     return this.#access.tokens?.user ?? named;
   }
 
+  /** The user that the client certificate names. Throws if the certificate cannot be read. */
+  get certificateUser(): string | null {
+    return this.#access.tls().commonName ?? null;
+  }
+
   /** Replaces the credentials and reconnects. A local cluster keeps its own certificates. */
   replaceCredentials(settings: AccessSettings): void {
     const own = this.supervisor === null ? {} : localAccess(this.supervisor);

@@ -1,5 +1,6 @@
 import { can } from '../../contract/clusters/capabilities.ts';
 import { discover } from '../../remote/discovery.ts';
+import { pluginOutput } from '../../remote/kubernetes/plugin-output.ts';
 import { sshHosts } from '../../remote/ssh/ssh-hosts.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
@@ -67,7 +68,15 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'clusters.start': (input) => done(clusters.start(input.clusterId, input.otherPorts)),
       'clusters.stop': (input) => done(clusters.stop(input.clusterId)),
       'nodes.start': (input) => done(nodes(input).startNode(input.node)),
-      'nodes.stop': (input) => done(nodes(input).stopNode(input.node)),
+      'nodes.stop': async (input) => {
+        const supervisor = nodes(input);
+        // Windows has no SIGTERM, on which a leader would hand over. If this fails, the others hold an election.
+        if (process.platform === 'win32') {
+          const { members } = clusters.get(input.clusterId);
+          await members.handOver(input.node).catch(() => {});
+        }
+        return done(supervisor.stopNode(input.node));
+      },
       'nodes.kill': (input) => done(nodes(input).killNode(input.node)),
       'nodes.restart': (input) => done(nodes(input).restartNode(input.node)),
       'nodes.pause': async (input) => {
@@ -95,6 +104,10 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       'secrets.follow': {
         mode: 'latest',
         open: ({ passive }, sink) => clusters.secrets.follow((state) => sink.push(state), passive),
+      },
+      'kubernetes.plugins': {
+        mode: 'latest',
+        open: (_, sink) => pluginOutput.follow((running) => sink.push(running)),
       },
       'ssh.questions': {
         mode: 'latest',

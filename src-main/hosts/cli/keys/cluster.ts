@@ -38,6 +38,8 @@ export interface ClusterFlags extends OwnConnectionOptions, AddressFlags {
   snapshot?: string;
   /** Reject a `cluster` that is remote. */
   isLocalOnly?: boolean;
+  /** The ETCDCTL_ variables. Defaults to those of the process. */
+  env?: NodeJS.ProcessEnv;
   /** Called with the id of the saved cluster that the flags select, before connecting to it. */
   onSaved?: (clusterId: string) => void;
 }
@@ -70,8 +72,9 @@ export async function withCluster<T>(
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
   if (flags.snapshot !== undefined) return withSnapshot(flags.snapshot, output, work);
-  const command = { flags, given: credentialsOf(flags, process.env), output, work };
-  const addresses = flags.cluster === undefined ? await addressOf(flags, process.env) : null;
+  const command = { flags, given: credentialsOf(flags, flags.env ?? process.env), output, work };
+  const addresses =
+    flags.cluster === undefined ? await addressOf(flags, flags.env ?? process.env) : null;
   if (addresses !== null && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
     return atAddresses(addresses, undefined, command);
   }

@@ -9,7 +9,7 @@ import EmptyState from '../components/EmptyState.svelte';
 import ToastHost from '../components/ToastHost.svelte';
 import { clusterLabel } from '../lib/cluster-label.ts';
 import { registerAll, setAppContext } from '../lib/context.ts';
-import { refuseFiles } from '../lib/file-drop.ts';
+import { acceptFiles, refuseFiles } from '../lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '../lib/keyboard.ts';
 import { keepFocus } from '../lib/lost-focus.ts';
 import type { AppState } from './app-state.svelte.ts';
@@ -28,6 +28,7 @@ import IdentityNotice from './clusters/IdentityNotice.svelte';
 import RemoveClusterDialog from './clusters/RemoveClusterDialog.svelte';
 import SecureClusterDialog from './clusters/SecureClusterDialog.svelte';
 import StopClusterDialog from './clusters/StopClusterDialog.svelte';
+import PluginOutputDialog from './connect/PluginOutputDialog.svelte';
 import SshQuestionDialog from './connect/SshQuestionDialog.svelte';
 import PaneHead from './PaneHead.svelte';
 import CommandPalette from './palette/CommandPalette.svelte';
@@ -37,10 +38,11 @@ import ShortcutSheet from './ShortcutSheet.svelte';
 import StatusBar from './StatusBar.svelte';
 import LoginDialog from './secrets/LoginDialog.svelte';
 import SecretsDialog from './secrets/SecretsDialog.svelte';
-import { sectionsOf, viewOf } from './sections.ts';
+import { numberedSections, viewOf } from './sections.ts';
 import AboutDialog from './settings/AboutDialog.svelte';
 import DiagnosticsDialog from './settings/DiagnosticsDialog.svelte';
 import SettingsDialog from './settings/SettingsDialog.svelte';
+import OpenSnapshotDialog from './snapshots/OpenSnapshotDialog.svelte';
 import TitleBar from './TitleBar.svelte';
 import ViewHost from './ViewHost.svelte';
 
@@ -102,10 +104,11 @@ $effect(() => {
   void app.loadInfo();
 });
 
-// Only the desktop app has native menus.
 const isDesktop = $derived(app.info?.host === 'electron');
+// Commands come from the native menus and from `raftdeck open`.
+const isConnected = $derived(app.connection.state === 'open');
 $effect(() => {
-  if (!isDesktop) return;
+  if (!isConnected) return;
   const onItems = (commands: readonly AppCommand[]) => {
     for (const command of commands) app.runCommand(command);
   };
@@ -114,7 +117,7 @@ $effect(() => {
 });
 
 $effect(() => {
-  const sections = sectionsOf(cluster);
+  const sections = numberedSections(cluster);
   const group = () => app.i18n.t('shortcuts.groupApp');
   return registerAll(app.shortcuts, [
     {
@@ -160,8 +163,7 @@ $effect(() => {
       inFields: true,
       run: () => stepRegion(document, -1),
     },
-    // Only the digits 1 to 9 are available.
-    ...sections.slice(0, 9).map((section, index) => ({
+    ...sections.map((section, index) => ({
       keys: `mod+${index + 1}`,
       label: () => app.i18n.t('shortcuts.view', { view: app.i18n.t(`nav.${section}`) }),
       group,
@@ -206,6 +208,24 @@ function onkeydown(event: KeyboardEvent): void {
   }
 }
 
+/** A dropped file is opened as a snapshot, unless a view takes it or another dialog is open. */
+function takesFiles(event: DragEvent): boolean {
+  if (event.defaultPrevented) return false;
+  return app.dialog === 'snapshot' || document.querySelector('dialog[open]') === null;
+}
+
+function ondragover(event: DragEvent): void {
+  if (takesFiles(event)) acceptFiles(event);
+  else refuseFiles(event);
+}
+
+function ondrop(event: DragEvent): void {
+  const file = event.dataTransfer?.files[0];
+  if (file === undefined || !takesFiles(event)) return;
+  event.preventDefault();
+  app.openSnapshot(file);
+}
+
 function openPalette(query: string): void {
   app.paletteQuery = query;
   app.dialog = app.dialog === 'palette' ? null : 'palette';
@@ -225,7 +245,7 @@ onMount(() => {
 });
 </script>
 
-<svelte:window {onkeydown} onkeydowncapture={leaveToInputMethod} ondragover={refuseFiles} />
+<svelte:window {onkeydown} onkeydowncapture={leaveToInputMethod} {ondragover} {ondrop} />
 
 <div
   class="app"
@@ -288,6 +308,7 @@ onMount(() => {
 <ShortcutSheet {app} />
 <SettingsDialog {app} />
 <AboutDialog {app} />
+<OpenSnapshotDialog {app} />
 <DiagnosticsDialog {app} />
 {#if app.dialogCluster !== null}
   {@const about = app.dialogCluster}
@@ -305,6 +326,7 @@ onMount(() => {
 {#if cluster !== null}<LoginDialog {app} {cluster} hasOwnForm={view === 'users'} />{/if}
 <SecretsDialog {app} />
 <SshQuestionDialog {app} />
+<PluginOutputDialog client={app.client} />
 <!-- Comes last, so that it appears above the dialog that started the action. -->
 <GuardDialog {app} />
 

@@ -53,7 +53,10 @@ const leader = $derived.by(() => {
 </script>
 
 <footer class="status" aria-label={t('app.status')} data-testid="status-bar">
-  {#if cluster !== null && overview !== null}
+  {#if cluster?.snapshot !== undefined}
+    <span><i>{t('status.revision')}</i>{formatInteger(cluster.snapshot.revision)}</span>
+    <span><i>{t('status.size')}</i>{formatBytes(cluster.snapshot.databaseBytes)}</span>
+  {:else if cluster !== null && overview !== null}
     <span class:t-danger={!hasService && !isLost && !isStopped && !isStarting && !isLeaderUnknown} data-testid="status-leader">
       <RoleMark {role} size={11} label="" />
       {leader}

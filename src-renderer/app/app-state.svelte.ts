@@ -20,6 +20,7 @@ import { Guard } from './clusters/guard.svelte.ts';
 import { Panes } from './panes.svelte.ts';
 import { viewOf } from './sections.ts';
 import { aboutAppMessages } from './settings/messages.ts';
+import { SnapshotOpener } from './snapshots/snapshot-opener.svelte.ts';
 import { TroubleNotifier } from './trouble-notifier.ts';
 
 const ROW_PX = { compact: 26, comfortable: 32 } as const;
@@ -46,6 +47,7 @@ export type OpenDialog =
   | 'stop'
   | 'diagnostics'
   | 'about'
+  | 'snapshot'
   | null;
 
 /** The state of the shell, and the context of every component in it. */
@@ -61,6 +63,7 @@ export class AppState implements AppContext {
   readonly connection: ConnectionStore;
   readonly guard = new Guard();
   readonly panes: Panes;
+  readonly snapshotOpener: SnapshotOpener;
   readonly isMac: boolean;
   readonly trouble: TroubleNotifier;
   /** Reconnects immediately. Null if the transport has no retry delay. */
@@ -124,6 +127,10 @@ export class AppState implements AppContext {
     this.overview = new OverviewStore(client);
     this.connection = new ConnectionStore(client, () => Date.now());
     this.panes = new Panes(this, host.sessionStorage);
+    this.snapshotOpener = new SnapshotOpener(client, ({ id }) => {
+      if (this.dialog === 'snapshot') this.dialog = null;
+      this.goTo(id, 'overview');
+    });
     const w = this.i18n.messages(aboutAppMessages);
     this.trouble = new TroubleNotifier(
       {
@@ -277,7 +284,7 @@ export class AppState implements AppContext {
     if (this.router.route.kind !== 'home' || !this.clusters.loaded) return;
     const { last } = this.router;
     const known = last === null ? null : this.clusters.byId(last.clusterId);
-    const first = this.clusters.locals[0] ?? this.clusters.remotes[0];
+    const first = this.clusters.locals[0] ?? this.clusters.remotes[0] ?? this.clusters.list[0];
     if (last !== null && known !== null) this.router.toView(last.clusterId, last.view);
     else if (first === undefined) this.router.go({ kind: 'add' });
     else this.router.toView(first.id, 'overview');
@@ -312,8 +319,29 @@ export class AppState implements AppContext {
     this.router.toView(clusterId, viewOf(this.clusters.byId(clusterId), view));
   }
 
+  secureCluster(): void {
+    this.dialog = 'secure';
+  }
+
   showDiagnostics(): void {
     this.dialog = 'diagnostics';
+  }
+
+  openSnapshot(file?: File): void {
+    this.snapshotOpener.cancel();
+    this.dialog = 'snapshot';
+    if (file !== undefined) void this.snapshotOpener.openFile(file);
+  }
+
+  closeSnapshot(clusterId: string): void {
+    if (this.cluster?.id === clusterId) {
+      const next = this.clusters.list.find(({ id }) => id !== clusterId);
+      if (next === undefined) this.router.go({ kind: 'add' });
+      else this.goTo(next.id, 'overview');
+    }
+    this.client.call('snapshots.close', { clusterId }).catch((error: unknown) => {
+      this.toasts.failed(errorText(error));
+    });
   }
 
   get firstSteps(): FirstSteps | null {
@@ -347,12 +375,14 @@ export class AppState implements AppContext {
     if (!shortcuts.run('/')) this.runCommand({ name: 'palette' });
   }
 
-  /** Runs a command from a native menu. */
+  /** Runs a command from a native menu or the command line. */
   runCommand(command: AppCommand): void {
     if (command.name === 'cluster' || command.name === 'stopCluster') {
       this.switchTo(command.clusterId);
       if (command.name === 'stopCluster') this.requestStop();
     } else if (command.name === 'addCluster') this.router.go({ kind: 'add' });
+    else if (command.name === 'showSnapshot') this.goTo(command.clusterId, 'overview');
+    else if (command.name === 'openSnapshot') this.openSnapshot();
     else if (command.name === 'find') this.find();
     else {
       if (command.name === 'palette') this.paletteQuery = '';
@@ -393,6 +423,7 @@ export class AppState implements AppContext {
   }
 
   dispose(): void {
+    this.snapshotOpener.cancel();
     this.panes.dispose();
     for (const { end } of this.#kept.values()) end();
     this.#kept = new Map();

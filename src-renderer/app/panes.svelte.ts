@@ -94,6 +94,14 @@ export class Pane implements AppContext {
     this.#changed();
   }
 
+  openSnapshot(file?: File): void {
+    this.#app.openSnapshot(file);
+  }
+
+  closeSnapshot(clusterId: string): void {
+    this.#app.closeSnapshot(clusterId);
+  }
+
   showDiagnostics(): void {
     this.#app.showDiagnostics();
   }

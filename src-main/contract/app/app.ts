@@ -141,6 +141,8 @@ export interface Diagnostics {
 
 export type AppCommand =
   | { name: 'palette' | 'find' | 'shortcuts' | 'settings' | 'addCluster' | 'diagnostics' | 'about' }
+  | { name: 'openSnapshot' }
+  | { name: 'showSnapshot'; clusterId: string }
   /** Both open the cluster; stopCluster also asks whether to stop it. */
   | { name: 'cluster' | 'stopCluster'; clusterId: string };
 

@@ -72,7 +72,11 @@ export function appMenu(options: MenuOptions): MenuItem[] {
       ...[role('unhide', messages.unhide), SEPARATOR, quit],
     ],
   };
-  const file = [command('addCluster', messages.addCluster), role('close', messages.close)];
+  const file = [
+    command('addCluster', messages.addCluster),
+    command('openSnapshot', messages.openSnapshot),
+    role('close', messages.close),
+  ];
   return [
     ...(isMac ? [own] : []),
     {
@@ -153,7 +157,7 @@ export function trayMenu(options: TrayOptions): MenuItem[] {
   ];
 }
 
-type SimpleCommand = Exclude<AppCommand['name'], 'cluster' | 'stopCluster'>;
+type SimpleCommand = Exclude<AppCommand['name'], 'cluster' | 'stopCluster' | 'showSnapshot'>;
 
 function shortcutOf(name: SimpleCommand): Pick<MenuItem, 'accelerator' | 'registerAccelerator'> {
   if (!Object.hasOwn(APP_SHORTCUTS, name)) return {};

@@ -5,6 +5,7 @@ import type { ClusterHealth } from '../../contract/clusters/summary.ts';
 const en = {
   about: 'About Raftdeck',
   addCluster: 'Add cluster…',
+  openSnapshot: 'Open snapshot…',
   alarms: 'A cluster has an alarm or cannot accept writes',
   allDown: 'No local clusters',
   cannotStart: 'Raftdeck cannot start',
@@ -71,6 +72,7 @@ export type NativeMessages = typeof en;
 const zh: NativeMessages = {
   about: '关于 Raftdeck',
   addCluster: '添加集群…',
+  openSnapshot: '打开快照…',
   alarms: '有集群出现告警或无法写入',
   allDown: '没有本地集群',
   cannotStart: 'Raftdeck 无法启动',

@@ -9,7 +9,7 @@ export function snapshotHandlers(
   const open: OpenedSnapshots['open'] = async (input, signal, onProgress) => {
     const cluster = await snapshots.open(input, signal, onProgress);
     if (input.show) {
-      window.commands.send({ name: 'cluster', clusterId: cluster.id });
+      window.commands.send({ name: 'showSnapshot', clusterId: cluster.id });
       window.showWindow();
     }
     return cluster;

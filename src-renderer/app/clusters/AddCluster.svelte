@@ -13,6 +13,7 @@ import { quorumOf } from '../../lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ConnectionsFile from '../connect/ConnectionsFile.svelte';
 import { connectMessages } from '../connect/messages.ts';
+import { openSnapshotMessages } from '../snapshots/messages.ts';
 import { freeName, LocalForm, nameProblem } from './add-cluster.svelte.ts';
 import LocalOptionFields from './LocalOptionFields.svelte';
 import { localClusterMessages } from './local-messages.ts';
@@ -20,6 +21,7 @@ import { localClusterMessages } from './local-messages.ts';
 const { app }: { app: AppState } = $props();
 const t = useT();
 const w = useMessages(connectMessages);
+const ws = useMessages(openSnapshotMessages);
 const wl = useMessages(localClusterMessages);
 
 const local = untrack(() => new LocalForm(app.client, freeName('dev', app.clusters.list)));
@@ -136,6 +138,19 @@ function connect(event: SubmitEvent): void {
     </form>
   </section>
 
+  <section aria-labelledby="add-snapshot">
+    <div>
+      <h2 id="add-snapshot">{ws('title')}</h2>
+      <p class="about">{ws('about')}</p>
+    </div>
+    <div class="snapshot">
+      <Button icon="file" haspopup="dialog" testid="add-snapshot" onclick={() => app.openSnapshot()}>
+        {t('snapshot.open')}
+      </Button>
+      <span class="sm dim">{ws('drop')}</span>
+    </div>
+  </section>
+
   <p class="foot">
     <kbd class="kbd">{app.shortcuts.display('mod+k')}</kbd> {t('add.allActions')}
     <kbd class="kbd">{app.shortcuts.display('mod+/')}</kbd> {t('add.shortcuts')}
@@ -201,6 +216,12 @@ function connect(event: SubmitEvent): void {
     gap: var(--s-2);
     /* Aligns the button with the inputs rather than with their labels. */
     padding-top: 18px;
+  }
+  .snapshot {
+    display: flex;
+    align-items: center;
+    align-self: start;
+    gap: var(--s-3);
   }
   .line {
     max-width: 600px;

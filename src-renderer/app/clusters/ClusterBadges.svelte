@@ -1,4 +1,5 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Icon from '../../components/Icon.svelte';
 import UnverifiedTls from '../../components/UnverifiedTls.svelte';
@@ -21,7 +22,7 @@ const g = useMessages(guardMessages);
   </span>
 {/if}
 {#if cluster.readOnly}
-  <span class="badge" title={t('cluster.readOnlyWhy')} data-testid="read-only">
+  <span class="badge" class:plain={can(cluster, 'snapshot')} title={t('cluster.readOnlyWhy')} data-testid="read-only">
     <Icon name="lock" size={12} />
     <span class="word">{t('cluster.readOnly')}</span>
   </span>

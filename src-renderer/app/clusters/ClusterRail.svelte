@@ -1,8 +1,16 @@
 <script lang="ts">
+import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import Icon from '../../components/Icon.svelte';
 import { useT } from '../../lib/context.ts';
-import { alarmText, clusterTone, kindText, monograms, upText } from '../../lib/health.ts';
+import {
+  alarmText,
+  clusterTone,
+  kindText,
+  monograms,
+  quotaTexts,
+  upText,
+} from '../../lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { railGroups } from './rail-groups.ts';
 
@@ -29,6 +37,7 @@ function describe(cluster: ClusterSummary): string {
     up,
     ...mark,
     ...cluster.alarms.map((alarm) => alarmText(alarm, t)),
+    ...quotaTexts(cluster, t),
   ].join(', ');
 }
 </script>
@@ -57,7 +66,9 @@ function describe(cluster: ClusterSummary): string {
       {#if cluster.skipsTlsVerification}
         <span class="unverified"><Icon name="shieldOff" size={12} /></span>
       {/if}
-      {#if cluster.readOnly}
+      {#if can(cluster, 'snapshot')}
+        <span class="lock file"><Icon name="file" size={11} /></span>
+      {:else if cluster.readOnly}
         <span class="lock"><Icon name="lock" size={11} /></span>
       {/if}
     </button>
@@ -217,6 +228,9 @@ function describe(cluster: ClusterSummary): string {
     border-radius: 50%;
     background: var(--bg-1);
     color: var(--warn);
+  }
+  .lock.file {
+    color: var(--fg-2);
   }
   .flag.danger {
     color: var(--danger);

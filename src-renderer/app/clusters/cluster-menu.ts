@@ -8,6 +8,7 @@ import { clusterLabel } from '../../lib/cluster-label.ts';
 import type { AppState, OpenDialog } from '../app-state.svelte.ts';
 import { connectMessages } from '../connect/messages.ts';
 import { paneMessages } from '../pane-messages.ts';
+import { openSnapshotMessages } from '../snapshots/messages.ts';
 import { guardMessages } from './guard-messages.ts';
 import { localClusterMessages } from './local-messages.ts';
 import { clusterLookMessages } from './look-messages.ts';
@@ -34,6 +35,11 @@ export function titleMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
 export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] {
   const { i18n } = app;
   const w = i18n.messages(clusterLookMessages);
+  if (can(cluster, 'snapshot')) {
+    const label = i18n.messages(openSnapshotMessages)('close');
+    const run = () => app.closeSnapshot(cluster.id);
+    return [...besideItems(app, cluster), { id: 'close-snapshot', label, icon: 'close', run }];
+  }
   const hasProcesses = can(cluster, 'processes');
   const dialog = (name: OpenDialog) => () => {
     app.dialog = name;
@@ -68,16 +74,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
           },
         ]
       : []),
-    ...(app.panes.isFull
-      ? []
-      : [
-          {
-            id: 'beside',
-            label: i18n.messages(paneMessages)('open'),
-            icon: 'columns' as const,
-            run: () => app.panes.open(besideOf(app, cluster)),
-          },
-        ]),
+    ...besideItems(app, cluster),
     { id: 'look', label: w('look'), icon: 'edit', run: dialog('look') },
     ...(hasProcesses && can(cluster, 'database')
       ? [
@@ -101,6 +98,13 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       run: dialog('remove'),
     },
   ];
+}
+
+function besideItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
+  if (app.panes.isFull) return [];
+  const label = app.i18n.messages(paneMessages)('open');
+  const run = () => app.panes.open(besideOf(app, cluster));
+  return [{ id: 'beside', label, icon: 'columns', run }];
 }
 
 /** Returns the first cluster that no pane shows, or the current cluster if there is none. */

@@ -1,7 +1,7 @@
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 
 export interface RailGroup {
-  /** Null for the two sections of ungrouped clusters, local and remote. */
+  /** Null for the sections of ungrouped clusters: local, remote and snapshots. */
   name: string | null;
   clusters: readonly ClusterSummary[];
 }
@@ -15,6 +15,7 @@ export function railGroups(list: readonly ClusterSummary[]): RailGroup[] {
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'local') },
     { name: null, clusters: free.filter((cluster) => cluster.kind === 'remote') },
     ...names.map((name) => ({ name, clusters: list.filter((one) => one.group === name) })),
+    { name: null, clusters: free.filter((cluster) => cluster.kind === 'snapshot') },
   ].filter(({ clusters }) => clusters.length > 0);
 }
 

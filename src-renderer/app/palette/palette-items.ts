@@ -7,7 +7,7 @@ import type { I18n } from '../../lib/i18n/i18n.svelte.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { clusterMenu } from '../clusters/cluster-menu.ts';
 import { paneMessages } from '../pane-messages.ts';
-import { SECTION_ICONS, sectionsOf } from '../sections.ts';
+import { numberedSections, SECTION_ICONS, sectionsOf } from '../sections.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import type { KeySearch, PaletteItem } from './palette.svelte.ts';
 
@@ -102,11 +102,9 @@ function keyItems(app: AppState, keys: KeySearch, typed: string): PaletteItem[] 
   ];
 }
 
-/** Only the first nine views have a digit shortcut. */
-const MAX_DIGIT = 9;
-
 function viewItems(app: AppState): PaletteItem[] {
-  return sectionsOf(app.cluster).map((section, index) => ({
+  const numbered = numberedSections(app.cluster);
+  return sectionsOf(app.cluster).map((section) => ({
     id: `view-${section}`,
     group: 'views',
     label: app.i18n.t('palette.goTo', { view: app.i18n.t(`nav.${section}`) }),
@@ -114,9 +112,9 @@ function viewItems(app: AppState): PaletteItem[] {
     // A view offers its actions only while it is open, so the detail lists them for the search.
     detail: app.i18n.t(`palette.at.${section}`),
     byDetail: true,
-    ...(app.cluster === null || index >= MAX_DIGIT
+    ...(app.cluster === null || !numbered.includes(section)
       ? {}
-      : { kbd: app.shortcuts.display(`mod+${index + 1}`) }),
+      : { kbd: app.shortcuts.display(`mod+${numbered.indexOf(section) + 1}`) }),
     run: () => app.navigate(section),
   }));
 }
@@ -171,6 +169,14 @@ function clusterItems(app: AppState): PaletteItem[] {
       icon: 'plus',
       detail: '',
       run: () => app.router.go({ kind: 'add' }),
+    },
+    {
+      id: 'open-snapshot',
+      group: 'clusters',
+      label: app.i18n.t('snapshot.open'),
+      icon: 'file',
+      detail: '',
+      run: () => app.openSnapshot(),
     },
     {
       id: 'connect',

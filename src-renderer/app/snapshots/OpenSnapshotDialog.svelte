@@ -1,0 +1,126 @@
+<script lang="ts">
+import { MAX_UNPACKED_GIB } from '../../../src-main/contract/snapshots/info.ts';
+import { errorText } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import Dialog from '../../components/Dialog.svelte';
+import Meter from '../../components/Meter.svelte';
+import Notice from '../../components/Notice.svelte';
+import TextField from '../../components/TextField.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { useMessages, useT } from '../../lib/context.ts';
+import { formatPercent } from '../../lib/format.ts';
+import type { AppState } from '../app-state.svelte.ts';
+import { openSnapshotMessages } from './messages.ts';
+
+const { app }: { app: AppState } = $props();
+const t = useT();
+const w = useMessages(openSnapshotMessages);
+
+let path = $state('');
+let input: HTMLInputElement | undefined = $state();
+const opener = $derived(app.snapshotOpener);
+const opening = $derived(opener.opening);
+const problem = $derived(opener.problem);
+/** File managers copy a path with quotes. */
+const typed = $derived(path.trim().replace(/^(["'])(.*)\1$/, '$2'));
+
+function submit(): void {
+  if (typed !== '' && opening === null) opener.openPath(typed);
+}
+
+function close(): void {
+  opener.cancel();
+  if (app.dialog === 'snapshot') app.dialog = null;
+}
+</script>
+
+<Dialog
+  open={app.dialog === 'snapshot'}
+  title={w('title')}
+  intro={w('intro')}
+  testid="open-snapshot-dialog"
+  onclose={close}
+>
+  <input
+    bind:this={input}
+    type="file"
+    hidden
+    data-testid="snapshot-file"
+    onchange={({ currentTarget }) => {
+      const file = currentTarget.files?.[0];
+      if (file !== undefined) void opener.openFile(file);
+      // Resets the input, so that the same file can be chosen again.
+      currentTarget.value = '';
+    }}
+  />
+  <div class="place">
+    {#if opening === null}
+      <div class="choose">
+        <span data-autofocus>
+          <Button icon="file" onclick={() => input?.click()}>{w('choose')}</Button>
+        </span>
+        <span class="sm dim">{w('drop')}</span>
+      </div>
+      <p class="sm dim">{w('formats', { max: MAX_UNPACKED_GIB })}</p>
+    {:else}
+      <p class="ell" role="status" data-testid="snapshot-progress">
+        {w(opening.phase, { name: displayText(opening.name) })}
+      </p>
+      <Meter
+        value={opening.fraction}
+        label={w('progress')}
+        valueText={formatPercent(opening.fraction)}
+        tone="plot"
+      />
+    {/if}
+  </div>
+  <TextField
+    bind:value={path}
+    label={w('path')}
+    hint={w('pathHint')}
+    placeholder="/var/backups/etcd/snapshot.db"
+    mono
+    maxlength={4_096}
+    readonly={opening !== null}
+    testid="snapshot-path"
+    onkeydown={(event) => {
+      if (event.key !== 'Enter' || event.isComposing) return;
+      event.preventDefault();
+      submit();
+    }}
+  />
+  {#if problem !== null}
+    <Notice tone="danger" testid="snapshot-problem">
+      {problem.kind === 'failed' ? errorText(problem.error) : w(problem.kind, { name: displayText(problem.name) })}
+    </Notice>
+  {/if}
+  {#snippet footer()}
+    <Button testid="snapshot-cancel" onclick={close}>{t('common.cancel')}</Button>
+    <Button
+      variant="primary"
+      disabled={typed === '' || opening !== null}
+      testid="snapshot-submit"
+      onclick={submit}
+    >
+      {w('open')}
+    </Button>
+  {/snippet}
+</Dialog>
+
+<style>
+  .place {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: center;
+    gap: var(--s-2);
+    min-height: 112px;
+    padding: var(--s-4);
+    border: 1px dashed var(--line-3);
+    border-radius: var(--r-2);
+  }
+  .choose {
+    display: flex;
+    align-items: center;
+    gap: var(--s-3);
+  }
+</style>

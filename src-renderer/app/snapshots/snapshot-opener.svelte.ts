@@ -1,0 +1,94 @@
+import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import {
+  type OpenProgress,
+  UPLOAD_CHUNK_BYTES,
+} from '../../../src-main/contract/snapshots/info.ts';
+import type { StreamInput } from '../../../src-main/contract/streams.ts';
+import type { ContractClient } from '../../api/client.ts';
+import { isSnapshotFile } from '../../lib/file-drop.ts';
+
+export interface Opening {
+  name: string;
+  phase: OpenProgress['phase'] | 'uploading';
+  fraction: number;
+}
+
+export type OpenProblem =
+  | { kind: 'notASnapshot' | 'unreadable'; name: string }
+  | { kind: 'failed'; error: unknown };
+
+/** Opens one snapshot at a time, from a path or from a file whose path the browser does not reveal. */
+export class SnapshotOpener {
+  opening = $state.raw<Opening | null>(null);
+  problem = $state.raw<OpenProblem | null>(null);
+  readonly #client: Pick<ContractClient, 'call' | 'open'>;
+  readonly #onOpened: (cluster: ClusterSummary) => void;
+  #controller = new AbortController();
+
+  constructor(
+    client: Pick<ContractClient, 'call' | 'open'>,
+    onOpened: (cluster: ClusterSummary) => void,
+  ) {
+    this.#client = client;
+    this.#onOpened = onOpened;
+  }
+
+  openPath(path: string): void {
+    this.cancel();
+    this.#load({ path }, path.split(/[\\/]/).at(-1) ?? path);
+  }
+
+  async openFile(file: File): Promise<void> {
+    this.cancel();
+    const { signal } = this.#controller;
+    const { name } = file;
+    let id: string | undefined;
+    try {
+      if (!(await isSnapshotFile(file))) {
+        this.problem = { kind: 'notASnapshot', name };
+        return;
+      }
+      for (let at = 0; at < file.size && !signal.aborted; at += UPLOAD_CHUNK_BYTES) {
+        this.opening = { name, phase: 'uploading', fraction: at / file.size };
+        const bytes = new Uint8Array(await file.slice(at, at + UPLOAD_CHUNK_BYTES).arrayBuffer());
+        ({ id } = await this.#client.call('snapshots.upload', id ? { id, bytes } : { bytes }));
+      }
+      if (signal.aborted || id === undefined) return;
+      this.#load({ path: name, upload: { id, modifiedMs: file.lastModified } }, name);
+      id = undefined;
+    } catch (error) {
+      if (signal.aborted) return;
+      this.opening = null;
+      this.problem =
+        error instanceof DOMException ? { kind: 'unreadable', name } : { kind: 'failed', error };
+    } finally {
+      // Without a connection, the main process has already discarded the upload.
+      if (id !== undefined) this.#client.call('snapshots.cancelUpload', { id }).catch(() => {});
+    }
+  }
+
+  /** Cancels the opening in progress, and clears the last problem. */
+  cancel(): void {
+    this.#controller.abort();
+    this.#controller = new AbortController();
+    this.opening = null;
+    this.problem = null;
+  }
+
+  #load(input: StreamInput<'snapshots.load'>, name: string): void {
+    this.opening = { name, phase: 'indexing', fraction: 0 };
+    const stream = this.#client.open('snapshots.load', input, {
+      onItems: (items) => {
+        for (const item of items) {
+          if (item.phase === 'opened') this.#onOpened(item.cluster);
+          else this.opening = { name, ...item };
+        }
+      },
+      onEnd: (error) => {
+        this.opening = null;
+        if (error !== null) this.problem = { kind: 'failed', error };
+      },
+    });
+    this.#controller.signal.addEventListener('abort', () => stream.close());
+  }
+}

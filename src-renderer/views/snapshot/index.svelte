@@ -1,0 +1,153 @@
+<!-- The overview of an opened snapshot. -->
+<script lang="ts">
+import { isUnreliable } from '../../../src-main/contract/snapshots/info.ts';
+import { ContractCallError, errorText } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import CommandLine from '../../components/CommandLine.svelte';
+import ExactText from '../../components/ExactText.svelte';
+import Notice from '../../components/Notice.svelte';
+import { displayText } from '../../lib/bytes.ts';
+import { inShell } from '../../lib/code/command.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { formatBytes, formatDateTime, formatInteger, joinSentences } from '../../lib/format.ts';
+import type { ViewProps } from '../../lib/view.ts';
+import { snapshotMessages } from './messages.ts';
+
+const { cluster }: ViewProps = $props();
+const app = useApp();
+const w = useMessages(snapshotMessages);
+
+const info = $derived(cluster.snapshot);
+const missingBytes = $derived(info?.damage?.missingBytes ?? 0);
+const damage = $derived.by(() => {
+  if (missingBytes > 0) return w('truncated', { size: formatBytes(missingBytes) });
+  return w(info?.damage ? 'damaged' : 'mismatch');
+});
+</script>
+
+{#if info !== undefined}
+  <div class="view" data-testid="snapshot-view">
+    <header class="view-head">
+      <h1>{w('title')}</h1>
+      <p class="say ell">{w('say', { n: info.keys, revision: info.revision })}</p>
+      <div class="acts">
+        <Button icon="close" testid="snapshot-close" onclick={() => app.closeSnapshot(cluster.id)}>
+          {w('close')}
+        </Button>
+      </div>
+    </header>
+    {#if cluster.startFailure !== undefined}
+      <Notice tone="danger">
+        {errorText(ContractCallError.from(cluster.startFailure))}
+        {#snippet action()}
+          <Button size="sm" onclick={() => app.openSnapshot()}>{w('reopen')}</Button>
+        {/snippet}
+      </Notice>
+    {:else if isUnreliable(info)}
+      <Notice tone="warn" testid="snapshot-damage">{joinSentences(damage, w('unreliable'))}</Notice>
+    {/if}
+    <div class="body">
+      <section aria-labelledby="snapshot-recover">
+        <h2 id="snapshot-recover">{w('recover')}</h2>
+        <p class="dim">{w('recoverText')}</p>
+        <div class="ways">
+          <Button variant="primary" testid="snapshot-gone" onclick={() => app.navigate('diff')}>
+            {w('gone')}
+          </Button>
+          <Button onclick={() => app.navigate('keys')}>{w('browse')}</Button>
+          <Button onclick={() => app.navigate('storage')}>{w('usage')}</Button>
+        </div>
+      </section>
+      <section aria-labelledby="snapshot-contents">
+        <h2 id="snapshot-contents">{w('contents')}</h2>
+        <dl class="kv" data-testid="snapshot-contents">
+          <dt>{w('revision')}</dt>
+          <dd>{formatInteger(info.revision)}</dd>
+          <dt>{w('keys')}</dt>
+          <dd>{info.damage === null ? formatInteger(info.keys) : w('readable', { n: info.keys })}</dd>
+          <dt>{w('history')}</dt>
+          <dd>
+            {#if info.damage !== null}
+              {w('readable', { n: info.versions })}
+            {:else if info.compactRevision === 0}
+              {w('historyAll', { n: info.versions })}
+            {:else}
+              {w('historyFrom', { n: info.versions, revision: info.compactRevision })}
+            {/if}
+          </dd>
+          <dt>{w('leases')}</dt>
+          <dd>{info.damage === null ? formatInteger(info.leases) : w('readable', { n: info.leases })}</dd>
+          <dt>{w('version')}</dt>
+          <dd>{info.etcdVersion ?? w('unknown')}</dd>
+          <dt>{w('members')}</dt>
+          <dd><ExactText shown={displayText(info.members.join(', ') || w('unknown'))} /></dd>
+        </dl>
+      </section>
+      <section aria-labelledby="snapshot-details">
+        <h2 id="snapshot-details">{w('details')}</h2>
+        <dl class="kv">
+          <dt>{w(/[\\/]/.test(info.path) ? 'path' : 'name')}</dt>
+          <dd class="mono"><ExactText shown={displayText(info.path)} /></dd>
+          {#if info.archiveEntry}
+            <dt>{w('entry')}</dt>
+            <dd class="mono"><ExactText shown={displayText(info.archiveEntry)} /></dd>
+          {/if}
+          <dt>{w('modified')}</dt>
+          <dd>{formatDateTime(info.modifiedMs)}</dd>
+          <dt>{w('size')}</dt>
+          <dd>
+            {#if info.archive === null}
+              {formatBytes(info.fileBytes)}
+            {:else}
+              {w('packed', {
+                size: formatBytes(info.fileBytes),
+                format: info.archive,
+                unpacked: formatBytes(info.databaseBytes),
+              })}
+            {/if}
+          </dd>
+          <dt>{w('checksum')}</dt>
+          <dd class:t-danger={info.checksum === 'mismatch'} data-testid="snapshot-checksum">
+            {w(missingBytes > 0 ? 'checksum_lost' : `checksum_${info.checksum}`)}
+          </dd>
+        </dl>
+      </section>
+      <section aria-labelledby="snapshot-command">
+        <h2 id="snapshot-command">{w('command')}</h2>
+        <CommandLine command={inShell({ words: ['raftdeck', 'keys', 'list', '--snapshot', info.path] })} />
+      </section>
+    </div>
+  </div>
+{/if}
+
+<style>
+  .body {
+    flex: 1;
+    min-height: 0;
+    overflow: auto;
+    padding: 0 var(--gutter) var(--s-6);
+  }
+  section {
+    max-width: 760px;
+    padding: var(--s-5) 0;
+  }
+  section + section {
+    border-top: 1px solid var(--line-1);
+  }
+  h2 {
+    margin-bottom: var(--s-2);
+    font-weight: var(--weight-strong);
+  }
+  .ways {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s-2);
+    margin-top: var(--s-3);
+  }
+  .kv {
+    grid-template-columns: 112px minmax(0, 1fr);
+  }
+  dd {
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { type Duplex, pipeline } from 'node:stream';
 import type { Disposable } from '../base/disposable.ts';
 import { CodedError } from '../base/errors.ts';
+import { makeSocketFolder } from '../base/fs/socket-folder.ts';
 import { hostAndPort } from './endpoint.ts';
-import { makeSocketFolder } from './socket-folder.ts';
 import type { Tunnel } from './tunnel.ts';
 
 interface Listener {

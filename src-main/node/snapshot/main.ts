@@ -1,9 +1,9 @@
 // The node's snapshot mode. The app starts it with the descriptors that base/snapshot-reports.ts describes.
 import { randomUUID } from 'node:crypto';
-import { fstatSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { fstatSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import { silentLogger } from '../../base/logger.ts';
 import {
   COPY_FD,
@@ -82,7 +82,7 @@ async function serve(copyFd: number | undefined): Promise<void> {
 /** A snapshot holds secrets and needs no login, so only this user may reach the socket. */
 function privateSocketPath(): string {
   if (process.platform === 'win32') return `\\\\.\\pipe\\raftdeck-${randomUUID()}`;
-  const folder = mkdtempSync(join(tmpdir(), 'raftdeck-'));
+  const folder = makeSocketFolder('raftdeck-');
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   return join(folder, 'snapshot');
 }

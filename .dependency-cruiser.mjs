@@ -56,7 +56,12 @@ const FOLDERS = [
   [
     'src-main/services/snapshots/',
     main('services/', 'supervisor/', 'remote/', 'contract/', 'base/'),
-    ['node:*', 'tar-stream'],
+    ['node:*', 'tar-stream', 'fflate'],
+  ],
+  [
+    'src-main/services/kubernetes-codec/',
+    main('services/kubernetes-codec/', 'base/'),
+    ['node:*', 'yaml', 'cborg', '@noble/ciphers'],
   ],
   ['src-main/hosts/', HOST, ['node:*', 'ws', '@msgpack/msgpack', 'zod']],
   ['src-main/hosts/electron/', HOST, ['node:*', 'electron']],
@@ -119,6 +124,7 @@ const LAYERS = {
     ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],
     ['keys/*', 'keys/files', 'logs/*', 'members/*', 'users/*'],
     ['values'],
+    ['kubernetes-codec'],
     ['overview/*', 'session/*'],
     ['shared/*'],
   ],

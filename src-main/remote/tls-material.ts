@@ -40,6 +40,8 @@ export interface TlsMaterial {
   hasAuthority: boolean;
   /** Whether a client certificate is available. */
   hasCertificate: boolean;
+  /** The common name of a PEM client certificate, which etcd takes as the user name. */
+  commonName?: string | undefined;
   serverName: string | null;
   skipVerify: boolean;
 }
@@ -69,7 +71,10 @@ export function loadTls(settings: TlsSettings): TlsMaterial {
     });
     const hasCertificate = Object.keys(identity).length > 0;
     const hasAuthority = ca !== undefined;
-    return { context, hasAuthority, hasCertificate, serverName: serverName ?? null, skipVerify };
+    const subject = 'cert' in identity ? new X509Certificate(identity.cert).subject : '';
+    const commonName = /^CN=(.+)$/m.exec(subject ?? '')?.[1]?.replace(/\\(.)/g, '$1');
+    const names = { commonName, serverName: serverName ?? null };
+    return { context, hasAuthority, hasCertificate, ...names, skipVerify };
   } catch (error) {
     if (error instanceof RemoteError) throw error;
     throw pfxProblem(error as Error);

@@ -7,11 +7,11 @@ const onDatabase = summary({ kind: 'remote', store: 'database' });
 
 test('nodes on a database have a view of it, and none of Raft and members', () => {
   expect(sectionsOf(members)).toEqual([
-    ...['overview', 'keys', 'watch', 'leases', 'storage', 'raft', 'members', 'users', 'logs'],
-    'notes',
+    ...['overview', 'keys', 'diff', 'watch', 'leases', 'storage', 'raft', 'members', 'users'],
+    ...['logs', 'notes'],
   ]);
   expect(sectionsOf(onDatabase)).toEqual([
-    ...['overview', 'keys', 'watch', 'leases', 'storage', 'database', 'users', 'notes'],
+    ...['overview', 'keys', 'diff', 'watch', 'leases', 'storage', 'database', 'users', 'notes'],
   ]);
 });
 

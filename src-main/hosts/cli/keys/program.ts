@@ -64,7 +64,7 @@ export function addKeys(program: Command, output: Output, report: Report): void 
   addManifests(common(keys.command('manifests')), output, report);
   addOperations(keys, output, report);
   addSnapshotFlag(keys, ['diff', 'copy']);
-  addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage']);
+  addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage', 'manifests']);
 }
 
 function addReaders(keys: Command, output: Output, report: Report): void {

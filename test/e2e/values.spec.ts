@@ -103,7 +103,8 @@ test('a Secret is masked in every viewer until it is revealed', async ({ page, e
   await expect(pane).toContainText(LEAK);
   await page.getByRole('tab', { name: 'Value' }).click();
   await reveal.click();
-  await expect(pane).toContainText(LEAK);
+  await page.getByTestId('value-string-data').click();
+  await expect(pane).toContainText('password: hunter2hunter2');
 
   await show(page, locked);
   await expect(page.getByTestId('value-encrypted')).toContainText('aescbc, key key1');

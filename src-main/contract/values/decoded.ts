@@ -12,10 +12,14 @@ export interface StoredValue {
 export interface DecodeOptions {
   /** Shows secret data instead of masking it. */
   reveal?: boolean | undefined;
+  /** With `reveal`, shows the text entries of a Secret under `stringData` instead of as base64. */
+  stringData?: boolean | undefined;
   /** Keeps `metadata.managedFields`, which kubectl also leaves out by default. */
   managedFields?: boolean | undefined;
   /** Defaults to YAML for a Kubernetes object and to JSON for a protobuf message. */
   format?: 'yaml' | 'json' | undefined;
+  /** False keeps long YAML lines unfolded, so that a search finds every phrase. */
+  fold?: boolean | undefined;
 }
 
 /** English text with the id that the renderer translates. */

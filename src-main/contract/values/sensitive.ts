@@ -1,4 +1,5 @@
 // Recognises Kubernetes values from their bytes, without a schema, so that any preview can do it synchronously.
+import type { DecodedValue, StoredValue } from './decoded.ts';
 
 const JSON_SECRET = /"kind"\s*:\s*"Secret(List)?"/;
 /** CBOR writes a short string as one header byte and its characters. Kubernetes uses byte strings and text strings. */
@@ -56,6 +57,14 @@ export function isSensitive(key: Uint8Array, value: Uint8Array): boolean {
   } catch {
     return true;
   }
+}
+
+/** Like `isSensitive`, but also uses what the decoder found, if it has run. */
+export function exposesSecrets(
+  { key, value }: StoredValue,
+  decoded: DecodedValue | null | undefined,
+): boolean {
+  return (decoded?.isSensitive === true && decoded.encryption === null) || isSensitive(key, value);
 }
 
 function isHelmRelease(key: Uint8Array, text: string): boolean {

@@ -32,6 +32,7 @@ export const VALUE_CALLS = {
     input: inCluster({
       items,
       reveal: z.boolean().optional(),
+      stringData: z.boolean().optional(),
       managedFields: z.boolean().optional(),
       format: z.enum(['yaml', 'json']).optional(),
     }),

@@ -1,5 +1,6 @@
 // Presents a Kubernetes object, or a value that is encrypted at rest, as a DecodedValue.
 import type { Message } from '../../base/message.ts';
+import { utf8Decode } from '../../contract/escapes.ts';
 import type {
   DecodedValue,
   DecodeOptions,
@@ -8,7 +9,7 @@ import type {
 } from '../../contract/values/decoded.ts';
 import { valuesMessage } from '../../messages/values.ts';
 import type { DecodedObject } from '../kubernetes-codec/codec.ts';
-import { isObject, type Json, toJson } from '../kubernetes-codec/json.ts';
+import { isObject, type Json, type JsonObject, toJson } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { withoutManagedFields } from '../kubernetes-codec/objects.ts';
 import { describeProblem } from '../kubernetes-codec/problems.ts';
@@ -49,7 +50,7 @@ export function encrypted(encryption: Encryption, problem: Message): Unprinted {
 export function presentObject(
   decoded: DecodedObject | null,
   looksSensitive: boolean,
-  { reveal = false, managedFields = false, format = 'yaml' }: DecodeOptions,
+  { reveal = false, stringData = false, managedFields = false, format = 'yaml' }: DecodeOptions,
 ): Unprinted {
   if (decoded === null) {
     const isMasked = looksSensitive && !reveal;
@@ -64,7 +65,8 @@ export function presentObject(
   const isSensitive = masked.isMasked || looksSensitive;
   const isWithheld = looksSensitive && !isComplete && !masked.isMasked && !reveal;
   const problems = decoded.problems.slice(0, MAX_PROBLEMS).map(describeProblem);
-  const shown = reveal ? object : masked.object;
+  const clear = stringData && kind === 'Secret' ? withStringData(object) : object;
+  const shown = reveal ? clear : masked.object;
   const data = managedFields ? shown : withoutManagedFields(shown);
   return {
     ...unreadable('kubernetes', title, isWithheld ? [valuesMessage('withheld')] : problems),
@@ -78,9 +80,28 @@ export function presentObject(
   };
 }
 
-export function print({ data, label: _, ...value }: Unprinted): DecodedValue {
+/** Returns an equivalent Secret in which the entries that are UTF-8 text have moved from `data` to `stringData`. */
+function withStringData({ data, ...secret }: JsonObject): JsonObject {
+  if (!isObject(data)) return data === undefined ? secret : { ...secret, data };
+  const binary: [string, Json][] = [];
+  const texts: [string, Json][] = [];
+  for (const [name, value] of Object.entries(data)) {
+    const bytes = Buffer.from(String(value), 'base64');
+    const text = bytes.toString('base64') === value ? utf8Decode(bytes) : null;
+    if (text === null) binary.push([name, value]);
+    else texts.push([name, text]);
+  }
+  const given = isObject(secret.stringData) ? secret.stringData : {};
+  return {
+    ...secret,
+    ...(binary.length > 0 && { data: Object.fromEntries(binary) }),
+    ...(texts.length > 0 && { stringData: { ...Object.fromEntries(texts), ...given } }),
+  };
+}
+
+export function print({ data, label: _, ...value }: Unprinted, fold = true): DecodedValue {
   if (data === undefined) return { ...value, text: null };
-  if (value.language === 'yaml') return { ...value, text: toYaml(data) };
+  if (value.language === 'yaml') return { ...value, text: toYaml(data, { fold }) };
   const isMessage = value.format === 'protobuf';
   return { ...value, text: isMessage ? JSON.stringify(data, null, 2) : toJson(data) };
 }

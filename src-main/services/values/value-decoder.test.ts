@@ -105,6 +105,10 @@ describe('Kubernetes objects', () => {
     expect(decrypted).toMatchObject([{ title: 'Secret shop/db', encryption: { keyName: 'key1' } }]);
     expect(JSON.stringify([decrypted, await decoder.previews(items)])).not.toMatch(LEAK);
     expect((await decoder.decode(items, { reveal: true }))[0]?.text).toContain(BASE64);
+    const asText = async (reveal: boolean) =>
+      (await decoder.decode(items, { reveal, stringData: true }))[0]?.text;
+    expect(await asText(true)).toContain(`stringData:\n  password: ${PASSWORD}`);
+    expect(await asText(false)).not.toMatch(LEAK);
     decoder.forgetDecryptionKeys();
     expect(await decoder.decode(items)).toMatchObject([locked]);
   });

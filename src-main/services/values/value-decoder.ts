@@ -61,7 +61,7 @@ export class ValueDecoder {
     items: readonly StoredValue[],
     options: DecodeOptions = {},
   ): Promise<(DecodedValue | null)[]> {
-    return this.#map(items, options, (value) => value && print(value));
+    return this.#map(items, options, (value) => value && print(value, options.fold));
   }
 
   previews(items: readonly StoredValue[]): Promise<ValuePreview[]> {
@@ -76,7 +76,7 @@ export class ValueDecoder {
   searchable(items: readonly StoredValue[]): Promise<Uint8Array[]> {
     return this.#map(items, {}, (decoded, { value }) => {
       if (decoded === null) return value;
-      const { text, isMasked, format, title } = print(decoded);
+      const { text, isMasked, format, title } = print(decoded, false);
       if (text !== null) return Buffer.from(text);
       return isMasked || format === 'encrypted' ? Buffer.from(title) : value;
     });

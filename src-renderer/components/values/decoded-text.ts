@@ -5,7 +5,7 @@ import type {
   StoredValue,
 } from '../../../src-main/contract/values/decoded.ts';
 import { wholeCharacters } from '../../../src-main/contract/values/preview.ts';
-import { isSensitive } from '../../../src-main/contract/values/sensitive.ts';
+import { exposesSecrets } from '../../../src-main/contract/values/sensitive.ts';
 import { equalBytes, isPlainText, utf8Decode } from '../../lib/bytes.ts';
 import { toHexText } from '../../lib/hex.ts';
 import { formatJson } from '../../lib/json-text.ts';
@@ -44,7 +44,7 @@ export async function decodedLines(
   { plain, isRaw = false, ...options }: LineOptions = {},
 ): Promise<DecodedLines> {
   const decoded = await decoder.decode(item, options);
-  const exposes = isSensitive(item.key, item.value);
+  const exposes = exposesSecrets(item, decoded);
   const mustMask = exposes && options.reveal !== true;
   const isSecret = exposes || decoded?.isSensitive === true;
   const result = { decoded, isSensitive: isSecret, isWithheld: false, isCut: false };
@@ -80,9 +80,12 @@ export async function decodedDiff(
   after: DiffSide | null,
   options: LineOptions = {},
 ): Promise<DecodedDiff> {
-  const [a, b] = await Promise.all(
-    [before, after].map((side) => side && decodedLines(side.decoder, side, options)),
-  );
+  const linesOf = (side: DiffSide | null, through = side) =>
+    side && through && decodedLines(through.decoder, { ...side, key: through.key }, options);
+  let [a, b] = await Promise.all([linesOf(before), linesOf(after)]);
+  // If only one side has a message type, as when a snapshot is compared with its cluster, both sides use it.
+  if (a?.decoded?.format === 'protobuf' && b?.decoded === null) b = await linesOf(after, before);
+  if (b?.decoded?.format === 'protobuf' && a?.decoded === null) a = await linesOf(before, after);
   const [from, to] = [a?.lines ?? [], b?.lines ?? []];
   const { hunks, gaveUp } = compareLines(from, to);
   const sides = [a, b].filter((side) => side != null);

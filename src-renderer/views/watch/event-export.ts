@@ -1,5 +1,5 @@
 import type { DecodedValue } from '../../../src-main/contract/values/decoded.ts';
-import { isSensitive } from '../../../src-main/contract/values/sensitive.ts';
+import { exposesSecrets } from '../../../src-main/contract/values/sensitive.ts';
 import type { WatchEventView } from '../../../src-main/contract/watch/watch.ts';
 import type { DecoderClient } from '../../components/values/decoder-client.svelte.ts';
 import { toBase64, utf8Decode } from '../../lib/bytes.ts';
@@ -27,7 +27,7 @@ function valueFields(
   decoded: DecodedValue | null | undefined,
 ): Record<string, string | boolean> {
   if (value === null) return {};
-  const exposes = isSensitive(key, value) || (decoded?.isSensitive && decoded.encryption === null);
+  const exposes = exposesSecrets({ key, value }, decoded);
   return {
     ...(exposes ? { [`${name}Masked`]: true } : bytesField(name, value)),
     ...(decoded?.text != null && { [`${name}Decoded`]: decoded.text }),

@@ -52,14 +52,17 @@ async function copy(text: string | null, done: string): Promise<void> {
 }
 </script>
 
-<IconButton
-  bind:element={anchor}
-  icon="terminal"
-  size="sm"
-  label={w('copyAs')}
-  haspopup="menu"
-  expanded={open}
-  {testid}
-  onclick={() => (open = !open)}
-/>
+<!-- No other client can connect to a snapshot. -->
+{#if app.cluster?.snapshot === undefined}
+  <IconButton
+    bind:element={anchor}
+    icon="terminal"
+    size="sm"
+    label={w('copyAs')}
+    haspopup="menu"
+    expanded={open}
+    {testid}
+    onclick={() => (open = !open)}
+  />
+{/if}
 <Menu {open} {anchor} {items} label={w('copyAs')} align="end" onclose={() => (open = false)} />

@@ -71,6 +71,15 @@ const title = $derived.by(() => {
         onclick={() => (decoding.showsManagedFields = !decoding.showsManagedFields)}
       >managedFields</Button>
     {/if}
+    {#if isDecoded && isRevealed && decoded?.title.startsWith('Secret ')}
+      <Button
+        variant="quiet"
+        size="sm"
+        pressed={decoding.showsStringData}
+        testid="value-string-data"
+        onclick={() => (decoding.showsStringData = !decoding.showsStringData)}
+      >{w('decodeBase64')}</Button>
+    {/if}
     {#if offersSchema}
       <Button variant="quiet" size="sm" testid="value-schemas" onclick={() => ondialog('schemas')}>
         {decoded === null ? w('assignType') : w('editSchemas')}

@@ -5,6 +5,7 @@ import { asCallError, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import Checkbox from '../../../components/Checkbox.svelte';
 import DiffView from '../../../components/DiffView.svelte';
+import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
 import Notice from '../../../components/Notice.svelte';
 import { putIf } from '../../../lib/code/actions.ts';
 import { registerAll, useApp, useMessages } from '../../../lib/context.ts';
@@ -193,6 +194,7 @@ export function focus(): void {
     {#if asCallError(draft.save.error).code !== 'PermissionDenied'}{viewMessages('saveUnknown')}{/if}
   </Notice>
 {/if}
+<KubernetesWriteWarning places={[{ key: draft.key, isPrefix: false }]} />
 <div class="foot-bar save" data-testid="save-bar">
   <span class="med">
     {#if !draft.isChanged}

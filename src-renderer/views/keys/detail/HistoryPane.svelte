@@ -5,6 +5,8 @@ import { asCallError, type ContractClient, errorText } from '../../../api/client
 import Button from '../../../components/Button.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
 import IconButton from '../../../components/IconButton.svelte';
+import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
+import ManifestsButton from '../../../components/ManifestsButton.svelte';
 import Notice from '../../../components/Notice.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
@@ -263,6 +265,7 @@ function onkey(event: KeyboardEvent): void {
   <Notice tone="danger" testid="restore-problem">{problem}</Notice>
 {/if}
 {#if entry !== null}
+  {#if history.isConfirmingRestore}<KubernetesWriteWarning places={[{ key, isPrefix: false }]} />{/if}
   <div class="foot-bar" role="presentation" onkeydown={history.isConfirmingRestore ? onkey : undefined}>
     {#if history.isConfirmingRestore}
       <span class="grow wrap" role="status">
@@ -296,6 +299,7 @@ function onkey(event: KeyboardEvent): void {
           onclick={askRestore}
         >{w('restore', { revision: entry.revision })}</Button>
       {/if}
+      <ManifestsButton {client} place={{ key, isPrefix: false }} revision={entry.revision - (entry.kind === 'delete' ? 1 : 0)} />
     {/if}
   </div>
 {/if}

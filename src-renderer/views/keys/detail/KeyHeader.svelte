@@ -7,6 +7,7 @@ import Button from '../../../components/Button.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
 import ExactText from '../../../components/ExactText.svelte';
 import IconButton from '../../../components/IconButton.svelte';
+import ManifestsButton from '../../../components/ManifestsButton.svelte';
 import { plainText } from '../../../lib/bytes.ts';
 import { deleteIf } from '../../../lib/code/actions.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
@@ -122,6 +123,9 @@ const leaseText = $derived.by(() => {
   </h2>
   <CopyButton text={plainText(key)} label={viewMessages('copyKey')} />
   <span class="acts">
+    {#if detail !== null && (isPast || app.cluster?.snapshot !== undefined)}
+      <ManifestsButton {client} place={{ key, isPrefix: false }} revision={detail.modRevision} size="sm" />
+    {/if}
     {#if detail !== null && isWritable && isPast}
       <Button
         size="sm"

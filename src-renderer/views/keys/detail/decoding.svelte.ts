@@ -1,6 +1,6 @@
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import type { DecodedValue, StoredValue } from '../../../../src-main/contract/values/decoded.ts';
-import { isSensitive } from '../../../../src-main/contract/values/sensitive.ts';
+import { exposesSecrets } from '../../../../src-main/contract/values/sensitive.ts';
 import type { DecoderClient } from '../../../components/values/decoder-client.svelte.ts';
 import { equalBytes } from '../../../lib/bytes.ts';
 
@@ -15,6 +15,8 @@ interface Result {
 export class Decoding {
   readonly decoder: DecoderClient;
   showsManagedFields = $state(false);
+  /** Whether a revealed Secret shows its entries as text instead of base64. */
+  showsStringData = $state(false);
   readonly #detail: () => KeyDetail | null;
   #last: StoredValue | null = null;
   #revealed = $state.raw<StoredValue | null>(null);
@@ -53,11 +55,9 @@ export class Decoding {
     this.#isNeeded && (this.#current === null || (this.#current.isRevealed && !this.isRevealed)),
   );
   /** Whether the stored bytes expose secret data. Those of an encrypted value do not. */
-  readonly #exposes: boolean = $derived.by(() => {
-    const [item, decoded] = [this.#item, this.decoded];
-    if (item !== null && isSensitive(item.key, item.value)) return true;
-    return decoded?.isSensitive === true && decoded.encryption === null;
-  });
+  readonly #exposes: boolean = $derived(
+    this.#item !== null && exposesSecrets(this.#item, this.decoded),
+  );
   readonly isSensitive: boolean = $derived(this.#exposes || this.decoded?.isSensitive === true);
   /** Whether the stored bytes must not be shown, copied or edited. */
   readonly hidesBytes: boolean = $derived(this.#exposes && !this.isRevealed);
@@ -69,7 +69,8 @@ export class Decoding {
   /** Decodes the open value. It reads its inputs synchronously, so an effect calls it again when one changes. */
   async load(): Promise<void> {
     const [of, isRevealed, request] = [this.#item, this.isRevealed, ++this.#requests];
-    const options = { reveal: isRevealed, managedFields: this.showsManagedFields };
+    const { showsManagedFields: managedFields, showsStringData: stringData } = this;
+    const options = { reveal: isRevealed, managedFields, stringData };
     void this.decoder.settings;
     if (of === null || !this.#isNeeded) return;
     const outcome = await this.decoder.decode(of, options).then(

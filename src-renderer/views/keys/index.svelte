@@ -8,7 +8,7 @@ import { writeMessages } from '../../components/write-messages.ts';
 import { useAccess } from '../../lib/access.svelte.ts';
 import { displayBytes } from '../../lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
-import { acceptFiles } from '../../lib/file-drop.ts';
+import { acceptFiles, isSnapshotFile } from '../../lib/file-drop.ts';
 import { isFocusLost } from '../../lib/lost-focus.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import KeyPane from './detail/KeyPane.svelte';
@@ -137,12 +137,14 @@ function withScope(run: (scope: BulkScope) => void): void {
   else app.toasts.failed(listMessages('scopeUnknown', { max: MAX_MARKED }));
 }
 
-/** Starts an import when a file is dropped on the view. */
+/** Opens a dropped snapshot, and imports any other file. */
 function ondrop(event: DragEvent): void {
   const file = event.dataTransfer?.files[0];
   if (file === undefined) return;
   event.preventDefault();
-  model.import(file);
+  const take = (isSnapshot: boolean) =>
+    isSnapshot || !can(cluster, 'write') ? app.openSnapshot(file) : model.import(file);
+  void isSnapshotFile(file).then(take, () => take(false));
 }
 
 function leave(): void {

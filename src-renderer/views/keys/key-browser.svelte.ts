@@ -234,7 +234,7 @@ export class KeyBrowser {
     this.results.scan.forget(keys);
     if (key === null || !keys(key)) return this.refresh();
     this.opened.close();
-    await this.pages.refresh();
+    await this.results.refresh(false);
     if (place >= 0 && this.results.count > 0) this.moveTo(place, true);
     else this.cursor = -1;
   }

@@ -159,6 +159,15 @@ export class KeyResults {
     // The query has no plan if its listing failed.
     const isUnplanned = plan === null && !this.isPlanning && generation === this.#generation;
     if (isUnplanned) await this.#start(false);
+    // A folder that has lost its last key is no longer browsed.
+    else if (
+      isCheap &&
+      this.scan.plan === plan &&
+      this.scan.state === 'waiting' &&
+      this.count === 0
+    ) {
+      await this.runScan();
+    }
   }
 
   dispose(): void {

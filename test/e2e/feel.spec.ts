@@ -341,7 +341,7 @@ test(
     expect(await textAt('/large/text')).toBeUndefined();
     expect(await textAt('/large/name')).toBe('after');
 
-    // Deleting the last listed key removes the list, so the focus moves to the prefix field.
+    // Deleting the last listed key removes the list, so the focus moves to the search box.
     await page.keyboard.press('Delete');
     await page.getByRole('button', { name: 'Delete key' }).press('Enter');
     await expect(page.getByTestId('keys-search')).toBeFocused();

@@ -32,7 +32,7 @@ const click = sameEventFlag();
 
 let visible = $state.raw({ from: 0, to: 0 });
 
-/** The text that the rows need not repeat. The typed prefix stays if it is what tells its keys from other matches. */
+/** The text that the rows need not repeat. The typed prefix stays if other matches follow its keys. */
 const omitted = $derived.by(() => {
   const { folder, query, scan } = results;
   if (folder !== '') return folder;

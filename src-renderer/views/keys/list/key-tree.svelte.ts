@@ -230,7 +230,7 @@ export class KeyTree {
     }
   }
 
-  /** Makes the folder "/" the root if all keys are in it, because a row for it says nothing. */
+  /** Makes the folder "/" the root if all keys are in it, because a row for it would be redundant. */
   async #skipLoneSeparator(root: Folder, signal: AbortSignal): Promise<void> {
     const [only, ...others] = root.entries;
     if (only?.kind !== 'folder' || others.length > 0 || root.next !== null) return;

@@ -63,7 +63,16 @@ export const DIFF_CALLS = {
 export const DIFF_STREAMS = {
   /** Compares two sides. The stream stays open after the last item, and closing it discards the result. */
   'diff.compare': {
-    input: z.object({ left: side, right: side, isKey: z.boolean().default(false) }).strict(),
+    input: z
+      .object({
+        left: side,
+        right: side,
+        /** Each prefix is a full key. */
+        isKey: z.boolean().default(false),
+        /** Reports only these keys, as they are named on the left side. */
+        within: bulkScope.optional(),
+      })
+      .strict(),
     output: gives<DiffProgress>(),
     effect: 'read',
   },

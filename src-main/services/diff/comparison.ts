@@ -22,7 +22,7 @@ import { failure } from '../shared/errors.ts';
 import { Differences, isLeased, type StoredDifference, type StoredVersion } from './differences.ts';
 import { GroupedRows } from './grouped-rows.ts';
 import { kindOf, locateSides } from './merge.ts';
-import { locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
+import { type Extent, locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
 import { type Decoder, MAX_SUMMARY_VALUE_BYTES, summarize } from './summary.ts';
 
 /** A scan of current revisions starts again this many times if a compaction overtakes it. */
@@ -40,16 +40,16 @@ type Applied = Pick<StreamParsed<'diff.apply'>, 'to' | 'selection' | 'kinds' | '
 export class Comparison {
   readonly id = randomUUID();
   readonly sides: Record<SideName, ComparedSide>;
-  readonly #isKey: boolean;
+  readonly #extent: Extent;
   readonly #closed = new AbortController();
   #result: { differences: Differences; positions: Record<SideName, StorePosition> } | null = null;
   /** The rows for the most recent filter. */
   #listed: { filter: string; rows: Promise<GroupedRows>; controller: AbortController } | null =
     null;
 
-  constructor(sides: Record<SideName, ComparedSide>, isKey: boolean) {
+  constructor(sides: Record<SideName, ComparedSide>, extent: Extent) {
     this.sides = sides;
-    this.#isKey = isKey;
+    this.#extent = extent;
   }
 
   /** Throws Compacted, InvalidArgument for a future revision, and connection errors. */
@@ -144,9 +144,9 @@ export class Comparison {
     const plan: ScanPlan = {
       left: pinned(left, positions.left),
       right: pinned(right, positions.right),
-      isKey: this.#isKey,
+      ...this.#extent,
       // A single key cannot contain the other side.
-      isSameStore: isSameStore && !this.#isKey,
+      isSameStore: isSameStore && !this.#extent.isKey,
       isHistory: left.clusterId === right.clusterId && equalBytes(left.prefix, right.prefix),
     };
     const revisions = { left: plan.left.revision, right: plan.right.revision };

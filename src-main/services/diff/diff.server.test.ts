@@ -18,6 +18,7 @@ const selection = { filter, isAll: true, folders: [], indexes: [] };
 
 describe.runIf(hasEtcd)('a comparison', () => {
   const dataDir = tempDir();
+  const ids = { one: '', two: '', again: '' };
   let members: TestMember[];
   let one: EtcdClient;
   let two: EtcdClient;
@@ -30,7 +31,8 @@ describe.runIf(hasEtcd)('a comparison', () => {
     app = await openApp(dataDir);
     client = new TestClient(app);
     for (const [name, url] of Object.entries({ one: first, two: second, again: first })) {
-      await client.call('clusters.addRemote', { name, endpoints: [url] });
+      const { id } = await client.call('clusters.addRemote', { name, endpoints: [url] });
+      Object.assign(ids, { [name]: id });
     }
   });
   afterAll(async () => {
@@ -50,7 +52,7 @@ describe.runIf(hasEtcd)('a comparison', () => {
 
   async function compare(input: StreamInput<'diff.compare'>): Promise<DiffProgress> {
     const stream = client.open('diff.compare', input);
-    onTestFinished(stream.close);
+    onTestFinished(() => void stream.close());
     await until('the comparison', () => stream.items.at(-1)?.isDone || stream.ends[0]);
     if (stream.ends[0]) throw stream.ends[0];
     return stream.items.at(-1) as DiffProgress;
@@ -77,14 +79,17 @@ describe.runIf(hasEtcd)('a comparison', () => {
     for (const name of ['new', 'raced', 'same', 'value']) await one.put(`/a/${name}`, '1');
     const before = { '/b/extra': '2', '/b/raced': '2', '/b/same': '1', '/b/value': '2' };
     for (const [key, value] of Object.entries(before)) await two.put(key, value);
-    const { id, ...found } = await compare({ left: side('one', '/a/'), right: side('two', '/b/') });
+    const { id, ...found } = await compare({
+      left: side(ids.one, '/a/'),
+      right: side(ids.two, '/b/'),
+    });
     expect(found).toMatchObject({
       counts: { left: 1, right: 1, changed: 2 },
       same: 1,
       isSameStore: false,
     });
     await two.put('/b/raced', 'theirs');
-    const done = await apply('two', id);
+    const done = await apply(ids.two, id);
     expect(done).toMatchObject({ ended: 'done', changed: 3, conflicts: 1 });
     expect(await stored(two, '/b/')).toEqual({
       '/b/new': '1',
@@ -92,10 +97,10 @@ describe.runIf(hasEtcd)('a comparison', () => {
       '/b/same': '1',
       '/b/value': '1',
     });
-    await ended('keys.bulkUndo', { clusterId: 'two', id: done?.id ?? '' });
+    await ended('keys.bulkUndo', { clusterId: ids.two, id: done?.id ?? '' });
     expect(await stored(two, '/b/')).toEqual({ ...before, '/b/raced': 'theirs' });
 
-    await apply('one', id, { to: 'left', kinds: ['right'] });
+    await apply(ids.one, id, { to: 'left', kinds: ['right'] });
     expect(await stored(one, '/a/')).toMatchObject({
       '/a/extra': '2',
       '/a/new': '1',
@@ -103,14 +108,28 @@ describe.runIf(hasEtcd)('a comparison', () => {
     });
   });
 
+  it('compares one key, or a selection, without its neighbours', async () => {
+    for (const name of ['k', 'k2', 'sub/1', 'sub/2']) await one.put(`/s/${name}`, '1');
+    const key = { left: side(ids.one, '/s/k'), right: side(ids.two, '/t/k'), isKey: true };
+    expect((await compare(key)).counts).toEqual({ left: 1, right: 0, changed: 0 });
+    await two.put('/t/other', '2');
+    const { id } = await compare({
+      ...{ left: side(ids.one, '/s/'), right: side(ids.two, '/t/') },
+      within: { kind: 'several', keys: [bytes('/s/k')], ranges: [{ prefix: bytes('/s/sub/') }] },
+    });
+    await apply(ids.two, id);
+    const written = Object.keys(await stored(two, '/t/'));
+    expect(written).toEqual(['/t/k', '/t/other', '/t/sub/1', '/t/sub/2']);
+  });
+
   it('obeys the protections of the cluster that is written', async () => {
     await one.put('/p/key', '1');
-    const { id } = await compare({ left: side('one', '/p/'), right: side('again', '/q/') });
-    await client.call('clusters.guard', { clusterId: 'again' });
-    await expect(apply('again', id)).rejects.toMatchObject({ code: 'Unconfirmed' });
-    await client.call('clusters.setReadOnly', { clusterId: 'again', readOnly: true });
-    await expect(apply('again', id)).rejects.toMatchObject({ code: 'PermissionDenied' });
-    await expect(apply('two', id)).rejects.toMatchObject({ code: 'InvalidArgument' });
+    const { id } = await compare({ left: side(ids.one, '/p/'), right: side(ids.again, '/q/') });
+    await client.call('clusters.guard', { clusterId: ids.again });
+    await expect(apply(ids.again, id)).rejects.toMatchObject({ code: 'Unconfirmed' });
+    await client.call('clusters.setReadOnly', { clusterId: ids.again, readOnly: true });
+    await expect(apply(ids.again, id)).rejects.toMatchObject({ code: 'PermissionDenied' });
+    await expect(apply(ids.two, id)).rejects.toMatchObject({ code: 'InvalidArgument' });
     expect(await stored(one, '/q/')).toEqual({});
   });
 
@@ -118,15 +137,15 @@ describe.runIf(hasEtcd)('a comparison', () => {
     await one.put('/n/x', 'new');
     await one.put('/n/old/x', 'old');
     const { id, ...found } = await compare({
-      left: side('again', '/n/old/'),
-      right: side('one', '/n/'),
+      left: side(ids.again, '/n/old/'),
+      right: side(ids.one, '/n/'),
     });
     expect(found).toMatchObject({
       isSameStore: true,
       excluded: 1,
       counts: { right: 0, changed: 1 },
     });
-    await apply('one', id);
+    await apply(ids.one, id);
     expect(await stored(one, '/n/')).toEqual({ '/n/x': 'old', '/n/old/x': 'old' });
   });
 
@@ -144,14 +163,14 @@ describe.runIf(hasEtcd)('a comparison', () => {
     await one.put('/h/rewritten', '1');
     await one.put('/h/secret', secret('bmV3'));
     await one.delete('/h/gone');
-    const lease = await client.call('leases.grant', { clusterId: 'one', ttlSeconds: 600 });
+    const lease = await client.call('leases.grant', { clusterId: ids.one, ttl: 600 });
     await client.call('keys.put', {
-      clusterId: 'one',
+      clusterId: ids.one,
       key: bytes('/h/lock'),
       value: bytes(''),
       lease: lease.id,
     });
-    const sides = { left: side('one', '/h/', then), right: side('one', '/h/') };
+    const sides = { left: side(ids.one, '/h/', then), right: side(ids.one, '/h/') };
     const { id, revisions } = await compare(sides);
     await one.compact(revisions.right);
 
@@ -165,7 +184,7 @@ describe.runIf(hasEtcd)('a comparison', () => {
     expect(JSON.stringify(rows)).toContain('password: ');
     expect(JSON.stringify(rows)).not.toMatch(/b2xk|bmV3/);
     expect((await client.call('diff.preview', { id, selection, limit: 0 })).right.leased).toBe(1);
-    await apply('one', id, { skipsLeased: true });
+    await apply(ids.one, id, { skipsLeased: true });
     expect(await stored(one, '/h/')).toEqual({
       '/h/gone': '1',
       '/h/lock': '',
@@ -176,7 +195,7 @@ describe.runIf(hasEtcd)('a comparison', () => {
       code: 'Compacted',
       message: expect.stringContaining('of one'),
     });
-    await expect(apply('one', id, { to: 'left' })).rejects.toMatchObject({
+    await expect(apply(ids.one, id, { to: 'left' })).rejects.toMatchObject({
       code: 'InvalidArgument',
     });
   });
@@ -199,10 +218,10 @@ describe.runIf(hasEtcd)('a comparison', () => {
     };
     const common = { etcd, name: 'one', values: new ValueDecoder(null) };
     const sides = {
-      left: { ...side('one', '/c/'), ...common },
-      right: { ...side('one', '/d/'), ...common },
+      left: { ...side(ids.one, '/c/'), ...common },
+      right: { ...side(ids.one, '/d/'), ...common },
     };
-    const comparison = new Comparison(sides, false);
+    const comparison = new Comparison(sides, { isKey: false });
     onTestFinished(() => comparison.close());
     const reports: DiffProgress[] = [];
     await comparison.run((progress) => reports.push(progress));

@@ -47,8 +47,8 @@ export function diffHandlers(
     streams: {
       'diff.compare': {
         mode: 'latest',
-        open: ({ left, right, isKey }, sink) => {
-          const started = new Comparison({ left: sideOf(left), right: sideOf(right) }, isKey);
+        open: ({ left, right, ...extent }, sink) => {
+          const started = new Comparison({ left: sideOf(left), right: sideOf(right) }, extent);
           open.set(started.id, started);
           started.run((progress) => sink.push(progress)).catch((error: unknown) => sink.end(error));
           return {

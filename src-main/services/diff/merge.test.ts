@@ -34,8 +34,7 @@ async function merged(left: Scan<Row>, right: Scan<Row>, isSameStore = false) {
 
 describe('mergeScans', () => {
   it('agrees with a comparison in memory, whatever the page sizes', async () => {
-    const random = seededRandom(1);
-    const below = (n: number) => Math.floor(random() * n);
+    const { below } = seededRandom(1);
     for (let round = 0; round < 200; round++) {
       const store: Record<string, string> = {};
       for (let n = below(40); n > 0; n--)

@@ -1,10 +1,11 @@
 /** Reads the two sides of a comparison from etcd. */
 import { successor } from '../../base/bytes.ts';
 import type { SideName, StorePosition } from '../../contract/diff/diff.ts';
+import type { StreamParsed } from '../../contract/streams.ts';
 import { diffMessage } from '../../messages/diff.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
+import { type PlanEtcd, scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { KeyLookup } from '../keys/key-lookup.ts';
 import { type ScanPage, scanPages } from '../keys/paged-scan.ts';
@@ -24,9 +25,9 @@ export interface ScanSide {
   revision: number;
 }
 
-export interface ScanPlan extends Record<SideName, ScanSide> {
-  /** Each prefix is a full key. */
-  isKey: boolean;
+export type Extent = Pick<StreamParsed<'diff.compare'>, 'isKey' | 'within'>;
+
+export interface ScanPlan extends Record<SideName, ScanSide>, Extent {
   isSameStore: boolean;
   /** Both sides are the same keys of one connection, so equal mod revisions imply equal values. */
   isHistory: boolean;
@@ -74,14 +75,20 @@ function isSameValue(left: KeyValue, right: KeyValue): boolean {
 
 async function* pagesOf(
   side: ScanSide,
-  { isKey, isHistory }: ScanPlan,
+  { isKey, isHistory, within, left }: ScanPlan,
   signal: AbortSignal,
 ): AsyncGenerator<ScanPage, undefined> {
   const { etcd, prefix, revision } = side;
   const rangeEnd = isKey ? successor(prefix) : undefined;
   const options = { prefix, rangeEnd, revision, keysOnly: isHistory, mayMix: false };
   try {
-    yield* scanPages(etcd, options, signal);
+    if (within === undefined) return yield* scanPages(etcd, options, signal);
+    const covers = scopeTest(within);
+    const isWanted = ({ key }: KeyValue) =>
+      covers(Buffer.concat([left.prefix, key.subarray(prefix.length)]));
+    for await (const page of scanPages(etcd, options, signal)) {
+      yield { ...page, rows: page.rows.filter(isWanted) };
+    }
   } catch (error) {
     throw explained(error, side);
   }

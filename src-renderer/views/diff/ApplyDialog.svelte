@@ -60,9 +60,9 @@ $effect(() => {
 const intro = $derived.by(() => {
   if (result === null) return undefined;
   const { prefix } = result.sides[from];
-  return w('source', {
+  return w(prefix.length === 0 ? 'source' : 'sourceBelow', {
     name: displayText(wording.clusters[from]?.name ?? ''),
-    place: prefix.length === 0 ? w('everyKey') : displayShort(prefix, 60),
+    place: displayShort(prefix, 60),
     revision: result.progress?.revisions[from] ?? 0,
   });
 });

@@ -4,6 +4,7 @@ import { type ContractClient, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import ExactText from '../../components/ExactText.svelte';
 import IconButton from '../../components/IconButton.svelte';
+import ManifestsButton from '../../components/ManifestsButton.svelte';
 import Notice from '../../components/Notice.svelte';
 import ValueDiff from '../../components/values/ValueDiff.svelte';
 import { displayBytes } from '../../lib/bytes.ts';
@@ -66,6 +67,15 @@ function openKey(side: SideName): void {
       </p>
     {/each}
     <div class="actions">
+      {#if entry.left && wording.clusters.left !== undefined && result.progress !== null}
+        <ManifestsButton
+          {client}
+          cluster={wording.clusters.left}
+          place={{ key: result.keyOf('left', entry.name), isPrefix: false }}
+          revision={result.progress.revisions.left}
+          size="sm"
+        />
+      {/if}
       {#each wording.directions as direction (direction.to)}
         <Button
           size="sm"

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { DIFF_KINDS } from '../../../src-main/contract/diff/kinds.ts';
 import Button from '../../components/Button.svelte';
+import ManifestsButton from '../../components/ManifestsButton.svelte';
 import { useMessages } from '../../lib/context.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { Marks } from './marks.ts';
@@ -37,12 +38,21 @@ const count = $derived(
   {#if result.rowCount}
     {#each wording.directions as direction (direction.to)}
       <Button
-        variant={isMarked && direction.to === 'right' ? 'primary' : 'default'}
+        variant={isMarked && direction.to === 'right' && !wording.clusters.left?.kubernetes ? 'primary' : 'default'}
         disabled={direction.refusal !== null}
         title={direction.refusal ?? undefined}
         testid="diff-apply-{direction.to}"
         onclick={() => onapply(direction)}>{isMarked ? direction.label : direction.allLabel}</Button
       >
     {/each}
+    {#if wording.clusters.left !== undefined && result.progress !== null}
+      <ManifestsButton
+        client={result.client}
+        cluster={wording.clusters.left}
+        place={{ key: result.sides.left.prefix, isPrefix: !result.sides.isKey }}
+        revision={result.progress.revisions.left}
+        keys={() => result.selectedKeys()}
+      />
+    {/if}
   {/if}
 </div>

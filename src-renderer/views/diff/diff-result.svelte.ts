@@ -13,16 +13,16 @@ import {
   DIFF_KINDS,
   DIFF_PAGE_ROWS,
   type DiffKind,
+  MAX_DIFF_MARKS,
 } from '../../../src-main/contract/diff/kinds.ts';
+import type { BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { Marks } from './marks.ts';
 
 const MAX_PAGES_KEPT = 50;
-/** The number of selected keys of each kind that are known by name. */
-const MAX_NAMED = 1_000;
 
 export type DiffRow = DiffPage['rows'][number];
-export type Sides = Record<SideName, DiffSide> & { isKey: boolean };
+export type Sides = Record<SideName, DiffSide> & { isKey: boolean; within?: BulkScope | undefined };
 
 /** One comparison in the main process: its progress, the visible pages of its list, and the user's selection. */
 export class DiffResult {
@@ -121,7 +121,7 @@ export class DiffResult {
     if (marks.isEmpty) return;
     this.#counting = new AbortController();
     const { signal } = this.#counting;
-    const input = { id: this.id, selection: this.selection, limit: MAX_NAMED };
+    const input = { id: this.id, selection: this.selection, limit: 0 };
     this.client.call('diff.preview', input, { signal }).then(
       (marked) => {
         if (signal.aborted) return;
@@ -132,14 +132,13 @@ export class DiffResult {
     );
   }
 
-  /** The selected keys that exist on the left side, or null if there are none or too many to name. */
-  get selectedKeys(): Uint8Array[] | null {
-    const tallies = this.marked === null ? [] : [this.marked.left, this.marked.changed];
-    if (tallies.some(({ keys, sample }) => sample.length < keys)) return null;
-    const keys = tallies.flatMap(({ sample }) =>
-      sample.map(({ name }) => this.keyOf('left', name)),
-    );
-    return keys.length === 0 ? null : keys;
+  /** Returns the selected keys that exist on the left side, or null if there are too many to name. */
+  async selectedKeys(): Promise<Uint8Array[] | null> {
+    const input = { id: this.id, selection: this.selection, limit: MAX_DIFF_MARKS };
+    const { left, changed } = await this.client.call('diff.preview', input);
+    const named = [...left.sample, ...changed.sample];
+    if (named.length < left.keys + changed.keys) return null;
+    return named.map(({ name }) => this.keyOf('left', name));
   }
 
   dispose(): void {

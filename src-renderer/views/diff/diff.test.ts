@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { utf8Encode } from '../../lib/bytes.ts';
+import { parseScope, scopeParams } from '../../lib/scope-param.ts';
 import { summary } from '../../testing/fake-client.ts';
 import { Marks } from './marks.ts';
 import { requestOf } from './request.ts';
@@ -52,6 +53,13 @@ it('opens a snapshot on what is gone from the cluster that it was taken of', () 
   const request = { mode: 'compare', only: 'left', isReady: true, right: { clusterId: 'prod' } };
   expect(requestOf({}, snapshot, all)).toMatchObject(request);
   expect(requestOf({}, snapshot, [snapshot]).isReady).toBe(false);
+});
+
+it('passes a selection through the route, below its common folder', () => {
+  const keys = [utf8Encode('/app/eu/a\n'), Uint8Array.of(...utf8Encode('/app/eu-'), 0xff)];
+  const scope = { kind: 'several' as const, keys, ranges: [{ prefix: utf8Encode('/app/euro/') }] };
+  const { prefix, within } = scopeParams(scope);
+  expect([prefix, parseScope(within)]).toEqual(['/app/', scope]);
 });
 
 it('marks a folder except for one key', () => {

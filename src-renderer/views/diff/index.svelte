@@ -119,7 +119,7 @@ function startApply({ to }: Direction, entry?: DiffEntry): void {
   // A key may be missing from a damaged snapshot although it existed, so nothing is deleted or preselected.
   const effects = isUnreliable(source?.snapshot)
     ? { create: isPicked, overwrite: isPicked }
-    : { create: true, overwrite: true, delete: isPicked || wording.verb === 'revert' };
+    : { create: true, overwrite: true, delete: isPicked };
   choice = { to, selection: one ?? result.selection, effects, includesLeased: entry !== undefined };
 }
 
@@ -191,7 +191,7 @@ function closeDialog(hasWritten: boolean): void {
     {request}
     {wording}
     {clusters}
-    onchoose={(right) => compare(request.left, right, { copy: '1' })}
+    onchoose={(right) => compare(request.left, right, { copy: '1', within: request.within })}
     onclose={closeDialog}
   />
 {:else if choice !== null}

@@ -18,6 +18,8 @@ export interface DiffRequest {
   right: SideForm;
   /** Each prefix is a full key. */
   isKey: boolean;
+  /** A selection of keys on the left side, see lib/scope-param.ts. Empty for all keys. */
+  within: string;
   only: DiffKind | 'all';
   /** False while the user has not chosen the second side, or both sides are the same. */
   isReady: boolean;
@@ -34,7 +36,7 @@ export function requestOf(
   const left = { clusterId: from, prefix, revision: rev };
   const since = params.since ?? (isFrozen ? 'oldest' : '10m');
   const only = DIFF_KINDS.find((kind) => kind === params.only);
-  const common = { since, isKey: key !== undefined, left };
+  const common = { since, isKey: key !== undefined, within: params.within ?? '', left };
   if (mode !== 'compare') {
     const right = { ...left, revision: '' };
     return { ...common, mode: 'changes', right, only: only ?? 'all', isReady: true };

@@ -39,7 +39,7 @@ export function startOf(since: string, history: History, nowMs: number): Start {
   if (since === 'oldest') return at(oldest, null);
   if (/^\d+$/.test(since)) {
     const revision = Math.max(1, Number(since));
-    return revision < oldest ? at(oldest, 'compacted') : at(revision, null);
+    return revision < oldest ? at(oldest, 'compacted') : { revision, atMs: null, caveat: null };
   }
   // A visit with a later revision was to a cluster that has been replaced since.
   const visit = (history.visit?.revision ?? 0) <= bounds.newest ? history.visit : null;

@@ -77,9 +77,12 @@ describe.runIf(hasEtcd)('two clusters', () => {
     ctl('del', '/app/a');
     await withDataFolder({ dataDir }, async (client) => {
       for (const name of ['live', 'twin']) {
-        await client.call('clusters.addRemote', { name, endpoints: [plain.address] });
+        const { id } = await client.call('clusters.addRemote', {
+          name,
+          endpoints: [plain.address],
+        });
+        await client.call('clusters.guard', { clusterId: id });
       }
-      await client.call('clusters.guard', { clusterId: 'live' });
     });
     const sides = ['--snapshot', file, '--to-cluster', 'live'];
     expect(await keys('diff', ...sides)).toMatchObject({ code: 1, stdout: '- /app/a\n' });

@@ -195,16 +195,13 @@ export function restOf(scope: BulkScope, after: Buffer): BulkScope {
 
 class Planner {
   readonly #targets: KeyLookup;
-  readonly #pieces: readonly Piece[];
   readonly #action: BulkAction;
-  /** The individually listed keys of the scope. */
-  readonly #named: ReadonlySet<string>;
+  readonly #covers: (key: Buffer) => boolean;
 
   constructor(etcd: PlanEtcd, scope: BulkScope, action: BulkAction, keysOnly: boolean) {
     this.#targets = new KeyLookup(etcd, { keysOnly });
-    this.#pieces = piecesOf(scope);
     this.#action = action;
-    this.#named = new Set(scope.kind === 'prefix' ? [] : scope.keys.map(nameOf));
+    this.#covers = scopeTest(scope);
     checkRenaming(action);
   }
 
@@ -229,10 +226,13 @@ class Planner {
       return { row, target, present, verdict: isFree ? 'change' : 'occupied' };
     });
   }
+}
 
-  #covers(key: Buffer): boolean {
-    return this.#named.has(nameOf(key)) || this.#pieces.some((piece) => isIn(key, piece));
-  }
+/** Returns a test for whether a key is in the scope. */
+export function scopeTest(scope: BulkScope): (key: Buffer) => boolean {
+  const named = new Set(scope.kind === 'prefix' ? [] : scope.keys.map(nameOf));
+  const pieces = piecesOf(scope);
+  return (key) => named.has(nameOf(key)) || pieces.some((piece) => isIn(key, piece));
 }
 
 /** Yields the existing keys of a scope page by page, at one revision. */

@@ -2,6 +2,7 @@
  * Generates the `raftdeck keys` command for a bulk operation. Unlike a script around etcdctl, it has the UI's conflict
  * checks, resume and undo. Keys are escaped to plain ASCII, so they work in every shell.
  */
+import type { ClusterKind } from '../../../src-main/contract/clusters/summary.ts';
 import type { BulkAction, BulkRange, BulkScope } from '../../../src-main/contract/keys/bulk.ts';
 import { equalBytes } from '../bytes.ts';
 import { inShell, type ShellText } from './command.ts';
@@ -10,7 +11,7 @@ import { rangesOf } from './reads.ts';
 
 /** The cluster and data folder that a command runs against. */
 export interface CommandPlace {
-  cluster: { id: string; kind: 'local' | 'remote'; name: string };
+  cluster: { id: string; kind: ClusterKind; name: string; snapshot?: { path: string } | undefined };
   /** Null for the default data folder. */
   dataDir: string | null;
 }
@@ -85,7 +86,8 @@ function keysCommand(
     return needsEscapes ? asciiEscapes(word) : String.fromCharCode(...word);
   };
   const name = cluster.kind === 'local' ? cluster.id : cluster.name;
-  const where = ['--cluster', name, ...(dataDir === null ? [] : ['--data-dir', dataDir])];
+  const saved = ['--cluster', name, ...(dataDir === null ? [] : ['--data-dir', dataDir])];
+  const where = cluster.snapshot === undefined ? saved : ['--snapshot', cluster.snapshot.path];
   const escapes = needsEscapes ? ['--escapes'] : [];
   return inShell({
     words: [

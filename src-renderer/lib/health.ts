@@ -1,5 +1,6 @@
 import { can } from '../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterHealth, ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
+import { isUnreliable } from '../../src-main/contract/snapshots/info.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
 
 export type Tone = 'ok' | 'warn' | 'danger' | 'plain';
@@ -23,6 +24,7 @@ export function healthTone(health: ClusterHealth): Tone {
 
 export function clusterTone(cluster: ClusterSummary): Tone {
   if (cluster.alarms.length > 0) return 'danger';
+  if (isUnreliable(cluster.snapshot)) return 'warn';
   const tone = healthTone(cluster.health);
   return tone === 'ok' && cluster.quotaWarning !== undefined ? 'warn' : tone;
 }
@@ -42,6 +44,8 @@ export function alarmText(alarm: string, t: I18n['t']): string {
 
 /** Returns how many members are up, or how many are reachable if the state of the others is unknown. */
 export function upText(cluster: ClusterSummary, t: I18n['t']): string {
+  if (isUnreliable(cluster.snapshot)) return t('snapshot.damaged');
+  if (can(cluster, 'snapshot')) return t('snapshot.frozen');
   const counts = { up: cluster.upCount, n: cluster.nodeCount };
   if (!cluster.isMemberListKnown && cluster.upCount > 0) return t('cluster.served');
   if (cluster.unseenCount === 0) return t('cluster.up', counts);
@@ -59,6 +63,7 @@ export function leaderlessKey(
 /** Returns a label such as "local, 3 nodes". The count is omitted if the member list is unknown. */
 export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
   const { kind, nodeCount: n, isMemberListKnown } = cluster;
+  if (can(cluster, 'snapshot')) return t('snapshot.kind');
   if (!isMemberListKnown) return t('cluster.remote');
   if (kind === 'local') return t('cluster.kindLocal', { n });
   return t(can(cluster, 'database') ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });

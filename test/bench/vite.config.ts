@@ -14,6 +14,7 @@ export default defineConfig({
         attacker: 'test/bench/abuse/attacker.ts',
         'key-file-reader': 'src-main/services/keys/files/key-file-reader.ts',
         loader: 'test/bench/loader.ts',
+        'kubernetes-store': 'test/bench/kubernetes-store.ts',
         diff: 'test/bench/diff.ts',
         'null-server': 'test/bench/null-server.ts',
         snapshot: 'test/bench/snapshot.mjs',

@@ -8,7 +8,7 @@ import CommandLine from '../../components/CommandLine.svelte';
 import Meter from '../../components/Meter.svelte';
 import RoleMark from '../../components/RoleMark.svelte';
 import { etcdctl, operands } from '../../lib/code/etcdctl.ts';
-import { useMessages } from '../../lib/context.ts';
+import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../lib/format.ts';
 import { reveal } from '../../lib/reveal.ts';
 import type { HashCheck } from './hash-check.svelte.ts';
@@ -38,6 +38,7 @@ const {
   disabledReason,
   onrestore,
 }: Props = $props();
+const app = useApp();
 const w = useMessages(storageToolMessages);
 
 const snapshotFile = $derived(
@@ -75,6 +76,9 @@ const hex = (hash: number) => hash.toString(16).padStart(8, '0');
       <h2 id="storage-snapshot">{w('copies')}</h2>
       <span class="note ell wide">{w('copiesNote')}</span>
       <span class="acts">
+        <Button size="sm" testid="storage-open-snapshot" haspopup="dialog" onclick={() => app.openSnapshot()}>
+          {app.i18n.t('snapshot.open')}
+        </Button>
         <Button size="sm" testid="restore-open" haspopup="dialog" onclick={onrestore}>
           {w('restore')}
         </Button>

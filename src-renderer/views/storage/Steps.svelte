@@ -10,6 +10,7 @@ import Notice from '../../components/Notice.svelte';
 import { linesOf, type ShellText } from '../../lib/code/command.ts';
 import { useApp, useMessages } from '../../lib/context.ts';
 import { formatBytes, formatInteger, formatPercent, joinSentences } from '../../lib/format.ts';
+import { reveal } from '../../lib/reveal.ts';
 import FindUsageStep from './FindUsageStep.svelte';
 import { storageMessages } from './messages.ts';
 import { copyBytes } from './quota.ts';
@@ -126,7 +127,7 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
         {/if}
         {#if command !== null}<CommandLine {command} />{/if}
         {#if step.state === 'next' && step.id !== 'findUsage'}
-          <div class="do">
+          <div class="do" {@attach reveal}>
             {#if step.id === 'compact'}
               <Button variant={model.outlook?.isFutile ? 'default' : 'primary'} onclick={oncompact}>
                 {w('stepCompactDo')}
@@ -222,6 +223,7 @@ const stateLabels = $derived({ done: w('stepDone'), next: w('stepNext'), later: 
     margin-bottom: var(--s-2);
   }
   .do {
+    scroll-margin-bottom: var(--s-4);
     margin-top: var(--s-2);
   }
 </style>

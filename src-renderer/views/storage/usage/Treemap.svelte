@@ -62,7 +62,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
 
 {#snippet label(tile: Tile, name: string)}
   {#if tile.width >= LABEL.width && tile.height >= LABEL.height}
-    <span class={['name ell', { mono: tile.entry !== null, deleted: tile.entry?.isDeleted }]}
+    <span class={['ell', { mono: tile.entry !== null, key: tile.entry?.isFolder === false, deleted: tile.entry?.isDeleted }]}
       ><bdi dir="ltr"><ExactText shown={name} /></bdi></span>
     {#if tile.isGroup || tile.height >= LABEL.twoLinesHeight}
       <span class="amount">{amount(tile)}</span>
@@ -162,8 +162,8 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   button.face:focus-visible {
     outline-offset: -2px;
   }
-  /* The end of a name distinguishes it from its neighbours, so the ellipsis goes at the start. */
-  .name {
+  /* The end of a key distinguishes it from its neighbours, so the ellipsis goes at the start. */
+  .key {
     direction: rtl;
   }
   .deleted {

@@ -73,10 +73,12 @@ $effect(() => {
   shownClusterId = id;
 });
 
+/** A snapshot has no nodes, so its overview describes the file. */
+const folder = $derived(view === 'overview' && cluster?.snapshot !== undefined ? 'snapshot' : view);
 let attempt = $state(0);
 const load = $derived.by(() => {
   void attempt;
-  return modules[`../views/${view}/index.svelte`]?.();
+  return modules[`../views/${folder}/index.svelte`]?.();
 });
 </script>
 

@@ -23,8 +23,10 @@ const toast = $derived(toasts.current);
             variant="quiet"
             size="sm"
             onclick={() => {
+              // Closing the toast clears `action`.
+              const { run } = action;
               toasts.close(toast.id);
-              action.run();
+              run();
             }}>{action.label}</Button>
         {/if}
         <IconButton icon="close" size="sm" label={t('common.close')} onclick={() => toasts.close(toast.id)} />

@@ -67,6 +67,9 @@ export interface AppContext {
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
   /** Opens the dialog that enables TLS and authentication for a local cluster. Side panes do not have it. */
   secureCluster?(): void;
+  /** Shows the dialog that opens a snapshot, and starts opening `file` if it is given. */
+  openSnapshot(file?: File): void;
+  closeSnapshot(clusterId: string): void;
   /** Opens the dialog that saves diagnostics. */
   showDiagnostics(): void;
   /** The suggestions for a new user. Null once they are dismissed or the user has more clusters. */

@@ -1,4 +1,4 @@
-/** How long a success toast is shown. A failure toast stays until it is closed. */
+/** How long a success toast is shown, or twice that if it has an action. A failure toast stays until it is closed. */
 export const TOAST_MS = 6_000;
 /** The limit on queued toasts. The oldest failure is dropped first. */
 export const MAX_TOASTS = 5;
@@ -26,7 +26,7 @@ export class Toasts {
     const id = this.#add('done', text, action);
     this.#timers.set(
       id,
-      setTimeout(() => this.close(id), TOAST_MS),
+      setTimeout(() => this.close(id), action === undefined ? TOAST_MS : 2 * TOAST_MS),
     );
   }
 

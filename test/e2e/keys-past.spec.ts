@@ -45,11 +45,13 @@ test.describe('looking back', () => {
       await page.getByTestId('keys-kind').getByRole('radio').nth(1).click();
       await expect(page.getByTestId('keys-tree')).toBeVisible();
       await page.getByTestId('keys-kind').getByRole('radio').nth(0).click();
-      await page.getByTestId('keys-find').click();
-      await page.getByTestId('find-text').fill('past/b');
-      await page.getByTestId('find-text').press('Enter');
-      await expect(page.getByTestId('find-hit')).toHaveCount(1);
-      await page.getByTestId('find-close').click();
+      const search = page.getByTestId('keys-search');
+      const listed = await search.inputValue();
+      await search.fill('past/b');
+      await search.press('Enter');
+      await expect(page.getByTestId('key-row')).toHaveText([/past\/b/]);
+      await search.fill(listed);
+      await search.press('Enter');
 
       // Restore one value. A concurrent change is not overwritten.
       await rows.filter({ hasText: '/past/a' }).click();

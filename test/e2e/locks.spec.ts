@@ -1,5 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { onPath } from '../support/tools.ts';
+import { join } from 'node:path';
+import { inFull } from '../support/full.ts';
+import { etcdctl, onPath, removeDir, tempDir } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, onEachKind, screenshots, test } from './fixtures.ts';
 
@@ -58,3 +60,47 @@ onEachKind('locks and elections on', () => {
     await expect(outcome).toContainText('the lock is free');
   });
 });
+
+test(
+  'a snapshot shows its locks frozen, and offers no changes',
+  inFull,
+  async ({ page, target, etcd3 }) => {
+    test.skip(!onPath('etcdctl'), 'etcdctl is not on PATH');
+    const name = '/controllers/production-europe-west/kube-system/leader-election/scheduler';
+    for (const candidate of ['scheduler-7f9c6d5b8-zx2lp', 'scheduler-7f9c6d5b8-4kq7w']) {
+      const lease = await etcd3.lease(600, { autoKeepAlive: false }).grant();
+      await etcd3
+        .put(`${name}/${BigInt(lease).toString(16)}`)
+        .value(candidate)
+        .lease(lease);
+    }
+    const dir = tempDir();
+    const path = join(dir, 'locks.db');
+    etcdctl(target.nodes.slice(0, 1), 'snapshot', 'save', path);
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('add-snapshot').click();
+    await page.getByTestId('snapshot-path').fill(path);
+    await page.getByTestId('snapshot-submit').click();
+    await expect(page.getByTestId('cluster-health')).toHaveText('Frozen');
+
+    await goTo(page, 'leases');
+    await expect(page.getByTestId('lease-row')).toContainText(['frozen', 'frozen']);
+    await page.getByTestId('lease-row').filter({ hasText: 'waiter 1' }).click();
+    await expect(page.getByTestId('lease-renewal')).toHaveText(
+      'Leases do not expire in a snapshot.',
+    );
+    const changes = page.getByRole('button', {
+      name: /^(Grant|Revoke|Release|Renew|Keep alive|Add a key)/,
+    });
+    await expect(changes).toHaveCount(0);
+    await screenshots(page, 'leases-frozen');
+    await page.getByTestId('lease-lock').click();
+    await expect(page.getByTestId('lock-holder')).toContainText('zx2lp is the leader');
+    await expect(page.getByTestId('lock-outcome')).toContainText('4kq7w becomes the leader');
+    await expect(changes).toHaveCount(0);
+    await screenshots(page, 'locks-frozen');
+    await goTo(page, 'overview');
+    await page.getByTestId('snapshot-close').click();
+    removeDir(dir);
+  },
+);

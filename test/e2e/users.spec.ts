@@ -203,7 +203,7 @@ test.describe('a user who can only read one prefix', inFull, () => {
     await goTo(page, 'keys');
     await page.getByTestId('key-row').filter({ hasText: '/app/public/a' }).click();
     await expect(page.getByTestId('key-name')).toContainText('/app/public/a');
-    const writes = page.getByRole('button', { name: /^(New key|Edit|Delete)/, disabled: false });
+    const writes = page.getByRole('button', { name: /^(New key|Edit|Delete\b)/, disabled: false });
     await expect(writes).toHaveCount(0);
     await screenshots(page, 'keys-restricted');
     await goTo(page, 'leases');

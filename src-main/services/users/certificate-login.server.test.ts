@@ -32,6 +32,20 @@ it.skipIf(!hasEtcd || !hasOpenssl)(
       me: 'root',
     });
     expect(etcd.ctl('--user', 'root:secret', 'user', 'list')).toBe('root\n');
+
+    // Without a login, the certificate's common name is the user.
+    const asRoot = (command: string) => etcd.ctl('--user', 'root:secret', ...command.split(' '));
+    asRoot('role add reader');
+    asRoot('role grant-permission reader read /a/ --prefix');
+    asRoot('user add client --no-password');
+    asRoot('user grant-role client reader');
+    const other = await client.call('clusters.addRemote', { ...profile, name: 'certificate' });
+    expect(await client.call('users.current', { clusterId: other.id })).toMatchObject({
+      name: 'client',
+      isRoot: false,
+      permissions: [{ right: 'read' }],
+    });
+    asRoot('user delete client');
     await client.call('users.disable', { clusterId });
     expect(etcd.ctl('user', 'list')).toBe('root\n');
   },

@@ -192,7 +192,7 @@ function openKey(index: number): void {
     {/if}
   </div>
   {#snippet footer()}
-    <CommandLine command={etcdctl(reach, 'lease', 'timetolive', '--keys', id)} />
+    {#if !isFrozen}<CommandLine command={etcdctl(reach, 'lease', 'timetolive', '--keys', id)} />{/if}
   {/snippet}
 </Drawer>
 

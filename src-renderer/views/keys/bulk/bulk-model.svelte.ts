@@ -38,7 +38,11 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     const { scope, kind } = this;
     const ranges = scope.kind === 'several' ? scope.ranges : scope.kind === 'prefix' ? [scope] : [];
     const source = [
-      ...ranges.map(({ prefix: key }) => ({ key, isPrefix: true })),
+      ...ranges.map(({ prefix, rangeEnd }) => {
+        // The keys of a range share only what its two ends have in common.
+        const differsAt = rangeEnd ? prefix.findIndex((byte, i) => byte !== rangeEnd[i]) : -1;
+        return { key: differsAt === -1 ? prefix : prefix.subarray(0, differsAt), isPrefix: true };
+      }),
       ...(scope.kind === 'prefix' ? [] : scope.keys).map((key) => ({ key, isPrefix: false })),
     ];
     if (kind === 'delete' || kind === 'lease') return source;

@@ -37,6 +37,10 @@ const retention = $derived.by(() => {
   return w('keptEdit', { max: MAX_EDITS_KEPT, size: formatBytes(MAX_EDIT_BYTES_KEPT) });
 });
 const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? action : null);
+const written = $derived.by(() => {
+  if (operation.edit !== undefined) return [{ key: operation.edit.key, isPrefix: false }];
+  return renaming === null ? places : [...places, { key: renaming.to, isPrefix: true }];
+});
 const isAllOfFrom = $derived(
   placeCount === 1 && renaming !== null && equalBytes(places[0]?.key ?? renaming.to, renaming.from),
 );
@@ -68,7 +72,7 @@ const isAllOfFrom = $derived(
     {/if}
   </header>
   {#if refusal === null && (progress.canUndo || operation.canGoOn)}
-    <KubernetesWriteWarning places={renaming === null ? places : [...places, { key: renaming.to, isPrefix: true }]} />
+    <KubernetesWriteWarning places={written} />
   {/if}
   {#if model.actionError !== null}
     <Notice tone="danger" testid="operation-refused">

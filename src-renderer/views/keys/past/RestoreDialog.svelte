@@ -15,6 +15,7 @@ import { putIf } from '../../../lib/code/actions.ts';
 import { toEtcdctl } from '../../../lib/code/etcdctl.ts';
 import { toTypeScript } from '../../../lib/code/typescript.ts';
 import { useMessages } from '../../../lib/context.ts';
+import { linesOf } from '../detail/render.ts';
 import { keysPastMessages } from './messages.ts';
 import type { RestorePlan } from './restore-plan.svelte.ts';
 
@@ -71,7 +72,7 @@ async function run(): Promise<void> {
   {:else}
     {#if present.detail === null}<p>{w('restoreNew')}</p>{/if}
     <div class="diff">
-      <ValueDiff client={plan.client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />
+      <ValueDiff client={plan.client} {before} {after} plain={(value) => linesOf(value, 'json')} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
     <ActionCode
       etcdctl={toEtcdctl(action, reach)}

@@ -14,6 +14,7 @@ import { locksMessages } from './messages.ts';
 const { model, nowMs }: { model: LocksModel; nowMs: number } = $props();
 const app = useApp();
 const w = useMessages(locksMessages);
+const ID_CHARS = 6;
 let list: VirtualList | undefined = $state();
 
 const rows = $derived(model.visible);
@@ -25,6 +26,12 @@ export function focus(): void {
 
 function choose(index: number): void {
   model.chosenId = rows[index]?.id ?? model.chosenId;
+}
+
+/** The IDs that one member grants differ only at the end. */
+function shortLease({ holder }: LockItem): string {
+  const id = holder.lease ?? '';
+  return w('leaseName', { id: id.length > ID_CHARS ? `…${id.slice(-ID_CHARS)}` : id });
 }
 
 function expiry(lock: LockItem): string {
@@ -64,7 +71,7 @@ function expiry(lock: LockItem): string {
         </span>
         <span role="gridcell" class="dim">{w(lock.kind)}</span>
         <span role="gridcell" class="ell" class:dim={holder.source === 'lease'} title={holder.text}>
-          <ExactText shown={holder.text} />
+          <ExactText shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
         </span>
         <span role="gridcell" class={['num left', lock.isOverdue ? 't-warn med' : 'dim']}>
           {#if lock.isOverdue}<Icon name="alert" size={12} />{/if}{expiry(lock)}

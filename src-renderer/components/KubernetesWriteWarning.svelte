@@ -41,9 +41,6 @@ const text = $derived.by((): string | null => {
   .kubernetes-warning {
     flex: none;
   }
-  :global(dialog) .kubernetes-warning {
-    margin-bottom: var(--s-3);
-  }
   :global(dialog) .kubernetes-warning > :global(.notice) {
     padding: var(--s-2) var(--s-3);
     border-bottom: 0;

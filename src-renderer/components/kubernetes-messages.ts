@@ -1,7 +1,7 @@
 import type { Translation } from '../lib/i18n/catalogue.ts';
 
 const en = {
-  bypass: 'This change bypasses the Kubernetes API server.',
+  bypass: 'Writing to etcd bypasses the Kubernetes API server.',
   mayBypass: 'Changes below {prefix} bypass the Kubernetes API server.',
   bypassText: 'No validation, admission or finalizers run. Use kubectl if you can.',
 
@@ -37,7 +37,7 @@ const en = {
 } as const;
 
 const zh: Translation<typeof en> = {
-  bypass: '此更改会绕过 Kubernetes API 服务器。',
+  bypass: '直接写入 etcd 会绕过 Kubernetes API 服务器。',
   mayBypass: '对 {prefix} 下的更改会绕过 Kubernetes API 服务器。',
   bypassText: '不会执行校验、准入控制和终结器。请尽量使用 kubectl。',
 

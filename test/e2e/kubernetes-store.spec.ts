@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { EtcdConnection } from '../../src-main/remote/connection.ts';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
 import { fillStore, storedValue } from '../../src-main/services/kubernetes/testing/fill-store.ts';
-import { startMember, type TestMember } from '../support/cluster.ts';
+import { etcdctl, startMember, type TestMember } from '../support/cluster.ts';
+import { inFull } from '../support/full.ts';
 import { expectAccessible, stumbles } from './a11y.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test } from './fixtures.ts';
 import { savedBy } from './saved.ts';
@@ -72,3 +74,83 @@ test(
     await expect(page).toHaveURL(/keys\?.*key=%2Fregistry%2Fconfigmaps%2Fshop%2Fsettings/);
   },
 );
+
+test('a saved connection is offered read-only once, warns about writes and recovers through manifests', {
+  tag: [ownApp.tag, inFull.tag],
+}, async ({ page }) => {
+  const id = (testid: string) => page.getByTestId(testid);
+  const warning = id('kubernetes-write-warning');
+  const show = (route: string) =>
+    page.evaluate(`location.hash = location.hash.split('/').slice(0, 3).join('/') + '/${route}'`);
+  const expectManifest = async (name: string) => {
+    await id('manifests-open').filter({ visible: true }).last().click();
+    await expect(id('manifests-preview')).toContainText(`name: ${name}`);
+    await page.keyboard.press('Escape');
+    await expect(id('manifests-dialog')).toHaveCount(0);
+  };
+  await addRemote(page, member.clientUrl);
+  await fillStore(etcd);
+  const snapshot = join(member.dataDir, 'backup.db');
+  etcdctl([member.clientUrl], 'snapshot', 'save', snapshot);
+  await etcd.deleteRange({ key: Buffer.from('/registry/jobs/shop/migrate') });
+  await goTo(page, 'kubernetes');
+  await screenshots(page, 'kubernetes-offer');
+  await id('read-only-decline').click();
+
+  await show(`keys?key=${SETTINGS}`);
+  await id('key-delete').click();
+  await expect(warning).toBeVisible();
+  await screenshots(page, 'kubernetes-delete');
+  await page.keyboard.press('Escape');
+  await page.getByRole('tab', { name: 'History' }).click();
+  await expectManifest('settings');
+  await screenshots(page, 'kubernetes-history');
+  await id('keys-new').click();
+  await id('create-key').fill('/app/a');
+  await expect(warning).toHaveCount(0);
+  await id('create-key').fill('/registry/a');
+  await expect(warning).toBeVisible();
+  await page.keyboard.press('Escape');
+
+  await id('keys-trash').click();
+  await id('trash-row').click();
+  await expect(warning).toBeVisible();
+  await screenshots(page, 'kubernetes-trash');
+  await expectManifest('migrate');
+  await id('keys-txn').click();
+  await id('txn-add-success-put').click();
+  await id('txn-key').last().fill('/registry/a');
+  await expect(warning).toBeVisible();
+
+  await show('diff?since=oldest');
+  await page.reload();
+  await expect(id('nav-kubernetes')).toBeVisible();
+  await expect(id('read-only-offer')).toHaveCount(0);
+  const revision = (await etcd.range({ key: Buffer.from('a') })).header?.revision ?? 0;
+  await show(`diff?since=${revision - 1}`);
+  await expect(id('diff-row')).toHaveCount(1);
+  await expectManifest('migrate');
+  await id('diff-row').click();
+  await screenshots(page, 'kubernetes-diff');
+  await id('diff-apply-right').click();
+  await expect(warning).toBeVisible();
+  await page.keyboard.press('Escape');
+
+  const dataTransfer = await page.evaluateHandle(
+    (base64) => {
+      const transfer = new DataTransfer();
+      const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+      transfer.items.add(new File([bytes], 'backup.db'));
+      return transfer;
+    },
+    readFileSync(snapshot, 'base64'),
+  );
+  const liveUrl = page.url().replace(/\/diff.*/, '');
+  await id('status-bar').dispatchEvent('drop', { dataTransfer });
+  await expect(page).not.toHaveURL(new RegExp(liveUrl));
+  await goTo(page, 'kubernetes');
+  await expect(id('kubernetes-summary')).toContainText('51 objects');
+  await show('keys?key=/registry/jobs/shop/migrate');
+  await screenshots(page, 'kubernetes-snapshot-key');
+  await expectManifest('migrate');
+});

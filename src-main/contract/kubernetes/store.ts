@@ -1,4 +1,4 @@
-/** Tells whether keys belong to a Kubernetes store. The renderer uses this file, so it must not import schemas. */
+/** Checks whether keys belong to a Kubernetes store. The renderer uses this file, so it must not import schemas. */
 import { utf8Encode } from '../escapes.ts';
 
 /** The part of a cluster's key space in which Kubernetes API servers keep their objects. */

@@ -97,7 +97,7 @@ class Search {
     this.#checked.add(folder);
     const value = (await this.#read({ key })).kvs[0]?.value;
     if (value === undefined) return;
-    // An encrypted value cannot tell `/kubernetes.io/` + `secrets/a/b` from `/` + a custom resource.
+    // With an encrypted value, `/kubernetes.io/secrets/a/b` could also be a custom resource below `/`.
     const isBuiltIn = ({ path }: { path: ObjectPath }) => BUILT_IN_KINDS.has(path.resource);
     const ordered = [...candidates.filter(isBuiltIn), ...candidates];
     const found = ordered.find(({ path }) => isStoredAt(path, value));

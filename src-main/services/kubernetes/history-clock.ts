@@ -6,34 +6,42 @@ import { objectAt, objectsAt } from './clean-object.ts';
 const MIN_SPAN_MS = 10_000;
 /** The fraction of the retained revisions that must lie between the timestamps. */
 const MIN_COVERAGE = 0.5;
+const MAX_START_REVISIONS = 1_000;
 
 interface Moment {
   revision: number;
   atMs: number;
 }
 
-/** Estimates how long the retained history is. etcd stores no times, but some objects say when they were written. */
+/** Estimates how long the retained history is. etcd stores no times, but some objects record when they were written. */
 export class HistoryClock {
   readonly #bounds: ScanBounds;
+  /** The last of the revisions that count as the start of the history. */
+  readonly #startRevision: number;
   #first: Moment | null = null;
   #last: Moment | null = null;
 
   constructor(bounds: ScanBounds) {
     this.#bounds = bounds;
+    const { compactRevision, revision } = bounds;
+    this.#startRevision =
+      compactRevision + Math.min(MAX_START_REVISIONS, (revision - compactRevision) / 20);
   }
 
-  /** Returns whether a version at this revision could extend the known period backwards. */
-  isEarlier(revision: number): boolean {
-    return (
-      revision > this.#bounds.compactRevision && revision < (this.#first?.revision ?? Infinity)
-    );
+  /** Returns whether a version at this revision could change the estimated start. */
+  isEarly(revision: number): boolean {
+    if (revision <= this.#bounds.compactRevision) return false;
+    return revision <= this.#startRevision || revision < (this.#first?.revision ?? Infinity);
   }
 
   add(revision: number, object: JsonObject): void {
     if (revision <= this.#bounds.compactRevision) return;
     const atMs = writtenAtMs(object);
     if (atMs === null) return;
-    if (this.isEarlier(revision)) this.#first = { revision, atMs };
+    // Not every write updates a timestamp, so the latest time among the first revisions is the most reliable.
+    const first = this.#first;
+    const isBetter = first === null || first.revision > this.#startRevision || atMs > first.atMs;
+    if (this.isEarly(revision) && isBetter) this.#first = { revision, atMs };
     if (revision > (this.#last?.revision ?? 0) && atMs >= (this.#last?.atMs ?? 0)) {
       this.#last = { revision, atMs };
     }

@@ -51,7 +51,7 @@ export class InventoryTally implements VersionCollector {
     if (isCurrent) this.#rank(version);
     if (cell.resource === '' || isDeletion) return;
     const needsKind = this.#kinds.get(cell.resource) === '';
-    if (!isCurrent && !needsKind && !this.#clock.isEarlier(revision)) return;
+    if (!isCurrent && !needsKind && !this.#clock.isEarly(revision)) return;
     const { decoded, problem } = this.#readObject(key, value);
     if (decoded !== null) this.#clock.add(revision, decoded.object);
     if (decoded !== null && needsKind) this.#kinds.set(cell.resource, decoded.kind);

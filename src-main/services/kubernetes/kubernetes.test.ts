@@ -122,6 +122,10 @@ describe('HistoryClock', () => {
     expect(spanOf([50, -900], [111, 0], [150, 100], [190, 240])).toBe(300_000);
   });
 
+  it('ignores an early write that left an old timestamp unchanged', () => {
+    expect(spanOf([101, -86_400], [102, 0], [200, 297])).toBe(300_000);
+  });
+
   it('gives no estimate from a small part of the history, or from a few seconds', () => {
     expect(spanOf([180, 0], [200, 60])).toBeNull();
     expect(spanOf([101, 0], [200, 3])).toBeNull();

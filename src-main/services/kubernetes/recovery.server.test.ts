@@ -112,7 +112,10 @@ it.skipIf(!hasKubernetes || KUBECTL === '' || CONTROLLERS === '')(
     ).toEqual(['kind: Namespace', 'kind: CustomResourceDefinition']);
 
     // kubectl resolves all kinds before it creates any object, so the custom resource needs a second run.
-    await expect(kubectl('apply', '-f', file)).rejects.toThrow(/no matches for kind "Widget"/);
+    const withoutCache = ['--cache-dir', join(dir, 'empty')];
+    await expect(kubectl('apply', '-f', file, ...withoutCache)).rejects.toThrow(
+      /no matches for kind "Widget"/,
+    );
     await established();
     await kubectl('apply', '-f', file);
     await podsExist();

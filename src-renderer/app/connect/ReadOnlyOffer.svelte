@@ -13,9 +13,9 @@ import { markOffered, wasOffered } from './read-only-offer.svelte.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(offerMessages);
-const isOpen = $derived(
-  can(cluster, 'kubernetes') && can(cluster, 'write') && !wasOffered(cluster),
-);
+// A local cluster is excluded, because read-only access would also prevent starting and stopping it.
+const isWritableRemote = $derived(can(cluster, 'write') && !can(cluster, 'processes'));
+const isOpen = $derived(isWritableRemote && can(cluster, 'kubernetes') && !wasOffered(cluster));
 
 // A user who later allows writes again has made a choice too.
 $effect(() => {

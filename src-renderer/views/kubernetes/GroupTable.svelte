@@ -122,7 +122,7 @@ function canExport({ slice: { resource, namespace }, count }: Group): boolean {
 
 <style>
   .tbl {
-    grid-template-columns: minmax(140px, 1fr) 72px 76px 76px 84px minmax(100px, 18%) auto;
+    grid-template-columns: minmax(140px, 1fr) 60px 64px 64px 76px minmax(104px, 14%) auto;
     column-gap: var(--s-3);
   }
   .th {
@@ -140,7 +140,7 @@ function canExport({ slice: { resource, namespace }, count }: Group): boolean {
     gap: var(--s-2);
   }
   .name .faint {
-    flex-shrink: 100;
+    flex: 1 1 0;
   }
   button {
     padding: 0;

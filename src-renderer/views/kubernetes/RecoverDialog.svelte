@@ -89,6 +89,7 @@ $effect(() => {
       testid="manifests-revision"
     />
   </div>
+  {#if namespace === '' && resource === ''}<p class="sm dim">{w('choose')}</p>{/if}
 </ManifestsDialog>
 
 <style>

@@ -53,7 +53,6 @@ const summary = $derived.by((): string => {
     n: sum('count'),
     current: formatBytes(sum('currentBytes')),
     history: formatBytes(sum('historyBytes')),
-    revision: inventory.revision,
   });
 });
 const withinName = $derived.by((): string => {
@@ -170,6 +169,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
   {:else if inventory !== null && model.tab !== 'undecoded'}
     <div class="foot-bar">
       <span class="faint ell">
+        {w('scanned', { revision: inventory.revision })}
         {inventory.historyMs === null ? w('writesNote') : w('rateNote', { span: formatDuration(inventory.historyMs, app.i18n.language) })}
       </span>
     </div>

@@ -3,9 +3,11 @@ import type { Translation } from '../../lib/i18n/catalogue.ts';
 const en = {
   title: 'Kubernetes',
   summary: {
-    one: '{n} object, {current} now and {history} of history, at revision {revision}',
-    other: '{n} objects, {current} now and {history} of history, at revision {revision}',
+    one: '{n} object, {current}, and {history} of history',
+    other: '{n} objects, {current}, and {history} of history',
   },
+  scanned: 'Scanned at revision {revision}.',
+  choose: 'Enter a namespace, choose a kind, or both.',
   stored: 'Objects below {prefix}',
   store: 'Prefix',
   scan: 'Scan',
@@ -61,10 +63,8 @@ const en = {
   none_largest: 'This store has no objects',
   none_rewritten: 'No object was rewritten since the last compaction',
   none_undecoded: 'Every object can be decoded',
-  rateNote:
-    'Write rates are averages over the retained history, about {span} according to the objects’ timestamps.',
-  writesNote:
-    'Writes are counted since the last compaction. The objects have too few timestamps to estimate a rate.',
+  rateNote: 'Write rates are averages over the retained history of about {span}.',
+  writesNote: 'Writes are counted since the last compaction; too few timestamps exist for a rate.',
   encrypted: 'Encrypted at rest: {detail}',
   unknownKind: 'Unknown kind: {detail}',
   unknownField: 'Unknown field: {detail}',
@@ -79,7 +79,9 @@ const en = {
 
 const zh: Translation<typeof en> = {
   title: 'Kubernetes',
-  summary: '{n} 个对象，当前 {current}，历史 {history}，修订版本 {revision}',
+  summary: '{n} 个对象，当前 {current}，历史 {history}',
+  scanned: '扫描于修订版本 {revision}。',
+  choose: '请输入命名空间或选择类型，也可以同时指定。',
   stored: '{prefix} 下的对象',
   store: '前缀',
   scan: '扫描',
@@ -128,7 +130,7 @@ const zh: Translation<typeof en> = {
   none_largest: '此存储中没有对象',
   none_rewritten: '自上次压缩以来没有对象被重写',
   none_undecoded: '所有对象均可解码',
-  rateNote: '写入速率为保留历史内的平均值；根据对象的时间戳，该历史约为 {span}。',
+  rateNote: '写入速率为保留历史（约 {span}）内的平均值。',
   writesNote: '写入次数自上次压缩起统计。对象的时间戳不足，无法估算速率。',
   encrypted: '静态加密：{detail}',
   unknownKind: '未知类型：{detail}',

@@ -7,8 +7,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
+import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import type { SshQuestion } from '../../contract/clusters/ssh.ts';
-import { makeSocketFolder } from '../socket-folder.ts';
 
 type Listener = (questions: SshQuestion[]) => void;
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Disposable } from '../../base/disposable.ts';
-import { makeSocketFolder } from '../socket-folder.ts';
+import { makeSocketFolder } from '../../base/fs/socket-folder.ts';
 import { SshQuestions } from './ssh-questions.ts';
 
 const COMMAND_TIMEOUT_MS = 10_000;

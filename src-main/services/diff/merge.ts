@@ -9,7 +9,7 @@ interface Row {
 
 export interface Scan<R> {
   prefix: Uint8Array;
-  /** `remaining` counts the keys that are left, including the page. */
+  /** `remaining` counts the keys that are left, including these rows. */
   pages: AsyncIterator<{ rows: readonly R[]; remaining: number }>;
 }
 
@@ -97,7 +97,7 @@ class Reader<R extends Row> {
   read = 0;
   total = 0;
   hasEnded = false;
-  /** The name of the next row, or null if the page is used up. */
+  /** The name of the next row, or null if all loaded rows are used up. */
   name: Uint8Array | null = null;
   readonly #scan: Scan<R>;
   #rows: readonly R[] = [];

@@ -13,7 +13,7 @@ import { failure } from '../shared/errors.ts';
 import { readAhead } from '../shared/read-ahead.ts';
 import { type Difference, type MergeBatch, mergeScans } from './merge.ts';
 
-/** Limits the values that are held at once, because each can be as large as a whole request. */
+/** Limits the values in memory, because each can be as large as a whole request. */
 const LOOKUP_KEYS = 128;
 
 export interface ScanSide {

@@ -65,7 +65,7 @@ async function textOf({ key, value, decoder }: Version): Promise<string | null> 
 function linesOf(text: string): string[] {
   const isJson = /^\s*[{[]/.test(text);
   const lines = isJson
-    ? (text.match(/(?:"(?:[^"\\]|\\.)*"|[^"{}[\],])+/g) ?? [])
+    ? (text.match(/(?:"(?:[^"\\]|\\.)*"?|[^"{}[\],])+/g) ?? [])
     : text.split('\n');
   const spaced = (line: string) => (isJson ? line.replace(/^("[^"]*")\s*:\s*/, '$1: ') : line);
   return lines.map((line) => spaced(line.trim())).filter((line) => line !== '');

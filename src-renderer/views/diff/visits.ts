@@ -1,4 +1,4 @@
-/** Remembers the revision at which the user last looked at the changes of a cluster. */
+/** Remembers the revision at which the user last viewed the changes of a cluster. */
 import type { RevisionAt } from '../../../src-main/contract/storage/storage.ts';
 
 /** Returning sooner than this, for example from an opened key, continues the same visit. */
@@ -18,7 +18,7 @@ export class Visits {
     this.#previous = atMs ? { revision: Number(revision), atMs: Number(atMs) } : null;
   }
 
-  /** Records a look at the cluster, and returns the end of the previous visit. */
+  /** Records the current revision, and returns the end of the previous visit. */
   record(now: RevisionAt): RevisionAt | null {
     const latest = this.#latest;
     if (latest !== null && now.atMs - latest.atMs > SAME_VISIT_MS) this.#previous = latest;

@@ -51,7 +51,16 @@ describe('the native menu', () => {
     const items = flat(menu);
     for (const item of items) if (item.label !== en.etcdDocs) item.click?.();
     expect(sent.map((command) => command.name).sort()).toEqual([
-      ...['about', 'addCluster', 'diagnostics', 'find', 'palette', 'settings', 'shortcuts'],
+      ...[
+        'about',
+        'addCluster',
+        'diagnostics',
+        'find',
+        'openSnapshot',
+        'palette',
+        'settings',
+        'shortcuts',
+      ],
     ]);
     const accelerators = items.flatMap((item) => item.accelerator ?? []);
     expect(accelerators.sort()).toEqual(Object.values(APP_SHORTCUTS).map(toAccelerator).sort());

@@ -32,10 +32,10 @@ export interface Page {
   count: number;
 }
 
-/** The root page of a bucket, or the page itself if the bucket is inline. */
+/** The number of a bucket's root page, or its only page if it is inline. */
 export type Bucket = number | Page;
 
-/** The location of a leaf's row in the page's bytes. */
+/** The location of a leaf's row in `Page.bytes`. */
 export interface RowSpan {
   keyAt: number;
   valueAt: number;
@@ -78,7 +78,7 @@ export class PageReader {
     this.meta = meta;
   }
 
-  /** Returns null unless the page is a complete leaf or branch. */
+  /** Returns null for anything but a complete leaf or branch. */
   page(id: number): Page | null {
     const { pageBytes, pages } = this.meta;
     const position = id * pageBytes;

@@ -214,7 +214,7 @@ class PageCopy {
     this.#fd = fd;
   }
 
-  /** Returns the page's offset in the copy. */
+  /** Returns the offset at which it was appended. */
   append({ bytes, start, end }: Page): number {
     if (this.#buffered + end - start > BATCH_BYTES) this.flush();
     const position = this.#written + this.#buffered;

@@ -232,7 +232,7 @@ export class LocalClusters {
   async #startRestored(cluster: Cluster): Promise<void> {
     try {
       await this.start(cluster.id);
-      await untilRestored(cluster.requireSupervisor());
+      await untilRestored(cluster.requireSupervisor(), this.#closing.signal);
     } catch (error) {
       // After a shutdown, the next start of the app completes the restore.
       if (!this.isClosing) await this.remove(cluster, true);

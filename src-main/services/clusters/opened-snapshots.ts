@@ -74,6 +74,7 @@ export class OpenedSnapshots {
     this.#context.clusters.delete(id);
     opened.cluster.dispose();
     await opened.server.stop();
+    await opened.cluster.values.setSchemas([], []);
   }
 
   async closeAll(): Promise<void> {
@@ -103,7 +104,7 @@ export class OpenedSnapshots {
     }
     const isPrivate = upload !== undefined;
     const { server, info } = await loadSnapshot({ file, path, isPrivate, signal, onProgress });
-    // The same file was opened twice at once.
+    // The same file was opened twice concurrently.
     const first = this.#opened.get(id);
     if (first === undefined) return this.#add(id, { server, info: { ...info, modifiedMs } });
     await server.stop();

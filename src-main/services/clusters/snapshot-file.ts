@@ -1,4 +1,5 @@
 // Checks a snapshot before a cluster is created from it. A node would reject it only after the cluster exists.
+import { once } from 'node:events';
 import { type FileHandle, open } from 'node:fs/promises';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
@@ -19,7 +20,7 @@ import { isArchive, unpack } from '../snapshots/unpack.ts';
 import { TrailingDigest } from '../storage/snapshot-download.ts';
 import { newSnapshotPath } from './cluster-clone.ts';
 
-/** The offsets of the page size and the page count in the first meta page. */
+/** Where the first meta page stores the size and number of pages. */
 const PAGE_SIZE_AT = 24;
 const PAGE_COUNT_AT = 56;
 const CHUNK_BYTES = 256 * 1024;
@@ -71,12 +72,19 @@ export async function prepareRestore(request: RestoreRequest): Promise<string> {
 }
 
 /** Waits while the nodes of a new cluster load their snapshot. Throws FailedPrecondition if all of them exit. */
-export async function untilRestored(supervisor: ClusterSupervisor): Promise<void> {
-  await supervisor.waitFor(
+export async function untilRestored(
+  supervisor: ClusterSupervisor,
+  closing: AbortSignal,
+): Promise<void> {
+  closing.throwIfAborted();
+  const settled = supervisor.waitFor(
     ({ nodes }) =>
       nodes.some(({ state }) => state === 'running') ||
       nodes.every(({ state }) => state !== 'starting'),
   );
+  const waiting = new AbortController();
+  await Promise.race([settled, once(closing, 'abort', { signal: waiting.signal })]);
+  waiting.abort();
   const { nodes } = supervisor.snapshot();
   const exit = nodes[0]?.lastExit;
   if (!exit || !nodes.every(({ state }) => state === 'crashed' || state === 'backoff')) return;

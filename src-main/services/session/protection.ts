@@ -13,6 +13,7 @@ import type { Declared, Effect } from '../../contract/define.ts';
 import { STREAMS, type StreamName } from '../../contract/streams.ts';
 import type { Confirmed } from '../../contract/wire.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
+import { snapshotsMessage } from '../../messages/snapshots.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 import type { CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
@@ -107,6 +108,10 @@ function isWrite(effect: Effect): boolean {
 
 function checkProtection(cluster: Protection, effect: Effect, confirm: string | undefined): void {
   const { name, readOnly, guarded } = cluster;
+  if (can(cluster, 'snapshot')) {
+    const message = snapshotsMessage('readOnly', { name });
+    throw failure('PermissionDenied', message, snapshotsMessage('readOnlyHint'));
+  }
   if (readOnly) {
     throw failure(
       'PermissionDenied',

@@ -26,11 +26,15 @@ export interface ZipEntry {
   crc: number | null;
 }
 
-/** A truncated file has no directory, so only its first entry is found. Throws RangeError for a malformed file. */
+/** A truncated file has no directory, so its local headers are followed instead. Throws RangeError for a malformed file. */
 export async function* zipEntries(file: FileHandle, size: number): AsyncGenerator<ZipEntry> {
   const directory = await readDirectory(file, size);
   if (directory === null) {
-    yield { ...(await localHeader(file, 0)), end: size, crc: null };
+    for (let at = 0; at + LOCAL_HEADER_BYTES <= size; ) {
+      const { packedBytes, ...local } = await localHeader(file, at);
+      at = packedBytes === null ? size : local.start + packedBytes;
+      yield { ...local, end: at, crc: null };
+    }
     return;
   }
   for (let at = 0; at < directory.length && directory.readUInt32LE(at) === CENTRAL_HEADER; ) {
@@ -41,8 +45,8 @@ export async function* zipEntries(file: FileHandle, size: number): AsyncGenerato
       const value = directory.readUInt32LE(at + field);
       return value === IN_ZIP64 ? wide.shift() : value;
     });
-    const local = await localHeader(file, offset);
-    yield { ...local, end: local.start + packedBytes, crc: directory.readUInt32LE(at + 16) };
+    const { name, start, method } = await localHeader(file, offset);
+    yield { name, start, method, end: start + packedBytes, crc: directory.readUInt32LE(at + 16) };
     at = extraEnd + directory.readUInt16LE(at + 32);
   }
 }
@@ -63,10 +67,11 @@ async function readDirectory(file: FileHandle, size: number): Promise<Buffer | n
     : readAt(file, offset, Math.min(length, MAX_DIRECTORY_BYTES));
 }
 
+/** `packedBytes` is null if the size is stored elsewhere. */
 async function localHeader(
   file: FileHandle,
   offset: number,
-): Promise<Omit<ZipEntry, 'end' | 'crc'>> {
+): Promise<Omit<ZipEntry, 'end' | 'crc'> & { packedBytes: number | null }> {
   const header = await readAt(file, offset, LOCAL_HEADER_BYTES);
   const nameBytes = header.readUInt16LE(26);
   const name = (await readAt(file, offset + LOCAL_HEADER_BYTES, nameBytes)).toString();
@@ -74,7 +79,14 @@ async function localHeader(
   const isEncrypted = (header.readUInt16LE(6) & 1) !== 0;
   const method = code === STORED ? 'stored' : code === DEFLATED ? 'deflated' : null;
   const start = offset + LOCAL_HEADER_BYTES + nameBytes + header.readUInt16LE(28);
-  return { name, start, method: isEncrypted ? null : method };
+  const packed = header.readUInt32LE(18);
+  const isSizeLater = (header.readUInt16LE(6) & 8) !== 0 || packed === IN_ZIP64;
+  return {
+    name,
+    start,
+    method: isEncrypted ? null : method,
+    packedBytes: isSizeLater ? null : packed,
+  };
 }
 
 function zip64Values(extra: Buffer): number[] {

@@ -78,7 +78,7 @@ test(
   },
 );
 
-test('a Secret is masked in every viewer until it is revealed', async ({ page, etcd3 }) => {
+test('a Secret is masked in every viewer until it is revealed', ownApp, async ({ page, etcd3 }) => {
   const [key, locked] = ['/registry/secrets/shop/db', '/registry/secrets/shop/locked'];
   const stored = secret({ password: 'hunter2hunter2', user: 'app' });
   await etcd3.put(key).value(secret({ password: 'hunter2', user: 'app' }));

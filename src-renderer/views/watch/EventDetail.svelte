@@ -31,7 +31,9 @@ const w = useMessages(watchMessages);
 const key = $derived(displayBytes(event.key));
 const isPut = $derived(event.type === 'put');
 const { value, prevValue } = $derived(event);
-const isChange = $derived(value !== null && prevValue !== null && !equalBytes(value, prevValue));
+const isChange = $derived(
+  isPut && value !== null && prevValue !== null && !equalBytes(value, prevValue),
+);
 const shown = $derived(isPut ? value : prevValue);
 const side = (bytes: Uint8Array | null) => bytes && { clusterId, key: event.key, value: bytes };
 const size = (value: Uint8Array | null) => formatBytes(value?.length ?? 0);
@@ -60,17 +62,13 @@ const read = $derived({
       <div><dt>{w('lease')}</dt><dd class="mono">{event.lease}</dd></div>
     {/if}
   </dl>
-  <section>
-    <div class="section-head">
-      <h2>{isPut ? w(isChange ? 'changes' : 'value') : w('previous')}</h2>
-    </div>
-    {#if !isPut}
-      <p class="sm dim">{w('wasDeleted')}</p>
-    {:else if !isChange}
-      <p class="sm dim">{prevValue === null ? w('noPrevious') : w('changeNone')}</p>
-    {/if}
-  </section>
-  {#if isPut && isChange}
+  {#if !isChange}
+    <section>
+      <div class="section-head"><h2>{isPut ? w('value') : w('previous')}</h2></div>
+      <p class="sm dim">{isPut ? w(prevValue === null ? 'noPrevious' : 'changeNone') : w('wasDeleted')}</p>
+    </section>
+  {/if}
+  {#if isChange}
     <ValueDiff {client} before={side(prevValue)} after={side(value)} label={w('changes')} isInline testid="watch-diff" />
   {:else if shown !== null}
     <ValueText
@@ -87,6 +85,7 @@ const read = $derived({
       <ActionCode
         etcdctl={toEtcdctl(read, reach)}
         typescript={toTypeScript(read, reach)}
+        folded
       />
       <Button size="sm" onclick={() => app.navigate('keys', { prefix: key, key })}>
         {w('openKey')}
@@ -112,7 +111,7 @@ const read = $derived({
     display: flex;
     flex-wrap: wrap;
     gap: var(--s-1) var(--s-5);
-    padding: 0 var(--gutter) var(--s-3);
+    padding: 0 var(--gutter) var(--s-2);
     font-size: var(--text-sm);
   }
   dt {
@@ -128,7 +127,8 @@ const read = $derived({
   }
   .foot {
     display: grid;
-    justify-items: start;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: start;
     gap: var(--s-2);
   }
   .foot > :global(.action-code) {

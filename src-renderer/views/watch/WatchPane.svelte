@@ -274,7 +274,7 @@ function resume(): void {
   .pane :global(.watch-columns) {
     display: grid;
     align-items: center;
-    grid-template-columns: 92px 80px 34px minmax(0, 1.2fr) 64px minmax(0, 1.4fr);
+    grid-template-columns: 92px 80px 34px minmax(0, 1.5fr) 64px minmax(0, 1fr);
     column-gap: var(--s-4);
     padding: 0 var(--gutter);
   }

@@ -137,12 +137,14 @@ const title = $derived.by(() => {
     align-items: center;
     gap: var(--s-1);
     flex: none;
+    flex-wrap: wrap;
+    justify-content: flex-end;
     min-height: 32px;
-    padding: 0 var(--s-3) 0 var(--gutter);
+    padding: 3px var(--s-3) 3px var(--gutter);
     border-bottom: 1px solid var(--line-1);
   }
   .facts .ell {
-    flex: 1;
+    flex: 1 1 auto;
     min-width: 0;
   }
   .value {

@@ -1,5 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import type { ContractClient } from '../../../api/client.ts';
@@ -146,13 +147,15 @@ const leaseText = $derived.by(() => {
         onclick={onedit}
       >{viewMessages('edit')}</Button>
     {/if}
-    <Button
-      size="sm"
-      variant="quiet"
-      icon="activity"
-      testid="key-watch"
-      onclick={() => app.navigate('watch', { key: text })}
-    >{w('watch')}</Button>
+    {#if app.cluster === null || can(app.cluster, 'watch')}
+      <Button
+        size="sm"
+        variant="quiet"
+        icon="activity"
+        testid="key-watch"
+        onclick={() => app.navigate('watch', { key: text })}
+      >{w('watch')}</Button>
+    {/if}
     {#if detail !== null}
       {@const { modRevision } = detail}
       <CopyAs

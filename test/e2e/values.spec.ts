@@ -123,40 +123,37 @@ test('a Secret is masked in every viewer until it is revealed', ownApp, async ({
   await expect(pane).toContainText('password: <masked');
 });
 
-test(
-  'Kubernetes objects are YAML in the key pane and in a watch',
-  inFull,
-  async ({ page, etcd3 }) => {
-    const { key, value } = storedObject('/registry/deployments/shop/web');
-    await etcd3.put(key).value(value);
-    await show(page, key);
-    await expect(page.getByTestId('key-value')).toContainText('kind: Deployment');
-    await screenshots(page, 'values-object');
-    await expect(page.getByTestId('key-value')).not.toContainText('managedFields');
-    await page.getByTestId('value-managed').click();
-    await expect(page.getByTestId('key-value')).toContainText('managedFields');
+test('Kubernetes objects are YAML in the key pane and in a watch', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, etcd3 }) => {
+  const { key, value } = storedObject('/registry/deployments/shop/web');
+  await etcd3.put(key).value(value);
+  await show(page, key);
+  await expect(page.getByTestId('key-value')).toContainText('kind: Deployment');
+  await screenshots(page, 'values-object');
+  await expect(page.getByTestId('key-value')).not.toContainText('managedFields');
+  await page.getByTestId('value-managed').click();
+  await expect(page.getByTestId('key-value')).toContainText('managedFields');
 
-    await page.evaluate(
-      "location.hash = location.hash.replace(/keys.*/, 'watch?key=/registry/&prefix=1')",
-    );
-    await expect(page.getByTestId('watch-waiting')).toBeVisible();
-    await expect(page.getByTestId('watch-status')).toHaveText('Live');
-    const long =
-      '/registry/deployments/monitoring-production-eu-west/kube-prometheus-stack-operator';
-    await etcd3.put(long).value(value);
-    await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2' }));
-    await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2hunter2' }));
-    const rows = page.getByTestId('watch-event');
-    await expect(rows).toHaveText([/Deployment\s*spec: \{/, /Secret · masked/, /Secret · masked/]);
-    await rows.last().click();
-    await expect(page.getByTestId('watch-diff')).toContainText('password: <masked');
-    await expect(page.locator('body')).not.toContainText(LEAK);
-    await screenshots(page, 'values-watch');
-    await page.getByTestId('value-reveal').click();
-    await expect(page.getByTestId('watch-diff')).toContainText(LEAK);
-    await rows.nth(1).click();
-    await expect(page.getByTestId('watch-value')).toContainText('password: <masked');
-    await page.getByTestId('watch-search').fill('kind: deployment');
-    await expect(rows).toHaveCount(1);
-  },
-);
+  await page.evaluate(
+    "location.hash = location.hash.replace(/keys.*/, 'watch?key=/registry/&prefix=1')",
+  );
+  await expect(page.getByTestId('watch-waiting')).toBeVisible();
+  await expect(page.getByTestId('watch-status')).toHaveText('Live');
+  const long = '/registry/deployments/monitoring-production-eu-west/kube-prometheus-stack-operator';
+  await etcd3.put(long).value(value);
+  await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2' }));
+  await etcd3.put('/registry/secrets/shop/db').value(secret({ password: 'hunter2hunter2' }));
+  const rows = page.getByTestId('watch-event');
+  await expect(rows).toHaveText([/Deployment\s*spec: \{/, /Secret · masked/, /Secret · masked/]);
+  await rows.last().click();
+  await expect(page.getByTestId('watch-diff')).toContainText('password: <masked');
+  await expect(page.locator('body')).not.toContainText(LEAK);
+  await screenshots(page, 'values-watch');
+  await page.getByTestId('value-reveal').click();
+  await expect(page.getByTestId('watch-diff')).toContainText(LEAK);
+  await rows.nth(1).click();
+  await expect(page.getByTestId('watch-value')).toContainText('password: <masked');
+  await page.getByTestId('watch-search').fill('kind: deployment');
+  await expect(rows).toHaveCount(1);
+});

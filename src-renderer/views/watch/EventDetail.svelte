@@ -126,12 +126,13 @@ const read = $derived({
     margin-bottom: 2px;
   }
   .foot {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto;
+    display: flex;
+    flex-wrap: wrap;
     align-items: start;
     gap: var(--s-2);
   }
   .foot > :global(.action-code) {
-    width: 100%;
+    flex: 1 1 380px;
+    min-width: 0;
   }
 </style>

@@ -239,7 +239,7 @@ export const en = {
   'palette.at.keys': 'edit, search, import, export, transactions',
   'palette.at.diff': 'recent changes, diff of clusters, prefixes, revisions or snapshots',
   'palette.at.watch': 'live events',
-  'palette.at.leases': 'grant, revoke, keep alive',
+  'palette.at.leases': 'locks, elections, grant, revoke, keep alive',
   'palette.at.storage': 'compact, defragment, backup, snapshot, restore, quota',
   'palette.at.raft': 'elections, fault lab, scenarios',
   'palette.at.members': 'add, promote, remove, make leader',

@@ -223,7 +223,7 @@ export const zh: Translation<typeof en> = {
   'palette.at.keys': '编辑、搜索、导入、导出、事务',
   'palette.at.diff': '最近的变更；集群、前缀、修订版本或快照之间的差异',
   'palette.at.watch': '实时事件',
-  'palette.at.leases': '新建、续约、撤销租约',
+  'palette.at.leases': '锁、选举、新建、续约、撤销租约',
   'palette.at.storage': '压缩、碎片整理、备份、快照、恢复、配额',
   'palette.at.raft': '选举、故障实验室、场景',
   'palette.at.members': '添加、提升、移除、转移领导者',

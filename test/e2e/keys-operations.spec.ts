@@ -115,6 +115,7 @@ test('undoes a create, a save and a delete, from the toast and from Operations',
   target: { client },
 }) => {
   const key = '/registry-of-shops/deployments/production-europe-west/checkout-service';
+  const stored = async () => (await client.get(key)).kvs[0]?.value.toString();
   const toast = page.getByTestId('toast');
   await goTo(page, 'keys');
   await page.getByTestId('keys-new').click();
@@ -133,8 +134,9 @@ test('undoes a create, a save and a delete, from the toast and from Operations',
   await page.keyboard.insertText('two');
   await page.getByTestId('draft-save').click();
   await page.getByTestId('draft-confirm').click();
-  await expect.poll(() => client.get(key)).toBe('two');
+  await expect.poll(stored).toBe('two');
   await toast.getByRole('button', { name: 'Undo' }).click();
+  await expect.poll(stored).toBe('one');
   await expect(page.getByTestId('value-pane')).toContainText('one');
 
   await page.getByTestId('key-delete').click();
@@ -144,7 +146,7 @@ test('undoes a create, a save and a delete, from the toast and from Operations',
   await client.put(key, 'theirs');
   await toast.getByRole('button', { name: 'Undo' }).click();
   await expect(toast).toContainText('Cannot undo: The key was written again later');
-  expect(await client.get(key)).toBe('theirs');
+  expect(await stored()).toBe('theirs');
 
   await toast.getByRole('button', { name: 'Close' }).click();
   await page.getByTestId('keys-operations').click();

@@ -1,9 +1,10 @@
 import { expectAccessible } from './a11y.ts';
-import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
+import { expect, goTo, healthy, inShell, screenshots, test } from './fixtures.ts';
 
 test.describe('a change to a cluster', () => {
   test('is refused while it is marked read-only, until that is taken back', async ({
     page,
+    dataDir,
     target: { client },
   }) => {
     await client.put('kept', 'as it is');
@@ -17,11 +18,10 @@ test.describe('a change to a cluster', () => {
     await expect(page.getByTestId('keys-new')).toHaveAttribute('title', /read-only/);
     await screenshots(page, 'read-only');
     await goTo(page, 'leases');
-    await page.getByTestId('leases-grant').click();
-    await page.getByTestId('grant-ttl').fill('60');
-    await page.getByTestId('grant-submit').click();
-    await expect(page.getByTestId('grant-error')).toContainText('is marked read-only');
-    await page.keyboard.press('Escape');
+    await expect(page.getByTestId('leases-grant')).toBeDisabled();
+    await expect(page.getByTestId('leases-grant')).toHaveAttribute('title', /read-only/);
+    const put = `raftdeck keys put kept changed --cluster dev --data-dir ${dataDir}`;
+    expect(() => inShell(put)).toThrow('is marked read-only');
     expect((await client.get('kept')).kvs[0]?.value.toString()).toBe('as it is');
 
     // The setting survives a reload, and disabling it needs confirmation.

@@ -249,3 +249,18 @@ function keysText(count: number): string {
     onclose={() => (revoking = null)}
   />
 {/if}
+
+<style>
+  /* In a narrow pane the summary gets its own line below the actions. */
+  @container pane (max-width: 620px) {
+    .view-head {
+      flex-wrap: wrap;
+      padding-block: var(--s-1);
+      row-gap: 0;
+    }
+    .view-head .say {
+      flex-basis: 100%;
+      order: 1;
+    }
+  }
+</style>

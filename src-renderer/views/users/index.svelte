@@ -6,6 +6,7 @@ import { errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import Dialog from '../../components/Dialog.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
+import Notice from '../../components/Notice.svelte';
 import Skeleton from '../../components/Skeleton.svelte';
 import TextField from '../../components/TextField.svelte';
 import { useApp, useMessages, useT } from '../../lib/context.ts';
@@ -48,6 +49,12 @@ const isSame = (a: Chosen, b: Chosen | null) => a.kind === b?.kind && a.name ===
 const hasNoQuorum = $derived(cluster.health === 'noQuorum');
 const hasNoDatabase = $derived(cluster.health === 'noDatabase');
 const mayChange = $derived(table !== null && !table.isPartial && !cluster.readOnly);
+const canSecure = $derived(
+  app.secureCluster !== undefined &&
+    can(cluster, 'processes') &&
+    !cluster.certificates &&
+    !cluster.readOnly,
+);
 const others = $derived(
   (table?.users ?? []).map(({ name }) => name).filter((name) => name !== table?.me),
 );
@@ -133,9 +140,6 @@ function saved(kind: Chosen['kind'], name: string): void {
       {#if canSwitchToRoot(cluster) && !model.isStopped}
         <Button testid="users-root" onclick={() => void switchToRoot()}>{w('switchToRoot')}</Button>
       {/if}
-      {#if app.secureCluster && can(cluster, 'processes') && cluster.certificates === undefined && !cluster.readOnly}
-        <Button variant="quiet" icon="shield" testid="users-secure" onclick={() => app.secureCluster?.()}>{w('secure')}</Button>
-      {/if}
       {#if table !== null}
         {#if table.enabled && (table.isPartial || others.length > 0)}
           <Button variant="quiet" testid="users-login" onclick={() => openDialog('logIn')}>{w('logInAs')}</Button>
@@ -150,6 +154,14 @@ function saved(kind: Chosen['kind'], name: string): void {
       {/if}
     </div>
   </header>
+  {#if canSecure}
+    <Notice>
+      {w('notSecure')}
+      {#snippet action()}
+        <Button size="sm" icon="shield" testid="users-secure" onclick={() => app.secureCluster?.()}>{w('secure')}</Button>
+      {/snippet}
+    </Notice>
+  {/if}
   {#if model.isStopped}
     <EmptyState title={w('stoppedTitle')} text={w('stoppedText')} testid="users-stopped">
       <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
@@ -322,7 +334,7 @@ function saved(kind: Chosen['kind'], name: string): void {
     font-weight: var(--weight-medium);
   }
   /* The authentication status must not be truncated, so it gets its own line below the actions. */
-  @container pane (max-width: 620px) {
+  @container pane (max-width: 820px) {
     .view-head {
       flex-wrap: wrap;
       padding-block: var(--s-1);
@@ -332,6 +344,8 @@ function saved(kind: Chosen['kind'], name: string): void {
       flex-basis: 100%;
       order: 1;
     }
+  }
+  @container pane (max-width: 620px) {
     .panes {
       grid-template-columns: 160px minmax(0, 1fr);
     }

@@ -14,6 +14,7 @@ const en = {
   openOverview: 'Open overview',
   switchOn: 'Enable authentication…',
   switchOff: 'Disable authentication…',
+  notSecure: 'This cluster does not use TLS, so keys and passwords travel unencrypted.',
   secure: 'Secure this cluster…',
   inlineRole: 'Create a role for this user',
   inlineRoleName: 'The role will be named {name}.',
@@ -139,6 +140,7 @@ const en = {
 
 const zh: Translation<typeof en> = {
   secure: '启用安全防护…',
+  notSecure: '此集群未使用 TLS，键和密码以明文传输。',
   inlineRole: '为此用户创建角色',
   inlineRoleName: '角色将命名为 {name}。',
   prefix: '键前缀',

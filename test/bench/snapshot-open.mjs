@@ -3,7 +3,7 @@
 // If FILE does not exist, etcd writes it with KEYS keys of 900 bytes. ETCD_PATH and ETCDUTL_PATH name the programs.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,7 @@ import { Etcd3 } from 'etcd3';
 const [file, keys = '1000000'] = process.argv.slice(2);
 const { ETCD_PATH = 'etcd', ETCDUTL_PATH = 'etcdutl' } = process.env;
 const RAFTDECK = join(import.meta.dirname, '../../bin/raftdeck');
+const NODE = join(import.meta.dirname, '../../dist/main/node/main.js');
 const [CLIENT_URL, PEER_URL] = ['http://127.0.0.1:24379', 'http://127.0.0.1:24380'];
 const RUNS = 3;
 const PUTS_PER_TXN = 1_000;
@@ -67,9 +68,11 @@ function childCpuSeconds() {
 }
 
 /** The memory is the sum of the peaks of the command and its children. */
-async function measure(command, args) {
+async function measure(command, args, isServer) {
   const [startMs, startCpu] = [performance.now(), childCpuSeconds()];
-  const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const inherited = isServer ? ['ipc', openSync(file, 'r')] : [];
+  const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit', ...inherited] });
+  child.on('message', ({ kind }) => ['ready', 'failed'].includes(kind) && child.kill());
   const peaks = new Map();
   const sampler = setInterval(() => {
     const children = readProc(`${child.pid}/task/${child.pid}/children`).match(/\d+/g) ?? [];
@@ -92,6 +95,8 @@ if (file === undefined) throw new Error('usage: snapshot-open.mjs FILE [KEYS]');
 if (!existsSync(file)) await writeSnapshot();
 const commands = {
   'etcdutl snapshot status': [ETCDUTL_PATH, ['snapshot', 'status', file]],
+  // This is what the app waits for. The checksum is still being verified at that point.
+  'snapshot server, until ready': [process.execPath, [NODE, '--serve-snapshot'], true],
   'raftdeck keys get --snapshot': [
     process.execPath,
     [RAFTDECK, 'keys', 'get', keyOf(0), '--snapshot', file],
@@ -99,8 +104,8 @@ const commands = {
 };
 const results = Object.fromEntries(Object.keys(commands).map((name) => [name, []]));
 for (let run = 0; run < RUNS; run++) {
-  for (const [name, [command, args]] of Object.entries(commands)) {
-    results[name].push(await measure(command, args));
+  for (const [name, command] of Object.entries(commands)) {
+    results[name].push(await measure(...command));
   }
 }
 console.log(`${(statSync(file).size / 1e6).toFixed(0)} MB, medians of ${RUNS} alternating runs`);

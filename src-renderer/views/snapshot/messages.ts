@@ -45,7 +45,7 @@ const en = {
   leases: 'Leases',
   version: 'etcd version',
   members: 'Members',
-  unknown: 'Not recorded',
+  unknown: 'Unknown',
   command: 'Read it from the command line',
 } as const;
 
@@ -86,7 +86,7 @@ const zh: Translation<typeof en> = {
   leases: '租约',
   version: 'etcd 版本',
   members: '成员',
-  unknown: '未记录',
+  unknown: '未知',
   command: '在命令行中读取',
 };
 

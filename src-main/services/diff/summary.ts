@@ -39,8 +39,8 @@ export function summarizeTexts(before: string, after: string): DiffSummary {
   const [from, to] = [removed[0], added[0]];
   const [field, other] = [FIELD.exec(from ?? ''), FIELD.exec(to ?? '')];
   if (field !== null && field[0] === other?.[0]) {
-    const valueOf = (line = '') => line.slice(field[0].length);
-    return { left: cut(`${field[1]}: ${valueOf(from)}`), right: cut(valueOf(to)), lines };
+    const rest = (line = '') => line.slice(field[0].length);
+    return { left: cut(`${field[1]}: ${rest(from)}`), right: cut(rest(to)), lines };
   }
   return { left: cut(from), right: cut(to), lines };
 }

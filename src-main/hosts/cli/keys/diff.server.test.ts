@@ -7,6 +7,7 @@ import {
   type TestMember,
   tempDir,
 } from '../../../../test/support/cluster.ts';
+import { inFull } from '../../../../test/support/full.ts';
 import { hasEtcd } from '../../../remote/testing/etcd.ts';
 import { etcdctl } from '../../../remote/testing/etcdctl.ts';
 import { SecureEtcd } from '../../../remote/testing/secure-etcd.ts';
@@ -36,7 +37,7 @@ describe.runIf(hasEtcd)('two clusters', () => {
   const across = (...args: string[]) =>
     keys(...args, '--endpoints', plain.address, ...target(), '--to-user', 'somebody:word');
 
-  it('compares, copies and undoes', async () => {
+  it('compares, copies and undoes', inFull, async () => {
     const before = { code: 1, stdout: '- /app/a\n~ /app/b\n+ /app/c\n- /app/lock\n' };
     expect(await across('diff', '/app/')).toMatchObject(before);
     expect(JSON.parse((await across('diff', '/app/b', '--json')).stdout)).toMatchObject({

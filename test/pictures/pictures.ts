@@ -149,6 +149,7 @@ test('users and roles', async () => {
     await page.getByTestId('role-new').click();
     await page.getByTestId('role-name').fill(name);
     await page.getByTestId('role-key').fill(key);
+    await dialog.getByLabel('Access').selectOption('both');
     await save();
   }
   for (const [name, role] of [

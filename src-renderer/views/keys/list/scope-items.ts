@@ -2,6 +2,7 @@ import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 import type { MenuItem } from '../../../components/Menu.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { useApp, useMessages } from '../../../lib/context.ts';
+import { scopeParams } from '../../../lib/scope-param.ts';
 import type { BulkKind } from '../bulk/bulk-model.svelte.ts';
 import { keysBulkMessages } from '../bulk/messages.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
@@ -29,7 +30,6 @@ export function useScopeItems(): ScopeItems {
   const bulkMessages = useMessages(keysBulkMessages);
   const transferMessages = useMessages(keysTransferMessages);
 
-  /** The diff view takes a prefix or one key. */
   function diffItems(model: KeysModel, scope: BulkScope | null): MenuItem[] {
     const item = (id: string, label: string, params: Record<string, string>): MenuItem => ({
       ...{ id, label },
@@ -43,7 +43,12 @@ export function useScopeItems(): ScopeItems {
         item('copy-to', w('copyToCluster'), { ...compare, copy: '1', key: displayBytes(key) }),
       ];
     }
-    if (scope?.kind !== 'prefix' || scope.rangeEnd !== undefined) return [];
+    if (scope === null) return [];
+    if (scope.kind !== 'prefix' || scope.rangeEnd !== undefined) {
+      return [
+        item('copy-to', w('copyToCluster'), { ...compare, copy: '1', ...scopeParams(scope) }),
+      ];
+    }
     const prefix = displayBytes(scope.prefix);
     return [
       item('copy-to', w('copyToCluster'), { ...compare, copy: '1', prefix }),

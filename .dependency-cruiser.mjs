@@ -46,7 +46,7 @@ const FOLDERS = [
   [
     'src-main/services/',
     main('services/', 'supervisor/', 'remote/', 'contract/', 'base/', 'proto/'),
-    ['node:*', 'zod', 'yaml', 'fflate', '@msgpack/msgpack'],
+    ['node:*', 'zod', 'yaml', 'fflate', 'js-yaml', 'csv-parse', '@msgpack/msgpack'],
   ],
   [
     'src-main/services/values/protobuf/',
@@ -119,6 +119,7 @@ const LAYERS = {
     ['notes/*'],
     ['notes/experiments', 'raft/scenarios'],
     ['clusters/*'],
+    ['diff/*'],
     ['kubernetes/*'],
     ['clusters/secrets', 'snapshots/*'],
     ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/*', 'watch/*'],

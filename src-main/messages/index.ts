@@ -6,6 +6,7 @@ import { editsMessage } from './edits.ts';
 import { experimentsMessage } from './experiments.ts';
 import { exportsMessage } from './exports.ts';
 import { featuresMessage } from './features.ts';
+import { importsMessage } from './imports.ts';
 import { keysMessage } from './keys.ts';
 import { kubernetesMessage } from './kubernetes.ts';
 import { kubernetesCodecMessage } from './kubernetes-codec.ts';
@@ -26,6 +27,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...experimentsMessage.templates,
   ...exportsMessage.templates,
   ...featuresMessage.templates,
+  ...importsMessage.templates,
   ...keysMessage.templates,
   ...kubernetesCodecMessage.templates,
   ...remoteMessage.templates,

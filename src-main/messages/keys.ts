@@ -184,7 +184,6 @@ export const keysMessage = defineMessages('keys', {
     en: 'expected "{expected}", but found "{found}"',
     zh: '此处应为 "{expected}"，实际为 "{found}"',
   },
-  valueTooLarge: { en: 'a single value is too large', zh: '单个值过大' },
   unterminatedValue: {
     en: 'the file ends inside the value that starts here',
     zh: '从此处开始的值尚未结束，文件已结束',
@@ -214,10 +213,6 @@ export const keysMessage = defineMessages('keys', {
     zh: '该行有 {n} 个单元格；请在第一行将两列命名为 "key" 和 "value"',
   },
   pairExpected: { en: 'expected a key and a value', zh: '此处应为一个键和一个值' },
-  yamlTooLarge: {
-    en: 'the YAML document is too large unless it is a list of keys; convert it to JSON',
-    zh: 'YAML 文档过大且不是键的列表；请转换为 JSON',
-  },
   mappingExpected: { en: 'expected a mapping or a list of keys', zh: '此处应为映射或键的列表' },
   manifestExpected: {
     en: 'expected a ConfigMap or a Secret, but found the kind "{kind}"',
@@ -228,11 +223,6 @@ export const keysMessage = defineMessages('keys', {
     zh: '该文件是 zip 压缩包或电子表格；请解压，或将工作表另存为 CSV',
   },
   gzipDamaged: { en: 'the compressed file is damaged or truncated', zh: '压缩文件已损坏或不完整' },
-  invalidEncoding: {
-    en: 'the file is not valid {encoding} text; save it as UTF-8',
-    zh: '该文件不是有效的 {encoding} 文本；请另存为 UTF-8',
-  },
-  lineTooLong: { en: 'the line is too long', zh: '该行过长' },
   variableCollision: {
     en: 'cannot export {key} as a variable: another key also maps to {name}',
     zh: '无法将 {key} 导出为变量：另一个键也对应 {name}',

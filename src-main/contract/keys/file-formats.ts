@@ -16,6 +16,13 @@ export function exportFormatOf(fileName: string): ExportFormat {
   return EXPORT_FORMATS.findLast((format) => name.endsWith(`.${extensionOf(format)}`)) ?? 'jsonl';
 }
 
+/** The encodings that a user can choose. UTF-16 is always detected. */
+export const IMPORT_ENCODINGS = [
+  ...(['utf-8', 'windows-1252', 'windows-1250', 'windows-1251'] as const),
+  ...(['gb18030', 'big5', 'shift_jis', 'euc-kr'] as const),
+] as const;
+export type ImportEncoding = (typeof IMPORT_ENCODINGS)[number];
+
 /** The formats that an import recognizes. */
 export const IMPORT_FORMATS = [
   /** JSON objects with text fields, as Raftdeck exports them. */

@@ -2,7 +2,13 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
 import { type BulkProgress, bulkScope, stays } from './bulk.ts';
-import { EXPORT_FORMATS, IMPORT_FORMATS, type ImportFormat } from './file-formats.ts';
+import {
+  EXPORT_FORMATS,
+  IMPORT_ENCODINGS,
+  IMPORT_FORMATS,
+  type ImportEncoding,
+  type ImportFormat,
+} from './file-formats.ts';
 
 /** The maximum size of one uploaded chunk. */
 export const MAX_IMPORT_CHUNK_BYTES = 1024 * 1024;
@@ -52,7 +58,7 @@ export const KEY_TRANSFER_STREAMS = {
     output: gives<ExportItem>(),
     effect: 'read',
   },
-  /** Previews an import without changing anything. The format and prefix also apply to the following run. */
+  /** Previews an import without changing anything. How the file is read also applies to the following run. */
   'keys.importCheck': {
     input: inCluster({
       id: importId,
@@ -60,6 +66,9 @@ export const KEY_TRANSFER_STREAMS = {
       format: importFormat.optional(),
       /** Prepended to each key. */
       prefix: keyBytes.optional(),
+      encoding: z.enum(IMPORT_ENCODINGS).optional(),
+      /** Leaves out the keys that had a lease when the file was written. */
+      skipLeased: z.boolean().optional(),
     }),
     output: gives<ImportCheck>(),
     effect: 'read',
@@ -113,11 +122,17 @@ export interface ImportedFile {
    * The possible formats, if they yield different keys and the user must choose. Empty if the format is unambiguous.
    */
   choices: ImportFormat[];
-  encoding: 'utf-8' | 'utf-16';
+  encoding: ImportEncoding | 'utf-16';
   /** The file is compressed. */
   isPacked: boolean;
   /** Ignored columns, which hold neither keys nor values. */
   leftOut: string[];
+  /** Describes everything in the file that is not imported, except syntax, comments and entries with errors. */
+  omitted: string[];
+  /** Sentences about the file that do not prevent the import. */
+  warnings: string[];
+  /** The number of keys that had a lease. They would become permanent. */
+  leased: number;
 }
 
 export interface ImportCheck {

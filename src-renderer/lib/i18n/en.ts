@@ -238,6 +238,7 @@ export const en = {
   'palette.at.overview': 'nodes, health, events',
   'palette.at.keys': 'edit, search, import, export, transactions',
   'palette.at.diff': 'recent changes, diff of clusters, prefixes, revisions or snapshots',
+  'palette.at.kubernetes': 'k8s kinds, namespaces, recover as manifests',
   'palette.at.watch': 'live events',
   'palette.at.leases': 'locks, elections, grant, revoke, keep alive',
   'palette.at.storage': 'compact, defragment, backup, snapshot, restore, quota',

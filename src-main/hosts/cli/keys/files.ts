@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { CodedError, errorMessage } from '../../../base/errors.ts';
-import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
+import { shownName } from '../../../contract/escapes.ts';
+import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import {
   IMPORT_SAMPLE_BYTES,
   type ImportCheck,
@@ -26,6 +27,8 @@ export interface ImportFlags extends ClusterFlags, ScopeFlags {
   format?: ImportFormat;
   /** A prefix for every key. */
   to?: string;
+  encoding?: ImportEncoding;
+  skipLeased?: true;
   skipErrors?: true;
   overwrite?: true;
   except?: string[];
@@ -82,10 +85,15 @@ async function importStaged(
   const { overwrite = false, skipErrors: skipFaults = false } = flags;
   const except = (flags.except ?? []).map((word) => parseArgument(word, flags));
   const prefix = parseArgument(flags.to ?? '', flags);
-  const check = await checked(target, { id, overwrite, prefix }, output);
+  const check = await checked(
+    target,
+    { id, overwrite, prefix, encoding: flags.encoding, skipLeased: flags.skipLeased },
+    output,
+  );
   // An ambiguous file may have keys in another format.
-  if (check.total === 0 && !check.file?.choices.length) throw noKeys(check);
-  if (check.file !== null) output.err(`${describeFormat(check.file)}\n`);
+  if (check.total === 0 && !check.file?.choices.length && !check.file?.leased) throw noKeys(check);
+  if (check.file !== null)
+    output.err(`${[describeFormat(check.file), ...notesOn(check.file, flags)].join('\n')}\n`);
   if (check.faultCount > 0) {
     if (!skipFaults) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
@@ -141,7 +149,7 @@ const FORMATS: Readonly<Record<ImportFormat, string>> = {
 };
 
 /** Describes the detected format. Throws UsageError if it is ambiguous. */
-function describeFormat({ format, choices, encoding, isPacked, leftOut }: ImportedFile): string {
+function describeFormat({ format, choices, encoding, isPacked }: ImportedFile): string {
   if (choices.length > 0) {
     const ways = choices.map((one) => `--format ${one} (${FORMATS[one]})`).join(' or ');
     throw new UsageError(
@@ -149,15 +157,37 @@ function describeFormat({ format, choices, encoding, isPacked, leftOut }: Import
       `add ${ways}`,
     );
   }
-  const how = [...(isPacked ? ['compressed'] : []), ...(encoding === 'utf-8' ? [] : ['in UTF-16'])];
+  const how = [
+    ...(isPacked ? ['compressed'] : []),
+    ...(encoding === 'utf-8' ? [] : [`in ${encoding.toUpperCase()}`]),
+  ];
   const what = format === null ? 'a text file' : FORMATS[format];
-  const rest = leftOut.length === 0 ? '' : ` Ignored columns: ${leftOut.join(', ')}.`;
-  return `Read as ${[what, ...how].join(', ')}.${rest}`;
+  return `Read as ${[what, ...how].join(', ')}.`;
+}
+
+function notesOn(
+  { omitted, warnings, leased }: ImportedFile,
+  { skipLeased }: ImportFlags,
+): string[] {
+  const leases = skipLeased
+    ? `Skipped ${countKeys(leased)} that had a lease.`
+    : `Warning: ${countKeys(leased)} had a lease and will not expire here. Add --skip-leased to leave such keys out.`;
+  return [
+    ...(omitted.length === 0 ? [] : [`Left out: ${shownName(omitted.join(', '))}.`]),
+    ...warnings.map((warning) => `Warning: ${warning}`),
+    ...(leased === 0 ? [] : [leases]),
+  ];
 }
 
 async function checked(
   { client, clusterId }: Target,
-  input: { id: string; overwrite: boolean; prefix: Uint8Array },
+  input: {
+    id: string;
+    overwrite: boolean;
+    prefix: Uint8Array;
+    encoding: ImportEncoding | undefined;
+    skipLeased: true | undefined;
+  },
   output: Output,
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
@@ -207,5 +237,6 @@ function planText(check: ImportCheck, { overwrite, ...spelling }: ImportFlags): 
 function planJson(check: ImportCheck) {
   const { file, adds, changes, conflicts, same, kept, revision, faultCount } = check;
   const figures = { adds, changes, conflicts, same, kept, revision, faults: faultCount };
-  return { dryRun: true, format: file?.format, ...figures };
+  const { format, omitted, warnings, leased } = file ?? {};
+  return { dryRun: true, format, ...figures, omitted, warnings, leased };
 }

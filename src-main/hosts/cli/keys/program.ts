@@ -1,6 +1,10 @@
 /** Defines the subcommands and flags of `raftdeck keys`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../../contract/keys/file-formats.ts';
+import {
+  EXPORT_FORMATS,
+  IMPORT_ENCODINGS,
+  IMPORT_FORMATS,
+} from '../../../contract/keys/file-formats.ts';
 import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '../../../contract/storage/usage.ts';
 import {
   addCredentials,
@@ -226,6 +230,12 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     )
     .addOption(imported.choices(IMPORT_FORMATS))
     .option('--to <prefix>', 'add this prefix to every key')
+    .addOption(
+      new Option('--encoding <name>', 'text encoding (default: detected)').choices(
+        IMPORT_ENCODINGS,
+      ),
+    )
+    .option('--skip-leased', 'leave out keys that had a lease, such as locks')
     .option('--skip-errors', 'import the valid entries of a file that has errors')
     .addOption(new Option('--skip-faults').implies({ skipErrors: true }).hideHelp())
     .option('--overwrite', 'replace existing values')

@@ -4,7 +4,7 @@ import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Sequencer } from '../../../base/sequencer.ts';
-import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
+import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { scratchName } from '../../shared/scratch-folder.ts';
@@ -18,6 +18,8 @@ export interface ReadingChoice {
   format?: ImportFormat | undefined;
   /** Prepended to each key. */
   prefix?: Uint8Array | undefined;
+  encoding?: ImportEncoding | undefined;
+  skipLeased?: boolean | undefined;
 }
 
 export interface StagedKeys extends ReadFile {
@@ -166,16 +168,16 @@ export class ImportStaging implements Disposable {
 
 async function readKeys(
   staged: Staged,
-  { format: chosen, prefix = new Uint8Array() }: ReadingChoice,
+  { format: chosen, prefix = new Uint8Array(), encoding, skipLeased = false }: ReadingChoice,
   signal: AbortSignal,
   onRead: (share: number) => void = () => {},
 ): Promise<StagedKeys> {
   const format = chosen ?? staged.format ?? null;
-  const as = `${format} ${Buffer.from(prefix).toString('base64')}`;
+  const as = `${format} ${encoding} ${skipLeased} ${Buffer.from(prefix).toString('base64')}`;
   if (staged.read?.as === as) return staged.read.keys;
   signal.throwIfAborted();
   const to = join(staged.folder, `keys-${++staged.readings}`);
-  const job = { from: join(staged.folder, 'file'), to, format, prefix };
+  const job = { from: join(staged.folder, 'file'), to, format, prefix, encoding, skipLeased };
   const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
   if (staged.read !== null) await rm(staged.read.keys.path, { force: true });
   staged.read = { as, keys: { ...file, path: to } };

@@ -48,9 +48,9 @@ export async function* checkImport(
   const counts = { looked: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
   const samples = new Samples();
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
-  const { format, choices, encoding, isPacked, leftOut, faults, faultCount, count: total } = file;
+  const { path: _path, isNew: _isNew, faults, faultCount, count: total, ...described } = file;
   const report = (isDone: boolean): ImportCheck => ({
-    ...{ file: { format, choices, encoding, isPacked, leftOut }, read: 1 },
+    ...{ file: described, read: 1 },
     ...{ ...counts, total, revision, sample: samples.all, faults, faultCount, isDone },
   });
   for await (const { at, entries } of readStaged(file.path)) {

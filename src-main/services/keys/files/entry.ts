@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { MAX_KEY_BYTES } from '../../../contract/fields.ts';
 import type { ImportFault } from '../../../contract/keys/transfer.ts';
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 
 export interface FileEntry {
@@ -12,37 +13,101 @@ export interface FileEntry {
   modRevision: number;
   /** The record has no value field. etcdctl omits it both for an empty value and with --keys-only. */
   isValueOmitted?: boolean;
+  /** The key had a lease, a TTL or a session, which an import cannot carry over. */
+  isLeased?: boolean;
 }
 
 export type ParsedEntry = FileEntry | ImportFault;
 
+/** A reader yields one of these for everything in a file that is neither syntax nor a comment. */
+export type Parsed =
+  | ParsedEntry
+  | { leftOut: string; column?: string | undefined }
+  | { warning: string };
+
 /** How to decode a record whose fields do not identify its format. */
 export type RecordFormat = 'jsonl' | 'etcdctl' | 'consul';
 
-export function textEntry(line: number, key: string, value: string): ParsedEntry {
+export const KEY_FIELDS = ['key', 'Key', 'keyBase64'];
+export const VALUE_FIELDS = ['value', 'Value', 'valueBase64'];
+const LEASE_FIELDS = ['lease', 'ttl', 'expiration', 'Session'];
+/** Counters that every store assigns itself. */
+const REVISION_FIELD = /^(version|(create|mod)_?revision|(created?|modif(y|ied)|lock)index)$/i;
+
+export function textEntry(line: number, key: string, value: string | Buffer): ParsedEntry {
+  // Nested names can form a key that is far larger than the file, so it is checked before it is copied.
+  if (key.length > MAX_KEY_BYTES) return tooLong(line, key.length);
+  if (!isUnicode(key) || !isUnicode(value))
+    return { line, message: importsMessage('loneSurrogate').text };
   return checked({ line, key: Buffer.from(key), value: Buffer.from(value), modRevision: 0 });
+}
+
+function isUnicode(text: string | Buffer): boolean {
+  return typeof text !== 'string' || !/\p{Surrogate}/u.test(text);
 }
 
 function checked(entry: FileEntry): ParsedEntry {
   const { line, key } = entry;
   if (key.length === 0) return { line, message: keysMessage('emptyFileKey').text };
-  if (key.length <= MAX_KEY_BYTES) return entry;
-  return { line, message: keysMessage('keyTooLong', { n: key.length, max: MAX_KEY_BYTES }).text };
+  return key.length <= MAX_KEY_BYTES ? entry : tooLong(line, key.length);
+}
+
+function tooLong(line: number, n: number): ImportFault {
+  return { line, message: keysMessage('keyTooLong', { n, max: MAX_KEY_BYTES }).text };
+}
+
+export function leftOut(kind: 'column' | 'field' | 'tag' | 'empty', name: string): Parsed {
+  return {
+    leftOut: importsMessage(kind, { name: name.slice(0, 200) }).text,
+    column: kind === 'column' ? name : undefined,
+  };
+}
+
+/** Joins names with slashes, without doubling a trailing slash. */
+export function joinNames(path: readonly string[]): string {
+  const isJoined = (before: string | undefined) => before === undefined || before.endsWith('/');
+  const names = path.slice(
+    Math.max(
+      0,
+      path.findIndex((name) => name !== ''),
+    ),
+  );
+  return names.reduce((all, name, i) => all + (isJoined(names[i - 1]) ? '' : '/') + name, '');
 }
 
 /** Returns the format that a record's fields identify, or null for a generic record. */
-export function formatOfRecord(record: object): RecordFormat | null {
+export function formatOfRecord(record: Record<string, unknown>): RecordFormat | null {
   if ('create_revision' in record || 'mod_revision' in record) return 'etcdctl';
-  if ('flags' in record || 'Flags' in record) return 'consul';
+  if ('ModifyIndex' in record || 'LockIndex' in record) return 'consul';
   const ours = ['createRevision', 'keyBase64', 'valueBase64'];
-  return ours.some((name) => name in record) ? 'jsonl' : null;
+  if (ours.some((name) => name in record)) return 'jsonl';
+  // Consul's export has exactly these fields, and almost always the flags 0.
+  const isExport = Object.keys(record).length === 3 && (record.flags ?? record.Flags) === 0;
+  return isExport ? 'consul' : null;
 }
 
 /** Returns whether the content is an object with a key field, as etcd, Consul and most tools write it. */
 export function isRecord(content: unknown): content is Record<string, unknown> {
   if (typeof content !== 'object' || content === null) return false;
   const fields = content as Record<string, unknown>;
-  return ['key', 'Key', 'keyBase64'].some((name) => typeof fields[name] === 'string');
+  return KEY_FIELDS.some((name) => typeof fields[name] === 'string');
+}
+
+/** Yields a record's entry, and names the fields that it does not carry over. */
+export function* readRecord(
+  content: unknown,
+  line: number,
+  format: RecordFormat,
+): Generator<Parsed> {
+  const entry = recordEntry(content, line, format);
+  yield entry;
+  if ('message' in entry) return;
+  const record = content as Record<string, unknown>;
+  const used = [KEY_FIELDS, VALUE_FIELDS].map((names) => names.find((name) => name in record));
+  for (const [name, value] of Object.entries(record)) {
+    if (used.includes(name) || REVISION_FIELD.test(name) || LEASE_FIELDS.includes(name)) continue;
+    if (value !== 0 || !/^flags$/i.test(name)) yield leftOut('field', name);
+  }
 }
 
 export function recordEntry(content: unknown, line: number, format: RecordFormat): ParsedEntry {
@@ -52,32 +117,31 @@ export function recordEntry(content: unknown, line: number, format: RecordFormat
   const record = content as Record<string, unknown>;
   const kind = formatOfRecord(record) ?? format;
   const name = record.key ?? record.Key;
+  const text = 'value' in record ? record.value : record.Value;
   // etcdctl and Consul omit an empty value. Consul's keys are plain text.
   const key =
-    kind === 'etcdctl' ? base64Bytes(name, 'key') : ownBytes({ ...record, key: name }, 'key');
+    kind === 'etcdctl' ? base64Bytes(name, 'key') : ownBytes('key', name, record.keyBase64);
   const value =
     kind === 'jsonl'
-      ? ownBytes(record, 'value')
-      : base64Bytes(record.value ?? record.Value ?? '', 'value');
+      ? ownBytes('value', text, record.valueBase64)
+      : base64Bytes(text ?? '', 'value');
   if (typeof key === 'string') return { line, message: key };
   if (typeof value === 'string') return { line, message: value };
   const modRevision = Number(record.modRevision ?? record.mod_revision);
-  const entry = { line, key, value, modRevision: modRevision > 0 ? modRevision : 0 };
-  const isValueOmitted = kind !== 'jsonl' && !('value' in record || 'Value' in record);
-  return checked(isValueOmitted ? { ...entry, isValueOmitted } : entry);
+  const entry: FileEntry = { line, key, value, modRevision: modRevision > 0 ? modRevision : 0 };
+  if (kind !== 'jsonl' && text === undefined) entry.isValueOmitted = true;
+  if (LEASE_FIELDS.some((field) => record[field] && record[field] !== '0')) entry.isLeased = true;
+  return checked(entry);
 }
 
 /** Returns the bytes of a field, or an error message. */
-function ownBytes(record: Record<string, unknown>, name: 'key' | 'value'): Buffer | string {
-  const text = record[name];
-  const base64 = record[`${name}Base64`];
-  if (text !== undefined && base64 !== undefined) {
-    return keysMessage('fieldTwice', { name }).text;
-  }
+function ownBytes(name: 'key' | 'value', text: unknown, base64: unknown): Buffer | string {
+  if (text !== undefined && base64 !== undefined) return keysMessage('fieldTwice', { name }).text;
   if (base64 !== undefined) return base64Bytes(base64, `${name}Base64`);
-  if (typeof text === 'string') return Buffer.from(text);
   if (text === undefined) return keysMessage('fieldMissing', { name }).text;
-  return keysMessage('fieldNotString', { name }).text;
+  if (Buffer.isBuffer(text)) return text;
+  if (typeof text !== 'string') return keysMessage('fieldNotString', { name }).text;
+  return isUnicode(text) ? Buffer.from(text) : importsMessage('loneSurrogate').text;
 }
 
 export function base64Bytes(text: unknown, name: string): Buffer | string {

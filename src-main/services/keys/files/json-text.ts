@@ -1,16 +1,16 @@
-/** A streaming JSON reader that keeps only the current value in memory. */
+/** A streaming JSON reader that keeps only the current value in memory. The libraries for this report no line numbers. */
 
 import { keysMessage } from '../../../messages/keys.ts';
-import { countBreaks, ParseError } from './text.ts';
-
-/** Limit on a single value, such as one key with all its fields. */
-const MAX_VALUE_CHARS = 64 * 1024 * 1024;
+import { MAX_DEPTH, MAX_PIECE_CHARS } from './limits.ts';
+import { countBreaks, ParseError, pieceTooLarge, tooDeep } from './text.ts';
 
 export interface JsonPiece {
   /** The property names and array indexes that lead to the value. */
   path: readonly string[];
   line: number;
   text: string;
+  /** An object or array that was entered and has no content. */
+  isEmpty?: true;
 }
 
 /** Decides whether to descend into an object or array, instead of yielding it as one value. */
@@ -20,6 +20,16 @@ export type Enters = (path: readonly string[], isList: boolean) => boolean;
 export function* jsonPieces(text: Iterable<string>, enters: Enters): Generator<JsonPiece> {
   const source = new JsonSource(text);
   while (source.peek() !== '') yield* piecesOf(source, [], enters);
+}
+
+/** Yields the values of the first document, and returns whether it is the only one. Throws ParseError. */
+export function* firstDocument(
+  text: Iterable<string>,
+  enters: Enters,
+): Generator<JsonPiece, boolean> {
+  const source = new JsonSource(text);
+  yield* piecesOf(source, [], enters);
+  return source.peek() === '';
 }
 
 function* piecesOf(
@@ -35,10 +45,14 @@ function* piecesOf(
     return;
   }
   const closing = isList ? ']' : '}';
+  const { line } = source;
+  if (path.length === MAX_DEPTH) throw tooDeep(line);
   source.take(opening);
+  if (source.peek() === closing) yield { path, line, text: opening + closing, isEmpty: true };
   for (let i = 0; source.peek() !== closing; i++) {
     let name = String(i);
     if (!isList) {
+      if (source.peek() !== '"') source.take('"');
       name = parseJson(source.value(), source.line) as string;
       source.take(':');
     }
@@ -102,11 +116,11 @@ class JsonSource {
     for (;;) {
       const end = endOfValue(this.#text, this.#at);
       if (end !== -1 && (end < this.#text.length || this.#isWhole)) return this.#cut(end);
-      if (this.#text.length - this.#at > MAX_VALUE_CHARS) {
-        throw new ParseError(this.line, keysMessage('valueTooLarge').text);
-      }
-      if (!this.#more()) {
-        if (end !== -1) return this.#cut(end);
+      const pending = this.#text.length - this.#at;
+      if (pending > MAX_PIECE_CHARS) throw pieceTooLarge(this.line);
+      // The value is scanned from its start again, so the text is doubled to keep the cost linear.
+      if (!this.#more(Math.min(pending, MAX_PIECE_CHARS - pending))) {
+        if (end !== -1) return this.#cut(this.#text.length);
         throw new ParseError(this.line, keysMessage('unterminatedValue').text);
       }
     }
@@ -126,15 +140,17 @@ class JsonSource {
     );
   }
 
-  #more(): boolean {
-    const next = this.#parts.next();
-    if (next.done) {
-      this.#isWhole = true;
-      return false;
+  /** Reads more than `chars` characters, or the rest. Returns false at the end of the file. */
+  #more(chars = 0): boolean {
+    let added = '';
+    while (added.length <= chars && !this.#isWhole) {
+      const next = this.#parts.next();
+      if (next.done) this.#isWhole = true;
+      else added += next.value;
     }
-    this.#text = this.#text.slice(this.#at) + next.value;
+    this.#text = this.#text.slice(this.#at) + added;
     this.#at = 0;
-    return true;
+    return added !== '';
   }
 }
 

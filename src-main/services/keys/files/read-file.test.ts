@@ -1,32 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
-import { readKeyFile } from './read-file.ts';
+import { pairs, read } from './testing/read.ts';
 import { openText } from './text.ts';
-
-const folder = mkdtempSync(join(tmpdir(), 'raftdeck-key-files-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-let files = 0;
-
-/** Reads a file and returns its detected format, its keys and its errors by line. */
-function read(content: string | Buffer, format: ImportFormat | null = null, prefix = '') {
-  const from = join(folder, `${++files}`);
-  const to = `${from}.keys`;
-  writeFileSync(from, content);
-  const found = readKeyFile({ from, to, format, prefix: Buffer.from(prefix) }, () => {});
-  const keys = readFileSync(to, 'utf8')
-    .split('\n')
-    .filter(Boolean)
-    .map((line) => JSON.parse(line));
-  expect(keys).toHaveLength(found.count);
-  return { ...found, keys };
-}
-const pairs = ({ keys }: ReturnType<typeof read>) =>
-  keys.map((one) => [one.key ?? one.keyBase64, one.value ?? `base64 ${one.valueBase64}`]);
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 const TWO = [
@@ -193,16 +170,12 @@ describe('a file with faults', () => {
   it('is read whole if it was compressed in parts, however it comes', () => {
     const file = Buffer.concat(['a=1\n', 'b=2\n'].map((part) => gzipSync(part)));
     const pieces = Array.from(file, (_, at) => file.subarray(at, at + 1));
-    expect([...openText(() => pieces).text()].join('')).toBe('a=1\nb=2\n');
+    expect([...openText(() => pieces, file.length).text()].join('')).toBe('a=1\nb=2\n');
   });
 
-  it('that is not text or is truncated reports the cause', () => {
+  it('that is an archive or is truncated reports the cause', () => {
     const message = (content: Buffer) =>
       read(content).faults.map((one) => `${one.line} ${one.message}`);
-    expect(message(Buffer.from('a=1\nb=\xe4\n', 'latin1'))[0]).toMatch(
-      /^2 the file is not valid UTF-8/,
-    );
-    expect(read(Buffer.from('key;value\na;\xe4\n', 'latin1')).format).toBeNull();
     expect(message(Buffer.from('PK\x03\x04...', 'latin1'))[0]).toMatch(/zip archive/);
     expect(message(gzipSync('a=1\n'.repeat(9_999)).subarray(0, 60))[0]).toMatch(/truncated/);
     const flipped = (part: Buffer) => {

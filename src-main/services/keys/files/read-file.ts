@@ -1,18 +1,16 @@
 /** Converts a key file of any supported format to validated JSON Lines. */
 import { isUtf8 } from 'node:buffer';
-import { createHash, type Hash, hash } from 'node:crypto';
-import { closeSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
-import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
-import {
-  type ImportedFile,
-  type ImportFault,
-  MAX_IMPORT_SAMPLE,
-} from '../../../contract/keys/transfer.ts';
+import { createHash, type Hash } from 'node:crypto';
+import { closeSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
+import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
+import type { ImportedFile, ImportFault } from '../../../contract/keys/transfer.ts';
 import { exportsMessage } from '../../../messages/exports.ts';
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
-import { asText, type FileEntry, type ParsedEntry } from './entry.ts';
+import type { FileEntry } from './entry.ts';
+import { EntryWriter } from './entry-writer.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
-import { otherColumns } from './read-table.ts';
+import { DEFAULT_REQUEST_BYTES } from './limits.ts';
 import { formatsOf, readAs } from './recognize.ts';
 import { openText, ParseError, type TextFile } from './text.ts';
 import { isDecodedExport } from './write-decoded.ts';
@@ -20,8 +18,8 @@ import { isDecodedExport } from './write-decoded.ts';
 const PIECE_BYTES = 256 * 1024;
 /** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
 const MAX_MISFITS = 1000;
-/** The amount of text that is sorted in memory at a time. */
-const RUN_CHARS = 16 * 1024 * 1024;
+/** How many of the parts that were left out are named. The rest are counted. */
+const MAX_NAMED = 20;
 const KEYS_ONLY = keysMessage('keysOnlyFile').text;
 
 export interface ReadingJob {
@@ -32,6 +30,8 @@ export interface ReadingJob {
   format: ImportFormat | null;
   /** Prepended to each key. */
   prefix: Uint8Array;
+  encoding?: ImportEncoding | undefined;
+  skipLeased?: boolean | undefined;
 }
 
 export interface ReadFile extends ImportedFile {
@@ -43,13 +43,13 @@ export interface ReadFile extends ImportedFile {
 /** Parses `job.from` into `job.to`. `onRead` receives the number of bytes read so far. */
 export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): ReadFile {
   const writer = new EntryWriter(job.to, Buffer.from(job.prefix));
-  const found: ImportedFile = {
-    ...{ format: job.format, choices: [], encoding: 'utf-8', isPacked: false, leftOut: [] },
-  };
+  const notes = new Notes();
+  const found = { format: job.format, choices: [] as ImportFormat[], isPacked: false };
+  let encoding: ImportedFile['encoding'] = job.encoding ?? 'utf-8';
   let detector: KeysOnlyDetector | undefined;
   try {
-    const file = openText(() => piecesOf(job.from, onRead));
-    Object.assign(found, { encoding: file.encoding, isPacked: file.isPacked });
+    const file = openText(() => piecesOf(job.from, onRead), statSync(job.from).size, job.encoding);
+    [encoding, found.isPacked] = [file.encoding, file.isPacked];
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
@@ -57,25 +57,71 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     const [format = 'jsonl'] = formats;
     found.format = format;
     if (formats.length > 1) found.choices = [...formats];
-    if (format === 'csv') found.leftOut = otherColumns(file.head);
     detector = new KeysOnlyDetector(format === 'lines');
     for (const one of readAs(file, format)) {
-      writer.add(one);
-      if (!('message' in one)) detector.add(one);
+      if ('leftOut' in one) notes.leaveOut(one.leftOut, one.column);
+      else if ('warning' in one) notes.warnings.add(one.warning);
+      else if ('message' in one) writer.add(one);
+      else {
+        detector.add(one);
+        notes.inspect(one);
+        if (!(one.isLeased && job.skipLeased)) writer.add(one);
+      }
     }
+    const isBarren = writer.count + writer.faultCount + notes.leased === 0;
+    if (isBarren && file.head.trim() !== '')
+      writer.add({ line: 1, message: importsMessage('noKeys').text });
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
     writer.add({ line: error.line, message: error.message });
+    if (writer.count > 0) notes.leaveOut(importsMessage('rest', { line: error.line }).text);
   } finally {
     writer.close();
   }
+  const file = { ...found, encoding, ...notes.summary() };
   if (detector?.isKeysOnly) {
     // All keys are dropped, so that skipping faults does not write them either.
     truncateSync(job.to);
-    return { ...found, count: 0, faults: [{ line: 1, message: KEYS_ONLY }], faultCount: 1 };
+    return { ...file, count: 0, faults: [{ line: 1, message: KEYS_ONLY }], faultCount: 1 };
   }
   const { count, faults, faultCount } = writer;
-  return { ...found, count, faults, faultCount };
+  return { ...file, count, faults, faultCount };
+}
+
+/** Collects what an import cannot carry over. */
+class Notes {
+  readonly warnings = new Set<string>();
+  leased = 0;
+  readonly #named = new Set<string>();
+  readonly #columns: string[] = [];
+  #unnamed = 0;
+  readonly #oversized = { n: 0, line: 0 };
+
+  leaveOut(what: string, column?: string): void {
+    if (column !== undefined) this.#columns.push(column);
+    if (this.#named.size < MAX_NAMED) this.#named.add(what);
+    else if (!this.#named.has(what)) this.#unnamed++;
+  }
+
+  inspect({ line, key, value, isLeased }: FileEntry): void {
+    if (isLeased) this.leased++;
+    if (key.length + value.length <= DEFAULT_REQUEST_BYTES) return;
+    this.#oversized.n++;
+    this.#oversized.line ||= line;
+  }
+
+  summary(): Pick<ImportedFile, 'leftOut' | 'omitted' | 'warnings' | 'leased'> {
+    const others = this.#unnamed === 0 ? [] : [importsMessage('others', { n: this.#unnamed }).text];
+    const oversized =
+      this.#oversized.n === 0 ? [] : [importsMessage('oversized', this.#oversized).text];
+    const omitted = [...this.#named, ...others];
+    return {
+      leftOut: this.#columns,
+      omitted,
+      warnings: [...this.warnings, ...oversized],
+      leased: this.leased,
+    };
+  }
 }
 
 function* piecesOf(path: string, onRead: (bytes: number) => void): Generator<Uint8Array> {
@@ -112,7 +158,7 @@ function fitting(file: TextFile, formats: readonly ImportFormat[]): readonly Imp
 }
 
 /**
- * Parses the file in one format and hashes the result. The format fits if most entries are valid, readable text.
+ * Parses the file in one format and hashes the result. The format fits if most entries are valid and have readable keys.
  * Parsing stops once misfits outnumber the other entries by `maxMisfits`.
  */
 function contentOf(
@@ -124,13 +170,16 @@ function contentOf(
   let misfits = 0;
   try {
     for (const one of readAs(file, format)) {
+      if (!('line' in one)) continue;
       const isFault = 'message' in one;
-      misfits += isFault || !isReadable(one.key) || !isReadable(one.value) ? 1 : -1;
+      // Consul's keys are text in either reading, so only its values can tell.
+      misfits += isFault || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
       if (misfits > maxMisfits) break;
       if (!isFault) add(hash, one);
     }
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
+    misfits++;
   }
   return { content: hash.digest('hex'), fits: misfits <= 0 };
 }
@@ -141,77 +190,4 @@ function add(hash: Hash, { key, value }: FileEntry): void {
 
 function isReadable(bytes: Buffer): boolean {
   return isUtf8(bytes) && !bytes.some((byte) => byte < 0x20 && ![0x09, 0x0a, 0x0d].includes(byte));
-}
-
-/**
- * Writes entries and counts errors. Keys are sorted, in runs for a very large file, because adjacent keys can be looked
- * up with one range request.
- */
-class EntryWriter {
-  count = 0;
-  faultCount = 0;
-  readonly faults: ImportFault[] = [];
-  readonly #file: number;
-  readonly #prefix: Buffer;
-  /** 64-bit hashes of the keys seen so far. A million take about 60 MB, regardless of key length. */
-  readonly #seen = new Set<string>();
-  #run: { name: string; line: string }[] = [];
-  #chars = 0;
-
-  constructor(path: string, prefix: Buffer) {
-    this.#file = openSync(path, 'wx', 0o600);
-    this.#prefix = prefix;
-  }
-
-  add(one: ParsedEntry): void {
-    if ('message' in one) {
-      this.#fault(one);
-      return;
-    }
-    const key = this.#prefix.length === 0 ? one.key : Buffer.concat([this.#prefix, one.key]);
-    const name = key.toString('latin1');
-    if (this.#isKnown(key)) {
-      this.#fault({
-        line: one.line,
-        message: keysMessage('duplicateKey', { key: key.toString() }).text,
-      });
-      return;
-    }
-    const { modRevision } = one;
-    const entry = { ...asText('key', key), ...asText('value', one.value) };
-    const line = JSON.stringify(modRevision === 0 ? entry : { ...entry, modRevision });
-    this.count++;
-    this.#run.push({ name, line });
-    this.#chars += line.length;
-    if (this.#chars > RUN_CHARS) this.#write();
-  }
-
-  close(): void {
-    this.#write();
-    closeSync(this.#file);
-  }
-
-  #fault(fault: ImportFault): void {
-    this.faultCount++;
-    if (this.faults.length < MAX_IMPORT_SAMPLE) this.faults.push(fault);
-  }
-
-  /** Returns whether the key was seen before, and records it. */
-  #isKnown(key: Buffer): boolean {
-    const { size } = this.#seen;
-    return this.#seen.add(hash('sha1', key, 'binary').slice(0, 8)).size === size;
-  }
-
-  #write(): void {
-    this.#run.sort((a, b) => (a.name < b.name ? -1 : 1));
-    let text = '';
-    for (const [i, { line }] of this.#run.entries()) {
-      text += `${line}\n`;
-      if (text.length < PIECE_BYTES && i < this.#run.length - 1) continue;
-      writeFileSync(this.#file, text);
-      text = '';
-    }
-    this.#run = [];
-    this.#chars = 0;
-  }
 }

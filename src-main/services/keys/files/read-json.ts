@@ -1,103 +1,110 @@
-/** Reads keys from JSON: JSON Lines, an array of records, etcdctl's output, or nested objects. */
-import { isRecord, type ParsedEntry, type RecordFormat, recordEntry, textEntry } from './entry.ts';
-import { type Enters, type JsonPiece, jsonPieces, parseJson } from './json-text.ts';
+/** Reads keys from JSON: JSON Lines, an array of records, the responses of etcd, or nested objects. */
+import { importsMessage } from '../../../messages/imports.ts';
+import {
+  joinNames,
+  leftOut,
+  type Parsed,
+  type RecordFormat,
+  readRecord,
+  textEntry,
+} from './entry.ts';
+import type { JsonLayout } from './json-layout.ts';
+import { type Enters, jsonPieces, parseJson } from './json-text.ts';
 import { linesOf, ParseError } from './text.ts';
-
-/**
- * lines: one object per line. records: concatenated objects, or an array. answer: etcd's range response, with the
- * records under "kvs". nested: the property names form the keys.
- */
-export type JsonLayout = 'lines' | 'records' | 'answer' | 'nested';
-
-export function layoutOf(head: string): JsonLayout {
-  if (head.trimStart().startsWith('[')) return 'records';
-  const fields = topFields(head);
-  if (fields.has('kvs') || fields.has('header')) return 'answer';
-  const parsed = head.split('\n').map((line) => (line.startsWith('{') ? tryParse(line) : null));
-  if (parsed.some(isRecord)) return 'lines';
-  const isText = (name: string) => fields.get(name)?.startsWith('"') === true;
-  return ['key', 'Key', 'keyBase64'].some(isText) ? 'records' : 'nested';
-}
-
-/** Returns the fields of the first object, as far as `head` contains them. */
-export function topFields(head: string): Map<string, string> {
-  const fields = new Map<string, string>();
-  try {
-    for (const { path, text } of jsonPieces([head], (path) => path.length === 0)) {
-      const [name = ''] = path;
-      if (fields.has(name)) break;
-      fields.set(name, text);
-    }
-  } catch {
-    // `head` may end in the middle of a value.
-  }
-  return fields;
-}
-
-/** Returns the first record in `head`, or null if there is none. */
-export function firstRecord(head: string, layout: JsonLayout): Record<string, unknown> | null {
-  const lines = layout === 'lines' ? head.split('\n') : [];
-  for (const line of lines) {
-    const parsed = tryParse(line);
-    if (isRecord(parsed)) return parsed;
-  }
-  try {
-    for (const { text } of recordPieces([head], layout)) return JSON.parse(text);
-  } catch {
-    // `head` may end in the middle of a value.
-  }
-  return null;
-}
-
-function tryParse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
 
 export function* readJson(
   text: Iterable<string>,
   layout: JsonLayout,
   format: RecordFormat,
-): Generator<ParsedEntry> {
-  const read = (json: string, line: number): ParsedEntry => {
-    try {
-      return recordEntry(parseJson(json, line), line, format);
-    } catch (error) {
-      if (error instanceof ParseError) return { line, message: error.message };
-      throw error;
-    }
-  };
-  if (layout === 'lines') {
+): Generator<Parsed> {
+  if (layout.kind === 'lines') {
     // Each line is parsed separately, so that an invalid line does not affect the others.
-    for (const one of linesOf(text)) if (one.text.trim() !== '') yield read(one.text, one.line);
-  } else {
-    for (const piece of recordPieces(text, layout)) yield read(piece.text, piece.line);
+    for (const one of linesOf(text)) {
+      if (one.text.trim() !== '') yield* readRecordText(one.text, one.line, format);
+    }
+  } else if (layout.kind === 'wrapped') yield* readWrapped(text, layout.field, format);
+  else if (layout.kind === 'v2') yield* readV2(text);
+  else {
+    for (const piece of jsonPieces(text, (path, isList) => isList && path.length === 0)) {
+      if (!piece.isEmpty) yield* readRecordText(piece.text, piece.line, format);
+    }
   }
 }
 
-function* recordPieces(text: Iterable<string>, layout: JsonLayout): Generator<JsonPiece> {
-  const isAnswer = layout === 'answer';
-  const enters: Enters = ([first, second], isList) =>
-    isAnswer
-      ? first === undefined || (first === 'kvs' && second === undefined)
-      : isList && first === undefined;
-  for (const piece of jsonPieces(text, enters)) {
-    if (!isAnswer || (piece.path[0] === 'kvs' && piece.path.length === 2)) yield piece;
+function* readRecordText(json: string, line: number, format: RecordFormat): Generator<Parsed> {
+  try {
+    const record = parseJson(json, line) as Record<string, unknown> | null;
+    // A value that is not a string keeps its JSON text, so that 1.50 and large integers stay exact.
+    const name = ['value', 'Value'].find((field) => record?.[field] != null);
+    if (record !== null && name !== undefined && typeof record[name] !== 'string') {
+      const fields = [...jsonPieces([json], (path) => path.length === 0)];
+      record[name] = fields.findLast(({ path }) => path[0] === name)?.text;
+    }
+    yield* readRecord(record, line, format);
+  } catch (error) {
+    if (!(error instanceof ParseError)) throw error;
+    yield { line, message: error.message };
   }
+}
+
+function* readWrapped(
+  text: Iterable<string>,
+  field: string,
+  format: RecordFormat,
+): Generator<Parsed> {
+  const enters: Enters = (path, isList) =>
+    path.length === 0 || (isList && path.length === 1 && path[0] === field);
+  const isResponse = field === 'kvs';
+  for (const { path, line, text: json, isEmpty } of jsonPieces(text, enters)) {
+    const [name = ''] = path;
+    if (path.length === 2) yield* readRecordText(json, line, format);
+    else if (isResponse && name === 'more') {
+      if (json === 'true') yield { warning: importsMessage('incomplete').text };
+    } else if (!isEmpty && !(isResponse && (name === 'header' || name === 'count')))
+      yield leftOut('field', name);
+  }
+}
+
+/** Reads `GET /v2/keys/?recursive=true`. The fields of a node may surround its children, so each level is collected. */
+function* readV2(text: Iterable<string>): Generator<Parsed> {
+  const open: { id: string; line: number; fields: Record<string, unknown> }[] = [];
+  function* closeUntil(id: string): Generator<Parsed> {
+    for (let node = open.at(-1); node && !id.startsWith(node.id); node = open.at(-1)) {
+      open.pop();
+      const { dir, nodes, ...record } = node.fields;
+      if (dir !== true) yield* readRecord(record, node.line, 'jsonl');
+      else if (nodes === undefined) yield leftOut('empty', String(record.key ?? '/'));
+    }
+  }
+  const enters: Enters = (path) =>
+    path.length === 0 || (path[0] === 'node' && /^(node|nodes|\d+)$/.test(path.at(-1) ?? ''));
+  for (const { path, line, text: json, isEmpty } of jsonPieces(text, enters)) {
+    if (path[0] !== 'node') {
+      yield* closeUntil('');
+      if (path[0] !== 'action') yield leftOut('field', path[0] ?? '');
+      continue;
+    }
+    const id = `${path.slice(0, -1).join('/')}/`;
+    yield* closeUntil(id);
+    const parent = open.at(-1);
+    if (parent?.id !== id) {
+      if (parent) parent.fields.nodes = true;
+      open.push({ id, line, fields: Object.create(null) });
+    }
+    const node = open.at(-1);
+    if (node && !isEmpty) node.fields[path.at(-1) ?? ''] = parseJson(json, line);
+  }
+  yield* closeUntil('');
 }
 
 /** Reads nested objects as keys. Numbers, booleans and null keep their text, and array elements are named by index. */
-export function* readNestedJson(text: Iterable<string>): Generator<ParsedEntry> {
-  for (const { path, line, text: json } of jsonPieces(text, () => true)) {
+export function* readNestedJson(text: Iterable<string>): Generator<Parsed> {
+  for (const { path, line, text: json, isEmpty } of jsonPieces(text, () => true)) {
+    if (isEmpty) {
+      if (path.length > 0) yield leftOut('empty', joinNames(path));
+      continue;
+    }
     const parsed = parseJson(json, line);
     yield textEntry(line, joinNames(path), typeof parsed === 'string' ? parsed : json);
   }
-}
-
-/** Joins names with slashes, without doubling a trailing slash. */
-export function joinNames(path: readonly string[]): string {
-  return path.reduce((all, name) => (all === '' || all.endsWith('/') ? all : `${all}/`) + name, '');
 }

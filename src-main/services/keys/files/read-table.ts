@@ -1,16 +1,22 @@
 /** Reads keys from a table with a key column and a value column. */
-
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
-import { base64Bytes, type ParsedEntry, textEntry } from './entry.ts';
+import { base64Bytes, leftOut, type Parsed, type ParsedEntry, textEntry } from './entry.ts';
 import { type Row, rowsOf } from './table-rows.ts';
+import { ParseError, type TextFile } from './text.ts';
 
-const KEY_HEADS = new Set(['key', 'keys', 'name', 'path', 'parameter', '键', '键名']);
-const VALUE_HEADS = new Set(['value', 'values', 'val', 'content', 'data', '值']);
+/** Column names, the least ambiguous first. A row with one of the CERTAIN names in each list is a header. */
+const KEY_HEADS = ['key', 'keys', '键', '键名', 'name', 'path', 'parameter'];
+const VALUE_HEADS = ['value', 'values', '值', 'val', 'content', 'data'];
+const CERTAIN = /^(keys?|values?|键|键名|值)$/;
+/** One of these makes the first row a possible header. */
+const HEAD_WORDS =
+  /^(settings?|property|option|variable|field|item|schl(ü|ue)ssel|wert|cl[ée]|valeur|clave|chave|valor|chiave|valore|ключ|значение|名称|参数|配置项|内容|キー|値)$/;
 /** In Raftdeck's own exports, this column lists the cells of the row that are base64. */
 const BASE64_HEAD = 'base64';
-const DELIMITERS = [',', ';', '\t', '|'] as const;
-/** Rows that are searched for the header, which may follow a title. */
-const MAX_ROWS_ABOVE = 10;
+const DELIMITERS = [',', ';', '\t', '|'];
+/** The rows that determine the delimiter and the header, which may follow a title. */
+const SAMPLE_ROWS = 10;
 
 interface Columns {
   key: number;
@@ -19,6 +25,17 @@ interface Columns {
   base64: number;
 }
 const FIRST_TWO: Columns = { key: 0, value: 1, base64: -1 };
+
+export interface TableShape {
+  /** Has a trailing space if one always follows. */
+  delimiter: string;
+  /** Whether all rows have the same width, or the file has a header row or a `sep=` line. */
+  isRegular: boolean;
+  /** Null if the first row may or may not be a header. */
+  hasHeader: boolean | null;
+  /** The row to take as the header if there is one. */
+  header: Row | undefined;
+}
 
 /**
  * Returns whether a spreadsheet would evaluate the cell as a formula, so that it needs a leading apostrophe. A formula
@@ -33,56 +50,45 @@ export function namedDelimiter(head: string): string | null {
   return /^"?sep=(.)"?\r?\n/i.exec(head)?.[1] ?? null;
 }
 
-/** Returns the delimiter, with a trailing space if one always follows, or null if the text is not a table. */
-export function delimiterOf(head: string): string | null {
-  const delimiter =
-    namedDelimiter(head) ??
-    DELIMITERS.find((one) => isRegularTable(head, one)) ??
-    // Commas are tried last, because numbers contain them too.
-    DELIMITERS.findLast((one) => isMostlyTable(head, one));
-  if (delimiter === undefined) return null;
+/** Returns null if the text is not a table. */
+export function tableShape(file: TextFile): TableShape | null {
+  const named = namedDelimiter(file.head);
+  const samples = (named === null ? DELIMITERS.filter((one) => file.head.includes(one)) : [named])
+    .map((delimiter) => ({ delimiter, rows: firstRows(file, delimiter) }))
+    // Values contain other delimiters far more often than keys do, so the one that comes first is the most likely.
+    .sort((a, b) => keyLength(a.rows) - keyLength(b.rows));
+  const isEven = (rows: Row[]) =>
+    rows.every(({ cells }) => cells.length > 1 && cells.length === rows[0]?.cells.length);
+  const isMostly = (rows: Row[]) =>
+    rows.filter(({ cells }) => cells.length > 1).length * 2 > rows.length;
+  const sample =
+    samples.find(({ rows }) => named !== null || rows.some(isCertainHeader)) ??
+    samples.find(({ rows }) => isMostly(rows));
+  if (sample === undefined) return null;
   // The first row is the most likely to have unquoted cells.
-  const others = firstRows(head, delimiter)[0]?.cells.slice(1) ?? [];
-  return others.length > 0 && others.every((cell) => /^ ./.test(cell))
-    ? `${delimiter} `
-    : delimiter;
+  const others = sample.rows[0]?.cells.slice(1) ?? [];
+  const isSpaced = others.length > 0 && others.every((cell) => /^ ./.test(cell));
+  const delimiter = sample.delimiter + (isSpaced ? ' ' : '');
+  const rows = isSpaced ? firstRows(file, delimiter) : sample.rows;
+  const certain = rows.find(isCertainHeader);
+  const header = certain ?? rows.find((row) => widthOf(row) > 1);
+  const isPossible =
+    header !== undefined && mayBeHeader(header, rows.slice(rows.indexOf(header) + 1));
+  const isRegular = named !== null || certain !== undefined || isEven(rows);
+  return { delimiter, isRegular, header, hasHeader: certain ? true : isPossible ? null : false };
 }
 
-/** Returns whether all rows have the same width, or the file has a header row or a `sep=` line. */
-export function isRegularTable(head: string, delimiter: string): boolean {
-  if (namedDelimiter(head) !== null) return true;
-  const rows = firstRows(head, delimiter);
-  const width = rows[0]?.cells.length ?? 0;
-  const isEven = width > 1 && rows.every(({ cells }) => cells.length === width);
-  return isEven || rows.some((row) => columnsOf(row) !== null);
+function keyLength(rows: readonly Row[]): number {
+  return rows.reduce((sum, { cells }) => sum + (cells[0]?.length ?? 0), 0) / rows.length || 0;
 }
 
-/** Returns whether most rows have exactly two cells. */
-function isMostlyTable(head: string, delimiter: string): boolean {
-  const rows = firstRows(head, delimiter);
-  return rows.filter(({ cells }) => cells.length === 2).length * 2 > rows.length;
-}
-
-/**
- * Returns whether the table has a header row. Returns null if the first row might be one, which is the case when it is
- * the only row whose key has no slash.
- */
-export function hasHeader(head: string, delimiter: string): boolean | null {
-  const rows = firstRows(head, delimiter);
-  if (rows.some((row) => columnsOf(row) !== null)) return true;
-  const [first, ...rest] = rows.map(({ cells }) => (cells[0] ?? '').includes('/'));
-  return first === false && rest.length > 0 && rest.every(Boolean) ? null : false;
-}
-
-function firstRows(head: string, delimiter: string): Row[] {
+function firstRows(file: TextFile, delimiter: string): Row[] {
   const rows: Row[] = [];
   try {
-    for (const row of tableRows([head], delimiter)) {
-      rows.push(row);
-      if (rows.length === MAX_ROWS_ABOVE) break;
-    }
-  } catch {
-    // `head` may end inside a cell.
+    for (const row of tableRows(file.text(), delimiter)) if (rows.push(row) === SAMPLE_ROWS) break;
+  } catch (error) {
+    // The delimiter may be wrong. Otherwise the reader reports the error.
+    if (!(error instanceof ParseError)) throw error;
   }
   return rows;
 }
@@ -90,59 +96,87 @@ function firstRows(head: string, delimiter: string): Row[] {
 /** Yields the rows, skipping Excel's `sep=` line. */
 function* tableRows(text: Iterable<string>, delimiter: string): Generator<Row> {
   for (const row of rowsOf(text, delimiter)) {
-    if (row.line > 1 || !/^sep=/i.test(row.cells[0] ?? '')) yield row;
+    if (row.line > 1 || !/^sep=.?$/i.test(row.cells[0] ?? '')) yield row;
   }
 }
 
-function columnsOf({ cells }: Row): Columns | null {
-  const heads = cells.map((cell) =>
+function headsOf({ cells }: Row): string[] {
+  return cells.map((cell) =>
     cell
-      .trim()
+      .slice(0, 64)
       .toLowerCase()
       .replace(/[\s_-]/g, ''),
   );
-  const key = heads.findIndex((head) => KEY_HEADS.has(head));
-  const value = heads.findIndex((head) => VALUE_HEADS.has(head));
+}
+
+function columnsOf(row: Row): Columns | null {
+  const heads = headsOf(row);
+  const [key = -1, value = -1] = [KEY_HEADS, VALUE_HEADS].map((names) =>
+    heads.indexOf(names.find((name) => heads.includes(name)) as string),
+  );
   return key === -1 || value === -1 ? null : { key, value, base64: heads.indexOf(BASE64_HEAD) };
 }
 
-/** Returns the names of the columns that the import ignores. */
-export function otherColumns(head: string): string[] {
-  for (const row of firstRows(head, delimiterOf(head) ?? ',')) {
-    const columns = columnsOf(row);
-    if (columns === null) continue;
-    const read = Object.values(columns);
-    return row.cells.map((cell) => cell.trim()).filter((cell, i) => cell && !read.includes(i));
-  }
-  return [];
+function isCertainHeader(row: Row): boolean {
+  return columnsOf(row) !== null && headsOf(row).some((head) => CERTAIN.test(head));
 }
 
-/** Reads the entries of a table. The header row is searched in `head`; if that is null, every row is an entry. */
+/** Returns whether a row has the names of columns, or looks unlike all the rows below it. */
+function mayBeHeader(row: Row, below: readonly Row[]): boolean {
+  if (
+    columnsOf(row) !== null ||
+    headsOf(row).some((head) => CERTAIN.test(head) || HEAD_WORDS.test(head))
+  )
+    return true;
+  const differs = (column: number, pattern: RegExp) =>
+    !pattern.test(row.cells[column] ?? '') &&
+    below.every(({ cells }) => pattern.test(cells[column] ?? ''));
+  const isTitled = row.cells.every((cell) => /^\p{Lu}[\p{L} ]*$/u.test(cell));
+  return below.length > 0 && (differs(0, /\//) || (isTitled && differs(0, /^\P{Lu}|[\d_.]/u)));
+}
+
+function widthOf({ cells }: Row): number {
+  return cells.findLastIndex((cell) => cell !== '') + 1;
+}
+
+/** Reads the entries of a table. Without `header`, every row is an entry. */
 export function* readTable(
   text: Iterable<string>,
   delimiter: string,
-  head: string | null,
-): Generator<ParsedEntry> {
-  const above = head === null ? [] : firstRows(head, delimiter);
-  const named = above.find((row) => columnsOf(row) !== null);
-  const columns = (named && columnsOf(named)) ?? FIRST_TWO;
-  const lastHead = (named ?? above[0])?.line ?? 0;
+  header: Row | undefined,
+): Generator<Parsed> {
+  const columns = (header && columnsOf(header)) ?? FIRST_TWO;
+  const width = header === undefined ? null : Math.max(2, widthOf(header));
   for (const row of tableRows(text, delimiter)) {
-    if (row.line > lastHead) yield entryOf(row, columns);
+    if (header === undefined || row.line > header.line) yield entryOf(row, columns, width);
+    else if (row.line < header.line)
+      yield { leftOut: importsMessage('title', { line: row.line }).text };
+    else {
+      for (const [i, cell] of row.cells.slice(0, width ?? 0).entries()) {
+        if (!Object.values(columns).includes(i)) yield leftOut('column', cell.trim() || `${i + 1}`);
+      }
+    }
   }
 }
 
-function entryOf({ line, cells }: Row, columns: Columns): ParsedEntry {
-  const width = cells.findLastIndex((cell) => cell !== '') + 1;
-  if (columns === FIRST_TWO && width > 2) {
-    return { line, message: keysMessage('tooManyCells', { n: width }).text };
-  }
-  const key = cells[columns.key] ?? '';
-  const value = cells[columns.value];
+/** `max` is the width of the header, if there is one. */
+function entryOf(row: Row, columns: Columns, max: number | null): ParsedEntry {
+  const { line, cells } = row;
+  const n = widthOf(row);
+  if (max === null && n > 2) return { line, message: keysMessage('tooManyCells', { n }).text };
+  if (max !== null && n > max)
+    return { line, message: importsMessage('rowTooWide', { n, max }).text };
+  const [key = '', value] = [columns.key, columns.value].map(
+    (at) => cells[at] && textOf(cells[at]),
+  );
   if (value === undefined) return { line, message: keysMessage('pairExpected').text };
-  const entry = textEntry(line, textOf(key), textOf(value));
-  const packed = cells[columns.base64] ?? '';
+  const entry = textEntry(line, key, value);
+  const packed = cells[columns.base64]?.trim() ?? '';
   if ('message' in entry || packed === '') return entry;
+  // Anything else in this column is the rest of a value with an unquoted delimiter.
+  if (!/^(key|value|key value)$/.test(packed)) {
+    return { line, message: importsMessage('rowTooWide', { n, max: n - 1 }).text };
+  }
   const bytes = {
     key: packed.includes('key') ? base64Bytes(key, 'key') : entry.key,
     value: packed.includes('value') ? base64Bytes(value, 'value') : entry.value,

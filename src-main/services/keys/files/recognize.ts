@@ -1,89 +1,148 @@
-/** Detects the format of a key file from its content. */
+/** Detects the format of a key file. The start of the file selects a family of formats, and all of it decides within one. */
 import type { ImportFormat } from '../../../contract/keys/file-formats.ts';
-import { formatOfRecord, type ParsedEntry } from './entry.ts';
-import { firstRecord, layoutOf, readJson, readNestedJson, topFields } from './read-json.ts';
-import { readAlternating, readEnv, readProperties } from './read-names.ts';
-import { delimiterOf, hasHeader, isRegularTable, namedDelimiter, readTable } from './read-table.ts';
-import { readKubernetes, readYaml } from './read-yaml.ts';
-import type { TextFile } from './text.ts';
+import { importsMessage } from '../../../messages/imports.ts';
+import { formatOfRecord, type Parsed } from './entry.ts';
+import { jsonShape } from './json-layout.ts';
+import { readEnv } from './read-env.ts';
+import { readJson, readNestedJson } from './read-json.ts';
+import { readManifests } from './read-manifests.ts';
+import { readAlternating, readProperties } from './read-names.ts';
+import { namedDelimiter, readTable, tableShape } from './read-table.ts';
+import { readYaml } from './read-yaml.ts';
+import { linesOf, ParseError, type TextFile } from './text.ts';
 
 const YAML_START =
-  /^(?:%YAML|---(?:\s|$)|- |-\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"[^"]*"|'[^']*'):(?:\s|$))/m;
-/** An unquoted value that continues on the next line, which only .properties files allow. */
-const CONTINUED = /^[^\s#"'`][^"'`\n]*\\\r?\n[ \t]+[^\s=][^=\n]*$/m;
-/** A quote or a comment after the name, which a .properties parser would include in the value. */
-const ENV_ONLY = /^[^#=\n]+=(?:\s*["'`]|[^\n]*\s#)/m;
+  /^(?:%YAML|---(?:\s|$)|- |-\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"[^"]*"|'[^']*'):(?:\s|$))/;
 const NAME_AND_VALUE = /^\s*(?:export\s+)?[^\s=,;"'#][^\s=,;"']*\s*=/;
+const SECTION = /^\s*\[\[?(?!(?:true|false|null)\])[A-Za-z_][\w ."-]*\]\]?\s*$/;
+const IGNORED = /^\s*(?:[#!]|\/\/|```|$)/;
+/** Signs are looked for in this much of each line, which keeps the patterns linear. */
+const SIGN_CHARS = 1_024;
 
-/** Returns the candidate formats, most likely first. Several candidates may produce different keys. */
-export function formatsOf({ head }: TextFile): ImportFormat[] {
-  const lines = head.split(/\r?\n/).filter((line) => !/^\s*(?:[#!]|\/\/|```|$)/.test(line));
+/** Returns the candidate formats, most likely first. Several candidates may produce different keys. Throws ParseError. */
+export function formatsOf(file: TextFile): ImportFormat[] {
+  const { head } = file;
+  const lines = head
+    .split(/\r?\n/)
+    .map((line) => line.slice(0, SIGN_CHARS))
+    .filter((line) => !IGNORED.test(line));
   const [first = ''] = lines;
-  if (/^\s*[[{]/.test(first)) return jsonFormats(head);
-  if (YAML_START.test(first)) {
-    return /^apiVersion:/m.test(head) && /^kind:/m.test(head) ? ['kubernetes'] : ['yaml'];
-  }
-  if (NAME_AND_VALUE.test(first) && namedDelimiter(head) === null) return nameFormats(head, lines);
+  if (SECTION.test(lines.find((line) => !line.startsWith(';')) ?? '')) throw iniFile(1);
+  if (/^\s*[[{]/.test(first)) return jsonFormats(file);
+  if (YAML_START.test(first)) return yamlFormats(file);
+  if (NAME_AND_VALUE.test(first) && namedDelimiter(head) === null) return nameFormats(file);
   // The first line may be invalid, so the majority of lines decides.
   const most = (form: RegExp) => lines.filter((line) => form.test(line)).length * 2 > lines.length;
-  if (most(/^\s*\{/)) return jsonFormats(head);
-  const delimiter = delimiterOf(head);
-  if (delimiter === null) return most(NAME_AND_VALUE) ? nameFormats(head, lines) : ['lines'];
-  return tableFormats(head, delimiter);
+  if (most(/^\s*\{/)) return jsonFormats(file);
+  const table = tableShape(file);
+  if (table === null) {
+    if (most(NAME_AND_VALUE)) return nameFormats(file);
+    return most(/^[\w.-]+[ :]+\S/) ? ['lines', 'properties'] : ['lines'];
+  }
+  if (table.hasHeader === true) return ['csv'];
+  const formats: ImportFormat[] = table.hasHeader === null ? ['csv', 'rows'] : ['rows'];
+  return table.isRegular ? formats : [...formats, 'lines'];
 }
 
-function tableFormats(head: string, delimiter: string): ImportFormat[] {
-  const named = hasHeader(head, delimiter);
-  if (named === true) return ['csv'];
-  const formats: ImportFormat[] = named === null ? ['csv', 'rows'] : ['rows'];
-  return isRegularTable(head, delimiter) ? formats : [...formats, 'lines'];
+function iniFile(line: number): ParseError {
+  return new ParseError(line, importsMessage('iniFile').text);
 }
 
-function jsonFormats(head: string): ImportFormat[] {
-  const fields = topFields(head);
-  if (fields.has('apiVersion') && fields.has('kind')) return ['kubernetes'];
-  const layout = layoutOf(head);
-  if (layout === 'nested') return ['json'];
-  const record = firstRecord(head, layout);
+/** Returns the first line on which each pattern matches, over the whole file. */
+function signsIn<Name extends string>(
+  file: TextFile,
+  patterns: Record<Name, RegExp>,
+): Partial<Record<Name, number>> {
+  const found: Partial<Record<Name, number>> = {};
+  let missing = Object.keys(patterns) as Name[];
+  for (const { line, text } of linesOf(file.text())) {
+    const start = text.slice(0, SIGN_CHARS);
+    for (const name of missing) {
+      if (!patterns[name].test(start)) continue;
+      found[name] = line;
+      missing = missing.filter((other) => other !== name);
+    }
+  }
+  return found;
+}
+
+function jsonFormats(file: TextFile): ImportFormat[] {
+  const { layout, record } = jsonShape(file);
+  if (layout.kind === 'error') throw new ParseError(1, importsMessage('errorResponse').text);
+  if (layout.kind === 'manifest') return ['kubernetes'];
+  if (layout.kind === 'nested') return ['json'];
+  if (layout.kind === 'v2') return ['jsonl'];
   const format = record && formatOfRecord(record);
   if (format) return [format];
-  return layout === 'answer' ? ['etcdctl'] : ['jsonl', 'etcdctl'];
+  if (layout.kind === 'wrapped')
+    return layout.field === 'kvs' ? ['etcdctl', 'jsonl'] : ['jsonl', 'json'];
+  const hasFlags = typeof (record?.flags ?? record?.Flags) === 'number';
+  return ['jsonl', hasFlags ? 'consul' : 'etcdctl'];
+}
+
+function yamlFormats(file: TextFile): ImportFormat[] {
+  const signs = signsIn(file, {
+    apiVersion: /^["']?apiVersion["']?:/,
+    kind: /^["']?kind["']?:/,
+    structure: /^(?:\s+[^\s#]|-|[^\s#:=]+:\s*$)/,
+    // Properties have dotted names, and may mix : and =.
+    properties: /^(?:\w[\w-]*(?:\.[\w-]+)+\s*:|[\w.-]+\s*=)/,
+  });
+  if (signs.apiVersion && signs.kind) return ['kubernetes'];
+  return signs.properties && !signs.structure ? ['yaml', 'properties'] : ['yaml'];
 }
 
 /** Chooses between .env and .properties, which interpret quotes and backslashes differently. */
-function nameFormats(head: string, lines: readonly string[]): ImportFormat[] {
-  if (lines.some((line) => /^\s*export\s/.test(line))) return ['env'];
-  if (/^\s*!/m.test(head) || (CONTINUED.test(head) && !ENV_ONLY.test(head))) return ['properties'];
-  // A line without a name is an error or a continuation, so it is no evidence for either format.
-  const named = lines.filter((line) => /[=:]/.test(line));
-  const names = named.map((line) => line.split('=', 1)[0]?.trim() ?? '');
-  if (names.some((name) => /^\w+(?:\.\w+)+$/.test(name))) return ['properties', 'env'];
-  return names.every((name) => !/[a-z]/.test(name)) ? ['env'] : ['env', 'properties'];
+function nameFormats(file: TextFile): ImportFormat[] {
+  const signs = signsIn(file, {
+    exported: /^\s*export\s/,
+    bang: /^\s*!/,
+    section: SECTION,
+    continued: /^[^\s#"'`][^"'`]*\\$/,
+    quoted: /^[^#=]+=(?:\s*["'`]|.*\s#)/,
+    dotted: /^\s*\w+(?:\.\w+)+\s*[=:]/,
+    lowerCase: /^\s*(?=[^\s#=:]*[a-z])[^\s#=:]+\s*[=:]/,
+    javaEscape: /^[^#"'`]*\\(?:[:=#!]|u[0-9a-fA-F]{4})/,
+  });
+  if (signs.exported || (signs.quoted && hasMultilineValue(file))) return ['env'];
+  if (signs.section) throw iniFile(signs.section);
+  if (signs.bang || (signs.continued && !signs.quoted)) return ['properties'];
+  if (signs.dotted) return ['properties', 'env'];
+  return signs.lowerCase || signs.javaEscape ? ['env', 'properties'] : ['env'];
 }
 
-export function readAs(file: TextFile, format: ImportFormat): Iterable<ParsedEntry> {
-  const { head } = file;
-  const text = file.text();
+/** A quoted value that spans lines, in a file without errors, can only be .env. */
+function hasMultilineValue(file: TextFile): boolean {
+  let isFound = false;
+  for (const entry of readEnv(file.text())) {
+    if ('message' in entry) return false;
+    isFound ||= entry.isMultiline === true;
+  }
+  return isFound;
+}
+
+export function readAs(file: TextFile, format: ImportFormat): Iterable<Parsed> {
   switch (format) {
     case 'jsonl':
     case 'etcdctl':
     case 'consul':
-      return readJson(text, layoutOf(head), format);
+      return readJson(file.text(), jsonShape(file).layout, format);
     case 'json':
-      return readNestedJson(text);
+      return readNestedJson(file.text());
     case 'yaml':
-      return readYaml(text);
+      return readYaml(file.text());
     case 'kubernetes':
-      return readKubernetes(text);
+      return readManifests(file.text());
     case 'csv':
-      return readTable(text, delimiterOf(head) ?? ',', head);
-    case 'rows':
-      return readTable(text, delimiterOf(head) ?? ',', null);
+    case 'rows': {
+      const { delimiter = ',', header } = tableShape(file) ?? {};
+      return readTable(file.text(), delimiter, format === 'csv' ? header : undefined);
+    }
     case 'env':
-      return readEnv(text);
+      return readEnv(file.text());
     case 'properties':
-      return readProperties(text);
+      return readProperties(file.text());
     case 'lines':
-      return readAlternating(text);
+      return readAlternating(file.text());
   }
 }

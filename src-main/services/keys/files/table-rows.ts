@@ -1,10 +1,11 @@
-/** Splits CSV into rows, accepting the variants that tools and spreadsheets write. */
-
+/** Splits CSV into rows with line numbers, accepting the variants that tools and spreadsheets write. */
+import { CsvError, Parser } from 'csv-parse';
 import { keysMessage } from '../../../messages/keys.ts';
-import { linesOf, ParseError } from './text.ts';
+import { MAX_PIECE_CHARS } from './limits.ts';
+import { countBreaks, ParseError, pieceTooLarge } from './text.ts';
 
-/** Keeps an unclosed quote from pulling the rest of the file into one cell. */
-const MAX_ROW_CHARS = 64 * 1024 * 1024;
+/** Rows are yielded after this much input, so that a caller that needs only the first ones can stop early. */
+const SLICE_BYTES = 8_192;
 
 export interface Row {
   /** The first line of the row. */
@@ -12,56 +13,41 @@ export interface Row {
   cells: string[];
 }
 
-/**
- * Yields the non-empty rows. A space after the delimiter is dropped if `delimiter` includes it, and line breaks inside
- * cells become LF. Throws ParseError.
- */
+/** Yields the non-empty rows. A space after the delimiter is dropped if `delimiter` includes it. Throws ParseError. */
 export function* rowsOf(text: Iterable<string>, delimiter: string): Generator<Row> {
-  let partial: string[] = [];
-  let first = 0;
-  let chars = 0;
-  let marks = 0;
-  for (const { line, text: one } of linesOf(text)) {
-    if (partial.length === 0) first = line;
-    partial.push(one);
-    chars += one.length;
-    marks += one.split('"').length - 1;
-    // A multi-line cell stays open while the number of quotes is odd.
-    const cells =
-      partial.length > 1 && marks % 2 === 1 ? null : cellsOf(partial.join('\n'), delimiter);
-    if (chars > MAX_ROW_CHARS) break;
-    if (cells === null) continue;
-    if (cells.some((cell) => cell.trim() !== '')) yield { line: first, cells };
-    [partial, chars, marks] = [[], 0, 0];
-  }
-  if (partial.length > 0) throw new ParseError(first, keysMessage('unclosedQuote').text);
-}
-
-/** Returns the cells of a row, or null if a quote is not closed. */
-function cellsOf(row: string, delimiter: string): string[] | null {
-  const cells: string[] = [];
-  for (let at = 0; ; ) {
-    const opening = /^ *"/.exec(row.slice(at, at + 16))?.[0].length ?? 0;
-    let cell = '';
-    let end = at;
-    if (opening > 0) {
-      const closing = closingMark(row, at + opening);
-      if (closing === -1) return null;
-      cell = row.slice(at + opening, closing).replaceAll('""', '"');
-      end = closing + 1;
+  const rows: Row[] = [];
+  let line = 1;
+  const parser = new Parser({
+    delimiter: [...new Set([delimiter, delimiter.charAt(0)])],
+    record_delimiter: ['\r\n', '\n'],
+    relax_quotes: true,
+    relax_column_count: true,
+    on_record: (cells: string[]) => {
+      if (cells.some((cell) => cell.trim() !== '')) rows.push({ line, cells });
+      line += 1 + countBreaks(cells.join());
+      pending = 0;
+      return null;
+    },
+  });
+  /** The bytes since the last complete row, to within one slice. */
+  let pending = 0;
+  let failure: Error | null | undefined;
+  const note = (error?: Error | null): void => {
+    failure ??= error;
+  };
+  // The stream's own methods are called directly, because the readers are synchronous.
+  for (const part of text) {
+    const bytes = Buffer.from(part);
+    for (let at = 0; at < bytes.length && !failure; at += SLICE_BYTES) {
+      pending += Math.min(SLICE_BYTES, bytes.length - at);
+      parser._transform(bytes.subarray(at, at + SLICE_BYTES), 'binary', note);
+      yield* rows.splice(0);
+      if (pending > MAX_PIECE_CHARS) throw pieceTooLarge(line);
     }
-    const next = row.indexOf(delimiter.charAt(0), end);
-    const rest = row.slice(end, next === -1 ? row.length : next);
-    cells.push(cell + (opening > 0 ? rest.trimEnd() : rest));
-    if (next === -1) return cells;
-    at = next + 1;
-    if (delimiter.length > 1 && row[at] === ' ') at++;
   }
-}
-
-function closingMark(row: string, from: number): number {
-  let at = row.indexOf('"', from);
-  // A doubled quote is an escaped quote.
-  while (at !== -1 && row[at + 1] === '"') at = row.indexOf('"', at + 2);
-  return at;
+  if (!failure) parser._flush(note);
+  yield* rows;
+  if (!failure) return;
+  const isUnclosed = failure instanceof CsvError && failure.code === 'CSV_QUOTE_NOT_CLOSED';
+  throw new ParseError(line, isUnclosed ? keysMessage('unclosedQuote').text : failure.message);
 }

@@ -1,11 +1,17 @@
-/** Decodes a file to text. Handles UTF-8 and UTF-16, byte order marks, and gzip. */
+/** Decodes a file to text. Handles UTF-8, UTF-16 and legacy encodings, byte order marks, and gzip. */
 import { crc32 } from 'node:zlib';
 import { Gunzip } from 'fflate';
+import type { ImportEncoding } from '../../../contract/keys/file-formats.ts';
 import type { ImportedFile } from '../../../contract/keys/transfer.ts';
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
-
-/** A longer line is not plausible in a text file. */
-const MAX_LINE_CHARS = 64 * 1024 * 1024;
+import {
+  MAX_DEPTH,
+  MAX_PACKING_RATIO,
+  MAX_PIECE_CHARS,
+  MAX_PIECE_MIB,
+  MAX_UNPACKED_MIB,
+} from './limits.ts';
 
 /** An error that prevents parsing the rest of the file. */
 export class ParseError extends Error {
@@ -15,6 +21,14 @@ export class ParseError extends Error {
     super(message);
     this.line = line;
   }
+}
+
+export function pieceTooLarge(line: number): ParseError {
+  return new ParseError(line, importsMessage('pieceTooLarge', { mib: MAX_PIECE_MIB }).text);
+}
+
+export function tooDeep(line: number): ParseError {
+  return new ParseError(line, importsMessage('tooDeep', { max: MAX_DEPTH }).text);
 }
 
 export type FileEncoding = Pick<ImportedFile, 'encoding' | 'isPacked'>;
@@ -28,19 +42,30 @@ export interface TextFile extends FileEncoding {
   text(): Iterable<string>;
 }
 
+/** Bytes that Windows-1252 lacks, and the most common sequences of UTF-8. */
+const NOT_WESTERN = /[\0\x81\x8d\x8f\x90\x9d]|[\xc2\xc3][\x80-\xbf]|[\xe2-\xe9][\x80-\xbf]{2}/;
 const HEAD_CHARS = 64 * 1024;
 /** The gzip trailer: a checksum and a length. */
 const GZIP_END_BYTES = 8;
+/** Input is unpacked in slices of this size, because it can grow a thousandfold. */
+const GZIP_SLICE_BYTES = 4_096;
 /** Input that is retained to find a trailer, because the next member's header may span several chunks. */
 const GZIP_KEPT_BYTES = 4_096;
 
-/** Detects compression and encoding. Each call of `open` must read the file from the start. Throws ParseError. */
-export function openText(open: () => Pieces): TextFile {
-  const { isPacked } = unpack(open());
-  const text = () => decode(unpack(open()).pieces).text;
-  const { encoding, text: first } = decode(unpack(open()).pieces);
+/**
+ * Detects compression, and the encoding unless it is given. Each call of `open` must read the file from the start.
+ * Throws ParseError.
+ */
+export function openText(open: () => Pieces, size: number, given?: ImportEncoding): TextFile {
+  const { isPacked } = unpack(open(), size);
+  const bytes = () => unpack(open(), size).pieces;
+  const name = unicodeEncoding(beginningOf(bytes(), 2).start) ?? given ?? detectEncoding(bytes);
+  const encoding = name === 'utf-16le' || name === 'utf-16be' ? 'utf-16' : name;
+  const text = () => decoded(bytes(), name);
+  // Reading it all now rejects a damaged or oversized archive before any slow parsing.
+  if (isPacked) for (const _ of bytes());
   let head = '';
-  for (const part of first) {
+  for (const part of text()) {
     head += part;
     if (head.length >= HEAD_CHARS) break;
   }
@@ -53,22 +78,27 @@ export function openText(open: () => Pieces): TextFile {
   return { head: ended(head), encoding, isPacked, text: endedText };
 }
 
-function unpack(packed: Pieces): { isPacked: boolean; pieces: Pieces } {
+function unpack(packed: Pieces, size: number): { isPacked: boolean; pieces: Pieces } {
   const { start, pieces } = beginningOf(packed, 4);
   if (start.subarray(0, 4).toString('latin1') === 'PK\x03\x04') {
     throw new ParseError(1, keysMessage('zipFile').text);
   }
   const isPacked = start[0] === 0x1f && start[1] === 0x8b;
-  return { isPacked, pieces: isPacked ? gunzip(pieces) : pieces };
+  return { isPacked, pieces: isPacked ? gunzip(pieces, size) : pieces };
 }
 
 /** Decompresses the file and verifies the checksum after each gzip member, which the library does not do. */
-function* gunzip(packed: Pieces): Generator<Uint8Array> {
+function* gunzip(packed: Pieces, size: number): Generator<Uint8Array> {
+  let allowed = Math.max(MAX_UNPACKED_MIB * 2 ** 20, MAX_PACKING_RATIO * size);
   const out: Uint8Array[] = [];
   let checksum = 0;
   const stream = new Gunzip((data) => {
     checksum = crc32(data, checksum);
     out.push(data);
+    allowed -= data.length;
+    if (allowed >= 0) return;
+    const limits = { mib: MAX_UNPACKED_MIB, ratio: MAX_PACKING_RATIO };
+    throw new ParseError(1, importsMessage('packedTooWell', limits).text);
   });
   let recent: Buffer = Buffer.alloc(0);
   let total = 0;
@@ -79,7 +109,7 @@ function* gunzip(packed: Pieces): Generator<Uint8Array> {
   };
   stream.onmember = checkPart;
   try {
-    for (const piece of packed) {
+    for (const piece of slices(packed)) {
       recent = Buffer.concat([recent.subarray(-GZIP_KEPT_BYTES), piece]);
       total += piece.length;
       stream.push(piece);
@@ -94,17 +124,41 @@ function* gunzip(packed: Pieces): Generator<Uint8Array> {
   yield* out;
 }
 
-function decode(bytes: Pieces): { encoding: FileEncoding['encoding']; text: Iterable<string> } {
-  const { start, pieces } = beginningOf(bytes, 4);
-  const name = encodingOf(start);
-  const encoding = name === 'utf-8' ? name : 'utf-16';
-  return { encoding, text: decoded(pieces, name) };
+function* slices(pieces: Pieces): Generator<Uint8Array> {
+  for (const piece of pieces) {
+    for (let at = 0; at < piece.length; at += GZIP_SLICE_BYTES)
+      yield piece.subarray(at, at + GZIP_SLICE_BYTES);
+  }
 }
 
-/** Detects the encoding by the byte order mark, or by the zero bytes that ASCII characters have in UTF-16. */
-function encodingOf([a, b]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+/** Detects a byte order mark, or the zero bytes that ASCII characters have in UTF-16. */
+function unicodeEncoding([a, b]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | null {
   if ((a === 0xff && b === 0xfe) || (a !== undefined && a !== 0 && b === 0)) return 'utf-16le';
-  return (a === 0xfe && b === 0xff) || (a === 0 && b) ? 'utf-16be' : 'utf-8';
+  if ((a === 0xfe && b === 0xff) || (a === 0 && b)) return 'utf-16be';
+  return a === 0xef && b === 0xbb ? 'utf-8' : null;
+}
+
+/**
+ * Returns UTF-8 if the whole file is valid. Otherwise it is Windows-1252 if most non-ASCII bytes stand alone, as accented
+ * letters do. Runs of them are another encoding or mixed text, which only the user can name.
+ */
+function detectEncoding(bytes: () => Pieces): ImportEncoding {
+  try {
+    for (const _ of decoded(bytes(), 'utf-8'));
+    return 'utf-8';
+  } catch (error) {
+    if (!(error instanceof ParseError)) throw error;
+    let surplus = 0;
+    for (const piece of bytes()) {
+      const text = Buffer.from(piece).toString('latin1');
+      if (NOT_WESTERN.test(text))
+        throw new ParseError(error.line, importsMessage('unknownEncoding').text);
+      for (const [run] of text.matchAll(/[\x80-\xff]+/g))
+        surplus += run.length === 1 ? 1 : -run.length / 2;
+    }
+    if (surplus >= 0) return 'windows-1252';
+    throw new ParseError(error.line, importsMessage('unknownEncoding').text);
+  }
 }
 
 function* decoded(pieces: Pieces, encoding: string): Generator<string> {
@@ -115,10 +169,9 @@ function* decoded(pieces: Pieces, encoding: string): Generator<string> {
       return piece === undefined ? decoder.decode() : decoder.decode(piece, { stream: true });
     } catch {
       const [good = ''] = new TextDecoder(encoding).decode(piece).split('\ufffd', 1);
-      const what = encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
       throw new ParseError(
         line + countBreaks(good),
-        keysMessage('invalidEncoding', { encoding: what }).text,
+        importsMessage('invalidEncoding', { encoding: encoding.toUpperCase() }).text,
       );
     }
   };
@@ -170,8 +223,7 @@ export function* linesOf(text: Iterable<string>): Generator<Line> {
       from = end + 1;
     }
     partial += part.slice(from);
-    if (partial.length > MAX_LINE_CHARS)
-      throw new ParseError(line, keysMessage('lineTooLong').text);
+    if (partial.length > MAX_PIECE_CHARS) throw pieceTooLarge(line);
   }
   if (partial !== '') yield { line, text: withoutReturn(partial) };
 }

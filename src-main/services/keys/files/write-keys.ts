@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Text } from '../../../base/message.ts';
 import type { ExportFormat } from '../../../contract/keys/file-formats.ts';
+import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
@@ -63,12 +64,17 @@ function toRow({ key, value }: KeyValue): string {
 }
 
 function isCell(bytes: Buffer): boolean {
-  return isUtf8(bytes) && !bytes.some((byte) => byte < 0x20 && byte !== 0x09 && byte !== 0x0a);
+  // A row of blanks counts as empty.
+  const isBlank = bytes.length > 0 && bytes.toString().trim() === '';
+  return (
+    isUtf8(bytes) &&
+    !isBlank &&
+    !bytes.some((byte) => byte < 0x20 && byte !== 0x09 && byte !== 0x0a)
+  );
 }
 
 function toCell(bytes: Buffer): string {
-  if (!isCell(bytes)) return bytes.toString('base64');
-  const text = bytes.toString();
+  const text = bytes.toString(isCell(bytes) ? 'utf8' : 'base64');
   const cell = isFormula(text) ? `'${text}` : text;
   return /[",;|\s]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
 }
@@ -94,6 +100,8 @@ class EnvWriter {
     this.#names.add(name);
     if (!isUtf8(value) || value.includes(0))
       throw noVariable(keysMessage('variableNotText', { key: `${key}` }));
+    if (value.includes('\r'))
+      throw noVariable(importsMessage('variableHasReturn', { key: `${key}` }));
     return `${name}=${quoted(value.toString())}\n`;
   };
 }

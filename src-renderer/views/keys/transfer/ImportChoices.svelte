@@ -1,9 +1,12 @@
 <script lang="ts">
 import {
+  IMPORT_ENCODINGS,
   IMPORT_FORMATS,
+  type ImportEncoding,
   type ImportFormat,
 } from '../../../../src-main/contract/keys/file-formats.ts';
 import type { ImportedFile } from '../../../../src-main/contract/keys/transfer.ts';
+import { localize } from '../../../api/client.ts';
 import Checkbox from '../../../components/Checkbox.svelte';
 import FormRow from '../../../components/FormRow.svelte';
 import Notice from '../../../components/Notice.svelte';
@@ -31,6 +34,11 @@ const traits = $derived([
 
 function readAs(format: ImportFormat): void {
   run.format = format;
+  run.startCheck();
+}
+
+function decodeAs(encoding: ImportEncoding): void {
+  run.encoding = encoding;
   run.startCheck();
 }
 
@@ -65,15 +73,27 @@ function putBefore(): void {
           onchange={readAs}
         />
       {/if}
+      <!-- Valid Unicode leaves nothing to choose. -->
+      {#if found.encoding !== 'utf-16' && (found.format === null || found.encoding !== 'utf-8')}
+        <Select
+          value={found.encoding}
+          label={w('encoding')}
+          hideLabel
+          options={IMPORT_ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }))}
+          testid="import-encoding"
+          onchange={decodeAs}
+        />
+      {/if}
       <span class="sm dim">{traits.join(', ')}</span>
     </div>
   </FormRow>
 {/if}
-{#if found.leftOut.length > 0}
+{#if found.omitted.length > 0}
   <p class="sm dim left-out" data-testid="import-left-out">
-    {w('leftOut', { names: found.leftOut.join(', ') })}
+    {w('leftOut', { names: found.omitted.map((what) => localize(what)).join(', ') })}
   </p>
 {/if}
+{#each found.warnings as warning (warning)}<Notice tone="warn">{localize(warning)}</Notice>{/each}
 <FormRow label={w('before')}>
   <TextField
     bind:value={prefix}
@@ -96,6 +116,11 @@ function putBefore(): void {
   testid="import-overwrite"
   onchange={() => run.startCheck()}
 >{w('overwrite')}</Checkbox>
+{#if found.leased > 0}
+  <Checkbox bind:checked={run.skipLeased} testid="import-skip-leased" onchange={() => run.startCheck()}>
+    {w('skipLeased', { n: found.leased })}
+  </Checkbox>
+{/if}
 
 <style>
   .as {

@@ -1,4 +1,7 @@
-import type { ImportFormat } from '../../../../src-main/contract/keys/file-formats.ts';
+import type {
+  ImportEncoding,
+  ImportFormat,
+} from '../../../../src-main/contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '../../../../src-main/contract/keys/transfer.ts';
 import type { StreamHandle, StreamHandlers } from '../../../api/client.ts';
 import { equalBytes, typedBytes } from '../../../lib/bytes.ts';
@@ -16,6 +19,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   except = $state.raw<readonly Uint8Array[]>([]);
   /** The format that the user chose, or null to detect it. */
   format = $state<ImportFormat | null>(null);
+  encoding = $state<ImportEncoding | undefined>();
+  skipLeased = $state(false);
   /** The result of the last format detection. */
   found = $state.raw<ImportedFile | null>(null);
   /** The prefix added to every key, as typed. */
@@ -66,6 +71,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     this.size = file.size;
     this.sent = 0;
     this.format = null;
+    this.encoding = undefined;
+    this.skipLeased = false;
     this.found = null;
     this.skipFaults = false;
     const { clusterId } = this;
@@ -120,9 +127,17 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openCheck(handlers: StreamHandlers<'keys.importCheck'>): StreamHandle {
-    const { clusterId, overwrite, format } = this;
+    const { clusterId, overwrite, format, encoding, skipLeased } = this;
     const prefix = typedBytes(this.prefix);
-    const input = { clusterId, id: this.#id, overwrite, format: format ?? undefined, prefix };
+    const input = {
+      clusterId,
+      id: this.#id,
+      overwrite,
+      format: format ?? undefined,
+      prefix,
+      encoding,
+      skipLeased,
+    };
     return this.client.open('keys.importCheck', input, {
       ...handlers,
       onItems: (items) => {

@@ -1,0 +1,97 @@
+// Messages about the content of imported files.
+import { defineMessages } from '../base/message.ts';
+
+export const importsMessage = defineMessages('imports', {
+  // Limits
+  pieceTooLarge: {
+    en: 'a line or value is larger than the limit of {mib} MiB',
+    zh: '某一行或某个值超过了 {mib} MiB 的上限',
+  },
+  yamlTooLarge: {
+    en: 'a YAML document that is not a list is limited to {mib} MiB; convert it to JSON',
+    zh: '非列表的 YAML 文档不能超过 {mib} MiB，请将其转换为 JSON',
+  },
+  tooDeep: {
+    en: 'the nesting is deeper than the limit of {max} levels',
+    zh: '嵌套超过了 {max} 层的上限',
+  },
+  tooManyAliases: {
+    en: 'the aliases expand to more than {max} values or {mib} MiB',
+    zh: '别名展开后超过了 {max} 个值或 {mib} MiB',
+  },
+  packedTooWell: {
+    en: 'the file unpacks to more than {mib} MiB and {ratio} times its size; unpack it first',
+    zh: '文件解压后超过 {mib} MiB 且为原大小的 {ratio} 倍以上，请先解压',
+  },
+  outOfMemory: {
+    en: 'the file has too many keys to check at once; split it',
+    zh: '文件中的键太多，无法一次检查，请拆分文件',
+  },
+
+  // Errors
+  noKeys: { en: 'the file contains no keys', zh: '文件中没有键' },
+  unknownEncoding: {
+    en: 'the file is not valid UTF-8; choose its encoding (--encoding), or save it as UTF-8',
+    zh: '文件不是有效的 UTF-8，请选择其编码（--encoding）或另存为 UTF-8',
+  },
+  invalidEncoding: { en: 'the text is not valid {encoding}', zh: '文本不是有效的 {encoding}' },
+  loneSurrogate: {
+    en: 'an escape is not a valid Unicode character',
+    zh: '某个转义序列不是有效的 Unicode 字符',
+  },
+  iniFile: {
+    en: 'INI and TOML files with [sections] are not supported; convert the file to YAML or JSON',
+    zh: '不支持带 [节] 的 INI 和 TOML 文件，请将其转换为 YAML 或 JSON',
+  },
+  errorResponse: {
+    en: 'the file is an error response, not a list of keys; repeat the request that produced it',
+    zh: '该文件是错误响应而不是键列表，请重新执行生成它的请求',
+  },
+  afterQuote: {
+    en: 'text follows the closing quote; escape the quotes inside the value',
+    zh: '结束引号之后还有文本，请转义值中的引号',
+  },
+  rowTooWide: {
+    en: 'the row has {n} cells, but the header has {max}; quote values that contain the delimiter',
+    zh: '该行有 {n} 个单元格，而表头只有 {max} 个，请为包含分隔符的值加上引号',
+  },
+  repeatedField: { en: 'the field "{name}" is given twice', zh: '字段 "{name}" 出现了两次' },
+  unknownAlias: {
+    en: 'the alias *{name} is undefined or refers to itself',
+    zh: '别名 *{name} 未定义或引用了自身',
+  },
+  complexKey: {
+    en: 'a name must be text, not a list or mapping',
+    zh: '名称必须是文本，不能是列表或映射',
+  },
+  notMapping: { en: '"{name}" is not a mapping', zh: '"{name}" 不是映射' },
+
+  // What was left out
+  column: { en: 'column "{name}"', zh: '列 "{name}"' },
+  field: { en: 'field "{name}"', zh: '字段 "{name}"' },
+  tag: { en: 'tag {name}', zh: '标签 {name}' },
+  title: { en: 'line {line}, above the header', zh: '表头之前的第 {line} 行' },
+  empty: { en: 'the empty object or list "{name}"', zh: '空对象或空列表 "{name}"' },
+  rest: { en: 'everything after the error in line {line}', zh: '第 {line} 行错误之后的全部内容' },
+  lines: {
+    en: 'lines {first} to {last}, which have an error',
+    zh: '有错误的第 {first} 至 {last} 行',
+  },
+  others: { en: '{n} more', zh: '另外 {n} 项' },
+
+  // Warnings
+  incomplete: {
+    en: 'The file is incomplete: its request had a limit, and more keys exist.',
+    zh: '文件不完整：生成它的请求设置了数量上限，还有更多的键。',
+  },
+  oversized: {
+    en: "Values larger than etcd's default limit of 1.5 MiB: {n}, the first in line {line}. The cluster rejects them unless --max-request-bytes is raised.",
+    zh: '有 {n} 个值超过 etcd 默认的 1.5 MiB 上限，第一个在第 {line} 行。除非调高 --max-request-bytes，否则集群会拒绝它们。',
+  },
+
+  // Export
+  variableHasReturn: {
+    en: 'cannot export {key} as a variable: .env readers do not preserve its carriage return',
+    zh: '无法将 {key} 导出为变量：.env 读取程序不会保留其中的回车符',
+  },
+});

@@ -1,0 +1,82 @@
+import { hash } from 'node:crypto';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { type ImportFault, MAX_IMPORT_SAMPLE } from '../../../contract/keys/transfer.ts';
+import { keysMessage } from '../../../messages/keys.ts';
+import { asText, type ParsedEntry } from './entry.ts';
+
+const PIECE_BYTES = 256 * 1024;
+/** The amount of text that is sorted in memory at a time. */
+const RUN_CHARS = 16 * 1024 * 1024;
+
+/**
+ * Writes entries and counts errors. Keys are sorted, in runs for a very large file, because adjacent keys can be looked
+ * up with one range request.
+ */
+export class EntryWriter {
+  count = 0;
+  faultCount = 0;
+  readonly faults: ImportFault[] = [];
+  readonly #file: number;
+  readonly #prefix: Buffer;
+  /** 64-bit hashes of the keys seen so far. A million take about 60 MB, regardless of key length. */
+  readonly #seen = new Set<string>();
+  #run: { name: string; line: string }[] = [];
+  #chars = 0;
+
+  constructor(path: string, prefix: Buffer) {
+    this.#file = openSync(path, 'wx', 0o600);
+    this.#prefix = prefix;
+  }
+
+  add(one: ParsedEntry): void {
+    if ('message' in one) {
+      this.#fault(one);
+      return;
+    }
+    const key = this.#prefix.length === 0 ? one.key : Buffer.concat([this.#prefix, one.key]);
+    const name = key.toString('latin1');
+    if (this.#isKnown(key)) {
+      this.#fault({
+        line: one.line,
+        message: keysMessage('duplicateKey', { key: key.toString() }).text,
+      });
+      return;
+    }
+    const { modRevision } = one;
+    const entry = { ...asText('key', key), ...asText('value', one.value) };
+    const line = JSON.stringify(modRevision === 0 ? entry : { ...entry, modRevision });
+    this.count++;
+    this.#run.push({ name, line });
+    this.#chars += line.length;
+    if (this.#chars > RUN_CHARS) this.#write();
+  }
+
+  close(): void {
+    this.#write();
+    closeSync(this.#file);
+  }
+
+  #fault(fault: ImportFault): void {
+    this.faultCount++;
+    if (this.faults.length < MAX_IMPORT_SAMPLE) this.faults.push(fault);
+  }
+
+  /** Returns whether the key was seen before, and records it. */
+  #isKnown(key: Buffer): boolean {
+    const { size } = this.#seen;
+    return this.#seen.add(hash('sha1', key, 'binary').slice(0, 8)).size === size;
+  }
+
+  #write(): void {
+    this.#run.sort((a, b) => (a.name < b.name ? -1 : 1));
+    let text = '';
+    for (const [i, { line }] of this.#run.entries()) {
+      text += `${line}\n`;
+      if (text.length < PIECE_BYTES && i < this.#run.length - 1) continue;
+      writeFileSync(this.#file, text);
+      text = '';
+    }
+    this.#run = [];
+    this.#chars = 0;
+  }
+}

@@ -1,0 +1,114 @@
+/** Determines how a JSON file holds its keys. It reads the whole first document, so the order of fields is irrelevant. */
+import { isRecord, KEY_FIELDS, VALUE_FIELDS } from './entry.ts';
+import { type Enters, firstDocument } from './json-text.ts';
+import { ParseError, type TextFile } from './text.ts';
+
+export type JsonLayout =
+  /** One record per line. */
+  | { kind: 'lines' }
+  /** Concatenated records, or an array of them. */
+  | { kind: 'records' }
+  /** The records are in a top-level field, as `kvs` in etcd's response. */
+  | { kind: 'wrapped'; field: string }
+  /** A response of etcd's v2 API: a tree of nodes. */
+  | { kind: 'v2' }
+  | { kind: 'nested' | 'manifest' | 'error' };
+
+export interface JsonShape {
+  layout: JsonLayout;
+  /** The first record, if the layout has records. */
+  record: Record<string, unknown> | null;
+}
+
+const RESPONSE_FIELDS = ['header', 'kvs', 'more', 'count'];
+const ERROR_FIELDS = ['error', 'code', 'message', 'details', 'errorCode', 'cause', 'index'];
+/** A document with more top-level fields is neither a record nor a response, so their names are not kept. */
+const MAX_FIELDS = 1_000;
+
+/** The top level of the first document. */
+interface Survey {
+  /** The start of each scalar's JSON text. It is empty for objects and arrays. */
+  fields: Map<string, string>;
+  /** The first element of each array that starts with a record. */
+  records: Map<string, Record<string, unknown>>;
+  hasEtcdHeader: boolean;
+  /** False if the document has a syntax error, or if another one follows. */
+  isOnly: boolean;
+}
+
+export function jsonShape(file: TextFile): JsonShape {
+  const firstLines = file.head
+    .split('\n')
+    .map((line) => (line.startsWith('{') ? tryParse(line) : null));
+  const lineRecord = firstLines.find(isRecord);
+  const isArray = file.head.trimStart().startsWith('[');
+  const found = survey(file, isArray);
+  const layout = isArray ? ({ kind: 'records' } as const) : layoutOf(found);
+  // The first line may be invalid.
+  const mayBeLines =
+    !isArray && (layout.kind === 'records' || (layout.kind === 'nested' && !found.isOnly));
+  if (mayBeLines && lineRecord) return { layout: { kind: 'lines' }, record: lineRecord };
+  const own = Object.fromEntries([...found.fields].map(([name, text]) => [name, tryParse(text)]));
+  const record =
+    found.records.get('field' in layout ? layout.field : '') ??
+    (layout.kind === 'records' ? own : null);
+  return { layout, record };
+}
+
+function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayout {
+  const names = [...fields.keys()];
+  const isText = (name: string) => fields.get(name)?.startsWith('"') === true;
+  if (isText('apiVersion') && isText('kind')) return { kind: 'manifest' };
+  if (
+    records.has('kvs') ||
+    (hasEtcdHeader && names.every((name) => RESPONSE_FIELDS.includes(name)))
+  ) {
+    return { kind: 'wrapped', field: 'kvs' };
+  }
+  if (isText('action') && fields.has('node')) return { kind: 'v2' };
+  const hasValue = [...VALUE_FIELDS, 'mod_revision'].some((name) => fields.has(name));
+  if (KEY_FIELDS.some(isText) && (hasValue || !isOnly)) return { kind: 'records' };
+  const isError =
+    isText('message') && ['code', 'errorCode'].some((name) => /^\d/.test(fields.get(name) ?? ''));
+  if (isError && names.every((name) => ERROR_FIELDS.includes(name))) return { kind: 'error' };
+  const lists = [...records].filter(([, record]) => VALUE_FIELDS.some((name) => name in record));
+  return lists.length === 1 ? { kind: 'wrapped', field: lists[0]?.[0] ?? '' } : { kind: 'nested' };
+}
+
+function survey(file: TextFile, isArray: boolean): Survey {
+  const found: Survey = {
+    fields: new Map(),
+    records: new Map(),
+    hasEtcdHeader: false,
+    isOnly: false,
+  };
+  const top = isArray ? 0 : 1;
+  // The first element of an array is taken whole. Everything else is entered, so that no large value is buffered.
+  const enters: Enters = (path) => path.length !== top + 1 || path[top] !== '0';
+  try {
+    const pieces = firstDocument(file.text(), enters);
+    for (let next = pieces.next(); ; next = pieces.next()) {
+      if (next.done) return { ...found, isOnly: next.value };
+      const { path, text } = next.value;
+      const [name = '', child] = isArray ? ['', ...path] : path;
+      const first = child === '0' && path.length === top + 1 ? tryParse(text) : null;
+      if (isRecord(first)) found.records.set(name, first);
+      if (isArray || found.records.has('kvs')) return found;
+      found.hasEtcdHeader ||= name === 'header' && (child === 'cluster_id' || child === 'revision');
+      const isDeciding = found.fields.size < MAX_FIELDS || name === 'kind' || name === 'apiVersion';
+      if (isDeciding) found.fields.set(name, child === undefined ? text.slice(0, 64) : '');
+    }
+  } catch (error) {
+    // The reader reports the error.
+    if (error instanceof ParseError) return found;
+    throw error;
+  }
+}
+
+function tryParse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,205 @@
+/** Ordinary files with unusual content: each gives the right keys, a question, or an error. */
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { pairs, read } from './testing/read.ts';
+
+const base64 = (text: string | Buffer) => Buffer.from(text).toString('base64');
+const json = JSON.stringify;
+const latin1 = (text: string) => Buffer.from(text, 'latin1');
+const CONFIG_MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: shop}\n';
+const PADDING = 'x'.repeat(400_000);
+
+it.each<[string, string | Buffer, Record<string, string>, string[]?]>([
+  [
+    'a row that resembles a header',
+    'host,db1\nport,5432\npath,data\nuser,ann\n',
+    { host: 'db1', port: '5432', path: 'data', user: 'ann' },
+  ],
+  ['decimal commas', '/a;1,5\n/b;2,5\n', { '/a': '1,5', '/b': '2,5' }],
+  ['decimal commas after tabs', '/a\t1,5\n/b\t2,5\n', { '/a': '1,5', '/b': '2,5' }],
+  ['semicolons in values', '/a,x;y\n/b,u;v\n', { '/a': 'x;y', '/b': 'u;v' }],
+  ['CR LF in a cell', 'key,value\r\n/a,"x\r\ny"\r\n', { '/a': 'x\r\ny' }],
+  [
+    'a title and an index column',
+    'Shop\n,name,key,value\n0,A,/a,1\n',
+    { '/a': '1' },
+    ['line 1, above the header', 'column "1"', 'column "name"'],
+  ],
+  ['Windows-1252', latin1('key;value\n/a;M\xfcller \x80\n'), { '/a': 'Müller €' }],
+  ['Latin-1 properties', latin1('app.name=Gr\xf6\xdfe \xe4\n'), { 'app.name': 'Größe ä' }],
+  ["a shell's apostrophes", `A='it'\\''s'\nB='a'"'"'b'\n`, { A: "it's", B: "a'b" }],
+  ['a Windows path in .env', 'DIR="C:\\temp"\n', { DIR: 'C:\\temp' }],
+  ['a value of several lines in .env', "a='x\n! y\n[z]'\n", { a: 'x\n! y\n[z]' }],
+  [
+    'a field named header',
+    json({ header: { title: 'Shop' }, footer: { text: 'Bye' } }),
+    { 'header/title': 'Shop', 'footer/text': 'Bye' },
+  ],
+  [
+    'a record with other fields',
+    json({ name: 'x', key: 'abc', value: 'def', port: 1 }),
+    { abc: 'def' },
+    ['field "name"', 'field "port"'],
+  ],
+  ['a field named key', json({ key: 'abc', secret: 'def' }), { key: 'abc', secret: 'def' }],
+  [
+    "flags that are not Consul's",
+    json([{ key: 'cart', value: 'true', flags: 'beta' }]),
+    { cart: 'true' },
+    ['field "flags"'],
+  ],
+  ['capital field names', json([{ Key: 'env', Value: 'prod' }]), { env: 'prod' }],
+  [
+    'values that are not strings',
+    '{"key":"/a","value":1.50}\n{"key":"/b","value":{"n":12345678901234567890}}',
+    { '/a': '1.50', '/b': '{"n":12345678901234567890}' },
+  ],
+  [
+    'empty JSON objects',
+    json({ router: { tls: {}, rule: 'x', list: [] } }),
+    { 'router/rule': 'x' },
+    ['the empty object or list "router/tls"', 'the empty object or list "router/list"'],
+  ],
+  [
+    'empty YAML mappings',
+    'router:\n  tls: {}\n  rule: !Ref x\n',
+    { 'router/rule': 'x' },
+    ['tag !Ref', 'the empty object or list "router/tls"'],
+  ],
+  ['a kept final line break', 'a: |+\n  x\n\n', { a: 'x\n\n' }],
+  ['binary YAML', 'a: !!binary aGVsbG8=\n', { a: 'hello' }],
+  [
+    'merge keys',
+    '%YAML 1.2\n---\nbase: &b {x: 1, y: 2}\nown:\n  <<: *b\n  y: 3\n...\n',
+    { 'base/x': '1', 'base/y': '2', 'own/x': '1', 'own/y': '3' },
+  ],
+  ['a final ---', `${CONFIG_MAP}data: {a: b}\n---\n`, { a: 'b' }],
+  [
+    'null data',
+    json({ apiVersion: 'v1', kind: 'ConfigMap', data: null, binaryData: { a: base64('b') } }),
+    { a: 'b' },
+  ],
+  [
+    'a large Secret in YAML',
+    `apiVersion: v1\ndata:\n  pw: ${base64(PADDING)}\nkind: Secret\n`,
+    { pw: PADDING },
+  ],
+  [
+    'a large Secret in JSON',
+    json({ data: { pw: base64(PADDING) }, apiVersion: 'v1', kind: 'Secret' }),
+    { pw: PADDING },
+  ],
+  [
+    'a late kvs field',
+    json({ note: PADDING, kvs: [{ key: base64('/a'), mod_revision: 2, value: base64('1') }] }),
+    { '/a': '1' },
+    ['field "note"'],
+  ],
+  [
+    'an alias to an earlier part of a long list',
+    `- {key: a, value: &v x}\n- {key: b, value: ${PADDING}}\n- {key: c, value: *v}\n`,
+    { a: 'x', b: PADDING, c: 'x' },
+  ],
+  ["empty lines after etcdctl's output", '/a\n1\n\n\n', { '/a': '1' }],
+  ['etcdctl --hex', '\\x2f\\x61\n\\x31\n', { '/a': '1' }],
+  [
+    "etcd's v2 response",
+    json({
+      action: 'get',
+      node: {
+        dir: true,
+        nodes: [
+          { key: '/d', nodes: [{ key: '/d/a', value: '1', createdIndex: 4 }], dir: true },
+          { key: '/e', dir: true },
+          { value: '2', key: '/f' },
+        ],
+      },
+    }),
+    { '/d/a': '1', '/f': '2' },
+    ['the empty object or list "/e"'],
+  ],
+])('reads %s', (_, content, keys, omitted = []) => {
+  const found = read(content);
+  expect([found.faults, found.choices, found.omitted]).toEqual([[], [], omitted]);
+  expect(Object.fromEntries(pairs(found))).toEqual(keys);
+});
+
+it.each([
+  ['Setting,Value\nhost,db1\n', 'csv', 'rows'],
+  ['Schlüssel;Wert\nhost;db1\n', 'csv', 'rows'],
+  ['Sleutel;Waarde\nhost;db1\n', 'csv', 'rows'],
+  ['path,data\nhost,db1\n', 'csv', 'rows'],
+  [json({ key: base64('/a'), value: base64(Buffer.from([0, 255])) }), 'jsonl', 'etcdctl'],
+  [json([{ key: 'a', flags: 3, value: base64('text') }]), 'jsonl', 'consul'],
+  [json({ total: 1, list: [{ key: '/apisix/routes/1', value: { uri: '/' } }] }), 'jsonl', 'json'],
+  ['DB_URL=jdbc\\:pg\\://h\n', 'env', 'properties'],
+  [`A=${PADDING}\nNAME=M\\u00FCller\n`, 'env', 'properties'],
+  ['a.b: x # y\n', 'yaml', 'properties'],
+  ['color blue\nsize large\n', 'lines', 'properties'],
+])('asks how to read file %#', (content, ...choices) => {
+  expect(read(content).choices).toEqual(choices);
+});
+
+it.each<[string | Buffer, number, RegExp]>([
+  ['key,value\n/hosts,a,b,c\n', 2, /4 cells, but the header has 2/],
+  ['key,value,base64\n/price,12,50\n', 2, /quote values/],
+  ['key,value\n/a,"x\ny"\n/b,"open\n', 4, /quote is not closed/],
+  ['J="{"a":"b"}"\n', 1, /text follows the closing quote/],
+  ["A=1\nM='Don't stop'\n", 2, /text follows the closing quote/],
+  ['; settings\n[database]\nhost=db\n', 1, /INI and TOML/],
+  ['debug=1\n[database]\nhost=db\n', 2, /INI and TOML/],
+  [json({ error: 'no', code: 16, message: 'no' }), 1, /error response/],
+  [json({ header: { revision: 4 } }), 1, /contains no keys/],
+  ['# only a comment\nkey,value\n', 1, /contains no keys/],
+  [`${CONFIG_MAP}data:\n  a: {b: c}\n`, 5, /"a" is not a string/],
+  ['{"a":"\\ud800"}', 1, /not a valid Unicode/],
+  [latin1('key,value\n/a,\xd6\xd0\xce\xc4\n'), 2, /choose its encoding/],
+  [Buffer.concat([Buffer.from('A=ä\n'), latin1('B=\xe4\n')]), 2, /choose its encoding/],
+])('rejects file %#, naming the line', (content, line, message) => {
+  expect(read(content).faults).toEqual([{ line, message: expect.stringMatching(message) }]);
+});
+
+it('reads the encoding that the user names', () => {
+  const found = read(latin1('key,value\n/a,\xd6\xd0\xce\xc4\n'), null, '', { encoding: 'gb18030' });
+  expect(pairs(found)).toEqual([['/a', '中文']]);
+});
+
+it('counts the keys that had a lease, and can leave them out', () => {
+  const text = `${json({ key: '/leader', value: 'n1', lease: '7a' })}\n${json({ key: '/config', value: '1' })}`;
+  expect(read(text)).toMatchObject({ leased: 1, count: 2, omitted: [] });
+  expect(pairs(read(text, null, '', { skipLeased: true }))).toEqual([['/config', '1']]);
+});
+
+it('warns of a dump that is incomplete, and of a value that etcd rejects by default', () => {
+  const kvs = [{ key: base64('/a'), mod_revision: 2, value: base64('v'.repeat(2_000_000)) }];
+  expect(read(json({ header: {}, kvs, more: true, count: 9 })).warnings).toEqual([
+    expect.stringContaining('incomplete'),
+    expect.stringContaining('1.5 MiB: 1, the first in line 1'),
+  ]);
+});
+
+describe('limits', () => {
+  const longLine = (start: string) => gzipSync(start + 'x'.repeat(17 * 2 ** 20), { level: 1 });
+
+  it.each<[string, () => string | Buffer, RegExp]>([
+    ['a long line in .env', () => longLine('A='), /limit of 16 MiB/],
+    ['a long JSON value', () => longLine('{"a":"'), /limit of 16 MiB/],
+    ['deep JSON', () => '{"a":'.repeat(100_000), /100 levels/],
+    ['deep YAML', () => `a: ${'['.repeat(100_000)}`, /100 levels/],
+    ['a recursive alias', () => 'a: &a\n  b: *a\n', /refers to itself/],
+    [
+      'a gzip bomb',
+      () => Buffer.concat(Array(65).fill(gzipSync('A=1\n'.repeat(2 ** 18)))),
+      /unpacks to more/,
+    ],
+  ])('reject %s', (_, content, message) => {
+    expect(read(content()).faults).toEqual([
+      { line: expect.any(Number), message: expect.stringMatching(message) },
+    ]);
+  });
+
+  it('admit an anchor that is used often', () => {
+    const uses = Array.from({ length: 1_000 }, (_, i) => `s${i}: *d\n`).join('');
+    expect(read(`d: &d {a: 1, b: 2}\n${uses}`)).toMatchObject({ count: 2_002, faults: [] });
+  });
+});

@@ -1,6 +1,5 @@
 import { loadavg } from 'node:os';
 import type { Page } from '@playwright/test';
-import { storedObject } from '../../src-main/services/kubernetes-codec/testing/stored-objects.ts';
 import type { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { expect, goTo, ownApp, test } from './fixtures.ts';
@@ -10,10 +9,6 @@ test.use({ firstRun: true });
 
 /** For a longer run: `RAFTDECK_LOAD_SECONDS=60 npx playwright test … watch-load`. */
 const SECONDS = Number(process.env.RAFTDECK_LOAD_SECONDS ?? 10);
-/** With `RAFTDECK_LOAD_OBJECTS=1` every value is a Kubernetes Lease, which the rows decode. */
-const OBJECT = process.env.RAFTDECK_LOAD_OBJECTS
-  ? storedObject('/registry/leases/shop/node-1').value
-  : null;
 const EVENTS_PER_SECOND = 5_000;
 const EVENTS_PER_TXN = 100;
 const KEYS = 2_000;
@@ -36,7 +31,7 @@ async function flood(client: TestClient, seconds: number): Promise<{ sent: numbe
           $case: 'requestPut' as const,
           value: {
             key: Buffer.from(`/load/${String((first + i) % KEYS).padStart(5, '0')}`),
-            value: OBJECT ?? Buffer.from(`${first + i} `.padEnd(VALUE_BYTES, 'x')),
+            value: Buffer.from(`${first + i} `.padEnd(VALUE_BYTES, 'x')),
           },
         },
       }));
@@ -59,7 +54,7 @@ interface Measured {
 
 /** Records the renderer's long tasks, frames and out-of-order rows. */
 async function observe(page: Page): Promise<void> {
-  await page.evaluate((isNumbered) => {
+  await page.evaluate(() => {
     const measured: Measured = { blocks: [], frames: 0, slowestFrameMs: 0, wrong: [] };
     Object.assign(window, { measured });
     new PerformanceObserver((list) => {
@@ -87,12 +82,12 @@ async function observe(page: Page): Promise<void> {
         const before = rows[i - 1];
         if (before === undefined) continue;
         // Values number the puts, so consecutive rows must have consecutive values.
-        if (row.seq !== before.seq + 1 || (isNumbered && row.value !== before.value + 1)) {
+        if (row.seq !== before.seq + 1 || row.value !== before.value + 1) {
           measured.wrong.push(`${before.seq}:${before.value} ${row.seq}:${row.value}`);
         }
       }
     }, 500);
-  }, OBJECT === null);
+  });
 }
 
 const heap = async (page: Page): Promise<number> => {
@@ -121,8 +116,6 @@ test.describe(`${EVENTS_PER_SECOND} events a second for ${SECONDS} s`, () => {
     const kept = page.getByTestId('watch-count');
     const total = sent + EVENTS_PER_SECOND;
     await expect(kept).toHaveText(`${Math.min(total, 50_000).toLocaleString('en-US')} events`);
-    if (OBJECT !== null)
-      await expect(page.getByTestId('watch-event').last()).toContainText('Lease');
     if (total > 50_000) {
       const dropped = (total - 50_000).toLocaleString('en-US');
       // On a busy machine the last events are still in flight, but all must arrive.

@@ -22,7 +22,7 @@ let decoded = $state.raw<{ of: object; preview: ValuePreview } | null>(null);
 $effect(() => {
   void decoder.settings;
   const of = item;
-  if (!isPlain) return decoder.preview(of, (preview) => (decoded = { of, preview }));
+  return isPlain ? undefined : decoder.preview(of, (preview) => (decoded = { of, preview }));
 });
 </script>
 

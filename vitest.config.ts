@@ -22,6 +22,8 @@ const SERVER_TESTS = 'src-*/**/*.server.test.ts';
 /** Projects that start servers form one group, which shares its workers and runs after the unit tests. */
 const onServers = {
   ...shared,
+  // These workers mostly wait for servers, so optimizing their code and collecting in parallel only takes CPU time from those.
+  execArgv: ['--no-opt', '--single-threaded-gc', '--max-semi-space-size=32'],
   setupFiles: ['test/support/app-ports.ts'],
   testTimeout: 300_000,
   hookTimeout: 300_000,

@@ -48,6 +48,10 @@ export async function prepare({ chromium, etcd, shells, kubernetes }) {
   if (kubernetes) {
     const found = ensureCondaProgram('kubernetes', 'kube-apiserver', 'kubernetes-server');
     console.log(`kube-apiserver: ${found ?? 'NOT FOUND, the tests of Kubernetes are left out'}`);
+    const kubectl = ensureCondaProgram('kubectl', 'kubectl', 'kubernetes-client');
+    console.log(
+      `kubectl: ${kubectl ?? 'NOT FOUND, the tests use the one on PATH or are left out'}`,
+    );
   }
   if (!etcd) return;
   console.log(

@@ -20,7 +20,8 @@ const CRASH_LINES = 30;
 const reports = join(root, 'test-output', 'reports');
 const unhandled = join(reports, 'unhandled-errors.json');
 process.env.UNHANDLED_ERRORS = unhandled;
-const around = surroundings();
+// The gate keeps its files in memory. `test:all` uses the real disk.
+const around = surroundings({ inMemory: process.argv.length === 2 });
 /** `failures` are repeated at the end, because often only the tail of a long output is kept. */
 const found = { passed: 0, failed: 0, skipped: 0, failures: [] };
 

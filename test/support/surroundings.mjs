@@ -1,11 +1,29 @@
 // The environment in which the suites run.
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import { freemem, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Returns the suites' environment. Its TMPDIR, including files left by killed workers, is removed on exit. */
-export function surroundings() {
-  const TMPDIR = mkdtempSync(join(tmpdir(), 'rd-'));
+const MEMORY_FOLDER = '/dev/shm';
+const MEMORY_NEEDED_BYTES = 8 * 2 ** 30;
+
+/** Returns whether Linux's folder in memory is large enough, and allows the programs that tests create to run. */
+function canUseMemory() {
+  try {
+    const { bavail, bsize } = statfsSync(MEMORY_FOLDER);
+    const mounts = readFileSync('/proc/mounts', 'utf8').split('\n');
+    const mount = mounts.findLast((line) => line.includes(` ${MEMORY_FOLDER} `)) ?? 'noexec';
+    return Math.min(bavail * bsize, freemem()) >= MEMORY_NEEDED_BYTES && !mount.includes('noexec');
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Returns the suites' environment. Its TMPDIR, including files left by killed workers, is removed on exit. `inMemory`
+ * spares the servers the cost of syncing to a disk.
+ */
+export function surroundings({ inMemory = false } = {}) {
+  const TMPDIR = mkdtempSync(join(inMemory && canUseMemory() ? MEMORY_FOLDER : tmpdir(), 'rd-'));
   // PostgreSQL runs as another user.
   chmodSync(TMPDIR, 0o1777);
   process.once('exit', () => rmSync(TMPDIR, { recursive: true, force: true }));

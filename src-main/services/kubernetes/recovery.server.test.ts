@@ -11,7 +11,7 @@ import { said } from '../../hosts/cli/testing/in-process.ts';
 import { hasKubernetes, TestKubernetes } from '../../remote/testing/kubernetes.ts';
 import { TestServer } from '../../remote/testing/server.ts';
 
-const KUBECTL = condaProgram('kubernetes', 'kubectl') ?? (onPath('kubectl') ? 'kubectl' : '');
+const KUBECTL = condaProgram('kubectl', 'kubectl') ?? (onPath('kubectl') ? 'kubectl' : '');
 const CONTROLLERS = condaProgram('kubernetes', 'kube-controller-manager') ?? '';
 const KINDS =
   'sa,cm,secret,role,rolebinding,svc,deploy,sts,pvc,job,cronjob,hpa,ingress,pdb,widgets';

@@ -20,7 +20,9 @@ import { TestServer } from '../../src-main/remote/testing/server.ts';
 
 const VALUE_BYTES = 100;
 const PUTS_PER_TXN = 125;
-const WRITERS = 4;
+const WRITERS = 16;
+/** A copy sends one transaction at a time, so larger targets are filled directly. */
+const MAX_COPIED_KEYS = Number(process.env.MAX_COPIED_KEYS ?? 100_000);
 const CLI = 'bin/raftdeck';
 /** Prints the resources of a process when it exits. */
 const REPORTER = `data:text/javascript,import { isMainThread } from 'node:worker_threads';
@@ -126,7 +128,8 @@ async function run(keys: number): Promise<void> {
     await fill(first.url, keys, 1, 'a');
     console.log(`\n| ${keys} keys | time | CPU time | peak memory | result |`);
     await inApp('Compare, all differ');
-    await measure('keys copy', [CLI, 'keys', 'copy', '--all', ...sides], 0);
+    if (keys > MAX_COPIED_KEYS) await fill(second.url, keys, 1, 'a');
+    else await measure('keys copy', [CLI, 'keys', 'copy', '--all', ...sides], 0);
     const before = await fill(second.url, keys, 100, 'b');
     await measure('keys diff, 1 % differ', [CLI, 'keys', 'diff', ...sides], 1);
     await inApp('Compare, 1 % differ');

@@ -12,18 +12,26 @@ interface Props extends KeyContext {
 /** Shows a key on one line of a list. If it does not fit, the parts that it shares with its neighbours go first. */
 const { shown, prefix, above, below, marks = [] }: Props = $props();
 const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, below }));
+/** Most keys have nothing to mark, and a list renders thousands of them a second. */
+const isPlain = $derived(!/[\\ \u3000]/.test(shown));
 </script>
 
+{#snippet text(from: number, to: number)}{#if isPlain}{shown.slice(from, to)}{:else}<ExactText
+      {shown}
+      {from}
+      {to}
+    />{/if}{/snippet}
+
 <span class="mono name"
-  >{#if omitted > 0}<span class="omitted"><ExactText {shown} to={omitted} /></span
+  >{#if omitted > 0}<span class="omitted">{@render text(0, omitted)}</span
     >{/if}{#each parts as part, index (index)}<span
       class="ell {part.kind}"
       class:faint={part.to <= dimmed}
       style:min-width={part.kind === 'tail' ? undefined : `${part.minChars}ch`}
       ><bdi dir="ltr"
         >{#each runsOf(part, dimmed, marks) as { from, to, style }, run (run)}{#if style === 'marked'}<mark
-              ><ExactText {shown} {from} {to} /></mark
-            >{:else}<span class:faint={style === 'dimmed'}><ExactText {shown} {from} {to} /></span
+              >{@render text(from, to)}</mark
+            >{:else}<span class:faint={style === 'dimmed'}>{@render text(from, to)}</span
             >{/if}{/each}</bdi
       ></span
     >{/each}</span

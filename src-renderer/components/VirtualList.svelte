@@ -35,7 +35,7 @@ interface Props {
   isMarked?: ((index: number) => boolean) | undefined;
   /** Stable keys keep a row's element when rows arrive above it. */
   keyOf?: ((index: number) => string | number) | undefined;
-  /** Reuses row elements instead of recreating them. Use it for streams, where all rows change together. */
+  /** Reuses row elements instead of recreating them. Use it where all rows can change in one frame, if rows have no state. */
   recycle?: boolean | undefined;
   /** Called when a key or click moves the cursor. */
   onactive?: ((index: number) => void) | undefined;

@@ -14,7 +14,7 @@ import { KeyResults } from './search/key-results.svelte.ts';
 import { parseQuery, type QueryOptions } from './search/query.ts';
 
 /** The debounce delay before the typed text is listed. */
-export const SEARCH_DELAY_MS = 100;
+export const SEARCH_DELAY_MS = 50;
 /** The debounce delay before the key under the cursor is read, so that fast scrolling sends no requests. */
 export const OPEN_DELAY_MS = 70;
 

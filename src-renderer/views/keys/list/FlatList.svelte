@@ -131,6 +131,7 @@ function onkey(event: KeyboardEvent, index: number): void {
     const item = results.row(index);
     return item !== undefined && browser.isMarked(item);
   }}
+  recycle
   testid="keys-list"
   onactive={(index) => {
     click.note();

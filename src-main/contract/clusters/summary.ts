@@ -1,7 +1,6 @@
 import type { ContractError } from '../errors.ts';
 import type { KubernetesStore } from '../kubernetes/store.ts';
 import type { SnapshotInfo } from '../snapshots/info.ts';
-import type { QuotaWarning } from '../storage/quota-warning.ts';
 import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
 
@@ -90,6 +89,15 @@ export interface ClientCertificates {
   client: string;
   /** A certificate and key without a user, for clients that log in with a password. */
   program: string;
+}
+
+/** The values are rounded, so that the cluster summary does not change with every write. */
+export interface QuotaWarning {
+  /** The size of the largest member, as a percentage of the quota, rounded down. */
+  percent: number;
+  quotaBytes: number;
+  /** Whole minutes until the quota is reached at the current rate; null unless that is within an hour. */
+  fullInMinutes: number | null;
 }
 
 export interface ClusterSummary extends ClusterTraits, Reach {

@@ -1,3 +1,4 @@
+import type { QuotaWarning } from '../clusters/summary.ts';
 import { forecast } from './forecast.ts';
 import type { ClusterSample } from './view.ts';
 
@@ -7,15 +8,6 @@ export const DANGER_SHARE = 0.95;
 /** The forecast rests on a few minutes of samples, so only a near one justifies a warning. */
 const NEAR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
-
-/** The values are rounded, so that the cluster summary does not change with every write. */
-export interface QuotaWarning {
-  /** The size of the largest member, as a percentage of the quota, rounded down. */
-  percent: number;
-  quotaBytes: number;
-  /** Whole minutes until the quota is reached at the current rate; null unless that is within an hour. */
-  fullInMinutes: number | null;
-}
 
 /** Returns null if the database has enough space, or the cluster does not report its quota. */
 export function quotaWarning(

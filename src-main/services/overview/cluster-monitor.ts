@@ -5,9 +5,9 @@ import type {
   ClusterKind,
   ClusterSummary,
   ClusterTraits,
+  QuotaWarning,
 } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { QuotaWarning } from '../../contract/storage/quota-warning.ts';
 import { Signal } from '../shared/signal.ts';
 import { ClusterState } from './cluster-state.ts';
 import { composeOverview, type OverviewSources } from './compose-overview.ts';

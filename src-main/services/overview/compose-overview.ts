@@ -2,9 +2,9 @@ import type {
   ClusterHealth,
   ClusterSummary,
   ClusterTraits,
+  QuotaWarning,
 } from '../../contract/clusters/summary.ts';
 import type { ClusterOverview } from '../../contract/overview/overview.ts';
-import type { QuotaWarning } from '../../contract/storage/quota-warning.ts';
 import type { Access } from '../../remote/access.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { databaseRules } from './database-nodes.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { QuotaWarning } from '../../../src-main/contract/storage/quota-warning.ts';
+import type { QuotaWarning } from '../../../src-main/contract/clusters/summary.ts';
 import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { forecast } from '../../../src-main/contract/storage/forecast.ts';
 import { ContractCallError } from '../../api/client.ts';
-import { utf8Encode } from '../../lib/bytes.ts';
 import { FakeClient } from '../../testing/fake-client.ts';
 import { CompactForm } from './compact-form.svelte.ts';
 import { parseTime, revisionAt } from './compact-time.ts';

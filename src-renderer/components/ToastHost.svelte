@@ -16,7 +16,7 @@ const toast = $derived(toasts.current);
         <span class={toast.kind === 'done' ? 't-ok' : 't-danger'}>
           <Icon name={toast.kind === 'done' ? 'check' : 'alert'} size={14} />
         </span>
-        <span class="text">{toast.text}</span>
+        <span class="text">{toast.text}{#if toast.action?.warning}<span class="warning t-warn">{toast.action.warning}</span>{/if}</span>
         {#if toast.action}
           {@const action = toast.action}
           <Button
@@ -61,6 +61,9 @@ const toast = $derived(toasts.current);
   .text {
     min-width: 0;
     overflow-wrap: anywhere;
+  }
+  .warning {
+    display: block;
   }
   @keyframes arrive {
     from {

@@ -1,4 +1,5 @@
 import type { BulkProgress } from '../../src-main/contract/keys/bulk.ts';
+import { storePrefixOf } from '../../src-main/contract/kubernetes/store.ts';
 import { asCallError, type ContractClient, errorText } from '../api/client.ts';
 import type { AppContext } from './context.ts';
 import type { Toast } from './toasts.svelte.ts';
@@ -9,16 +10,18 @@ import { undoMessages } from './undo-messages.ts';
  * called after the key has been written, also by a redo.
  */
 export function undoAction(
-  app: Pick<AppContext, 'toasts' | 'i18n'>,
+  app: Pick<AppContext, 'toasts' | 'i18n' | 'cluster'>,
   client: ContractClient,
   clusterId: string,
-  undoId: string | undefined,
+  { key, undoId }: { key: Uint8Array; undoId: string | undefined },
   onundone: () => void = () => {},
 ): Toast['action'] {
   const w = app.i18n.messages(undoMessages);
+  const isInStore = storePrefixOf(app.cluster ?? {}, key) !== null;
   const action = (id: string, isRedo: boolean) => ({
     label: w(isRedo ? 'redo' : 'undo'),
     run: () => run(id, isRedo),
+    ...(isInStore && { warning: w(isRedo ? 'redoBypasses' : 'undoBypasses') }),
   });
 
   function run(id: string, isRedo: boolean): void {

@@ -3,6 +3,8 @@ import type { Messages } from './i18n/catalogue.ts';
 const en = {
   undo: 'Undo',
   redo: 'Redo',
+  undoBypasses: 'Undo bypasses the Kubernetes API server.',
+  redoBypasses: 'Redo bypasses the Kubernetes API server.',
   undone: 'Undone at revision {revision}.',
   redone: 'Redone at revision {revision}.',
   leaseDropped: 'Restored at revision {revision} without its lease, which has expired.',
@@ -16,6 +18,8 @@ export const undoMessages: Messages<typeof en> = {
   zh: {
     undo: '撤销',
     redo: '重做',
+    undoBypasses: '撤销会绕过 Kubernetes API 服务器。',
+    redoBypasses: '重做会绕过 Kubernetes API 服务器。',
     undone: '已撤销，修订版本 {revision}。',
     redone: '已重做，修订版本 {revision}。',
     leaseDropped: '已在修订版本 {revision} 恢复；原租约已过期，因此不带租约。',

@@ -57,14 +57,14 @@ async function open(key: Uint8Array): Promise<void> {
 }
 
 /** The toast outlives this component, so the action must not read its props. */
-function undoOf(undoId: string | undefined): ReturnType<typeof undoAction> {
+function undoOf(key: Uint8Array, undoId: string | undefined): ReturnType<typeof undoAction> {
   const keys = model;
   const { client, clusterId } = keys.operations;
-  return undoAction(app, client, clusterId, undoId, () => void keys.reload());
+  return undoAction(app, client, clusterId, { key, undoId }, () => void keys.reload());
 }
 
 async function created({ written }: CreateForm, key: Uint8Array): Promise<void> {
-  const undo = undoOf(written?.undoId);
+  const undo = undoOf(key, written?.undoId);
   await open(key);
   app.toasts.done(w('created', { revision: written?.revision ?? 0 }), undo);
 }
@@ -72,7 +72,7 @@ async function created({ written }: CreateForm, key: Uint8Array): Promise<void> 
 async function deleted({ row, undoId }: DeletePlan, revision: number): Promise<void> {
   onclose();
   const isIt = (key: Uint8Array) => equalBytes(row.key, key);
-  app.toasts.done(w('deleted', { revision }), undoOf(undoId));
+  app.toasts.done(w('deleted', { revision }), undoOf(row.key, undoId));
   await browser.deleted(isIt, revision);
 }
 
@@ -80,7 +80,7 @@ function restored({ old, revision, undoId }: RestorePlan): void {
   onclose();
   app.toasts.done(
     pastMessages('restored', { key: displayShort(old.key, 40), revision }),
-    undoOf(undoId),
+    undoOf(old.key, undoId),
   );
 }
 

@@ -80,6 +80,7 @@ const problem = $derived.by(() => {
 const hint = $derived.by(() => {
   if (draft.note !== null)
     return draft.note === 'cannotShow' ? viewMessages('cannotShow') : w('formatRefused');
+  if (draft.hasSecrets) return w('secretNotKept');
   if (draft.isTooLargeToStore) return w('notKept');
   if (draft.mode === 'hex' && draft.lineEnding === 'mixed') return viewMessages('mixedLines');
   return null;

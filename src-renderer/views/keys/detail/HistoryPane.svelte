@@ -117,7 +117,7 @@ async function restore(): Promise<void> {
   const { revision } = entry;
   try {
     const now = await history.restore(revision, modRevision);
-    const undo = undoAction(app, client, clusterId, history.undoId, onundone);
+    const undo = undoAction(app, client, clusterId, { key, undoId: history.undoId }, onundone);
     app.toasts.done(w('restored', { revision, now }), undo);
     onrestored(now);
   } catch (error) {

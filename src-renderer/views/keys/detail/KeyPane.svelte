@@ -6,9 +6,12 @@ import { type ContractClient, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import CopyButton from '../../../components/CopyButton.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
+import KubernetesWriteWarning from '../../../components/KubernetesWriteWarning.svelte';
 import Select from '../../../components/Select.svelte';
 import Skeleton from '../../../components/Skeleton.svelte';
 import Tabs from '../../../components/Tabs.svelte';
+import { valueMessages } from '../../../components/values/messages.ts';
+import RevealButton from '../../../components/values/RevealButton.svelte';
 import { displayBytes } from '../../../lib/bytes.ts';
 import { type PaletteAction, registerAll, useApp, useMessages } from '../../../lib/context.ts';
 import { isFocusLost } from '../../../lib/lost-focus.ts';
@@ -69,6 +72,7 @@ const w = useMessages(keyDetailMessages);
 const viewMessages = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const decoderText = useMessages(decoderMessages);
+const valueText = useMessages(valueMessages);
 
 const model = untrack(() => new DetailModel(browser, clusterId));
 const { preferences, decoding } = model;
@@ -90,10 +94,11 @@ $effect(() => {
 $effect(() => {
   if (draft !== null && decoding.hidesBytes && !draft.isChanged) editor.discard(draft);
 });
-// A newly opened key starts on the Value tab.
+// A newly opened key starts on the Value tab, and masked.
 $effect(() => {
   void key;
   model.tab = 'value';
+  model.revealedDraft = null;
 });
 
 onMount(() => {
@@ -177,7 +182,8 @@ export async function save(): Promise<void> {
 
 async function afterSave(outcome: SaveOutcome): Promise<void> {
   if (outcome !== 'saved') return;
-  const undo = undoAction(app, client, clusterId, editor.undoId, () => void browser.refresh());
+  const edit = { key: editor.savedKey, undoId: editor.undoId };
+  const undo = undoAction(app, client, clusterId, edit, () => void browser.refresh());
   app.toasts.done(viewMessages('saved', { revision: browser.savedRevision }), undo);
   await tick();
   // The focused element may have been removed with the editor.
@@ -219,7 +225,7 @@ function choose(next: ViewKind | 'auto'): void {
       onclick={() => preferences.setWrap(!preferences.wrap)}
     >{w('wrap')}</Button>
   {/if}
-  {#if draft !== null && tab === 'value' && draft.stage === 'edit' && draft.save.kind !== 'conflict'}
+  {#if draft !== null && !model.isDraftMasked && tab === 'value' && draft.stage === 'edit' && draft.save.kind !== 'conflict'}
     <DraftTools {draft} />
   {/if}
   {#if content !== null && (draft === null || tab === 'history')}
@@ -304,9 +310,16 @@ function choose(next: ViewKind | 'auto'): void {
             {onback}
           />
         {/key}
+      {:else if model.isDraftMasked}
+        <EmptyState title={valueText('masked')} text={w('draftMasked')} testid="draft-masked">
+          <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
+        </EmptyState>
       {:else if draft !== null}
         {#if isGone}
           <p class="note sm t-warn" role="status">{viewMessages('detailGone')}</p>
+        {/if}
+        {#if draft.save.kind === 'conflict'}
+          <KubernetesWriteWarning places={[{ key, isPrefix: false }]} />
         {/if}
         {#if merge !== null}
           {#key merge.theirs.modRevision}

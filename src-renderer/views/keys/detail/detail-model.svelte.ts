@@ -14,6 +14,8 @@ import { type TextStore, ViewerMemory } from './viewer-memory.ts';
 /** The state of the detail pane: the viewer and the draft of the open key. */
 export class DetailModel {
   tab = $state<'value' | 'history'>('value');
+  /** The draft that may show its secret data. The pane clears it when another key is opened. */
+  revealedDraft = $state.raw<Draft | null>(null);
   readonly preferences: Preferences;
   readonly decoding: Decoding;
   readonly #browser: KeyBrowser;
@@ -51,6 +53,10 @@ export class DetailModel {
     const { editor, past } = this.#browser;
     return this.key === null || past !== null ? null : editor.of(this.key);
   });
+
+  readonly isDraftMasked: boolean = $derived(
+    this.draft?.hasSecrets === true && this.draft !== this.revealedDraft,
+  );
 
   readonly #stored: Content | null = $derived(
     this.detail === null ? null : inspectContent(this.detail.value),
@@ -111,7 +117,8 @@ export class DetailModel {
     if (draft !== null) return 'open';
     const isMessage = this.kind === 'message' && decoded?.text != null;
     const message = isMessage ? { type: decoded.title, json: decoded.text ?? '' } : undefined;
-    return this.#browser.editor.begin(detail, this.kind, message) === null ? 'full' : 'begun';
+    this.revealedDraft = this.#browser.editor.begin(detail, this.kind, message);
+    return this.revealedDraft === null ? 'full' : 'begun';
   }
 
   /** Returns whether the user asked to edit this key while it was loading, and clears that request. */
@@ -125,7 +132,7 @@ export class DetailModel {
   async save(): Promise<SaveOutcome> {
     const { draft } = this;
     if (draft === null || !draft.isChanged || !draft.bytes.ok) return 'refused';
-    if (draft.save.kind === 'conflict') return 'refused';
+    if (draft.save.kind === 'conflict' || this.isDraftMasked) return 'refused';
     if (draft.stage === 'edit' && this.preferences.reviewFirst && draft.baseText !== null) {
       const fits =
         draft.message === null || (await this.#browser.editor.encode(draft, draft.message));
@@ -160,9 +167,9 @@ export class DetailModel {
     return records.length;
   }
 
-  /** Schedules a write of the changed drafts to IndexedDB. */
+  /** Schedules a write of the changed drafts to IndexedDB, except those with secret data. */
   persistDrafts(): void {
-    const changed = this.#browser.editor.drafts.filter((draft) => draft.isChanged);
+    const changed = this.#browser.editor.drafts.filter((one) => one.isChanged && !one.hasSecrets);
     const tooLarge = this.#persister.sync(changed.map((draft) => draft.record()));
     for (const draft of changed) draft.isTooLargeToStore = tooLarge.has(toHex(draft.key));
   }

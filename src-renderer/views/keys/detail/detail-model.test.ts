@@ -6,18 +6,20 @@ import { DetailModel } from './detail-model.svelte.ts';
 import type { DraftStore } from './draft-store.ts';
 
 /** A cluster in which every key holds a JSON object. */
-function setup(kept: DraftStore['load'] = async () => []) {
+function setup(kept: DraftStore['load'] = async () => [], stored = '{"a":1}') {
   const fake = new FakeClient();
-  const value = utf8Encode('{"a":1}');
+  const value = utf8Encode(stored);
   const numbers = { createRevision: 1, modRevision: 5, version: 1, revision: 9 };
   const rest = { ...numbers, lease: null, leaseTtl: null, valueBytes: value.length };
   fake.answer('keys.get', ({ key }) => ({ key, value, ...rest }));
   fake.answer('keys.list', () => ({ rows: [], count: 0, revision: 9, next: null }));
   fake.answer('keys.put', () => ({ revision: 10 }));
   const browser = new KeyBrowser(fake.client, 'c1');
-  const model = new DetailModel(browser, 'c1', null, { load: kept, write: async () => {} });
+  const written: unknown[] = [];
+  const write: DraftStore['write'] = async (_, changes) => void written.push(...changes.values());
+  const model = new DetailModel(browser, 'c1', null, { load: kept, write });
   const open = (key: string) => browser.opened.open(utf8Encode(key));
-  return { fake, browser, model, open };
+  return { fake, browser, model, open, written };
 }
 
 test('an edit that is asked for before the value has come begins with it', async () => {
@@ -60,6 +62,28 @@ test('a viewer is chosen for the folder, and a value that it cannot show is show
   expect([model.chosen, model.kind]).toEqual(['hex', 'hex']);
   model.choose('protobuf');
   expect([model.chosen, model.kind]).toEqual([null, 'json']);
+});
+
+test('the draft of a Secret is masked until revealed, and is removed from the store', async () => {
+  const secret = '{"apiVersion":"v1","kind":"Secret","metadata":{},"data":{"a":"YQ=="}}';
+  const record = {
+    key: utf8Encode('/a'),
+    baseValue: utf8Encode(secret),
+    baseModRevision: 5,
+    mode: 'json' as const,
+    text: secret.replace('YQ', 'Yg'),
+    oneLine: false,
+  };
+  const { model, open, written } = setup(async () => [record], secret);
+  await model.restoreDrafts();
+  await open('/a');
+  expect(model.isDraftMasked).toBe(true);
+  expect([await model.save(), model.draft?.stage]).toEqual(['refused', 'edit']);
+  model.revealedDraft = model.draft;
+  expect(model.isDraftMasked).toBe(false);
+  model.persistDrafts();
+  model.leave();
+  expect(written).toEqual([null]);
 });
 
 test('edits of the last page are taken up, if its database can be read', async () => {

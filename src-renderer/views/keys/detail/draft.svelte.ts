@@ -1,5 +1,6 @@
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { MAX_PUT_BYTES } from '../../../../src-main/contract/keys/size.ts';
+import { isSensitive } from '../../../../src-main/contract/values/sensitive.ts';
 import { equalBytes, fromBase64, toBase64, utf8Encode } from '../../../lib/bytes.ts';
 import { parseHexText, toHexText } from '../../../lib/hex.ts';
 import { checkJson, formatJson, minifyJson } from '../../../lib/json-text.ts';
@@ -125,6 +126,13 @@ export class Draft {
   readonly isChanged: boolean = $derived(
     !this.bytes.ok || !equalBytes(this.bytes.bytes, this.baseValue),
   );
+  /** Whether the draft exposes a Kubernetes Secret or a Helm release. Such a draft is never stored. */
+  readonly hasSecrets: boolean = $derived.by(() => {
+    const { key, baseValue, bytes, save } = this;
+    const theirs = save.kind === 'conflict' ? save.theirs?.value : undefined;
+    const values = [baseValue, bytes.ok ? bytes.bytes : undefined, theirs];
+    return values.some((value) => value !== undefined && isSensitive(key, value));
+  });
   /** The language used for validation, highlighting and formatting. */
   readonly language: Language = $derived(
     this.mode === 'hex' || this.mode === 'base64' ? 'text' : this.mode,

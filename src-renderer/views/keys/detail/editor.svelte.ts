@@ -21,6 +21,8 @@ export class Editor {
   drafts = $state.raw<readonly Draft[]>([]);
   /** The operation that undoes the last save, if it was recorded. */
   undoId: string | undefined;
+  /** The key of the last save. */
+  savedKey: Uint8Array = new Uint8Array();
   readonly decoder: DecoderClient;
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -163,6 +165,7 @@ export class Editor {
     } else {
       this.discard(draft);
     }
+    this.savedKey = draft.key;
     this.#onSaved(draft.key, revision);
     return 'saved';
   }

@@ -39,6 +39,9 @@ const retention = $derived.by(() => {
 const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? action : null);
 const written = $derived.by(() => {
   if (operation.edit !== undefined) return [{ key: operation.edit.key, isPrefix: false }];
+  // An import or an undo does not list its keys, and a long list is truncated, so these can write anywhere.
+  if (places.length === 0 || placeCount > places.length)
+    return [{ key: new Uint8Array(), isPrefix: true }];
   return renaming === null ? places : [...places, { key: renaming.to, isPrefix: true }];
 });
 const isAllOfFrom = $derived(

@@ -2,6 +2,7 @@
 import { onMount } from 'svelte';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
+import { isSensitive } from '../../../../src-main/contract/values/sensitive.ts';
 import { errorText } from '../../../api/client.ts';
 import ActionCode from '../../../components/ActionCode.svelte';
 import Button from '../../../components/Button.svelte';
@@ -74,12 +75,15 @@ async function run(): Promise<void> {
     <div class="diff">
       <ValueDiff client={plan.client} {before} {after} plain={(value) => linesOf(value, 'json')} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
-    <ActionCode
-      etcdctl={toEtcdctl(action, reach)}
-      typescript={toTypeScript(action, reach)}
-      folded
-      testid="past-code"
-    />
+    <!-- The command contains the stored bytes. -->
+    {#if !isSensitive(plan.old.key, plan.old.value)}
+      <ActionCode
+        etcdctl={toEtcdctl(action, reach)}
+        typescript={toTypeScript(action, reach)}
+        folded
+        testid="past-code"
+      />
+    {/if}
   {/if}
   {#snippet footer()}
     <span data-autofocus><CancelButton running={plan.isRunning} {onclose} /></span>

@@ -89,11 +89,11 @@ function choose(index: number): void {
 }
 
 async function restore(): Promise<void> {
-  const name = model.chosen === null ? '' : displayShort(model.chosen.key, 60);
+  const key = model.chosen?.key ?? new Uint8Array();
   if (!(await model.restore())) return;
   const { client, clusterId, undoId } = model;
-  const undo = undoAction(app, client, clusterId, undoId, () => void model.readAgain());
-  app.toasts.done(w('restored', { key: name }), undo);
+  const undo = undoAction(app, client, clusterId, { key, undoId }, () => void model.readAgain());
+  app.toasts.done(w('restored', { key: displayShort(key, 60) }), undo);
 }
 </script>
 

@@ -12,6 +12,7 @@ import {
   tempDir,
 } from '../../../test/support/cluster.ts';
 import { prefixEnd } from '../../base/bytes.ts';
+import { systemClock } from '../../base/clock.ts';
 import { until } from '../../base/testing/wait.ts';
 import { said } from '../../hosts/cli/testing/in-process.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
@@ -19,9 +20,11 @@ import { hasEtcd } from '../../remote/testing/etcd.ts';
 import { enableAuth } from '../../remote/testing/etcdctl.ts';
 import type { App } from '../app/app.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
+import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { openApp, TestClient, text } from '../testing/client.ts';
 import { findPrefixes } from './find-store.ts';
+import { StoreFinder } from './store-finder.ts';
 import { fillStore, storedValue } from './testing/fill-store.ts';
 
 const SECRET = '/registry/secrets/shop/db';
@@ -87,6 +90,18 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     etcd?.dispose();
     await member?.dispose();
     removeDir(dir);
+  });
+
+  it('stays recognised after its keys are deleted, until the connection changes', async () => {
+    const idle = { observe: () => ({ dispose() {} }), poke() {} };
+    const monitor = idle as unknown as ClusterMonitor;
+    const finder = new StoreFinder({ etcd, monitor, user: null }, systemClock);
+    await fillStore(etcd);
+    await finder.find();
+    await remove('/registry/');
+    expect(await finder.find()).toEqual({ prefixes: ['/registry/'] });
+    finder.expire();
+    expect(await finder.find()).toBeNull();
   });
 
   it('is found below any prefix with few requests, and is not confused with similar keys', async () => {

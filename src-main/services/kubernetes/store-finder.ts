@@ -19,6 +19,8 @@ export interface StoreSource {
 /** Remembers whether a cluster is a Kubernetes store. It searches while the cluster is monitored and its keys change. */
 export class StoreFinder implements Disposable {
   #store: KubernetesStore | undefined;
+  /** The prefixes found since `expire`. An emptied store stays known, so that it can be recovered from history. */
+  #found: string[] = [];
   readonly #source: StoreSource;
   readonly #clock: Clock;
   readonly #observer: Disposable;
@@ -35,7 +37,7 @@ export class StoreFinder implements Disposable {
     this.#observer = source.monitor.observe((overview) => this.#searchIfDue(overview));
   }
 
-  /** The result of the latest search. */
+  /** The stores found so far. */
   get store(): KubernetesStore | undefined {
     return this.#store;
   }
@@ -55,6 +57,7 @@ export class StoreFinder implements Disposable {
     this.#abort.abort();
     this.#abort = new AbortController();
     this.#searching = null;
+    this.#found = [];
     this.#revision = undefined;
     this.#nextAtMs = Number.NEGATIVE_INFINITY;
     this.#pauseMs = FIRST_PAUSE_MS;
@@ -67,7 +70,10 @@ export class StoreFinder implements Disposable {
 
   async #search(): Promise<KubernetesStore | null> {
     const { etcd, user, monitor } = this.#source;
-    const prefixes = await findPrefixes(etcd, user, this.#abort.signal);
+    const { signal } = this.#abort;
+    const current = await findPrefixes(etcd, user, signal);
+    const prefixes = [...new Set([...this.#found, ...current])];
+    if (!signal.aborted) this.#found = prefixes;
     if (prefixes.join('\n') !== (this.#store?.prefixes.join('\n') ?? '')) {
       this.#store = prefixes.length === 0 ? undefined : { prefixes };
       monitor.poke();

@@ -233,6 +233,8 @@ const leaseText = $derived.by(() => {
   .acts {
     display: flex;
     align-items: center;
+    flex-wrap: wrap;
+    justify-content: flex-end;
     gap: var(--s-1);
     margin-left: auto;
   }
@@ -275,6 +277,9 @@ const leaseText = $derived.by(() => {
       flex-wrap: nowrap;
       min-height: 0;
       padding-block: var(--s-1) 2px;
+    }
+    .acts {
+      flex-wrap: nowrap;
     }
     h2 {
       display: flex;

@@ -1,7 +1,14 @@
 import { getContext, setContext } from 'svelte';
 import type { ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import type { CurrentUser } from '../../src-main/contract/users/users.ts';
-import { contains, intersect, type KeyPlace, readablePlaces, spanOf, spansWith } from './access.ts';
+import {
+  contains,
+  intersect,
+  type ReadablePlace,
+  readablePlaces,
+  spanOf,
+  spansWith,
+} from './access.ts';
 import type { ViewProps } from './view.ts';
 
 /** An administrator can change a role at any time, and etcd has no way to watch that. */
@@ -28,7 +35,7 @@ export class UserAccess {
   );
 
   /** The prefixes, then the single keys, that the user can read. Empty if the user can read all keys, or none. */
-  readonly readable: readonly KeyPlace[] = $derived(
+  readonly readable: readonly ReadablePlace[] = $derived(
     this.canReadPrefix(ALL_KEYS) ? [] : readablePlaces(this.user?.permissions ?? []),
   );
 

@@ -57,3 +57,11 @@ test('readable places list prefixes first, without nested ones', () => {
   ]);
   expect(accessWith(['read', 'all', '']).readable).toEqual([]);
 });
+
+test('a readable range keeps its end, even if it starts inside a prefix', () => {
+  const { readable } = accessWith(['read', 'prefix', '/a/'], ['read', 'range', '/a/m', '/c']);
+  expect(readable.map(({ rangeEnd }) => rangeEnd && displayBytes(rangeEnd))).toEqual([
+    undefined,
+    '/c',
+  ]);
+});

@@ -1,11 +1,16 @@
 // Decides which keys a set of permissions covers, the way etcd does: adjacent and overlapping ranges add up.
 import type { Permission } from '../../src-main/contract/users/users.ts';
-import { compareBytes, prefixRangeEnd } from './bytes.ts';
+import { compareBytes, equalBytes, prefixRangeEnd } from './bytes.ts';
 
 /** A single key, or all keys that start with `key`. */
 export interface KeyPlace {
   key: Uint8Array;
   isPrefix: boolean;
+}
+
+/** `rangeEnd` is set for a permission on a range, of which `key` is only the start. */
+export interface ReadablePlace extends KeyPlace {
+  rangeEnd?: Uint8Array;
 }
 
 /** The half-open range [start, end). A null end has no upper bound. */
@@ -68,13 +73,18 @@ export function contains(spans: readonly Span[], wanted: Span): boolean {
 }
 
 /** Returns places that can be read in full: one for each permission, prefixes first, without nested ones. */
-export function readablePlaces(permissions: readonly Permission[]): KeyPlace[] {
+export function readablePlaces(permissions: readonly Permission[]): ReadablePlace[] {
   const spans = spansWith(permissions, 'read');
   const places = permissions
     .filter(({ right }) => right !== 'write')
-    .map(({ key }) => ({ key, isPrefix: contains(spans, spanOf({ key, isPrefix: true })) }))
+    .map(({ key, rangeEnd }): ReadablePlace => {
+      const isPrefix = contains(spans, spanOf({ key, isPrefix: true }));
+      const isRange = rangeEnd.length > 0 && !equalBytes(rangeEnd, prefixRangeEnd(key));
+      return { key, isPrefix, ...(isRange && { rangeEnd }) };
+    })
     .sort((a, b) => Number(b.isPrefix) - Number(a.isPrefix) || compareBytes(a.key, b.key));
-  return places.filter(
-    (place, i) => !contains(places.slice(0, i).map(spanOf), spanOf(place)) && place.key.length > 0,
-  );
+  return places.filter((place, i) => {
+    const span = place.rangeEnd ? toSpan(place.key, place.rangeEnd) : spanOf(place);
+    return !contains(places.slice(0, i).map(spanOf), span) && place.key.length > 0;
+  });
 }

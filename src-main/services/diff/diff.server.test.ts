@@ -122,6 +122,18 @@ describe.runIf(hasEtcd)('a comparison', () => {
     expect(written).toEqual(['/t/k', '/t/other', '/t/sub/1', '/t/sub/2']);
   });
 
+  it('reads a selection in key order, also if its parts overlap or reach beyond the prefix', async () => {
+    for (const name of ['a', 'b', 'c/1', 'c/2', 'd', 'x', 'y']) await one.put(`/u/${name}`, '1');
+    await one.put('/v', 'outside');
+    for (const name of ['a', 'y']) await two.put(`/w/${name}`, '1');
+    await two.put('/x', 'outside');
+    const keys = ['/u/d', '/u/c/2', '/u/a'].map((key) => bytes(key));
+    const ranges = [{ prefix: bytes('/u/x'), rangeEnd: bytes('\0') }, { prefix: bytes('/u/c/') }];
+    const sides = { left: side(ids.one, '/u/'), right: side(ids.two, '/w/') };
+    const found = await compare({ ...sides, within: { kind: 'several', keys, ranges } });
+    expect(found).toMatchObject({ same: 2, counts: { left: 4, right: 0, changed: 0 } });
+  });
+
   it('obeys the protections of the cluster that is written', async () => {
     await one.put('/p/key', '1');
     const { id } = await compare({ left: side(ids.one, '/p/'), right: side(ids.again, '/q/') });

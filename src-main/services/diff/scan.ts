@@ -5,13 +5,14 @@ import type { StreamParsed } from '../../contract/streams.ts';
 import { diffMessage } from '../../messages/diff.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import { RemoteError } from '../../remote/errors.ts';
-import { type PlanEtcd, scopeTest } from '../keys/bulk/bulk-plan.ts';
+import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
 import { KeyLookup } from '../keys/key-lookup.ts';
 import { type ScanPage, scanPages } from '../keys/paged-scan.ts';
 import { failure } from '../shared/errors.ts';
 import { readAhead } from '../shared/read-ahead.ts';
 import { type Difference, type MergeBatch, mergeScans } from './merge.ts';
+import { selectionPages } from './selection-pages.ts';
 
 /** Limits the values in memory, because each can be as large as a whole request. */
 const LOOKUP_KEYS = 128;
@@ -77,18 +78,14 @@ async function* pagesOf(
   side: ScanSide,
   { isKey, isHistory, within, left }: ScanPlan,
   signal: AbortSignal,
-): AsyncGenerator<ScanPage, undefined> {
+): AsyncGenerator<Pick<ScanPage, 'rows' | 'remaining'>, undefined> {
   const { etcd, prefix, revision } = side;
   const rangeEnd = isKey ? successor(prefix) : undefined;
   const options = { prefix, rangeEnd, revision, keysOnly: isHistory, mayMix: false };
   try {
     if (within === undefined) return yield* scanPages(etcd, options, signal);
-    const covers = scopeTest(within);
-    const isWanted = ({ key }: KeyValue) =>
-      covers(Buffer.concat([left.prefix, key.subarray(prefix.length)]));
-    for await (const page of scanPages(etcd, options, signal)) {
-      yield { ...page, rows: page.rows.filter(isWanted) };
-    }
+    const selected = { from: left.prefix, to: prefix, revision, keysOnly: isHistory };
+    yield* selectionPages(etcd, within, selected, signal);
   } catch (error) {
     throw explained(error, side);
   }

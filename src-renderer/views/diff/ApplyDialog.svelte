@@ -44,7 +44,7 @@ const w = useMessages(diffMessages);
 const to = $derived(choice.to);
 const from = $derived(to === 'left' ? 'right' : 'left');
 const target = $derived(wording.clusters[to]);
-const refusal = $derived(wording.directions.find((one) => one.to === to)?.refusal ?? null);
+const direction = $derived(wording.directions.find((one) => one.to === to));
 const result = $derived(model.result?.progress?.isDone ? model.result : null);
 
 let run = $state.raw<ApplyRun | null>(null);
@@ -57,6 +57,17 @@ $effect(() => {
   return () => started?.dispose();
 });
 
+/** One key that the user may not write would stop the operation. Only the keys that the preview names are checked. */
+const refusal = $derived.by(() => {
+  if (direction?.refusal) return direction.refusal;
+  if (result === null || !run?.preview) return null;
+  const { preview, kinds, includesLeased } = run;
+  const isDenied = kinds
+    .flatMap((kind) => preview[kind].sample)
+    .filter(({ isLeased }) => includesLeased || !isLeased)
+    .some(({ name }) => direction?.canWrite?.(result.keyOf(to, name)) === false);
+  return isDenied ? w('notAllowed', { name: displayText(target?.name ?? '') }) : null;
+});
 const intro = $derived.by(() => {
   if (result === null) return undefined;
   const { prefix } = result.sides[from];

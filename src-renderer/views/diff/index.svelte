@@ -93,7 +93,7 @@ function withReadablePrefix(given: ViewParams): ViewParams {
 function withPermission(direction: Direction): Direction {
   const { to, refusal } = direction;
   if (refusal !== null || accesses[to].canWriteSome(typedBytes(request[to].prefix)))
-    return direction;
+    return { ...direction, canWrite: (key) => accesses[to].canWrite(key) };
   return { ...direction, refusal: w('notAllowed', { name: named.clusters[to]?.name ?? '' }) };
 }
 

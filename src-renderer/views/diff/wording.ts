@@ -18,6 +18,8 @@ export interface Direction {
   allLabel: string;
   /** The reason that the cluster cannot be written, or null. */
   refusal: string | null;
+  /** Whether the user may write a key of that side. Absent if the permissions were not checked. */
+  canWrite?: (key: Uint8Array) => boolean;
 }
 
 export interface Wording {

@@ -16,7 +16,7 @@ import { KeyBookmarks } from './list/key-bookmarks.svelte.ts';
 import { KeyPreviews } from './list/key-previews.svelte.ts';
 import { KeyTree } from './list/key-tree.svelte.ts';
 import { type ListKind, ListMode } from './list/list-mode.svelte.ts';
-import { END_OF_KEYS, type Listed } from './list/listed.ts';
+import { END_OF_KEYS, type Listed, listedText } from './list/listed.ts';
 import { OperationsModel } from './operations/operations-model.svelte.ts';
 import { PastModel } from './past/past-model.svelte.ts';
 import { RestorePlan } from './past/restore-plan.svelte.ts';
@@ -173,7 +173,7 @@ export class KeysModel {
 
   get #landing(): string {
     const [first] = this.access.readable;
-    return first === undefined ? '' : displayBytes(first.key);
+    return first === undefined ? '' : listedText({ prefix: first.key, rangeEnd: first.rangeEnd });
   }
 
   /** Returns the prefix itself, or another one if the user can create no key under it. */

@@ -1,24 +1,24 @@
 <script lang="ts">
 import Button from '../../../components/Button.svelte';
-import { displayBytes } from '../../../lib/bytes.ts';
 import { useT } from '../../../lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
+import { listedText } from './listed.ts';
 
-/** Offers the prefixes and keys that a restricted user can read. */
+/** Offers the prefixes, ranges and keys that a restricted user can read. */
 const { model }: { model: KeysModel } = $props();
 const { browser, access } = $derived(model);
 const t = useT();
 
-function show(name: string, isPrefix: boolean): void {
-  void model.go(isPrefix ? { prefix: name } : { prefix: name, key: name });
+function show(name: string, isKey: boolean): void {
+  void model.go(isKey ? { prefix: name, key: name } : { prefix: name });
 }
 </script>
 
 <div class="places" data-testid="keys-readable">
   <span class="sm faint">{t('common.readable')}</span>
-  {#each access.readable as { key, isPrefix }, index (index)}
-    {@const name = displayBytes(key)}
-    <Button size="sm" variant="quiet" pressed={browser.text === name} onclick={() => show(name, isPrefix)}
+  {#each access.readable as { key, isPrefix, rangeEnd }, index (index)}
+    {@const name = listedText({ prefix: key, rangeEnd })}
+    <Button size="sm" variant="quiet" pressed={browser.text === name} onclick={() => show(name, !isPrefix && !rangeEnd)}
       ><span class="mono">{name}</span></Button
     >
   {/each}

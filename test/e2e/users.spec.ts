@@ -23,6 +23,8 @@ test(
     await page.getByTestId('role-new').click();
     await page.getByTestId('role-name').fill('invoices');
     await expectAccessible(page, 'users-dialog');
+    await page.getByTestId('role-key').fill('/billing/*');
+    await expect(dialog).toContainText('* is not a wildcard');
     await page.getByTestId('role-key').fill('/billing/');
     await expect(dialog.getByLabel('Access')).toHaveValue('read');
     await dialog.getByLabel('Access').selectOption('both');

@@ -32,8 +32,8 @@ const renaming = { from: keyBytes, to: keyBytes, replace: z.boolean() };
 
 const action = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('delete') }).strict(),
-  /** The copies have no lease. */
-  z.object({ kind: z.literal('copy'), ...renaming }).strict(),
+  /** The copies have no lease. `skipLeased` leaves out the keys that have one. */
+  z.object({ kind: z.literal('copy'), ...renaming, skipLeased: z.boolean().optional() }).strict(),
   /** Each key keeps its lease. */
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
   /** null detaches the keys from their leases. */
@@ -114,6 +114,8 @@ export interface BulkCheck {
   same: number;
   /** Keys that currently have a lease. */
   onLease: number;
+  /** Keys with a lease whose copies will not expire. Absent if there are none. */
+  permanent?: number;
   sample: BulkSample[];
   isDone: boolean;
 }

@@ -41,6 +41,12 @@ export const KEY_CALLS = {
     output: gives<{ count: number; revision: number }>(),
     effect: 'read',
   },
+  /** Reports whether a member serves keys through etcd's v2 API. No other call sees those keys. */
+  'keys.hasV2': {
+    input: inCluster({}),
+    output: gives<{ hasKeys: boolean }>(),
+    effect: 'read',
+  },
   'keys.get': {
     input: inCluster({ key: keyBytes, revision: revision.optional() }),
     output: gives<KeyDetail | null>(),

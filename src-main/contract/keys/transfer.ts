@@ -108,6 +108,8 @@ export interface ImportFault {
 }
 
 export interface ImportSample {
+  /** Set if `value` is only the start of the value in the file. */
+  isTruncated?: boolean;
   key: Uint8Array;
   what: 'add' | 'change' | 'conflict';
   /** The start of the current value (null if there is none), and of the value in the file. */

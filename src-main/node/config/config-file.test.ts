@@ -65,3 +65,8 @@ test('the file comes from a flag or its variable', () => {
   expect(configFileOf(['--name', 'x'], env)).toBe('b');
   expect(configFileOf(['--name', 'x'], {})).toBeUndefined();
 });
+
+test('rejects a repeated setting and names its line', async () => {
+  const path = file('name: a\nclient-transport-security:\n  cert-file: b\n  cert-file: c\n');
+  await expect(flagsInFile(path)).rejects.toThrow('Map keys must be unique at line 4');
+});

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '../../base/errors.ts';
+import { DUPLICATE_KEY, duplicateKeyAt } from '../../base/yaml-keys.ts';
 import { ConfigError } from './errors.ts';
 import { FLAGS, flagNamed, variableOf } from './flags.ts';
 import { duration } from './values.ts';
@@ -42,8 +43,15 @@ export async function flagsInFile(path: string): Promise<string[]> {
 async function read(path: string): Promise<object> {
   try {
     // Imported lazily, because few nodes need it and it slows down startup.
-    const { parse } = await import('yaml');
-    const settings: unknown = parse(readFileSync(path, 'utf8'));
+    const { parseDocument, isMap, isPair, isScalar } = await import('yaml');
+    const text = readFileSync(path, 'utf8');
+    const document = parseDocument(text, { uniqueKeys: false });
+    if (document.errors[0] !== undefined) throw document.errors[0];
+    const at = duplicateKeyAt(document.contents, { isMap, isPair, isScalar });
+    if (at !== null) {
+      throw new Error(`${DUPLICATE_KEY} at line ${text.slice(0, at).split('\n').length}`);
+    }
+    const settings: unknown = document.toJS();
     if (typeof settings === 'object' && settings !== null) return settings;
     throw new Error('the file contains no settings');
   } catch (error) {

@@ -13,6 +13,7 @@ import {
   makeCertificate,
 } from '../../certificates/certificate.ts';
 import { revocationList } from '../../certificates/testing/revocation-list.ts';
+import { unusualClients } from '../../certificates/testing/unusual-clients.ts';
 import { CredentialFiles } from './credentials.ts';
 import type { TlsOptions } from './options.ts';
 import { createSecureServer, type SecureServerOptions } from './server.ts';
@@ -98,6 +99,24 @@ test('only certificates of the trusted authority come in, and lend their name', 
     expect.stringContaining('UNABLE_TO'),
     expect.stringContaining('CERT_HAS_EXPIRED'),
   ]);
+});
+
+test('judges the usages of a client certificate as etcd does', async () => {
+  const revoked = file('crl', revocationList(authority, []));
+  const trustedCa = file('ca', authority.certPem);
+  const { port } = await serve(options({ trustedCa, revoked, clientCertAuth: true }));
+  const clients = unusualClients(authority);
+  for (const [name, client, isAccepted] of clients) {
+    expect(await ask(port, client), name).toBe(isAccepted ? 'hello ann' : undefined);
+  }
+  writeFileSync(
+    revoked.path,
+    revocationList(
+      authority,
+      clients.map(([, { serial }]) => serial),
+    ),
+  );
+  expect(await ask(port, clients[0]?.[1])).toBeUndefined();
 });
 
 test('a certificate that is revoked stays out from then on, also with the session of before', async () => {

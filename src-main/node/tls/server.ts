@@ -76,10 +76,21 @@ export function createSecureServer(
     };
     if (!requestCert) return admit(undefined);
     if (certificate === undefined) return admit('no certificate was presented');
-    if (!socket.authorized) return admit(`its certificate: ${socket.authorizationError}`);
-    const reason = refusalOf(certificate, credentials.revoked, options);
-    if (reason !== undefined || !checksAddresses) return admit(reason);
-    void addressRefusal(certificate, remoteAddress(socket)).then(admit);
+    const checkIdentity = (): void => {
+      const reason = refusalOf(certificate, credentials.revoked, options);
+      if (reason !== undefined || !checksAddresses) admit(reason);
+      else void addressRefusal(certificate, remoteAddress(socket)).then(admit);
+    };
+    if (socket.authorized) return checkIdentity();
+    const error = String(socket.authorizationError);
+    const reject = (): void => admit(`its certificate: ${error}`);
+    if (error !== 'INVALID_PURPOSE') return reject();
+    // OpenSSL is stricter about usages than etcd. The import is lazy, because the ASN.1 library is large.
+    void import('../../certificates/client-chain.ts').then(({ isValidClient }) => {
+      const trusted = [credentials.context.ca ?? []].flat().map(String);
+      if (isValidClient(certificate, trusted, new Date())) checkIdentity();
+      else reject();
+    }, reject);
   });
   return server;
 }

@@ -18,6 +18,7 @@ import { clientUrl } from '../../supervisor/layout.ts';
 import { DatabaseInspector } from '../database/database.ts';
 import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
+import { hasV2Keys } from '../keys/v2-keys.ts';
 import { StoreFinder } from '../kubernetes/store-finder.ts';
 import { LeaseInspector } from '../leases/leases.ts';
 import { MemberAdmin } from '../members/member-admin.ts';
@@ -208,6 +209,11 @@ export class Cluster implements Disposable {
   /** The user that the client certificate names. Throws if the certificate cannot be read. */
   get certificateUser(): string | null {
     return this.#access.tls().commonName ?? null;
+  }
+
+  async hasV2Keys(): Promise<boolean> {
+    const found = await Promise.all(this.#endpoints.map((url) => hasV2Keys(url, this.#access)));
+    return found.includes(true);
   }
 
   /** Replaces the credentials and reconnects. A local cluster keeps its own certificates. */

@@ -34,6 +34,7 @@ type Names = keyof (typeof KEY_CALLS &
 interface KeysCluster extends EditCluster {
   monitor: ClusterMonitor;
   pageEnds: PageEnds;
+  hasV2Keys(): Promise<boolean>;
   values: ValueDecoder;
   times: { clock: Clock };
   storage: { readonly compactRevision: number | null };
@@ -57,6 +58,7 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.countFolders': (input, context) => countFolders(reader(input), input, context),
       'keys.count': (input, context) =>
         countKeys(reader(input), input, context, cluster(input).pageEnds),
+      'keys.hasV2': async (input) => ({ hasKeys: await cluster(input).hasV2Keys() }),
       'keys.get': (input, context) => getKey(reader(input), input, context),
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
       'keys.addSamples': (input) => addSampleKeys(etcd(input)),

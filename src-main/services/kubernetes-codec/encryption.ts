@@ -1,10 +1,11 @@
 // Encryption at rest. A stored value is `k8s:enc:<provider>:<version>:<key name>:` followed by the ciphertext.
 import { createDecipheriv } from 'node:crypto';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
-import { parseDocument } from 'yaml';
+import { isMap, isPair, isScalar, parseDocument } from 'yaml';
 import { startsWith } from '../../base/bytes.ts';
 import { CodedError } from '../../base/errors.ts';
 import type { Message } from '../../base/message.ts';
+import { duplicateKeyAt } from '../../base/yaml-keys.ts';
 import { kubernetesCodecMessage as message } from '../../messages/kubernetes-codec.ts';
 import { isObject, type Json } from './json.ts';
 import { recognize } from './recognize.ts';
@@ -142,9 +143,10 @@ function readConfiguration(text: string): Json {
   let configuration: Json = null;
   try {
     // The failsafe schema keeps a key named `1` or `true` a string.
-    const options = { schema: 'failsafe', logLevel: 'silent' } as const;
+    const options = { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' } as const;
     const document = text.length > MAX_CONFIGURATION_CHARS ? null : parseDocument(text, options);
-    if (document?.errors.length === 0) configuration = document.toJS();
+    const isUnique = duplicateKeyAt(document?.contents, { isMap, isPair, isScalar }) === null;
+    if (isUnique && document?.errors.length === 0) configuration = document.toJS();
   } catch {
     // Too many aliases or too deep a nesting. The error below covers both.
   }

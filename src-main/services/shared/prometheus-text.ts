@@ -52,7 +52,8 @@ export class Metrics {
   }
 }
 
-function readText(url: string, access: Access): Promise<string> {
+/** Sends a GET request to a member's client port. Rejects unless the status is 200. */
+export function readText(url: string, access: Access): Promise<string> {
   return new Promise((resolve, reject) => {
     const request = open(url, access, (response) => {
       if (response.statusCode !== HTTP_OK) {

@@ -120,7 +120,8 @@ function renameWords(scope: BulkScope, action: BulkAction): KeysWord[] {
   const isSamePrefix =
     scope.kind === 'prefix' && scope.rangeEnd === undefined && equalBytes(scope.prefix, from);
   const overwrite = replace ? ['--overwrite'] : [];
-  return [...(isSamePrefix ? [] : ['--from', from]), '--to', to, ...overwrite];
+  const leases = action.kind === 'copy' && action.skipLeased ? ['--skip-leased'] : [];
+  return [...(isSamePrefix ? [] : ['--from', from]), '--to', to, ...overwrite, ...leases];
 }
 
 /** Returns whether every shell treats these bytes literally inside quotes. */

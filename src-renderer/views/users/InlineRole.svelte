@@ -16,6 +16,10 @@ interface Props {
 let { name, right = $bindable(), prefix = $bindable(), error }: Props = $props();
 const w = useMessages(usersMessages);
 const CHOICES = ['read', 'both'] as const;
+const hint = $derived.by(() => {
+  if (prefix.endsWith('*')) return w('noWildcard');
+  return name === '' ? undefined : w('inlineRoleName', { name });
+});
 </script>
 
 <div class="row">
@@ -30,7 +34,7 @@ const CHOICES = ['read', 'both'] as const;
     label={w('prefix')}
     mono
     {error}
-    hint={name === '' ? undefined : w('inlineRoleName', { name })}
+    {hint}
     testid="user-role-prefix"
   />
 </div>

@@ -137,6 +137,7 @@ async function run(): Promise<void> {
           mono
           disabled={row.reach === 'all'}
           error={touched && row.reach !== 'all' && row.key === '' ? w('errKey') : null}
+          hint={row.reach !== 'all' && row.key.endsWith('*') ? w('noWildcard') : undefined}
           testid="role-key"
         />
         <IconButton

@@ -27,6 +27,7 @@ import {
   savedFolder,
   withOwnConnection,
 } from './own-connection.ts';
+import { withReadableKeys } from './readable-keys.ts';
 import { separateAccess } from './saved-access.ts';
 import { clusterAt, isAnySaved, onlyCluster } from './saved-clusters.ts';
 import { withSnapshot } from './snapshot.ts';
@@ -38,6 +39,8 @@ export interface ClusterFlags extends OwnConnectionOptions, AddressFlags {
   snapshot?: string;
   /** Reject a `cluster` that is remote. */
   isLocalOnly?: boolean;
+  /** The command only reads a range of keys, so a denial lists what the user can read. */
+  isScan?: boolean;
   /** The ETCDCTL_ variables. Defaults to those of the process. */
   env?: NodeJS.ProcessEnv;
   /** Called with the id of the saved cluster that the flags select, before connecting to it. */
@@ -158,11 +161,14 @@ function onOwnConnection<T>(
   );
 }
 
-function workAndReport<T>(target: Target, { work, output }: Command<T>): Promise<T> {
+function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): Promise<T> {
   // A notice that cannot be fetched must not change the outcome of the command.
   const report = () => reportIdentity(target.client, target.clusterId, output).catch(() => {});
   warnBeforeWrites(target.client, output);
-  return work(target).finally(report);
+  const explain = async (error: unknown): Promise<never> => {
+    throw flags.isScan ? await withReadableKeys(error, target) : error;
+  };
+  return work(target).catch(explain).finally(report);
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {

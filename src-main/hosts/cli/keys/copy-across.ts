@@ -156,8 +156,11 @@ export function notes(
   ].join('');
 }
 
-function leaseNote({ onLease }: Staged, { skipLeased }: CopyAcrossFlags): string {
+export function leaseNote(
+  { onLease }: { onLease: number },
+  { skipLeased }: { skipLeased?: boolean | undefined },
+): string {
   if (onLease === 0) return '';
   if (skipLeased) return `Skipped ${countKeys(onLease)} with a lease.\n`;
-  return `Leases are not copied, which affects ${countKeys(onLease)}. Add --skip-leased to leave such keys out.\n`;
+  return `Leases are not copied, which affects ${countKeys(onLease)}: the copies will not expire. Add --skip-leased to leave such keys out.\n`;
 }

@@ -39,7 +39,7 @@ export function exportKeys(
     throw new UsageError(message, 'remove --format, or the flags that decode');
   }
   const format = flags.format ?? exportFormatOf(name.replace(/\.gz$/i, ''));
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
     const exportTo = async (write: Write): Promise<number> => {
       const status = new StatusLine(output);
       let count = 0;

@@ -8,7 +8,6 @@ import { CodedError, errorMessage } from '../../../base/errors.ts';
 import { shownName } from '../../../contract/escapes.ts';
 import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import {
-  IMPORT_SAMPLE_BYTES,
   type ImportCheck,
   type ImportedFile,
   MAX_IMPORT_CHUNK_BYTES,
@@ -225,8 +224,8 @@ function planText(check: ImportCheck, { overwrite, ...spelling }: ImportFlags): 
     [same, 'unchanged'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
-  const keys = check.sample.slice(0, MAX_SHOWN).map(({ key, value, what }) => {
-    const text = formatBytes(value, spelling) + (value.length === IMPORT_SAMPLE_BYTES ? '…' : '');
+  const keys = check.sample.slice(0, MAX_SHOWN).map(({ key, value, what, isTruncated }) => {
+    const text = formatBytes(value, spelling) + (isTruncated ? '…' : '');
     return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, spelling)}: ${text}\n`;
   });
   const total = adds + changes + kept + same;

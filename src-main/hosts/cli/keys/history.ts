@@ -4,6 +4,7 @@ import { CodedError } from '../../../base/errors.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { MAX_HISTORY_PAGE } from '../../../contract/keys/keys.ts';
 import type { KeyDetail } from '../../../contract/keys/rows.ts';
+import { wholeCharacters } from '../../../contract/values/preview.ts';
 import { asText } from '../../../services/keys/files/entry.ts';
 import { decodedEntry } from '../../../services/keys/files/write-decoded.ts';
 import { EXIT_OK, type Output } from '../output.ts';
@@ -14,7 +15,7 @@ import { jsonLine, noSuchKey, OLDER_MISSING } from './read.ts';
 import { formatBytes, parseArgument, type Spelling, showValue } from './spelling.ts';
 
 const DEFAULT_VERSIONS = 20;
-const SHOWN_CHARS = 60;
+const SHOWN_BYTES = 60;
 
 export interface HistoryFlags extends ClusterFlags, Spelling, DecodeFlags {
   json?: true;
@@ -122,8 +123,9 @@ function eventJson(
 function eventRow(flags: Spelling): (event: Event) => string[] {
   return ({ revision, was }) => {
     if (was === null) return [String(revision), '', '(deleted)'];
-    const text = formatBytes(was.value, flags);
-    const value = text.length > SHOWN_CHARS ? `${text.slice(0, SHOWN_CHARS)}…` : text;
+    // Truncating the bytes, not the text, keeps every escape intact.
+    const start = formatBytes(wholeCharacters(was.value, SHOWN_BYTES), flags);
+    const value = was.value.length > SHOWN_BYTES ? `${start}…` : start;
     return [String(revision), was.lease ?? '-', value];
   };
 }
@@ -156,8 +158,16 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const done = isSame
       ? `${name} already has the value of revision ${rev}`
       : `${name} ${revision === null ? 'would be' : 'was'} restored to revision ${rev}`;
-    const result = { ...asText('key', key), from: rev, revision };
+    // An existing key keeps its current lease.
+    const isLeaseDropped = !isSame && was.lease !== null && (now?.lease ?? null) === null;
+    const dropped = isLeaseDropped ? { leaseDropped: true } : {};
+    const result = { ...asText('key', key), from: rev, revision, ...dropped };
     output.out(flags.json === true ? jsonLine(result) : `${done}\n`);
+    if (isLeaseDropped) {
+      output.err(
+        `Warning: the key had a lease at revision ${rev}, but the restored key does not expire. To attach a lease, use raftdeck keys lease.\n`,
+      );
+    }
     return EXIT_OK;
   });
 }

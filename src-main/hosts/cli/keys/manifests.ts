@@ -52,35 +52,41 @@ export async function exportManifests(
     generated: flags.generated === true,
     encryptionConfig: await readConfiguration(flags.encryptionConfig),
   };
-  return withCluster({ ...flags, isLong: true }, output, async ({ client, clusterId }) => {
-    /** `write` resolves with false once the reader has gone. */
-    const exportTo = async (write: (text: string) => Promise<boolean>) => {
-      let report: ManifestReport | undefined;
-      await client.follow('kubernetesStore.manifests', { clusterId, ...input }, async (item) => {
-        if (item.kind === 'chunk') return !(await write(item.text));
-        report = item.report;
-        return false;
-      });
-      if (report === undefined) return undefined;
-      for (const note of report.notes) {
-        const isAccepted = note.id === 'skippedSecret' && flags.secrets === false;
-        output.err(`${describeNote(note)}${isAccepted ? '' : (NEXT_STEPS[note.id] ?? '')}\n`);
-      }
-      if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
-      return report;
-    };
-    const file = flags.output === undefined ? undefined : resolve(flags.output);
-    const report = await (file === undefined
-      ? exportTo((text) => output.write(text))
-      : withNewFile(file, (handle) => exportTo((text) => handle.writeFile(text).then(() => true))));
-    if (report === undefined) return EXIT_OK;
-    if (file === undefined) output.err(`${summaryOf(report)}\n`);
-    else if (flags.json === true) output.out(jsonLine({ file, ...report }));
-    else output.out(`${summaryOf(report)}, written to ${file}\n`);
-    const isLost = ({ id }: ManifestNote): boolean =>
-      LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
-    return report.notes.some(isLost) ? EXIT_FAILURE : EXIT_OK;
-  });
+  return withCluster(
+    { ...flags, isLong: true, isScan: true },
+    output,
+    async ({ client, clusterId }) => {
+      /** `write` resolves with false once the reader has gone. */
+      const exportTo = async (write: (text: string) => Promise<boolean>) => {
+        let report: ManifestReport | undefined;
+        await client.follow('kubernetesStore.manifests', { clusterId, ...input }, async (item) => {
+          if (item.kind === 'chunk') return !(await write(item.text));
+          report = item.report;
+          return false;
+        });
+        if (report === undefined) return undefined;
+        for (const note of report.notes) {
+          const isAccepted = note.id === 'skippedSecret' && flags.secrets === false;
+          output.err(`${describeNote(note)}${isAccepted ? '' : (NEXT_STEPS[note.id] ?? '')}\n`);
+        }
+        if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
+        return report;
+      };
+      const file = flags.output === undefined ? undefined : resolve(flags.output);
+      const report = await (file === undefined
+        ? exportTo((text) => output.write(text))
+        : withNewFile(file, (handle) =>
+            exportTo((text) => handle.writeFile(text).then(() => true)),
+          ));
+      if (report === undefined) return EXIT_OK;
+      if (file === undefined) output.err(`${summaryOf(report)}\n`);
+      else if (flags.json === true) output.out(jsonLine({ file, ...report }));
+      else output.out(`${summaryOf(report)}, written to ${file}\n`);
+      const isLost = ({ id }: ManifestNote): boolean =>
+        LOSSES.includes(id) && (id !== 'skippedSecret' || flags.secrets === undefined);
+      return report.notes.some(isLost) ? EXIT_FAILURE : EXIT_OK;
+    },
+  );
 }
 
 function scopeOf(args: readonly string[], flags: ManifestFlags): ManifestScope {

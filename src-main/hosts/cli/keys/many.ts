@@ -6,7 +6,7 @@ import type { BulkAction, BulkCheck, BulkScope } from '../../../contract/keys/bu
 import { asText } from '../../../services/keys/files/entry.ts';
 import { EXIT_OK, type Output, UsageError } from '../output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
-import { type CopyAcrossFlags, copyAcross, missingOf, notes } from './copy-across.ts';
+import { type CopyAcrossFlags, copyAcross, leaseNote, missingOf, notes } from './copy-across.ts';
 import { countKeys, type OperationPlan, runOperation, StatusLine } from './operation.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
@@ -62,8 +62,10 @@ export function renameKeys(
   if (named === null && from.length === 0) throw nothingNamed();
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
   const to = parseArgument(flags.to, flags);
-  if (isAcross || flags.skipLeased) return copyAcross({ scope, from, to }, flags, output);
-  return changeKeys(scope, { kind, from, to, replace: flags.overwrite === true }, flags, output);
+  if (isAcross) return copyAcross({ scope, from, to }, flags, output);
+  const leases = flags.skipLeased ? { skipLeased: true } : {};
+  const action = { kind, from, to, replace: flags.overwrite === true, ...leases };
+  return changeKeys(scope, action, flags, output);
 }
 
 /** Returns the single prefix or key of a scope, or null if it has several. */
@@ -129,7 +131,7 @@ async function changeKeys(
       return EXIT_OK;
     }
     if (changes > 1 && action.kind === 'delete') await confirmed(check, action, flags, output);
-    output.err(notes({ ...check, missing }));
+    output.err(notes({ ...check, missing }) + copiedLeases(check, action));
     const input = { clusterId: place.clusterId, scope, action, revision };
     const places = action.kind === 'move' ? 2 : 1;
     const kept = check.occupied + missing;
@@ -181,9 +183,15 @@ function planText(check: BulkCheck, action: BulkAction, spelling: Spelling): str
     const to = target === null ? '' : ` -> ${formatBytes(target, spelling)}`;
     return `  ${formatBytes(key, spelling)}${to}\n`;
   });
-  const more = check.looked - check.same > sample.length ? '  …\n' : '';
+  const more = changes + check.occupied > sample.length ? '  …\n' : '';
   const what = `${countKeys(changes)} would be ${DONE[action.kind]}, as of revision ${revision}`;
-  return `${what}\n${lines.join('')}${more}${notes({ ...check, missing: 0 })}`;
+  return `${what}\n${lines.join('')}${more}${notes({ ...check, missing: 0 })}${copiedLeases(check, action)}`;
+}
+
+/** Only a copy drops leases. A moved key keeps its lease. */
+function copiedLeases({ onLease, permanent = 0 }: BulkCheck, action: BulkAction): string {
+  if (action.kind !== 'copy') return '';
+  return leaseNote({ onLease: action.skipLeased ? onLease : permanent }, action);
 }
 
 function planJson({ sample, isDone, ...figures }: BulkCheck) {

@@ -32,7 +32,7 @@ export function listKeys(
   output: Output,
 ): Promise<number> {
   const range = oneRange(prefix, flags);
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
     if (flags.deleted === true) return listDeleted(target, range.prefix, flags, output);
     if (flags.oneLevel === true) return listLevel(target, range.prefix, flags, output);
     let left = flags.limit ?? Number.POSITIVE_INFINITY;
@@ -198,16 +198,20 @@ export function searchKeys(
     ...{ foldCase: flags.ignoreCase === true, inValues: flags.values === true },
     ...(flags.rev ? { revision: flags.rev } : {}),
   };
-  return withCluster({ ...flags, isLong: true }, output, async ({ client, clusterId }) => {
-    let found = 0;
-    await client.follow('keys.search', { clusterId, ...input }, async ({ hits, isCapped }) => {
-      found += hits.length;
-      if (isCapped) output.err(`Showing only the first ${found} matches.\n`);
-      if (hits.length === 0) return false;
-      return !(await output.write(hits.map((hit) => hitLine(hit, flags)).join('')));
-    });
-    return found === 0 ? EXIT_FAILURE : EXIT_OK;
-  });
+  return withCluster(
+    { ...flags, isLong: true, isScan: true },
+    output,
+    async ({ client, clusterId }) => {
+      let found = 0;
+      await client.follow('keys.search', { clusterId, ...input }, async ({ hits, isCapped }) => {
+        found += hits.length;
+        if (isCapped) output.err(`Showing only the first ${found} matches.\n`);
+        if (hits.length === 0) return false;
+        return !(await output.write(hits.map((hit) => hitLine(hit, flags)).join('')));
+      });
+      return found === 0 ? EXIT_FAILURE : EXIT_OK;
+    },
+  );
 }
 
 /** The context that is printed on each side of a match. */
@@ -223,7 +227,7 @@ function searchDecoded(
   const scope = { kind: 'prefix' as const, ...oneRange(prefix, flags) };
   const input = { scope, ...(flags.rev ? { revision: flags.rev } : {}) };
   const pattern = patternOf(text, flags);
-  return withCluster({ ...flags, isLong: true }, output, async (target) => {
+  return withCluster({ ...flags, isLong: true, isScan: true }, output, async (target) => {
     const { decoderFor, readPages } = await import('./decode.ts');
     const decode = await decoderFor(target, { ...flags, fold: false });
     let found = 0;

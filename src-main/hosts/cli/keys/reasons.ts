@@ -2,6 +2,7 @@
 import { CodedError } from '../../../base/errors.ts';
 import type { AccessInput, EndpointProblem } from '../../../contract/clusters/profiles.ts';
 import type { ContractClient } from '../../control/client.ts';
+import { DeniedScan } from './readable-keys.ts';
 
 const REASONS: Partial<Record<EndpointProblem, [message: string, hint: string]>> = {
   tlsExpected: ['requires TLS', 'use an https:// address'],
@@ -29,7 +30,7 @@ export async function reasonOf(
   address: AccessInput,
   client: ContractClient,
 ): Promise<unknown> {
-  if (!(error instanceof CodedError)) return error;
+  if (!(error instanceof CodedError) || error instanceof DeniedScan) return error;
   const hint = hintFor(error, address);
   if (hint !== null) return new CodedError(error.code, error.message, { cause: error, hint });
   if (error.code !== 'Unavailable') return error;

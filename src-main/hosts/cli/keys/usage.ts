@@ -39,7 +39,7 @@ export function keyUsage(
 ): Promise<number> {
   const prefix = parseArgument(word ?? '', flags);
   const { sort: order = 'bytes', limit = DEFAULT_ENTRIES } = flags;
-  return withCluster(flags, output, async (target) => {
+  return withCluster({ ...flags, isScan: true }, output, async (target) => {
     const { client, clusterId } = target;
     const plan = await client.call('storage.usagePlan', { clusterId, prefix });
     if (flags.dryRun === true) {

@@ -47,6 +47,15 @@ const form = (fields: string): RequestInit => ({
   method: 'PUT',
   body: new URLSearchParams(fields),
 });
+
+it('rejects a write to a path with more than 500 segments', async () => {
+  const response = await ask(`keys${'/a'.repeat(5_000)}`, form('value=1'));
+  expect(response.status).toBe(400);
+  expect(await response.text()).toContain('at most 500 path segments');
+  expect((await ask(`keys${'/a'.repeat(501)}`, { method: 'POST' })).status).toBe(400);
+  expect((await ask(`keys${'/a'.repeat(50)}`, form('value=1'))).status).toBe(201);
+});
+
 describe('with access control', () => {
   const editor = { role: 'editor', key: bytes('/v2/'), rangeEnd: bytes('/v20') };
   const grant = (permType: Permission_Type) =>

@@ -5,6 +5,8 @@ import { ROOT_DIR } from './layout.ts';
 
 export const KEYS_ROUTE = '/v2/keys';
 const TRUE = /^(?:1|t|T|TRUE|true|True)$/;
+/** A write creates a key for each missing parent, so its size grows with the square of the depth. */
+const MAX_PATH_PARTS = 500;
 const FALSE = /^(?:0|f|F|FALSE|false|False)$/;
 
 export interface Written {
@@ -161,6 +163,9 @@ export function parseRequest(
     throw new V2Error('ValueOnRefresh', 'A value was provided on a refresh');
   }
   if (refresh && ttl === undefined) throw new V2Error('RefreshNeedsTtl', 'No TTL value set');
+  if ((method === 'PUT' || method === 'POST') && path.split('/').length - 1 > MAX_PATH_PARTS) {
+    throw new V2Error('InvalidField', `a key can have at most ${MAX_PATH_PARTS} path segments`);
+  }
   const expiresAtMs = ttl === undefined ? undefined : Math.min(nowMs + 1000 * ttl, LAST_TIME_MS);
   const wanted = prevIndex > 0 || prevValue !== '' ? { path, prevIndex, prevValue } : undefined;
   const written = { path, value, expiresAtMs, refresh };

@@ -32,7 +32,7 @@ export interface PlannedKey {
   target: Buffer | null;
   /** The key that already exists at the destination, if any. */
   present: KeyValue | null;
-  verdict: 'change' | 'occupied' | 'same';
+  verdict: 'change' | 'occupied' | 'same' | 'leased';
 }
 
 export interface PlannedPage {
@@ -102,6 +102,7 @@ export async function* checkBulk(
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
   const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
+  let permanent = 0;
   const options = { revision: 0, keysOnly: true };
   for await (const page of planKeys(etcd, scope, action, options, signal)) {
     const total = check.looked + page.remaining;
@@ -112,13 +113,21 @@ export async function* checkBulk(
       if (verdict === 'occupied') check.occupied += 1;
       if (verdict === 'same') check.same += 1;
       if (row.lease !== 0n) check.onLease += 1;
-      if (sample.length < MAX_BULK_SAMPLE && verdict !== 'same') {
+      if (row.lease !== 0n && verdict === 'change' && action.kind === 'copy') permanent += 1;
+      if (sample.length < MAX_BULK_SAMPLE && verdict !== 'same' && verdict !== 'leased') {
         const { key } = row;
         sample.push({ key: new Uint8Array(key), target, exists: present !== null });
       }
     }
     const { revision, isLast } = page;
-    yield { ...check, total, revision, sample: [...sample], isDone: isLast };
+    yield {
+      ...check,
+      ...(permanent > 0 && { permanent }),
+      total,
+      revision,
+      sample: [...sample],
+      isDone: isLast,
+    };
   }
 }
 
@@ -219,6 +228,9 @@ class Planner {
     const targets = rows.map((row) => renamed(row.key, action));
     const found = await this.#targets.find(targets, revision, { signal });
     return rows.map((row, i) => {
+      if (action.kind === 'copy' && action.skipLeased && row.lease !== 0n) {
+        return stays(row, 'leased');
+      }
       const target = targets[i] as Buffer;
       const present = found[i] ?? null;
       // A destination that is itself in the scope must not be overwritten before it is processed.

@@ -5,6 +5,7 @@ import {
   type ImportSample,
   MAX_IMPORT_CHOICES,
 } from '../../../contract/keys/transfer.ts';
+import { wholeCharacters } from '../../../contract/values/preview.ts';
 import type { KeyValue } from '../../../proto/etcd/kv.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
@@ -95,9 +96,10 @@ class Samples {
     const list = this.#kinds[what];
     if (list.length >= MAX_IMPORT_CHOICES) return;
     // Copy the bytes, because a slice would keep the whole response in memory.
-    const short = (value: Buffer) => Buffer.from(value.subarray(0, IMPORT_SAMPLE_BYTES));
+    const short = (value: Buffer) => Buffer.from(wholeCharacters(value, IMPORT_SAMPLE_BYTES));
     const { key, value } = entry;
-    list.push({ key, what, present: present && short(present.value), value: short(value) });
+    const cut = value.length > IMPORT_SAMPLE_BYTES ? { isTruncated: true } : {};
+    list.push({ key, what, present: present && short(present.value), value: short(value), ...cut });
   }
 
   get all(): ImportSample[] {

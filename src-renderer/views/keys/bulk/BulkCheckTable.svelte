@@ -11,9 +11,10 @@ import { keysBulkMessages } from './messages.ts';
 interface Props {
   check: BulkCheck;
   kind: BulkKind;
+  skipsLeased: boolean;
 }
 
-const { check, kind }: Props = $props();
+const { check, kind, skipsLeased }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
 const does = $derived.by(() => {
@@ -22,8 +23,10 @@ const does = $derived.by(() => {
   if (kind === 'copy') return w('willCopy', { n });
   return kind === 'move' ? w('willMove', { n }) : w('willLease', { n });
 });
+const leased = $derived(kind === 'copy' && !skipsLeased ? (check.permanent ?? 0) : check.onLease);
 const leases = $derived.by(() => {
-  const n = formatInteger(check.onLease);
+  const n = formatInteger(leased);
+  if (skipsLeased) return w('leasesSkipped', { n });
   if (kind === 'delete') return w('leasesDelete', { n });
   if (kind === 'copy') return w('leasesCopy', { n });
   return kind === 'move' ? w('leasesMove', { n }) : w('leasesLease', { n });
@@ -36,7 +39,7 @@ const targets = $derived(sample.map(({ key, target }) => displayBytes(target ?? 
 const others = $derived(check.changes + check.occupied - sample.length);
 </script>
 
-{#if check.changes === 0 && check.occupied === 0 && check.same === 0}
+{#if check.changes === 0 && check.occupied === 0 && check.same === 0 && leased === 0}
   <p data-testid="bulk-nothing">{w('nothing')}</p>
 {:else}
   <dl class="kv" data-testid="bulk-figures">
@@ -53,9 +56,9 @@ const others = $derived(check.changes + check.occupied - sample.length);
           : w('same', { n: check.same })}
       </dd>
     {/if}
-    {#if check.onLease > 0}
+    {#if leased > 0}
       <dt>{w('rowLeases')}</dt>
-      <dd>{leases}</dd>
+      <dd class:t-warn={check.permanent} data-testid="bulk-leases">{leases}</dd>
     {/if}
     <dt>{w('rowUndo')}</dt>
     <dd>{w('undoText')}</dd>

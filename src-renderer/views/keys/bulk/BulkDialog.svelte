@@ -124,6 +124,13 @@ function choose(kind: BulkKind): void {
         testid="bulk-replace"
         onchange={() => model.edited()}
       >{w('replace')}</Checkbox>
+      {#if model.kind === 'copy' && model.only === undefined}
+        <Checkbox
+          bind:checked={model.skipLeased}
+          testid="bulk-skip-leased"
+          onchange={() => model.edited()}
+        >{w('skipLeased')}</Checkbox>
+      {/if}
     {:else if model.kind === 'lease'}
       <div data-autofocus>
         <LeaseField
@@ -139,7 +146,7 @@ function choose(kind: BulkKind): void {
     {/if}
   {/if}
   {#if phase === 'checked' && check !== null}
-    <BulkCheckTable {check} kind={model.kind} />
+    <BulkCheckTable {check} kind={model.kind} skipsLeased={model.kind === 'copy' && model.skipLeased} />
     <ActionCode
       raftdeck={changeCommand(place, model.scope, model.action)}
       folded

@@ -13,6 +13,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   from = $state('');
   to = $state('');
   replace = $state(false);
+  skipLeased = $state(false);
   lease = $state('');
 
   constructor(
@@ -76,7 +77,9 @@ export class BulkModel extends ChangeRun<BulkCheck> {
       return { kind, lease: hex === '' ? null : hex };
     }
     const [from, to] = [typedBytes(this.from), typedBytes(this.to)];
-    return { kind, from, to, replace: this.replace };
+    const renaming = { from, to, replace: this.replace };
+    if (kind === 'copy' && this.skipLeased) return { kind, ...renaming, skipLeased: true };
+    return { kind, ...renaming };
   }
 
   override startCheck(): void {

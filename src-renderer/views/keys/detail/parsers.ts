@@ -2,12 +2,15 @@
 import { jsonLanguage } from '@codemirror/lang-json';
 import { xmlLanguage } from '@codemirror/lang-xml';
 import formatXmlText from 'xml-formatter';
-import { parseAllDocuments } from 'yaml';
+import { type Document, isMap, isPair, isScalar, parseAllDocuments } from 'yaml';
+import { DUPLICATE_KEY, duplicateKeyAt } from '../../../../src-main/base/yaml-keys.ts';
 import { type Issue, lineOfOffset } from './issue.ts';
 import { PARSER_ERRORS } from './parser-errors.ts';
 
 /** Limits alias expansion, to guard against "billion laughs" documents. */
 const MAX_ALIASES = 100;
+/** `firstError` finds duplicate keys, because the library's check is quadratic. */
+const YAML_OPTIONS = { uniqueKeys: false, prettyErrors: false, logLevel: 'silent' } as const;
 
 /** Returns the offset of the first syntax error that CodeMirror's parser finds. */
 export function jsonErrorAt(text: string): number {
@@ -22,12 +25,19 @@ export function jsonErrorAt(text: string): number {
 }
 
 export function checkYaml(text: string): Issue | null {
-  const documents = parseAllDocuments(text, { prettyErrors: false, logLevel: 'silent' });
-  if (!Array.isArray(documents)) return null;
-  const error = documents.flatMap((document) => document.errors)[0];
-  if (error === undefined) return null;
-  const [at] = error.pos;
-  return { message: error.message, line: lineOfOffset(text, at), at };
+  for (const document of parseAllDocuments(text, YAML_OPTIONS)) {
+    const error = firstError(document);
+    if (error !== null) return { ...error, line: lineOfOffset(text, error.at) };
+  }
+  return null;
+}
+
+function firstError({ contents, errors: [error] }: Document): Omit<Issue, 'line'> | null {
+  const at = duplicateKeyAt(contents, { isMap, isPair, isScalar });
+  if (at !== null && (error === undefined || at < error.pos[0])) {
+    return { message: DUPLICATE_KEY, at };
+  }
+  return error === undefined ? null : { message: error.message, at: error.pos[0] };
 }
 
 /**
@@ -35,8 +45,8 @@ export function checkYaml(text: string): Issue | null {
  * has changed.
  */
 export function formatYaml(text: string): string | null {
-  const documents = parseAllDocuments(text, { intAsBigInt: true, logLevel: 'silent' });
-  if (!Array.isArray(documents) || documents.some((document) => document.errors.length > 0)) {
+  const documents = parseAllDocuments(text, { ...YAML_OPTIONS, intAsBigInt: true });
+  if (!Array.isArray(documents) || documents.some((document) => firstError(document) !== null)) {
     return null;
   }
   const out = documents
@@ -51,7 +61,7 @@ function sameYaml(a: string, b: string): boolean {
 }
 
 function meaning(text: string): string {
-  const documents = parseAllDocuments(text, { intAsBigInt: true, logLevel: 'silent' });
+  const documents = parseAllDocuments(text, { ...YAML_OPTIONS, intAsBigInt: true });
   if (!Array.isArray(documents)) return '';
   return documents
     .map((document) =>

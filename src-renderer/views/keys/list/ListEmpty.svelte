@@ -38,6 +38,12 @@ const failure = $derived.by(() => {
 const isLoading = $derived(
   browser.isTyping || results.isAwaited || (!pages.loaded && !model.access.isLoaded),
 );
+const isStoreEmpty = $derived(pages.loaded && isEveryKey(pages.listed));
+let hasV2Keys = $state(false);
+
+$effect(() => {
+  if (isStoreEmpty) void model.hasV2Keys().then((found) => (hasV2Keys = found));
+});
 </script>
 
 {#snippet create()}
@@ -87,6 +93,8 @@ const isLoading = $derived(
   </EmptyState>
 {:else if !pages.loaded}
   <Skeleton rows={14} columns={['55%', '56px', '40px']} label={viewMessages('statusLoading')} />
+{:else if isStoreEmpty && hasV2Keys}
+  <EmptyState title={w('onlyV2')} text={w('onlyV2Text')} testid="keys-only-v2">{@render create()}</EmptyState>
 {:else if isEveryKey(pages.listed) && !model.isWritable}
   <EmptyState title={w('noKeys')} testid="keys-empty" />
 {:else if isEveryKey(pages.listed)}

@@ -15,6 +15,9 @@ const en = {
   hide_size: 'Hide sizes',
   divider: 'Width of the key list',
   noKeys: 'No keys',
+  onlyV2: 'This cluster has only v2 keys',
+  onlyV2Text:
+    'etcd stores v2 keys separately, and Raftdeck shows only v3 keys. List them with ETCDCTL_API=2 etcdctl ls --recursive.',
   bookmarks: 'Starred and recent keys',
   starred: 'Starred',
   recent: 'Recent',
@@ -72,6 +75,9 @@ const zh: Translation<typeof en> = {
   hide_size: '隐藏大小',
   divider: '键列表的宽度',
   noKeys: '没有键',
+  onlyV2: '此集群只有 v2 键',
+  onlyV2Text:
+    'etcd 单独存储 v2 键，而 Raftdeck 只显示 v3 键。可用 ETCDCTL_API=2 etcdctl ls --recursive 列出它们。',
   bookmarks: '收藏和最近的键',
   starred: '已收藏',
   recent: '最近',

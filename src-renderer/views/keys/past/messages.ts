@@ -20,6 +20,7 @@ const en = {
   restoreIntro:
     'Restores the value from revision {revision}, only if the key has not changed since this preview.',
   restoreNew: 'The key no longer exists. It will be recreated without a lease.',
+  leaseDropped: 'The key had a lease at that revision. The restored key will not expire.',
   restoreSame: 'The key already has this value, so there is nothing to restore.',
   restoreDiff: 'Changes made by the restore',
   restoreDo: 'Restore',
@@ -49,6 +50,7 @@ const zh: Translation<typeof en> = {
   restoreTitle: '恢复 {key}',
   restoreIntro: '恢复到修订版本 {revision}。仅当此键仍如此处所示时才写入。',
   restoreNew: '此键现在不存在，将重新创建，不绑定租约。',
+  leaseDropped: '此键在该修订版本绑定了租约，恢复后将不会过期。',
   restoreSame: '此键现在就是这个值，无需恢复。',
   restoreDiff: '恢复所作的改动',
   restoreDo: '恢复',

@@ -1,0 +1,65 @@
+/** Tests what `raftdeck keys` reports about dropped leases, truncated values and denied scans. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  removeDir,
+  startMember,
+  type TestMember,
+  tempDir,
+} from '../../../../test/support/cluster.ts';
+import { hasEtcd } from '../../../remote/testing/etcd.ts';
+import { enableAuth, etcdctl } from '../../../remote/testing/etcdctl.ts';
+import { said } from '../testing/in-process.ts';
+
+describe.runIf(hasEtcd)('notices', () => {
+  const dir = tempDir();
+  let etcd: TestMember;
+  const ctl = (...args: string[]) => etcdctl('--endpoints', etcd.address, ...args);
+  const keys = (...args: string[]) =>
+    said(['keys', ...args, '--endpoints', etcd.address, '--data-dir', join(dir, 'data')]);
+  beforeAll(async () => {
+    etcd = await startMember('etcd', ['--bcrypt-cost', '4']);
+    ctl('put', '/app/config', '1');
+    ctl('put', '/app/lock', 'held', '--lease', ctl('lease', 'grant', '600').split(' ')[1] ?? '');
+  });
+  afterAll(async () => {
+    await etcd.dispose();
+    removeDir(dir);
+  });
+
+  it('counts the copies that lose their lease, and can skip them', async () => {
+    const copy = (...args: string[]) => keys('copy', '--prefix', '/app/', '--to', ...args);
+    const warning = 'affects 1 key: the copies will not expire';
+    expect((await copy('/a/', '--dry-run')).stdout).toContain(warning);
+    expect((await copy('/a/')).stderr).toContain(warning);
+    expect((await copy('/a/')).stderr).not.toContain('Leases');
+    const skipped = await copy('/b/', '--skip-leased');
+    expect(skipped).toMatchObject({ code: 0, stdout: '1 key copied\n' });
+    expect(skipped.stderr).toContain('Skipped 1 key with a lease');
+    expect((await keys('list', '/b/')).stdout).toBe('/b/config\n');
+  });
+
+  it('warns if a restored key had a lease', async () => {
+    ctl('del', '--prefix', '/app/');
+    expect((await keys('restore', '/app/lock')).stderr).toContain('does not expire');
+    expect((await keys('restore', '/app/config')).stderr).toBe('');
+  });
+
+  it('truncates values between characters and escapes', async () => {
+    const file = join(dir, 'keys.json');
+    writeFileSync(file, JSON.stringify({ long: '键'.repeat(30) }));
+    expect((await keys('import', file, '--dry-run')).stdout).toContain(`: ${'键'.repeat(21)}…\n`);
+    ctl('put', '/escape', `${'a'.repeat(58)}\x01\x02\x03`);
+    expect((await keys('history', '/escape')).stdout).toContain('a\\x01\\x02…');
+  });
+
+  it('lists the readable keys when a scan is denied', async () => {
+    enableAuth(ctl);
+    for (const command of [['list'], ['search', 'x'], ['export']]) {
+      const { code, stderr } = await keys(...command, '--user', 'somebody:word');
+      expect(code).toBe(1);
+      expect(stderr).toContain('somebody can read only the prefix /app/;');
+    }
+  });
+});

@@ -55,6 +55,12 @@ it('opens a snapshot on what is gone from the cluster that it was taken of', () 
   expect(requestOf({}, snapshot, [snapshot]).isReady).toBe(false);
 });
 
+it('offers another store for a copy, not a second connection to the same one', () => {
+  const prod = summary({ id: 'prod', etcdClusterId: 'b' });
+  const all = [prod, summary({ id: 'again', etcdClusterId: 'b' }), summary({ id: 'dev' })];
+  expect(requestOf({ mode: 'compare', copy: '1' }, prod, all).right.clusterId).toBe('dev');
+});
+
 it('passes a selection through the route, below its common folder', () => {
   const keys = [utf8Encode('/app/eu/a\n'), Uint8Array.of(...utf8Encode('/app/eu-'), 0xff)];
   const scope = { kind: 'several' as const, keys, ranges: [{ prefix: utf8Encode('/app/euro/') }] };

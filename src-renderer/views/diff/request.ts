@@ -62,11 +62,15 @@ export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewP
   };
 }
 
-/** Returns the live cluster to offer first: a running one, and preferably the one that a snapshot was taken of. */
+/**
+ * Returns the live cluster to offer first, preferably a running one. The same store ranks higher for a snapshot, and
+ * lower for a live cluster, where it is usually a second connection.
+ */
 function counterpartOf(cluster: ClusterSummary, all: readonly ClusterSummary[]): ClusterSummary {
+  const sameStore = can(cluster, 'write') ? -2 : 2;
   const rank = ({ health, etcdClusterId, readOnly }: ClusterSummary) =>
     (health === 'stopped' || health === 'unreachable' ? 0 : 4) +
-    (etcdClusterId !== undefined && etcdClusterId === cluster.etcdClusterId ? 2 : 0) +
+    (etcdClusterId !== undefined && etcdClusterId === cluster.etcdClusterId ? sameStore : 0) +
     (readOnly ? 0 : 1);
   const live = all.filter((other) => other.id !== cluster.id && can(other, 'write'));
   return live.toSorted((a, b) => rank(b) - rank(a))[0] ?? cluster;

@@ -106,6 +106,12 @@ export class KeysModel {
     return health === 'unreachable' || health === 'noDatabase' ? 'gone' : null;
   });
 
+  /** Returns whether the cluster has etcd v2 keys, which are never listed. */
+  async hasV2Keys(): Promise<boolean> {
+    const [client, clusterId] = this.#source;
+    return (await client.call('keys.hasV2', { clusterId }).catch(() => null))?.hasKeys === true;
+  }
+
   /** The reason that writes are disabled, ignoring whether a past revision is shown. */
   readonly presentRefusal: Refusal | null = $derived.by(() => {
     const { health, readOnly } = this.#cluster();

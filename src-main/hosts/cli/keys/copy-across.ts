@@ -49,7 +49,7 @@ export function copyAcross(copy: Copy, flags: CopyAcrossFlags, output: Output): 
         throw noSuchKey(copy.scope.keys, flags);
       const file = {
         id,
-        name: flags.snapshot ?? from.byAddress ?? from.clusterId,
+        name: flags.snapshot ?? from.byAddress ?? flags.cluster ?? from.clusterId,
         missing: missingOf(copy.scope, staged),
       };
       return await write(to, { ...file, ...staged }, flags, output);

@@ -10,8 +10,8 @@ interface Props extends KeyContext {
 }
 
 /** Shows a key on one line of a list. If it does not fit, the parts that it shares with its neighbours go first. */
-const { shown, prefix, above, below, marks = [] }: Props = $props();
-const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, below }));
+const { shown, prefix, above, below, visible, marks = [] }: Props = $props();
+const { omitted, dimmed, parts } = $derived(layoutKey(shown, { prefix, above, below, visible }));
 /** Most keys have nothing to mark, and a list renders thousands of them a second. */
 const isPlain = $derived(!/[\\ \u3000]/.test(shown));
 </script>

@@ -19,6 +19,16 @@ describe('layoutKey', () => {
     expect(layoutKey('/', { prefix: '/' }).omitted).toBe(0);
   });
 
+  test('keeps rows distinguishable that are not adjacent', () => {
+    const visible = ['production', 'staging'].flatMap((stage) =>
+      [1, 2, 3].map((n) => `/registry/pods/${stage}-eu-west/checkout-gateway-stable-${n}`),
+    );
+    const shown = visible.map((key, i) =>
+      narrowest(key, { above: visible[i - 1], below: visible[i + 1], visible }),
+    );
+    expect(new Set(shown).size).toBe(visible.length);
+  });
+
   test('keeps neighbours distinguishable wherever they differ', () => {
     const keys = [
       '/registry/deployments/team-billing-production/checkout-service-frontend',

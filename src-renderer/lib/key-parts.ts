@@ -9,6 +9,8 @@ export interface KeyContext {
   /** The keys in the rows above and below. */
   above?: string | undefined;
   below?: string | undefined;
+  /** The keys of all visible rows, from which this one must be distinguishable too. */
+  visible?: readonly string[] | undefined;
 }
 
 export interface KeyPart {
@@ -36,7 +38,10 @@ const LEAD_CHARS = 12;
 const DIFFERENCE_CHARS = 5;
 
 /** Splits a key, as returned by `displayBytes`, so that it stays distinguishable from its neighbours. */
-export function layoutKey(shown: string, { prefix = '', above, below }: KeyContext): KeyLayout {
+export function layoutKey(
+  shown: string,
+  { prefix = '', above, below, visible = [] }: KeyContext,
+): KeyLayout {
   const omitted = shown.startsWith(prefix)
     ? folderStart(shown, Math.min(prefix.length, shown.length - 1))
     : 0;
@@ -44,6 +49,13 @@ export function layoutKey(shown: string, { prefix = '', above, below }: KeyConte
   const differences = others.map((other) => sharedStart(shown, other)).sort((a, b) => a - b);
   // Without neighbours, the last segment identifies the key best.
   if (differences.length === 0) differences.push(folderStart(shown, shown.length - 1));
+  // Rows in the middle of a folder differ from their neighbours only in the name, and from other rows in the folder.
+  const folder = folderStart(shown, differences[0] ?? 0);
+  const branch = Math.max(
+    -1,
+    ...visible.map((key) => sharedStart(shown, key)).filter((at) => at < folder),
+  );
+  if (branch >= omitted) differences.unshift(branch);
 
   const parts: KeyPart[] = [{ kind: 'shared', from: omitted, to: shown.length, minChars: 2 }];
   const split = (kind: KeyPart['kind'], from: number, keptUntil: number): void => {

@@ -73,6 +73,13 @@ function textAt(index: number): string | undefined {
   return row === undefined ? undefined : displayBytes(row.key);
 }
 
+const visibleKeys = $derived(
+  Array.from(
+    { length: visible.to - visible.from },
+    (_, i) => textAt(visible.from + i) ?? [],
+  ).flat(),
+);
+
 function marksAt(index: number, shown: string): Span[] {
   const { plan } = results.scan;
   if (plan === null || results.scan.hits.length === 0) return [];
@@ -158,6 +165,7 @@ function onkey(event: KeyboardEvent, index: number): void {
           prefix: omitted,
           above: textAt(index - 1),
           below: textAt(index + 1),
+          visible: visibleKeys,
           marks: marksAt(index, shown),
         }}
         {columns}

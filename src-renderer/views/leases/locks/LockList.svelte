@@ -1,6 +1,5 @@
 <script lang="ts">
 import ColumnHead from '../../../components/ColumnHead.svelte';
-import ExactText from '../../../components/ExactText.svelte';
 import Icon from '../../../components/Icon.svelte';
 import TruncatedKey from '../../../components/TruncatedKey.svelte';
 import VirtualList from '../../../components/VirtualList.svelte';
@@ -71,7 +70,7 @@ function expiry(lock: LockItem): string {
         </span>
         <span role="gridcell" class="dim">{w(lock.kind)}</span>
         <span role="gridcell" class="ell" class:dim={holder.source === 'lease'} title={holder.text}>
-          <ExactText shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
+          <TruncatedKey shown={holder.source === 'lease' ? shortLease(lock) : holder.text} />
         </span>
         <span role="gridcell" class={['num left', lock.isOverdue ? 't-warn med' : 'dim']}>
           {#if lock.isOverdue}<Icon name="alert" size={12} />{/if}{expiry(lock)}

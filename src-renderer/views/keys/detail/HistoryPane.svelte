@@ -272,6 +272,9 @@ function onkey(event: KeyboardEvent): void {
         {modRevision === 0
           ? w('restoreGoneText', { revision: entry.revision })
           : w('restoreText', { revision: entry.revision, expected: modRevision })}
+        {#if entry.kind === 'put' && entry.version.lease !== null}
+          <span class="t-warn">{w(modRevision === 0 ? 'restorePermanent' : 'restoreKeepsLease')}</span>
+        {/if}
       </span>
       <Button testid="restore-cancel" onclick={cancelRestore}>{w('cancel')}</Button>
       <Button

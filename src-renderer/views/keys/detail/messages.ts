@@ -142,6 +142,8 @@ const en = {
   restoreDeletion: 'A deletion has no value to restore.',
   restoreText:
     'Writes the value of revision {revision} as a new revision, only if mod rev is still {expected}.',
+  restorePermanent: 'That version had a lease. The restored key will not expire.',
+  restoreKeepsLease: 'The lease of that version is not restored, only its value.',
   restoreGoneText:
     'Recreates the key with the value of revision {revision}, only if the key still does not exist.',
   restoreDo: 'Restore {revision}',
@@ -314,6 +316,8 @@ const zh: Translation<typeof en> = {
   restoreDeletion: '删除记录没有可恢复的值。',
   restoreText:
     '将修订版本 {revision} 的值写为新修订版本，仅当此键在修订版本 {expected} 之后未再修改。',
+  restorePermanent: '该版本绑定了租约，恢复后的键将不会过期。',
+  restoreKeepsLease: '只恢复该版本的值，不恢复其租约。',
   restoreGoneText: '用修订版本 {revision} 的值重新创建此键，仅当它仍不存在时。',
   restoreDo: '恢复 {revision}',
   restoring: '正在恢复',

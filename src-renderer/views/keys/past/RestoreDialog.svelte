@@ -72,6 +72,9 @@ async function run(): Promise<void> {
     <p data-testid="past-same">{w('restoreSame')}</p>
   {:else}
     {#if present.detail === null}<p>{w('restoreNew')}</p>{/if}
+    {#if plan.old.lease !== null && (present.detail?.lease ?? null) === null}
+      <Notice tone="warn" testid="past-lease-dropped">{w('leaseDropped')}</Notice>
+    {/if}
     <div class="diff">
       <ValueDiff client={plan.client} {before} {after} plain={(value) => linesOf(value, 'json')} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>

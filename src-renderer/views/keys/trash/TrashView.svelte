@@ -3,6 +3,7 @@ import { onDestroy, onMount } from 'svelte';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
 import { storePrefixOf } from '../../../../src-main/contract/kubernetes/store.ts';
 import type { UserTable } from '../../../../src-main/contract/users/users.ts';
+import { isSensitive } from '../../../../src-main/contract/values/sensitive.ts';
 import { asCallError, errorText } from '../../../api/client.ts';
 import Button from '../../../components/Button.svelte';
 import EmptyState from '../../../components/EmptyState.svelte';
@@ -171,7 +172,8 @@ async function restore(): Promise<void> {
     {:else}
       <div class="pane-head">
         <span class="name" title={displayBytes(model.chosen.key)}><TruncatedKey shown={displayBytes(model.chosen.key)} /></span>
-        {#if last.kind === 'ready'}
+        <!-- The command contains the stored bytes. -->
+        {#if last.kind === 'ready' && !isSensitive(last.detail.key, last.detail.value)}
           {@const { key, value } = last.detail}
           <CopyAs
             actions={[{ verb: 'Restore', action: () => putIf(key, value, 0) }]}

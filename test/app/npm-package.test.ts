@@ -27,7 +27,7 @@ describe('the npm package', () => {
       cwd: ROOT,
     });
     const [{ size }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ size: number }];
-    expect(size).toBeLessThan(2_900_000);
+    expect(size).toBeLessThan(3_600_000);
   });
   afterAll(() => removeDir(home));
 

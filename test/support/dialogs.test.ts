@@ -13,7 +13,7 @@ function found(folder: string, ending: string, pattern: RegExp): string[] {
 
 test('axe looks at every dialog in a browser test', () => {
   // Matches up to the first child element. Test IDs that the caller supplies contain braces and are skipped.
-  const dialog = /<(?:ClusterForm)?Dialog\b[^<]*?testid="([^"{]+)"/g;
+  const dialog = /<\w*Dialog\b[^<]*?testid="([^"{]+)"/g;
   const dialogs = found('src-renderer', '.svelte', dialog);
   const judged = found('test/e2e', '.spec.ts', /expectAccessible\([\w.]+, '([^']+)'\)/g);
   expect(dialogs).toContain('create-dialog');

@@ -1,7 +1,17 @@
 import { expect, test } from 'vitest';
 import { type Capability, type ConnectionType, can, capabilitiesOf } from './capabilities.ts';
 
-const ETCD_API = ['write', 'history', 'transactions', 'watch', 'leases', 'users', 'maintenance'];
+const ETCD_API = [
+  'write',
+  'history',
+  'transactions',
+  'watch',
+  'leases',
+  'users',
+  'maintenance',
+  'usage',
+  'live',
+];
 
 test.each<[ConnectionType, Capability[]]>([
   [{ kind: 'local', engine: 'bundled' }, ['processes', 'members', 'raft', 'faults']],

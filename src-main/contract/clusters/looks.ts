@@ -19,11 +19,11 @@ export const CLUSTER_LOOK_CALLS = {
     input: z.object({ clusterIds: z.array(clusterId).max(1_000) }).strict(),
     output: gives<Record<string, never>>(),
     effect: 'app',
-    needs: 'live',
   },
   'clusters.setLook': {
     input: inCluster({ color: clusterColor.nullable(), group: clusterGroup.nullable() }),
     output: gives<ClusterSummary>(),
     effect: 'app',
+    needs: 'live',
   },
 } as const satisfies Calls;

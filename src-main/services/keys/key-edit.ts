@@ -55,7 +55,8 @@ async function recorded<Result extends { revision: number }>(
   write: () => Promise<Result>,
   stateAfter: (before: KeyValue | null) => AppliedEdit['after'],
 ): Promise<Result & { undoId?: string }> {
-  if (expected === undefined) throw failure('InvalidArgument', 'undoable needs expectModRevision');
+  if (expected === undefined)
+    throw failure('InvalidArgument', 'expectModRevision is required with undoable');
   const key = Buffer.from(name);
   const { header, kvs } = await etcd.range({ key });
   const before = kvs[0] ?? null;

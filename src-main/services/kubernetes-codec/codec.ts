@@ -39,7 +39,9 @@ let loading: Promise<KubernetesCodec> | undefined;
 
 /** Loads the schema table on the first call. */
 export function loadCodec(): Promise<KubernetesCodec> {
-  loading ??= import('./schema-table.ts').then((table) => new KubernetesCodec(new Schema(table)));
+  loading ??= import('./schema-table.ts').then(
+    ({ KINDS, TYPES }) => new KubernetesCodec(new Schema({ KINDS, TYPES })),
+  );
   return loading;
 }
 

@@ -48,6 +48,7 @@ const en = {
   do_users_removeRole: 'A role will be deleted, and its users will lose its permissions.',
   do_users_enable: 'Authentication will be enabled. Clients without credentials will be rejected.',
   do_users_disable: 'Authentication will be disabled. Every client will have full access.',
+  do_storage_raiseQuota: 'Restarts the nodes one at a time with a larger quota.',
   do_storage_setAutoCompaction:
     'The nodes will restart one at a time and then delete old revisions automatically.',
   do_storage_compact: 'The history before revision {revision} will be permanently deleted.',
@@ -95,6 +96,7 @@ const zh: Translation<typeof en> = {
   do_users_removeRole: '删除一个角色：其用户将失去相应权限。',
   do_users_enable: '启用身份认证：没有凭据的客户端将被拒绝。',
   do_users_disable: '停用身份认证：所有客户端都将拥有完全访问权限。',
+  do_storage_raiseQuota: '依次重启各节点，并使用更大的配额。',
   do_storage_setAutoCompaction: '依次重启各节点，此后自动压缩旧的修订版本。',
   do_storage_compact: '永久删除修订版本 {revision} 之前的历史。',
   do_storage_defragment: '对 {node} 进行碎片整理，期间该节点无法处理请求。',

@@ -50,7 +50,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'view-notes': 'compare etcd zookeeper consul 对比',
 
   connect: `${TUNNEL} connect remote 连接 远程`,
-  'open-snapshot': `${RESTORE} ${BACKUP}`,
+  'open-snapshot': `${RESTORE} dump archive 归档`,
   'add-cluster': 'new create local 新建 本地',
   settings: 'settings preferences options 设置',
   shortcuts: 'shortcuts keybindings hotkeys 快捷键',

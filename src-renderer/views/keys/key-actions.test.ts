@@ -61,7 +61,13 @@ describe('a new key', () => {
     form.lease = '0xAB';
     expect(await form.submit()).toBe('created');
     // The key must not exist yet.
-    const input = { key: utf8('a'), value: utf8('v'), expectModRevision: 0, lease: 'ab' };
+    const input = {
+      key: utf8('a'),
+      value: utf8('v'),
+      expectModRevision: 0,
+      lease: 'ab',
+      undoable: true,
+    };
     expect(fake.lastCall('keys.put').input).toEqual({ clusterId: 'c1', ...input });
   });
 

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { KeyRow } from '../../../src-main/contract/keys/rows.ts';
 import { ContractCallError } from '../../api/client.ts';
 import { FakeClient } from '../../testing/fake-client.ts';
-import { KeyBrowser, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
+import { KeyBrowser, OPEN_DELAY_MS, SEARCH_DELAY_MS } from './key-browser.svelte.ts';
 import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
@@ -56,7 +56,7 @@ class Bench {
 
   /** Waits out the debounce delay after typing or moving. */
   async pause(): Promise<void> {
-    await vi.advanceTimersByTimeAsync(SEARCH_DELAY_MS);
+    await vi.advanceTimersByTimeAsync(Math.max(SEARCH_DELAY_MS, OPEN_DELAY_MS));
     await this.settled();
   }
 

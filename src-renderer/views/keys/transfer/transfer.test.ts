@@ -55,7 +55,16 @@ describe('an export', () => {
 });
 
 const CHECK: ImportCheck = {
-  file: { format: 'jsonl', choices: [], encoding: 'utf-8', isPacked: false, leftOut: [] },
+  file: {
+    format: 'jsonl',
+    choices: [],
+    encoding: 'utf-8',
+    isPacked: false,
+    leftOut: [],
+    omitted: [],
+    warnings: [],
+    leased: 0,
+  },
   read: 1,
   looked: 3,
   total: 3,

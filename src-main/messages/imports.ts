@@ -7,6 +7,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'a line or value is larger than the limit of {mib} MiB',
     zh: '某一行或某个值超过了 {mib} MiB 的上限',
   },
+  quoteTooLong: {
+    en: 'a quote is not closed within the limit of {max} lines',
+    zh: '引号在 {max} 行的上限内没有闭合',
+  },
   yamlTooLarge: {
     en: 'a YAML document that is not a list is limited to {mib} MiB; convert it to JSON',
     zh: '非列表的 YAML 文档不能超过 {mib} MiB，请将其转换为 JSON',

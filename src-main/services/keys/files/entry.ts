@@ -105,7 +105,9 @@ export function* readRecord(
   const record = content as Record<string, unknown>;
   const used = [KEY_FIELDS, VALUE_FIELDS].map((names) => names.find((name) => name in record));
   for (const [name, value] of Object.entries(record)) {
-    if (used.includes(name) || REVISION_FIELD.test(name) || LEASE_FIELDS.includes(name)) continue;
+    if (used.includes(name) || LEASE_FIELDS.includes(name)) continue;
+    if (REVISION_FIELD.test(name) && typeof value !== 'object' && /^\d+$/.test(`${value}`))
+      continue;
     if (value !== 0 || !/^flags$/i.test(name)) yield leftOut('field', name);
   }
 }

@@ -21,6 +21,7 @@ export interface JsonShape {
 }
 
 const RESPONSE_FIELDS = ['header', 'kvs', 'more', 'count'];
+const V2_ACTION = /^"(get|set|create|update|delete|expire|compareAnd(Swap|Delete))"$/;
 const ERROR_FIELDS = ['error', 'code', 'message', 'details', 'errorCode', 'cause', 'index'];
 /** A document with more top-level fields is neither a record nor a response, so their names are not kept. */
 const MAX_FIELDS = 1_000;
@@ -65,7 +66,8 @@ function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayou
   ) {
     return { kind: 'wrapped', field: 'kvs' };
   }
-  if (isText('action') && fields.has('node')) return { kind: 'v2' };
+  if (V2_ACTION.test(fields.get('action') ?? '') && fields.get('node') === '')
+    return { kind: 'v2' };
   const hasValue = [...VALUE_FIELDS, 'mod_revision'].some((name) => fields.has(name));
   if (KEY_FIELDS.some(isText) && (hasValue || !isOnly)) return { kind: 'records' };
   const isError =

@@ -4,12 +4,14 @@ const MIB = 1024 * 1024;
 /** Applies to a line, a table row, a JSON record or value, and a YAML document that is not a list. */
 export const MAX_PIECE_MIB = 16;
 export const MAX_PIECE_CHARS = MAX_PIECE_MIB * MIB;
+/** A quoted .env value. Its lines are kept until the quote closes, and each costs far more than its characters. */
+export const MAX_QUOTED_LINES = 200_000;
 /** The nesting of JSON and YAML. */
 export const MAX_DEPTH = 100;
 /** What the aliases of one YAML file may expand to. */
 export const MAX_ALIASED_VALUES = 500_000;
 export const MAX_ALIASED_CHARS = 64 * MIB;
-/** A compressed file may unpack to this size, or to MAX_PACKING_RATIO times its own size if that is more. */
+/** A compressed file may unpack to this size, or to MAX_PACKING_RATIO times the part read so far if that is more. */
 export const MAX_UNPACKED_MIB = 64;
 export const MAX_PACKING_RATIO = 200;
 /** etcd's default --max-request-bytes. A cluster does not report its own, so larger entries only cause a warning. */

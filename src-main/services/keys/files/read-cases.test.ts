@@ -28,6 +28,19 @@ it.each<[string, string | Buffer, Record<string, string>, string[]?]>([
   ['Windows-1252', latin1('key;value\n/a;M\xfcller \x80\n'), { '/a': 'Müller €' }],
   ['Latin-1 properties', latin1('app.name=Gr\xf6\xdfe \xe4\n'), { 'app.name': 'Größe ä' }],
   ["a shell's apostrophes", `A='it'\\''s'\nB='a'"'"'b'\n`, { A: "it's", B: "a'b" }],
+  ['a .env value that starts with #', 'COLOR=#f00\nA= # none\n', { COLOR: '#f00', A: '' }],
+  ['an indented Secret', '  apiVersion: v1\n  kind: Secret\n  data:\n    a: eA==\n', { a: 'x' }],
+  [
+    'fields named action and node',
+    json({ action: 'allow', node: 'n1' }),
+    { action: 'allow', node: 'n1' },
+  ],
+  [
+    'a version that is no revision',
+    json({ key: 'a', value: '1', version: '2.0' }),
+    { a: '1' },
+    ['field "version"'],
+  ],
   ['a Windows path in .env', 'DIR="C:\\temp"\n', { DIR: 'C:\\temp' }],
   ['a value of several lines in .env', "a='x\n! y\n[z]'\n", { a: 'x\n! y\n[z]' }],
   [
@@ -129,6 +142,7 @@ it.each([
   ['Schlüssel;Wert\nhost;db1\n', 'csv', 'rows'],
   ['Sleutel;Waarde\nhost;db1\n', 'csv', 'rows'],
   ['path,data\nhost,db1\n', 'csv', 'rows'],
+  ['host,db1\nkey,data\nuser,ann\n', 'csv', 'rows'],
   [json({ key: base64('/a'), value: base64(Buffer.from([0, 255])) }), 'jsonl', 'etcdctl'],
   [json([{ key: 'a', flags: 3, value: base64('text') }]), 'jsonl', 'consul'],
   [json({ total: 1, list: [{ key: '/apisix/routes/1', value: { uri: '/' } }] }), 'jsonl', 'json'],

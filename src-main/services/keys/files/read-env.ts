@@ -6,8 +6,8 @@ import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { type ParsedEntry, textEntry } from './entry.ts';
 import { endOfString } from './json-text.ts';
-import { MAX_PIECE_CHARS } from './limits.ts';
-import { type Line, linesOf, pieceTooLarge } from './text.ts';
+import { MAX_PIECE_CHARS, MAX_QUOTED_LINES } from './limits.ts';
+import { type Line, linesOf, ParseError, pieceTooLarge } from './text.ts';
 
 const ASSIGNMENT = /^\s*(?:export\s+)?([^\s=#][^\s=]*)\s*=/;
 /** How a shell writes an apostrophe inside single quotes. */
@@ -28,12 +28,14 @@ export function* readEnv(text: Iterable<string>): Generator<ParsedEntry & { isMu
     }
     const rest = one.text.slice(start.length);
     if (!/^\s*["'`]/.test(rest)) {
-      const comment = rest.search(/(?:^|\s)#/);
+      const comment = rest.search(/\s#/);
       yield textEntry(line, name, rest.slice(0, comment < 0 ? undefined : comment).trim());
       continue;
     }
     const taken: Line[] = [];
     const value = readQuoted(rest.trimStart(), line, () => {
+      if (taken.length === MAX_QUOTED_LINES)
+        throw new ParseError(line, importsMessage('quoteTooLong', { max: MAX_QUOTED_LINES }).text);
       const more = next();
       if (more !== undefined) taken.push(more);
       return more?.text;

@@ -1,7 +1,7 @@
 /** Converts a key file of any supported format to validated JSON Lines. */
 import { isUtf8 } from 'node:buffer';
 import { createHash, type Hash } from 'node:crypto';
-import { closeSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
+import { closeSync, openSync, readSync, truncateSync } from 'node:fs';
 import type { ImportEncoding, ImportFormat } from '../../../contract/keys/file-formats.ts';
 import type { ImportedFile, ImportFault } from '../../../contract/keys/transfer.ts';
 import { exportsMessage } from '../../../messages/exports.ts';
@@ -47,8 +47,10 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   const found = { format: job.format, choices: [] as ImportFormat[], isPacked: false };
   let encoding: ImportedFile['encoding'] = job.encoding ?? 'utf-8';
   let detector: KeysOnlyDetector | undefined;
+  // All passes share one descriptor, because many of them stop before the end of the file.
+  const source = openSync(job.from, 'r');
   try {
-    const file = openText(() => piecesOf(job.from, onRead), statSync(job.from).size, job.encoding);
+    const file = openText(() => piecesOf(source, onRead), job.encoding);
     [encoding, found.isPacked] = [file.encoding, file.isPacked];
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
@@ -76,6 +78,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     writer.add({ line: error.line, message: error.message });
     if (writer.count > 0) notes.leaveOut(importsMessage('rest', { line: error.line }).text);
   } finally {
+    closeSync(source);
     writer.close();
   }
   const file = { ...found, encoding, ...notes.summary() };
@@ -124,19 +127,14 @@ class Notes {
   }
 }
 
-function* piecesOf(path: string, onRead: (bytes: number) => void): Generator<Uint8Array> {
-  const file = openSync(path, 'r');
-  try {
-    for (let at = 0; ; ) {
-      const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
-      const length = readSync(file, piece);
-      if (length === 0) return;
-      at += length;
-      onRead(at);
-      yield piece.subarray(0, length);
-    }
-  } finally {
-    closeSync(file);
+function* piecesOf(file: number, onRead: (bytes: number) => void): Generator<Uint8Array> {
+  for (let at = 0; ; ) {
+    const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    const length = readSync(file, piece, 0, PIECE_BYTES, at);
+    if (length === 0) return;
+    at += length;
+    onRead(at);
+    yield piece.subarray(0, length);
   }
 }
 

@@ -3,7 +3,7 @@ import { importsMessage } from '../../../messages/imports.ts';
 import { keysMessage } from '../../../messages/keys.ts';
 import { base64Bytes, leftOut, type Parsed, type ParsedEntry, textEntry } from './entry.ts';
 import { type Row, rowsOf } from './table-rows.ts';
-import { ParseError, type TextFile } from './text.ts';
+import { linesOf, ParseError, type TextFile } from './text.ts';
 
 /** Column names, the least ambiguous first. A row with one of the CERTAIN names in each list is a header. */
 const KEY_HEADS = ['key', 'keys', '键', '键名', 'name', 'path', 'parameter'];
@@ -50,8 +50,17 @@ export function namedDelimiter(head: string): string | null {
   return /^"?sep=(.)"?\r?\n/i.exec(head)?.[1] ?? null;
 }
 
-/** Returns null if the text is not a table. */
+const shapes = new WeakMap<TextFile, TableShape | null>();
+
+/** Returns null if the text is not a table. Throws ParseError. */
 export function tableShape(file: TextFile): TableShape | null {
+  if (!shapes.has(file)) shapes.set(file, detectShape(file));
+  return shapes.get(file) ?? null;
+}
+
+function detectShape(file: TextFile): TableShape | null {
+  // This rejects an oversized line much sooner than the CSV parser does.
+  for (const _ of linesOf(file.text()));
   const named = namedDelimiter(file.head);
   const samples = (named === null ? DELIMITERS.filter((one) => file.head.includes(one)) : [named])
     .map((delimiter) => ({ delimiter, rows: firstRows(file, delimiter) }))
@@ -75,7 +84,11 @@ export function tableShape(file: TextFile): TableShape | null {
   const isPossible =
     header !== undefined && mayBeHeader(header, rows.slice(rows.indexOf(header) + 1));
   const isRegular = named !== null || certain !== undefined || isEven(rows);
-  return { delimiter, isRegular, header, hasHeader: certain ? true : isPossible ? null : false };
+  // A title is narrower than its table. Below a row of the same width, the names may be an ordinary entry.
+  const isCertain =
+    certain !== undefined &&
+    rows.every((row) => row.line >= certain.line || widthOf(row) !== widthOf(certain));
+  return { delimiter, isRegular, header, hasHeader: isCertain ? true : isPossible ? null : false };
 }
 
 function keyLength(rows: readonly Row[]): number {

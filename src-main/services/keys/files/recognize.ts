@@ -29,7 +29,8 @@ export function formatsOf(file: TextFile): ImportFormat[] {
   const [first = ''] = lines;
   if (SECTION.test(lines.find((line) => !line.startsWith(';')) ?? '')) throw iniFile(1);
   if (/^\s*[[{]/.test(first)) return jsonFormats(file);
-  if (YAML_START.test(first)) return yamlFormats(file);
+  const indent = first.search(/[^ ]/);
+  if (YAML_START.test(first.slice(indent))) return yamlFormats(file, indent);
   if (NAME_AND_VALUE.test(first) && namedDelimiter(head) === null) return nameFormats(file);
   // The first line may be invalid, so the majority of lines decides.
   const most = (form: RegExp) => lines.filter((line) => form.test(line)).length * 2 > lines.length;
@@ -55,13 +56,16 @@ function signsIn<Name extends string>(
 ): Partial<Record<Name, number>> {
   const found: Partial<Record<Name, number>> = {};
   let missing = Object.keys(patterns) as Name[];
+  // Most lines match nothing, and one combined pattern finds that out several times faster.
+  const combined = () => new RegExp(missing.map((name) => patterns[name].source).join('|'));
+  let anyMissing = combined();
   for (const { line, text } of linesOf(file.text())) {
     const start = text.slice(0, SIGN_CHARS);
-    for (const name of missing) {
-      if (!patterns[name].test(start)) continue;
-      found[name] = line;
-      missing = missing.filter((other) => other !== name);
-    }
+    if (!anyMissing.test(start)) continue;
+    for (const name of missing) if (patterns[name].test(start)) found[name] = line;
+    missing = missing.filter((name) => found[name] === undefined);
+    if (missing.length === 0) break;
+    anyMissing = combined();
   }
   return found;
 }
@@ -80,10 +84,12 @@ function jsonFormats(file: TextFile): ImportFormat[] {
   return ['jsonl', hasFlags ? 'consul' : 'etcdctl'];
 }
 
-function yamlFormats(file: TextFile): ImportFormat[] {
+/** `indent` is that of the top level, which a fragment of a larger file keeps. */
+function yamlFormats(file: TextFile, indent: number): ImportFormat[] {
+  const field = (name: string) => new RegExp(`^ {${indent}}["']?${name}["']?:`);
   const signs = signsIn(file, {
-    apiVersion: /^["']?apiVersion["']?:/,
-    kind: /^["']?kind["']?:/,
+    apiVersion: field('apiVersion'),
+    kind: field('kind'),
     structure: /^(?:\s+[^\s#]|-|[^\s#:=]+:\s*$)/,
     // Properties have dotted names, and may mix : and =.
     properties: /^(?:\w[\w-]*(?:\.[\w-]+)+\s*:|[\w.-]+\s*=)/,

@@ -56,14 +56,14 @@ const GZIP_KEPT_BYTES = 4_096;
  * Detects compression, and the encoding unless it is given. Each call of `open` must read the file from the start.
  * Throws ParseError.
  */
-export function openText(open: () => Pieces, size: number, given?: ImportEncoding): TextFile {
-  const { isPacked } = unpack(open(), size);
-  const bytes = () => unpack(open(), size).pieces;
+export function openText(open: () => Pieces, given?: ImportEncoding): TextFile {
+  const { isPacked } = unpack(open());
+  const bytes = () => unpack(open()).pieces;
+  // Reading it all now rejects a damaged or oversized archive before any slow decoding or parsing.
+  if (isPacked) for (const _ of bytes());
   const name = unicodeEncoding(beginningOf(bytes(), 2).start) ?? given ?? detectEncoding(bytes);
   const encoding = name === 'utf-16le' || name === 'utf-16be' ? 'utf-16' : name;
   const text = () => decoded(bytes(), name);
-  // Reading it all now rejects a damaged or oversized archive before any slow parsing.
-  if (isPacked) for (const _ of bytes());
   let head = '';
   for (const part of text()) {
     head += part;
@@ -78,30 +78,31 @@ export function openText(open: () => Pieces, size: number, given?: ImportEncodin
   return { head: ended(head), encoding, isPacked, text: endedText };
 }
 
-function unpack(packed: Pieces, size: number): { isPacked: boolean; pieces: Pieces } {
+function unpack(packed: Pieces): { isPacked: boolean; pieces: Pieces } {
   const { start, pieces } = beginningOf(packed, 4);
   if (start.subarray(0, 4).toString('latin1') === 'PK\x03\x04') {
     throw new ParseError(1, keysMessage('zipFile').text);
   }
   const isPacked = start[0] === 0x1f && start[1] === 0x8b;
-  return { isPacked, pieces: isPacked ? gunzip(pieces, size) : pieces };
+  return { isPacked, pieces: isPacked ? gunzip(pieces) : pieces };
 }
 
 /** Decompresses the file and verifies the checksum after each gzip member, which the library does not do. */
-function* gunzip(packed: Pieces, size: number): Generator<Uint8Array> {
-  let allowed = Math.max(MAX_UNPACKED_MIB * 2 ** 20, MAX_PACKING_RATIO * size);
+function* gunzip(packed: Pieces): Generator<Uint8Array> {
+  let total = 0;
+  let unpacked = 0;
   const out: Uint8Array[] = [];
   let checksum = 0;
   const stream = new Gunzip((data) => {
     checksum = crc32(data, checksum);
     out.push(data);
-    allowed -= data.length;
-    if (allowed >= 0) return;
+    unpacked += data.length;
+    // Comparing with the input so far keeps the time until a refusal independent of the file's size.
+    if (unpacked <= Math.max(MAX_UNPACKED_MIB * 2 ** 20, MAX_PACKING_RATIO * total)) return;
     const limits = { mib: MAX_UNPACKED_MIB, ratio: MAX_PACKING_RATIO };
     throw new ParseError(1, importsMessage('packedTooWell', limits).text);
   });
   let recent: Buffer = Buffer.alloc(0);
-  let total = 0;
   const checkPart = (end: number) => {
     const at = recent.length - (total - end) - GZIP_END_BYTES;
     if (recent.readUInt32LE(at) !== checksum) throw new Error('wrong checksum');

@@ -20,6 +20,7 @@ import { countBreaks, linesOf, ParseError, tooDeep } from './text.ts';
 
 /** A long list is parsed in parts of this size, because a tree is many times larger than its text. */
 const PART_CHARS = 256 * 1024;
+const MAX_PENDING = 4_096;
 
 /** The sizes include what aliases expand to. An alias shares the children of its anchor. */
 export interface YamlNode {
@@ -47,25 +48,31 @@ const NO_CHILDREN: readonly YamlNode[] = [];
 /** Splits the text into documents, and long lists into parts that start at an element. Throws ParseError. */
 function* partsOf(text: Iterable<string>): Generator<Part> {
   let part: Part = { line: 1, text: '' };
+  let chars = 0;
+  // Appending each line to the text would keep several objects per line in memory.
+  const pending: string[] = [];
+  const flushed = (): Part => {
+    part.text += pending.splice(0).join('');
+    return part;
+  };
   let isList: boolean | null = null;
   for (const { line, text: one } of linesOf(text)) {
     const isStart = /^---(?:\s|$)/.test(one);
     // Directives and comments belong to the document that follows them.
-    if (
-      (isStart && isList !== null) ||
-      (part.text.length > PART_CHARS && isList && one.startsWith('- '))
-    ) {
-      yield part;
+    if ((isStart && isList !== null) || (chars > PART_CHARS && isList && one.startsWith('- '))) {
+      yield flushed();
       part = { line, text: '' };
+      chars = 0;
     }
     if (isStart) isList = /^---\s*(?:#|$)/.test(one) ? null : false;
-    else if (/^\s*[^\s#%]/.test(one)) isList ??= one.startsWith('-');
-    part.text += `${one}\n`;
-    if (part.text.length > MAX_PIECE_CHARS) {
+    else if (isList === null && /^\s*[^\s#%]/.test(one)) isList = one.startsWith('-');
+    if (pending.push(one, '\n') >= MAX_PENDING) flushed();
+    chars += one.length + 1;
+    if (chars > MAX_PIECE_CHARS) {
       throw new ParseError(part.line, importsMessage('yamlTooLarge', { mib: MAX_PIECE_MIB }).text);
     }
   }
-  yield part;
+  yield flushed();
 }
 
 /** Yields the root of each non-empty document, and of each part of a long list. Throws ParseError at a limit. */

@@ -84,8 +84,12 @@ describe.runIf(hasEtcd)('the cluster ID of a connection', () => {
     await a.start('--initial-cluster-token', 'second');
 
     expect(await put(clusterId)).toMatchObject({ revision: 2 });
-    const { clusterIdHex } = await client.overviewWhere(clusterId, hasLeader, 'a leader');
-    expect(clusterIdHex).not.toBe(previousId);
+    // The overview learns the new ID at its next poll, which may follow the write.
+    const { clusterIdHex } = await client.overviewWhere(
+      clusterId,
+      (overview) => hasLeader(overview) && ![null, previousId].includes(overview.clusterIdHex),
+      'the new cluster ID',
+    );
     expect(await client.call('keys.bounds', { clusterId })).toMatchObject({ compactedAt: 0 });
     await reopen();
     expect((await summary())?.replacement).toEqual({ clusterId: clusterIdHex, previousId });

@@ -48,7 +48,12 @@ export const KEY_CALLS = {
     effect: 'read',
   },
   'keys.get': {
-    input: inCluster({ key: keyBytes, revision: revision.optional() }),
+    input: inCluster({
+      key: keyBytes,
+      revision: revision.optional(),
+      /** Succeeds for a compacted revision if the key's version at that revision survived the compaction. */
+      mayBeCompacted: z.boolean().optional(),
+    }),
     output: gives<KeyDetail | null>(),
     effect: 'read',
   },

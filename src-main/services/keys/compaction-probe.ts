@@ -9,13 +9,13 @@ const PROBE_TIMEOUT_MS = 2_000;
  * binary search finds the lowest readable revision. Later probes confirm it with one cheap read.
  */
 export class CompactionProbe {
-  readonly #etcd: EtcdConnection;
+  readonly #etcd: Pick<EtcdConnection, 'range'>;
   readonly #key: Buffer;
   /** Null until it is known; 0 if nothing was compacted. */
   #compactRevision: number | null = null;
 
   /** The probes read `key`. It does not have to exist, but the user needs permission to read it. */
-  constructor(etcd: EtcdConnection, key = FIRST_KEY) {
+  constructor(etcd: Pick<EtcdConnection, 'range'>, key = FIRST_KEY) {
     this.#etcd = etcd;
     this.#key = key;
   }

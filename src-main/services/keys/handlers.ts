@@ -11,7 +11,7 @@ import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { historyBounds } from './history-bounds.ts';
 import { type EditCluster, editKey, removeKeys } from './key-edit.ts';
-import { keyDeletions, keyHistory } from './key-history.ts';
+import { getRetainedKey, keyDeletions, keyHistory } from './key-history.ts';
 import { countFolders, keyLevel } from './key-level.ts';
 import { listKeys } from './key-list.ts';
 import { previewKeys } from './key-previews.ts';
@@ -59,7 +59,8 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.count': (input, context) =>
         countKeys(reader(input), input, context, cluster(input).pageEnds),
       'keys.hasV2': async (input) => ({ hasKeys: await cluster(input).hasV2Keys() }),
-      'keys.get': (input, context) => getKey(reader(input), input, context),
+      'keys.get': (input, context) =>
+        (input.mayBeCompacted ? getRetainedKey : getKey)(reader(input), input, context),
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
       'keys.addSamples': (input) => addSampleKeys(etcd(input)),
       'keys.put': (input) => editKey(cluster(input), input),

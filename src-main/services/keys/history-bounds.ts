@@ -10,7 +10,7 @@ import { revisionNow } from './keys.ts';
  * must have permission to read `prefix`.
  */
 export async function historyBounds(
-  etcd: EtcdConnection,
+  etcd: Pick<EtcdConnection, 'range'>,
   known: number | null,
   options: CallOptions,
   prefix: Uint8Array = Buffer.alloc(0),

@@ -1,13 +1,15 @@
 import type { Clock } from '../../base/clock.ts';
 import type { CallOutput, CallParsed } from '../../contract/calls.ts';
-import type { KeyHistoryPage, KeyVersion } from '../../contract/keys/rows.ts';
+import type { KeyDetail, KeyHistoryPage, KeyVersion } from '../../contract/keys/rows.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
 import { RemoteError } from '../../remote/errors.ts';
 import type { CallOptions } from '../../remote/fail-over.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import { replayDeletions } from './deletion-replay.ts';
+import { historyBounds } from './history-bounds.ts';
 import { KEYS_WITH_LEASES } from './key-leases.ts';
+import { getKey } from './keys.ts';
 
 /** Only this many of a key's newest deletions are returned. */
 const MAX_DELETIONS = 1_000;
@@ -34,6 +36,26 @@ export async function keyHistory(
     revision = kv.modRevision - 1;
   }
   return { versions, end: 'more', next: versions.at(-1)?.modRevision ?? null };
+}
+
+/**
+ * Reads a key like `getKey`. A compaction keeps the version that is current at the compact revision, but etcd rejects a
+ * read at that version's own revision. Such a version is read at the compact revision instead.
+ */
+export async function getRetainedKey(
+  etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
+  input: CallParsed<'keys.get'>,
+  options: CallOptions,
+): Promise<KeyDetail | null> {
+  try {
+    return await getKey(etcd, input, options);
+  } catch (error) {
+    if (!(error instanceof RemoteError) || error.code !== 'Compacted') throw error;
+    const { compactedAt } = await historyBounds(etcd, null, options, input.key);
+    const oldest = await getKey(etcd, { ...input, revision: compactedAt }, options);
+    if (oldest === null || oldest.modRevision > (input.revision ?? 0)) throw error;
+    return oldest;
+  }
 }
 
 async function versionAt(

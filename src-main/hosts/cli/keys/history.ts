@@ -83,7 +83,8 @@ async function eventsOf(
     const from = before === undefined ? {} : { before };
     const page = await client.call('keys.history', { clusterId, key, limit: most, ...from });
     for (const { modRevision: revision } of page.versions) {
-      events.push({ revision, was: await client.call('keys.get', { clusterId, key, revision }) });
+      const version = { clusterId, key, revision, mayBeCompacted: true };
+      events.push({ revision, was: await client.call('keys.get', version) });
     }
     isCompacted = page.end === 'compacted';
     before = page.next ?? undefined;
@@ -143,7 +144,8 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const { client, clusterId } = target;
     const now = await client.call('keys.get', { clusterId, key });
     const rev = flags.rev ?? (await revisionBeforeDeletion(target, key, now, flags));
-    const was = await client.call('keys.get', { clusterId, key, revision: rev });
+    const version = { clusterId, key, revision: rev, mayBeCompacted: true };
+    const was = await client.call('keys.get', version);
     if (was === null) throw noSuchKey([key], { ...flags, rev });
     const isSame = now !== null && equalBytes(now.value, was.value);
     const found =

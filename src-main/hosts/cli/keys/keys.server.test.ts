@@ -129,6 +129,20 @@ describe.runIf(hasEtcd)('one key after the other', () => {
     expect(lives.map(({ value }) => value)).toEqual(['one', undefined, 'one', 'two', 'one']);
   });
 
+  it('lists and restores the version that survived a compaction, and no older one', async () => {
+    const put = async (key: string, value: string) =>
+      Number(jsonLines(await result('put', key, value, '--json'))[0]?.revision);
+    const lost = await put('/s/a', 'lost');
+    const kept = await put('/s/a', 'kept');
+    await etcd?.client.compact(await put('/s/b', 'other'));
+    await put('/s/a', 'new');
+    const listed = jsonLines((await keys('history', '/s/a', '--json')).stdout);
+    expect(listed.map(({ value }) => value)).toEqual(['new', 'kept']);
+    expect((await keys('restore', '/s/a', '--rev', `${lost}`)).stderr).toContain('compacted');
+    await result('restore', '/s/a', '--rev', `${kept}`);
+    expect(await result('get', '/s/a')).toBe('kept\n');
+  });
+
   it('takes and gives any bytes', async () => {
     const random = seededRandom(7);
     const some = (length: number) => Uint8Array.from({ length }, () => random.below(256));

@@ -296,7 +296,7 @@ export class KeyHistory {
   async #valueAt(revision: number, signal: AbortSignal): Promise<Uint8Array | null> {
     const known = this.#values.get(revision);
     if (known !== undefined) return known;
-    const input = { clusterId: this.#clusterId, key: this.key, revision };
+    const input = { clusterId: this.#clusterId, key: this.key, revision, mayBeCompacted: true };
     const detail = await this.#client.call('keys.get', input, { signal });
     if (detail === null) return null;
     this.#values.set(revision, detail.value);

@@ -89,6 +89,18 @@ test('random damage never breaks the scan', async () => {
   }
 });
 
+test('an empty row is damage, unless a restore with a bumped revision left it', async () => {
+  const skippedWith = async (compacted: number) => {
+    const mark = { key: Buffer.from('scheduledCompactRev'), value: etcdRevision(compacted, 0) };
+    await writeFileOf(join(dir, 'source'), [
+      { name: 'key', rows: [{ key: etcdRevision(1_000, 0), value: Buffer.alloc(0) }] },
+      { name: 'meta', rows: [mark] },
+    ]);
+    return (await read(readFileSync(join(dir, 'source')))).skipped;
+  };
+  expect([await skippedWith(1_000), await skippedWith(999)]).toEqual([0, 1]);
+});
+
 test('rejects another bbolt database, and any other file', async () => {
   await expect(read(await database(1, 'other'))).rejects.toMatchObject({ code: 'notEtcd' });
   await expect(read(Buffer.alloc(9_000, 1))).rejects.toMatchObject({ code: 'notBolt' });

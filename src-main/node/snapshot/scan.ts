@@ -64,6 +64,7 @@ class Scan {
   /** For each unreadable page or row of the key bucket, the number of versions before it. */
   readonly #gaps: number[] = [];
   #usedBytes = 0;
+  #compactRevision = 0;
 
   constructor(options: ScanOptions) {
     this.#options = options;
@@ -74,6 +75,7 @@ class Scan {
   async run(): Promise<Scanned | null> {
     let tree = this.#openTree();
     const first = { ...readSmallBuckets(tree.reader, tree.buckets), meta: tree.reader.meta };
+    this.#compactRevision = first.scheduledCompaction;
     let small: SmallBuckets | undefined;
     for (let retries = 0; small === undefined; await nextTick()) {
       const { reader, buckets } = tree;
@@ -138,6 +140,9 @@ class Scan {
       if (row !== null && from !== undefined && from.compare(bytes, row.keyAt, row.valueAt) > 0) {
         continue;
       }
+      // `etcdutl snapshot restore --bump-revision` leaves an empty row at the revision that it marks as compacted.
+      const isEmpty = row !== null && row.valueAt === row.end;
+      if (isEmpty && mainRevision(bytes, row) <= this.#compactRevision) continue;
       if (row === null || !this.#versions.add(bytes, row, row.valueAt + shift)) {
         this.#gaps.push(this.#versions.count);
       }

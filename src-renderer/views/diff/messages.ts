@@ -53,7 +53,7 @@ const en = {
   },
   sameStore: 'Both connections appear to lead to the same cluster.',
   damaged:
-    'This snapshot is damaged. Keys may be missing from it, and it may show old or deleted values.',
+    'This snapshot is damaged. Keys may be missing from it, and it may show old, deleted or corrupt values.',
   chooseTitle: 'Choose what to compare',
   chooseText:
     'Compare two clusters, two prefixes, two revisions or a snapshot. Both sides are read in full.',
@@ -202,7 +202,7 @@ export const diffMessages: Messages<typeof en> = {
     compared: '已比较修订版本 {left} 与修订版本 {right}。',
     overlap: '由于一个前缀包含另一个前缀，已排除 {n} 个键。',
     sameStore: '两个连接似乎指向同一个集群。',
-    damaged: '此快照已损坏。其中可能缺少键，也可能显示旧值或已删除的值。',
+    damaged: '此快照已损坏。其中可能缺少键，也可能显示旧值、已删除或已损坏的值。',
     chooseTitle: '选择要比较的内容',
     chooseText: '比较两个集群、两个前缀、两个修订版本或快照。两侧的数据都会被完整读取。',
     noLiveText: '请连接到正在运行的集群，以查看自此快照以来少了哪些键。',

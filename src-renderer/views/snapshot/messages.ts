@@ -12,7 +12,7 @@ const en = {
   damaged: 'This file is damaged: parts of it cannot be read.',
   mismatch: 'This file is damaged: its checksum does not match.',
   unreliable:
-    'Keys may be missing or outdated, and deleted keys may appear. Check each value before you restore it.',
+    'Keys may be missing, values may be outdated or corrupt, and deleted keys may appear. Check each value before you restore it.',
   recover: 'Get keys back',
   recoverText: 'Compare this snapshot with a live cluster, and restore keys with preview and undo.',
   gone: 'Show what is gone since this snapshot',
@@ -57,7 +57,7 @@ const zh: Translation<typeof en> = {
   truncated: '此文件已被截断：缺少末尾的 {size}。',
   damaged: '此文件已损坏：部分内容无法读取。',
   mismatch: '此文件已损坏：校验和不匹配。',
-  unreliable: '键可能缺失或已过时，已删除的键也可能出现。恢复前请检查每个值。',
+  unreliable: '键可能缺失，值可能已过时或损坏，已删除的键也可能出现。恢复前请检查每个值。',
   recover: '找回键',
   recoverText: '将此快照与运行中的集群比较，并恢复键；可预览，也可撤销。',
   gone: '查看此快照之后消失的键',

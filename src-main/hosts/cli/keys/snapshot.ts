@@ -31,7 +31,7 @@ export async function openSnapshotFile(
   const { id, snapshot } = await client.call('snapshots.open', input);
   const problem = snapshot === undefined ? null : problemOf(snapshot);
   const effect = isUnreliable(snapshot)
-    ? 'Keys may be missing or outdated, and deleted keys may appear.'
+    ? 'Keys may be missing, values may be outdated or corrupt, and deleted keys may appear.'
     : 'Its integrity cannot be verified.';
   if (problem !== null) output.err(`Warning: ${file} ${problem}. ${effect}\n`);
   return id;

@@ -28,11 +28,27 @@ export function forecast(samples: readonly ClusterSample[], quotaBytes: number |
   if (newest !== undefined && newest.dbSizeBytes >= quotaBytes) return { kind: 'full' };
   const idleMs = sinceWrite(samples);
   if (idleMs >= MIN_FORECAST_MS) return { kind: 'notGrowing', overMs: idleMs };
-  const hasFreePages =
-    newest !== undefined && newest.inUseBytes < newest.dbSizeBytes * (1 - FREE_SHARE);
-  const run = sinceFall(
-    samples.map((s) => ({ atMs: s.atMs, bytes: hasFreePages ? s.inUseBytes : s.dbSizeBytes })),
-  );
+  const file = sinceFall(samples.map((s) => ({ atMs: s.atMs, bytes: s.dbSizeBytes })));
+  const inUse = sinceFall(samples.map((s) => ({ atMs: s.atMs, bytes: s.inUseBytes })));
+  const { inUseBytes = 0, dbSizeBytes = 0 } = newest ?? {};
+  const hasFreePages = inUseBytes < dbSizeBytes * (1 - FREE_SHARE);
+  const earlierPeak = Math.max(0, ...samples.slice(0, -inUse.length).map((s) => s.inUseBytes));
+  // Under regular compaction, the size in use rises and falls. That is no growth until it passes its earlier peak.
+  if (inUseBytes < earlierPeak * (1 + FALL_SHARE)) {
+    return extrapolate(hasFreePages ? file.slice(-inUse.length) : file, quotaBytes);
+  }
+  const byUse = extrapolate(inUse, quotaBytes);
+  if (hasFreePages) return byUse;
+  // The file starts to grow only when its free pages are used up, so its trend alone is too slow.
+  const byFile = extrapolate(file, quotaBytes);
+  return timeLeft(byUse) < timeLeft(byFile) ? byUse : byFile;
+}
+
+function timeLeft(result: Forecast): number {
+  return result.kind === 'hits' ? result.inMs : Number.POSITIVE_INFINITY;
+}
+
+function extrapolate(run: readonly Point[], quotaBytes: number): Forecast {
   const last = run.at(-1);
   const overMs = last === undefined ? 0 : last.atMs - (run[0] as Point).atMs;
   if (last === undefined || overMs < MIN_FORECAST_MS || run.length < MIN_SAMPLES) {

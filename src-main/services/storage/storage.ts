@@ -70,6 +70,7 @@ export class StorageInspector implements Disposable {
   /** From Status, which includes the quota since etcd 3.6. */
   #reportedQuotaBytes: number | null = null;
   #quotaReadAtMs = Number.NEGATIVE_INFINITY;
+  #largestBytes = 0;
   #defragNeedsRoom = false;
   /** The time of the last round, and what the members had applied by then. */
   #lastRead: { atMs: number; applied: string | null } | null = null;
@@ -232,6 +233,10 @@ export class StorageInspector implements Disposable {
   /** Keeps the quota warning up to date, whether or not a view shows the storage. */
   #checkQuota({ cluster, nodes }: ClusterOverview): void {
     const sizeBytes = Math.max(0, ...nodes.map(({ dbSizeBytes }) => dbSizeBytes ?? 0));
+    // After a defragmentation, the recovery guide must not advise from the old size until the next round.
+    const hasShrunk = sizeBytes > 0 && sizeBytes < this.#largestBytes;
+    this.#largestBytes = sizeBytes || this.#largestBytes;
+    if (hasShrunk) this.#readSoon();
     const hasQuota = can(cluster, 'maintenance') && !can(cluster, 'database');
     if (!hasQuota || sizeBytes < MIN_WARNED_BYTES) {
       this.#monitor.setQuotaWarning(null);

@@ -53,6 +53,21 @@ describe('the forecast', () => {
     expect(forecast(roomy, 10_000).kind).toBe('notGrowing');
   });
 
+  test('follows the size in use while the last free pages are filled', () => {
+    const file = samplesOf(Array.from({ length: 20 }, () => 3_000));
+    const filling = file.map((sample, i) => ({ ...sample, inUseBytes: 1_000 + 100 * i }));
+    expect(forecast(filling, 3_900)).toMatchObject({ kind: 'hits', inMs: expect.closeTo(100_000) });
+  });
+
+  test('sees no growth between regular compactions, until the earlier peak is passed', () => {
+    const cycling = samplesOf(Array.from({ length: 50 }, () => 9_000)).map((sample, i) => ({
+      ...sample,
+      inUseBytes: 1_000 + 100 * (i < 20 ? i : i - 20),
+    }));
+    expect(forecast(cycling.slice(0, 40), 10_000).kind).toBe('notGrowing');
+    expect(forecast(cycling, 10_000).kind).toBe('hits');
+  });
+
   test('begins anew where the size fell, and knows a full member and one without quota', () => {
     const fell = samplesOf([...Array.from({ length: 20 }, (_, i) => 1_000 + 100 * i), 500, 600]);
     expect(forecast(fell, 10_000).kind).toBe('tooEarly');

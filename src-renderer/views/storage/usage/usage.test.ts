@@ -47,6 +47,11 @@ test('the culprit is a single key only if it explains its folder', () => {
   ]);
 });
 
+test('a tiny entry is no culprit', () => {
+  const large = entry('/large', 100_000);
+  expect(culpritsOf({ ...REPORT, children: [large, entry('/lock', 10)] })).toEqual([large]);
+});
+
 test('the treemap nests large folders, merges tiny entries, and keeps the proportions', () => {
   const tiles = layoutTiles(REPORT, 'bytes', 1_000, 200);
   expect(tiles.map((tile) => tile.entry && displayBytes(tile.entry.key))).toEqual(

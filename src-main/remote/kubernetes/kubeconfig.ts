@@ -18,7 +18,7 @@ const named = z.array(z.looseObject({ name: text })).nullish();
 const execSchema = z.object({
   apiVersion: z.string(),
   command: z.string().min(1),
-  args: z.array(z.string()).nullish(),
+  args: z.array(text.transform((arg) => arg ?? '')).nullish(),
   env: z.array(z.object({ name: z.string(), value: text })).nullish(),
   installHint: text,
   provideClusterInfo: flag,
@@ -116,7 +116,9 @@ export class Kubeconfig {
     const cluster = this.#entry('clusters', context.cluster, clusterSchema);
     const user = context.user ? this.#entry('users', context.user, userSchema) : {};
     const url = cluster.server.includes('://') ? cluster.server : `http://${cluster.server}`;
-    const server = parsed(this.files.join(', '), z.url(), () => url);
+    const server = parsed(this.files.join(', '), z.url(), () =>
+      url.replace(/^\w+:/, (scheme) => scheme.toLowerCase()),
+    );
     return { cluster: { ...cluster, server }, user, namespace: context.namespace || 'default' };
   }
 

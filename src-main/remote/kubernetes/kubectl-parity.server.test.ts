@@ -121,6 +121,13 @@ const CASES: Record<string, () => Case> = {
     },
     sent: bearer('plugin'),
   }),
+  'a plugin that prints YAML, a null argument, and a scheme in capitals': () => ({
+    files: {
+      config: config(exec('./login', ', args: [null]')).replace('https:', 'HTTPS:'),
+      login: `printf 'apiVersion: ${V1}\\nkind: ExecCredential\\nstatus: {token: plugin}\\n'`,
+    },
+    sent: bearer('plugin'),
+  }),
   'a plugin beside a token': () => ({
     files: { config: config(`token: t, ${exec('./missing')}`) },
     sent: bearer('t'),

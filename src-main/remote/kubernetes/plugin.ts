@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import spawn from 'cross-spawn';
+import { parse } from 'yaml';
 import { z } from 'zod';
 import { errorMessage, systemErrorCode } from '../../base/errors.ts';
 import { tunnelMessage } from '../../messages/tunnels.ts';
@@ -66,10 +67,12 @@ async function run(exec: KubeExec, cluster: object): Promise<Status> {
   throw kubeError('Unauthenticated', tunnelMessage('kubePluginEmpty', { command }));
 }
 
-/** Never reports the parser's error, which would quote a token. */
+/** Takes JSON or YAML, as kubectl does. Never reports the parser's error, which would quote a token. */
 function parseStatus(output: string): Status | null {
   try {
-    return statusSchema.parse(JSON.parse(output).status);
+    const isJson = output.trimStart().startsWith('{');
+    const credential = isJson ? JSON.parse(output) : parse(output, { logLevel: 'error' });
+    return statusSchema.parse(credential.status);
   } catch {
     return null;
   }
@@ -107,7 +110,8 @@ async function outputOf(exec: KubeExec, cluster: object): Promise<string> {
     const code = await new Promise<number | null>((resolve, reject) => {
       child.once('error', reject).once('close', resolve);
       child.once('exit', (exitCode) => {
-        if (exitCode === 0 && parseStatus(stdout) !== null) resolve(0);
+        // Only JSON shows whether it is complete.
+        if (exitCode === 0 && /^\s*\{/.test(stdout) && parseStatus(stdout) !== null) resolve(0);
         else setTimeout(() => setImmediate(resolve, exitCode), DRAIN_MS).unref();
       });
     });

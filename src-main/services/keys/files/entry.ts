@@ -34,6 +34,10 @@ const LEASE_FIELDS = ['lease', 'ttl', 'expiration', 'Session'];
 /** Counters that every store assigns itself. */
 const REVISION_FIELD = /^(version|(create|mod)_?revision|(created?|modif(y|ied)|lock)index)$/i;
 
+export function isMetadata(field: string): boolean {
+  return REVISION_FIELD.test(field) || LEASE_FIELDS.includes(field);
+}
+
 export function textEntry(line: number, key: string, value: string | Buffer): ParsedEntry {
   // Nested names can form a key that is far larger than the file, so it is checked before it is copied.
   if (key.length > MAX_KEY_BYTES) return tooLong(line, key.length);

@@ -1,5 +1,5 @@
 /** Determines how a JSON file holds its keys. It reads the whole first document, so the order of fields is irrelevant. */
-import { isRecord, KEY_FIELDS, VALUE_FIELDS } from './entry.ts';
+import { isMetadata, isRecord, KEY_FIELDS, VALUE_FIELDS } from './entry.ts';
 import { type Enters, firstDocument } from './json-text.ts';
 import { ParseError, type TextFile } from './text.ts';
 
@@ -69,7 +69,9 @@ function layoutOf({ fields, records, hasEtcdHeader, isOnly }: Survey): JsonLayou
   if (V2_ACTION.test(fields.get('action') ?? '') && fields.get('node') === '')
     return { kind: 'v2' };
   const hasValue = [...VALUE_FIELDS, 'mod_revision'].some((name) => fields.has(name));
-  if (KEY_FIELDS.some(isText) && (hasValue || !isOnly)) return { kind: 'records' };
+  // A key with only revisions is a record that lacks its value, as `keys list --json` prints it.
+  const isBare = names.every((name) => KEY_FIELDS.includes(name) || isMetadata(name));
+  if (KEY_FIELDS.some(isText) && (hasValue || isBare || !isOnly)) return { kind: 'records' };
   const isError =
     isText('message') && ['code', 'errorCode'].some((name) => /^\d/.test(fields.get(name) ?? ''));
   if (isError && names.every((name) => ERROR_FIELDS.includes(name))) return { kind: 'error' };

@@ -47,6 +47,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'INI and TOML files with [sections] are not supported; convert the file to YAML or JSON',
     zh: '不支持带 [节] 的 INI 和 TOML 文件，请将其转换为 YAML 或 JSON',
   },
+  markupFile: {
+    en: 'XML files and Markdown tables are not supported; convert the file to CSV, YAML or JSON',
+    zh: '不支持 XML 文件和 Markdown 表格，请将其转换为 CSV、YAML 或 JSON',
+  },
   errorResponse: {
     en: 'the file is an error response, not a list of keys; repeat the request that produced it',
     zh: '该文件是错误响应而不是键列表，请重新执行生成它的请求',

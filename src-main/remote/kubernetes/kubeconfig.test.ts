@@ -35,7 +35,7 @@ test('several files are one, in which the first that has something wins', () => 
       { name: 'home', context: { cluster: 'work' } },
       { name: 'broken', context: { cluster: 'gone' } },
     ],
-    users: [{ name: 'jane', user: { token: 'abc' } }],
+    users: [null, { name: 'jane', user: { token: 'abc' } }],
   });
   const KUBECONFIG = [join(dir, 'none'), first, second].join(delimiter);
   const config = new Kubeconfig(undefined, { KUBECONFIG });

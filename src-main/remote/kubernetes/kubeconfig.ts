@@ -14,7 +14,14 @@ const text = z.string().nullish();
 const flag = z
   .union([z.boolean(), z.stringbool({ truthy: ['y', 'yes', 'on'], falsy: ['n', 'no', 'off'] })])
   .nullish();
-const named = z.array(z.looseObject({ name: text })).nullish();
+const named = z
+  .array(
+    z
+      .looseObject({ name: text })
+      .nullable()
+      .transform((entry) => entry ?? ({ name: '' } as NonNullable<typeof entry>)),
+  )
+  .nullish();
 const execSchema = z.object({
   apiVersion: z.string(),
   command: z.string().min(1),

@@ -17,6 +17,7 @@ it.each<[string, string | Buffer, Record<string, string>, string[]?]>([
   ],
   ['decimal commas', '/a;1,5\n/b;2,5\n', { '/a': '1,5', '/b': '2,5' }],
   ['decimal commas after tabs', '/a\t1,5\n/b\t2,5\n', { '/a': '1,5', '/b': '2,5' }],
+  ['commas in keys before tabs', '/a,b\t1\n/c,d\t2\n', { '/a,b': '1', '/c,d': '2' }],
   ['semicolons in values', '/a,x;y\n/b,u;v\n', { '/a': 'x;y', '/b': 'u;v' }],
   ['CR LF in a cell', 'key,value\r\n/a,"x\r\ny"\r\n', { '/a': 'x\r\ny' }],
   [
@@ -160,6 +161,10 @@ it.each<[string | Buffer, number, RegExp]>([
   ['key,value\n/a,"x\ny"\n/b,"open\n', 4, /quote is not closed/],
   ['J="{"a":"b"}"\n', 1, /text follows the closing quote/],
   ["A=1\nM='Don't stop'\n", 2, /text follows the closing quote/],
+  ['<?xml version="1.0"?>\n<a>1</a>\n', 1, /XML files and Markdown/],
+  ['| key | value |\n| --- | --- |\n| /a | 1 |\n', 1, /XML files and Markdown/],
+  ['{"key":"/a","value":"1","value":"2"}', 1, /"value" is given twice/],
+  [latin1('key,value\n/a,\x83A\x83C\n'), 2, /choose its encoding/],
   ['; settings\n[database]\nhost=db\n', 1, /INI and TOML/],
   ['debug=1\n[database]\nhost=db\n', 2, /INI and TOML/],
   [json({ error: 'no', code: 16, message: 'no' }), 1, /error response/],

@@ -9,7 +9,7 @@ import {
   textEntry,
 } from './entry.ts';
 import type { JsonLayout } from './json-layout.ts';
-import { type Enters, jsonPieces, parseJson } from './json-text.ts';
+import { type Enters, type JsonPiece, jsonPieces, parseJson } from './json-text.ts';
 import { linesOf, ParseError } from './text.ts';
 
 export function* readJson(
@@ -34,17 +34,27 @@ export function* readJson(
 function* readRecordText(json: string, line: number, format: RecordFormat): Generator<Parsed> {
   try {
     const record = parseJson(json, line) as Record<string, unknown> | null;
+    // JSON.parse keeps only the last of two fields with the same name.
+    for (const name of ['key', 'value']) {
+      if (json.indexOf(`"${name}"`) === json.lastIndexOf(`"${name}"`)) continue;
+      if (fieldsOf(json).filter(({ path }) => path[0] === name).length > 1) {
+        return yield { line, message: importsMessage('repeatedField', { name }).text };
+      }
+    }
     // A value that is not a string keeps its JSON text, so that 1.50 and large integers stay exact.
     const name = ['value', 'Value'].find((field) => record?.[field] != null);
     if (record !== null && name !== undefined && typeof record[name] !== 'string') {
-      const fields = [...jsonPieces([json], (path) => path.length === 0)];
-      record[name] = fields.findLast(({ path }) => path[0] === name)?.text;
+      record[name] = fieldsOf(json).findLast(({ path }) => path[0] === name)?.text;
     }
     yield* readRecord(record, line, format);
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
     yield { line, message: error.message };
   }
+}
+
+function fieldsOf(json: string): JsonPiece[] {
+  return [...jsonPieces([json], (path) => path.length === 0)];
 }
 
 function* readWrapped(

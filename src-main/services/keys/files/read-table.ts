@@ -65,7 +65,12 @@ function detectShape(file: TextFile): TableShape | null {
   const samples = (named === null ? DELIMITERS.filter((one) => file.head.includes(one)) : [named])
     .map((delimiter) => ({ delimiter, rows: firstRows(file, delimiter) }))
     // Values contain other delimiters far more often than keys do, so the one that comes first is the most likely.
-    .sort((a, b) => keyLength(a.rows) - keyLength(b.rows));
+    // Tabs are rare in both.
+    .sort(
+      (a, b) =>
+        Number(b.delimiter === '\t') - Number(a.delimiter === '\t') ||
+        keyLength(a.rows) - keyLength(b.rows),
+    );
   const isEven = (rows: Row[]) =>
     rows.every(({ cells }) => cells.length > 1 && cells.length === rows[0]?.cells.length);
   const isMostly = (rows: Row[]) =>

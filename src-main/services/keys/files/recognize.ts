@@ -15,6 +15,8 @@ const YAML_START =
   /^(?:%YAML|---(?:\s|$)|- |-\s*$|(?:[^\s"',;=#{[][^"',;=]*?|"[^"]*"|'[^']*'):(?:\s|$))/;
 const NAME_AND_VALUE = /^\s*(?:export\s+)?[^\s=,;"'#][^\s=,;"']*\s*=/;
 const SECTION = /^\s*\[\[?(?!(?:true|false|null)\])[A-Za-z_][\w ."-]*\]\]?\s*$/;
+const XML = /^\s*<(?:\?xml|!|[\w:]+(?:>|\s[^>]*=))/;
+const MARKDOWN_RULE = /^[\s|]*:?-{3}[\s|:-]*$/;
 const IGNORED = /^\s*(?:[#!]|\/\/|```|$)/;
 /** Signs are looked for in this much of each line, which keeps the patterns linear. */
 const SIGN_CHARS = 1_024;
@@ -28,6 +30,9 @@ export function formatsOf(file: TextFile): ImportFormat[] {
     .filter((line) => !IGNORED.test(line));
   const [first = ''] = lines;
   if (SECTION.test(lines.find((line) => !line.startsWith(';')) ?? '')) throw iniFile(1);
+  if (XML.test(first) || (first.includes('|') && MARKDOWN_RULE.test(lines[1] ?? ''))) {
+    throw new ParseError(1, importsMessage('markupFile').text);
+  }
   if (/^\s*[[{]/.test(first)) return jsonFormats(file);
   const indent = first.search(/[^ ]/);
   if (YAML_START.test(first.slice(indent))) return yamlFormats(file, indent);

@@ -42,8 +42,8 @@ export interface TextFile extends FileEncoding {
   text(): Iterable<string>;
 }
 
-/** Bytes that Windows-1252 lacks, and the most common sequences of UTF-8. */
-const NOT_WESTERN = /[\0\x81\x8d\x8f\x90\x9d]|[\xc2\xc3][\x80-\xbf]|[\xe2-\xe9][\x80-\xbf]{2}/;
+/** Bytes that Windows-1252 lacks, those that start Japanese kana, and the most common sequences of UTF-8. */
+const NOT_WESTERN = /[\0\x81-\x83\x8d\x8f\x90\x9d]|[\xc2\xc3][\x80-\xbf]|[\xe2-\xe9][\x80-\xbf]{2}/;
 const HEAD_CHARS = 64 * 1024;
 /** The gzip trailer: a checksum and a length. */
 const GZIP_END_BYTES = 8;

@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
-import { errorText } from '../../api/client.ts';
+import { asCallError, errorText } from '../../api/client.ts';
 import Button from '../../components/Button.svelte';
 import CommandLine from '../../components/CommandLine.svelte';
 import EmptyState from '../../components/EmptyState.svelte';
@@ -68,6 +68,10 @@ afterLastRow(
 export function focus(): void {
   list?.focus();
 }
+
+function problemText(problem: unknown): string {
+  return asCallError(problem).code === 'PermissionDenied' ? w('failedDenied') : errorText(problem);
+}
 </script>
 
 {#if isStopped && table.loaded}
@@ -133,7 +137,7 @@ export function focus(): void {
     {:else if !table.loaded && (model.problem !== null || hasNoQuorum || hasNoDatabase)}
       <EmptyState
         title={w('failedTitle')}
-        text={hasNoQuorum ? w('failedQuorum') : hasNoDatabase ? app.i18n.t('cluster.noDatabase') : errorText(model.problem)}
+        text={hasNoQuorum ? w('failedQuorum') : hasNoDatabase ? app.i18n.t('cluster.noDatabase') : problemText(model.problem)}
         testid="leases-failed"
       >
         {#if hasNoQuorum}

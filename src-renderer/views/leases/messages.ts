@@ -89,6 +89,8 @@ const en = {
   noMatchText: 'Enter a key prefix, or a lease ID in hex as etcdctl prints it.',
   clearSearch: 'Show all leases',
   failedTitle: 'Cannot read the leases.',
+  failedDenied:
+    'This etcd lists leases only for users who can read every leased key. Open a key to see its own lease, or log in as root.',
   failedQuorum:
     'Only the leader tracks leases, and there is no leader without a quorum. Leases do not expire until a leader is elected.',
   failedWayOut: 'Restore quorum',
@@ -220,6 +222,8 @@ const zh: Translation<typeof en> = {
   noMatchText: '请输入键前缀，或十六进制的租约 ID（与 etcdctl 的输出相同）。',
   clearSearch: '显示全部租约',
   failedTitle: '无法读取租约。',
+  failedDenied:
+    '此 etcd 只向能读取所有带租约键的用户列出租约。请打开某个键查看其租约，或以 root 身份登录。',
   failedQuorum: '租约由领导者管理，失去法定人数时没有领导者。选出领导者之前租约不会到期。',
   failedWayOut: '恢复法定人数',
   staleNotice: '无法更新租约：{error} 显示的是 {time} 的数据。',

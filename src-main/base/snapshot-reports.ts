@@ -19,6 +19,7 @@ export interface SnapshotContents {
   leases: number;
   etcdVersion: string | null;
   members: string[];
+  likelyClusterId: string;
   hasChecksum: boolean;
   missingBytes: number;
   /** The number of unreadable pages and rows. */

@@ -35,6 +35,8 @@ export interface SnapshotInfo {
   etcdVersion: string | null;
   /** The names of the members of the cluster that wrote the file. */
   members: string[];
+  /** The ID of that cluster, in hex, if it is etcd and still has its initial members. Otherwise it matches no cluster. */
+  likelyClusterId: string;
   checksum: ChecksumState;
   /** Null if every page was readable. */
   damage: SnapshotDamage | null;

@@ -17,6 +17,7 @@ import { createH2Server } from '../rpc/h2/server.ts';
 import { DIGEST_BYTES, matchesChecksum } from './checksum.ts';
 import { scanDatabase, scanFailure } from './scan.ts';
 import { snapshotService } from './services.ts';
+import { likelyClusterId } from './small-buckets.ts';
 import { SnapshotStore } from './store.ts';
 
 const MAX_REQUEST_BYTES = 16 * 1024 * 1024;
@@ -74,6 +75,7 @@ async function serve(copyFd: number | undefined): Promise<void> {
     leases: scanned.leases.size,
     etcdVersion: scanned.etcdVersion,
     members: scanned.members.sort(),
+    likelyClusterId: likelyClusterId(scanned),
     hasChecksum: rest === DIGEST_BYTES && lostPageBytes === 0,
   };
   report({ kind: 'ready', socketPath, contents });

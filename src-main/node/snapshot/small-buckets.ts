@@ -1,4 +1,6 @@
 // Reads everything but the keys from etcd's buckets, which bolt/README.md lists.
+import { createHash } from 'node:crypto';
+import { idToHex } from '../../base/bytes.ts';
 import { LeaseRecord } from '../../proto/raftdeck/internal.ts';
 import { readU64 } from '../storage/schema/numbers.ts';
 import type { Bucket, PageReader } from './pages.ts';
@@ -12,6 +14,8 @@ export interface SmallBuckets {
   appliedIndex: number;
   etcdVersion: string | null;
   members: string[];
+  /** In hex. */
+  memberIds: string[];
   /** The number of unreadable pages and rows. */
   skipped: number;
 }
@@ -24,6 +28,7 @@ export function readSmallBuckets(reader: PageReader, buckets: Map<string, Bucket
     appliedIndex: 0,
     etcdVersion: null,
     members: [],
+    memberIds: [],
     skipped: 0,
   };
   for (const [name, bucket] of buckets) {
@@ -46,6 +51,12 @@ export function readSmallBuckets(reader: PageReader, buckets: Map<string, Bucket
   return found;
 }
 
+/** A snapshot does not store its cluster's ID, but etcd derives that from the IDs of the initial members. */
+export function likelyClusterId({ memberIds }: SmallBuckets): string {
+  const ids = memberIds.map((id) => id.padStart(16, '0')).sort();
+  return idToHex(createHash('sha1').update(ids.join(''), 'hex').digest().readBigUInt64BE());
+}
+
 /** Throws if the row is malformed. */
 function takeRow(found: SmallBuckets, bucket: string, key: string, value: Buffer): void {
   if (bucket === 'lease') {
@@ -54,6 +65,7 @@ function takeRow(found: SmallBuckets, bucket: string, key: string, value: Buffer
   } else if (bucket === 'members') {
     const { name } = JSON.parse(value.toString()) as { name?: unknown };
     found.members.push(typeof name === 'string' && name !== '' ? name : key);
+    found.memberIds.push(key);
   } else if (bucket === 'cluster' && key === 'clusterVersion') {
     found.etcdVersion = /^\d+\.\d+/.exec(value.toString())?.[0] ?? null;
   } else if (bucket === 'meta') {

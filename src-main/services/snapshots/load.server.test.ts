@@ -7,6 +7,7 @@ import { TestClient } from '../../../test/support/client.ts';
 import { startMember, type TestMember } from '../../../test/support/cluster.ts';
 import { builtEtcd } from '../../../test/support/etcd-versions.mjs';
 import { inFull } from '../../../test/support/full.ts';
+import { idToHex } from '../../base/bytes.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
 import {
   type DeepPartial,
@@ -154,6 +155,9 @@ for (const [i, [name, binary, isAvailable]] of SERVERS.entries()) {
         members: [member.name],
         etcdVersion: (await live.status()).version.slice(0, 3),
       });
+      if (binary !== undefined) {
+        expect(info.likelyClusterId).toBe(idToHex((await live.status()).header?.clusterId ?? 0n));
+      }
 
       for (const request of rangeRequests(head)) {
         expect([request, await range(client, request)]).toEqual([

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { SnapshotInfo } from '../../../src-main/contract/snapshots/info.ts';
 import { utf8Encode } from '../../lib/bytes.ts';
 import { parseScope, scopeParams } from '../../lib/scope-param.ts';
 import { summary } from '../../testing/fake-client.ts';
@@ -48,8 +49,16 @@ it('keeps the last visit while the user comes and goes', () => {
 });
 
 it('opens a snapshot on what is gone from the cluster that it was taken of', () => {
-  const snapshot = summary({ id: 'file', kind: 'snapshot', etcdClusterId: 'b' });
-  const all = [snapshot, summary({ id: 'dev' }), summary({ id: 'prod', etcdClusterId: 'b' })];
+  const snapshot = summary({
+    id: 'file',
+    kind: 'snapshot',
+    snapshot: { likelyClusterId: 'b' } as SnapshotInfo,
+  });
+  const all = [
+    snapshot,
+    summary({ id: 'dev' }),
+    summary({ id: 'prod', etcdClusterId: 'b', readOnly: true }),
+  ];
   const request = { mode: 'compare', only: 'left', isReady: true, right: { clusterId: 'prod' } };
   expect(requestOf({}, snapshot, all)).toMatchObject(request);
   expect(requestOf({}, snapshot, [snapshot]).isReady).toBe(false);

@@ -68,9 +68,10 @@ export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewP
  */
 function counterpartOf(cluster: ClusterSummary, all: readonly ClusterSummary[]): ClusterSummary {
   const sameStore = can(cluster, 'write') ? -2 : 2;
+  const ownId = cluster.snapshot?.likelyClusterId ?? cluster.etcdClusterId;
   const rank = ({ health, etcdClusterId, readOnly }: ClusterSummary) =>
     (health === 'stopped' || health === 'unreachable' ? 0 : 4) +
-    (etcdClusterId !== undefined && etcdClusterId === cluster.etcdClusterId ? sameStore : 0) +
+    (etcdClusterId !== undefined && etcdClusterId === ownId ? sameStore : 0) +
     (readOnly ? 0 : 1);
   const live = all.filter((other) => other.id !== cluster.id && can(other, 'write'));
   return live.toSorted((a, b) => rank(b) - rank(a))[0] ?? cluster;

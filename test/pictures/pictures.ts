@@ -1,10 +1,12 @@
 // Takes the manual's screenshots, one for each view, with a small example data set.
 import { join } from 'node:path';
 import { expect, type Locator, type Page, test } from '@playwright/test';
+import { EtcdConnection } from '../../src-main/remote/connection.ts';
+import { fillStore } from '../../src-main/services/kubernetes/testing/fill-store.ts';
 import { addRemote } from '../e2e/fixtures.ts';
 import { closeChromium, openInBrowser, type RunningApp, serve } from '../e2e/hosts.ts';
 import { fillLikeKubernetes, RUNAWAY_KEY } from '../e2e/runaway-key.ts';
-import { ROOT, removeDir, startMember, tempDir } from '../support/cluster.ts';
+import { etcdctl, ROOT, removeDir, startMember, tempDir } from '../support/cluster.ts';
 import { Shop } from './shop.ts';
 
 const PICTURES = join(ROOT, 'docs/pictures');
@@ -98,6 +100,7 @@ test('keys', async () => {
   await row('checkout').click();
   await expect(page.getByTestId('key-value')).toContainText('retries');
   await take('keys', 560);
+  for (let i = 0; i < 3; i++) await page.getByTestId('divider').press('ArrowLeft');
   await page.getByRole('tab', { name: 'History' }).click();
   await take('key-history', 560);
 });
@@ -112,6 +115,13 @@ test('watch', async () => {
   await page.getByTestId('watch-key').press('Enter');
   await expect(page.getByTestId('watch-say')).toContainText(/[3-9]\d events/);
   await take('watch', 600);
+});
+
+test('changes', async () => {
+  await goTo('diff');
+  await page.getByTestId('diff-since').getByRole('radio', { name: 'All history' }).click();
+  await page.getByTestId('diff-row').first().click();
+  await take('changes', 600);
 });
 
 test('leases', async () => {
@@ -190,7 +200,7 @@ test('raft', async () => {
   await take('raft', 720);
 });
 
-// This comes last, because its cluster would appear in the other screenshots.
+// These come last, because their clusters would appear in the other screenshots.
 test('storage', async () => {
   const etcd = await startMember('etcd', ['--quota-backend-bytes', String(QUOTA_BYTES)]);
   try {
@@ -207,5 +217,36 @@ test('storage', async () => {
     await take('storage', STORAGE_HEIGHT);
   } finally {
     await etcd.dispose();
+  }
+});
+
+test('Kubernetes and a snapshot', async () => {
+  const member = await startMember('etcd');
+  const etcd = new EtcdConnection([member.clientUrl]);
+  try {
+    await fillStore(etcd);
+    const file = join(dataDir, 'last-night.db');
+    expect(etcdctl([member.address], 'snapshot', 'save', file).code).toBe(0);
+    await addRemote(page, member.address, 'production');
+    await goTo('kubernetes');
+    await expect(page.getByTestId('kubernetes-summary')).toContainText('objects');
+    await withoutToasts();
+    await take('kubernetes', 640);
+
+    for (const kind of ['configmaps', 'deployments', 'secrets']) {
+      const [key, rangeEnd] = ['/', '0'].map((end) => Buffer.from(`/registry/${kind}/shop${end}`));
+      await etcd.deleteRange({ key, rangeEnd });
+    }
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('add-snapshot').click();
+    await page.getByTestId('snapshot-path').fill(file);
+    await page.keyboard.press('Enter');
+    await page.getByTestId('snapshot-gone').click();
+    await expect(page.getByTestId('diff-say')).toContainText('gone from production');
+    await page.getByTestId('diff-row').first().click();
+    await take('snapshot', 640);
+  } finally {
+    etcd.dispose();
+    await member.dispose();
   }
 });

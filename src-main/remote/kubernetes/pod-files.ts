@@ -11,7 +11,7 @@ export function secretsOf({ secret, projected }: Volume) {
   return secret === undefined ? sources : [{ name: secret.secretName, items: secret.items }];
 }
 
-/** Returns the Secret keys that can appear at a path, the most likely first. Only the Secrets can tell which exists. */
+/** Returns the Secret keys that can appear at a path, the most likely first. The caller checks which of them exist. */
 export function secretFilesAt(pod: Pod, path: string): SecretFile[] {
   const found = mountAt(pod, path);
   if (found === null) return [];

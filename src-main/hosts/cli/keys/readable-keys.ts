@@ -1,4 +1,4 @@
-/** Tells a user whose scan was denied which keys they can read. */
+/** Lists the readable keys for a user whose scan was denied. */
 import { equalBytes, prefixEnd } from '../../../base/bytes.ts';
 import { CodedError } from '../../../base/errors.ts';
 import type { Permission } from '../../../contract/users/users.ts';

@@ -170,7 +170,7 @@ function contentOf(
     for (const one of readAs(file, format)) {
       if (!('line' in one)) continue;
       const isFault = 'message' in one;
-      // Consul's keys are text in either reading, so only its values can tell.
+      // Consul's keys are text in either reading, so only its values distinguish the formats.
       misfits += isFault || !isReadable(format === 'consul' ? one.value : one.key) ? 1 : -1;
       if (misfits > maxMisfits) break;
       if (!isFault) add(hash, one);

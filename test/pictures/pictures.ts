@@ -234,8 +234,11 @@ test('Kubernetes and a snapshot', async () => {
     await take('kubernetes', 640);
 
     for (const kind of ['configmaps', 'deployments', 'secrets']) {
-      const [key, rangeEnd] = ['/', '0'].map((end) => Buffer.from(`/registry/${kind}/shop${end}`));
-      await etcd.deleteRange({ key, rangeEnd });
+      const folder = `/registry/${kind}/shop`;
+      await etcd.deleteRange({
+        key: Buffer.from(`${folder}/`),
+        rangeEnd: Buffer.from(`${folder}0`),
+      });
     }
     await page.getByTestId('add-cluster').click();
     await page.getByTestId('add-snapshot').click();

@@ -60,7 +60,9 @@ const NEW_COLUMNS = [
 
 /** The SQLSTATEs that PostgreSQL can return when two starting nodes create the same table concurrently. */
 const MADE_MEANWHILE = new Set(['23505', '42P07', '42710']);
-const MAX_TRIES = 20;
+const MAX_TRIES = 50;
+/** Longer than the default deadlock_timeout, after which autovacuum gives up its lock. */
+const DDL_LOCK_MS = 1_200;
 
 export interface ClusterIdentity {
   clusterId: bigint;
@@ -146,13 +148,7 @@ async function refuseIncompleteTables(session: Session): Promise<void> {
 export async function openSchema(session: Session): Promise<ClusterIdentity> {
   await refuseForeignTables(session);
   await refuseIncompleteTables(session);
-  const [[version = ''] = []] = await session.run({ text: 'SELECT version()' });
-  // YugabyteDB hashes the first key column by default, which would make range reads visit every tablet.
-  const order = /yugabyte|-YB-/i.test(version ?? '') ? 'ASC' : '';
-  for (const table of TABLES) {
-    await make(session, `CREATE TABLE IF NOT EXISTS ${table.replace('%', order)}`);
-  }
-  await make(session, 'CREATE INDEX IF NOT EXISTS live_lease ON live (lease) WHERE lease <> 0');
+  await createMissing(session);
   const [head = '', ...others] = FIRST_ROWS;
   await session.run({ text: head, values: [randomBytes(8).readBigInt64BE(), randomBytes(32)] });
   for (const text of others) await session.run({ text });
@@ -168,6 +164,24 @@ export async function openSchema(session: Session): Promise<ClusterIdentity> {
     );
   }
   return { clusterId: BigInt.asUintN(64, idOf(cluster)), secret: bytesOf(secret) };
+}
+
+/** Sends no DDL for what exists: even with IF NOT EXISTS it needs ownership, and a lock behind which writers queue. */
+async function createMissing(session: Session): Promise<void> {
+  const [[version = ''] = []] = await session.run({ text: 'SELECT version()' });
+  // YugabyteDB hashes the first key column by default, which would make range reads visit every tablet.
+  const order = /yugabyte|-YB-/i.test(version ?? '') ? 'ASC' : '';
+  const rows = await session.run({
+    text: 'SELECT name FROM unnest($1::text[]) AS name WHERE to_regclass(name) IS NULL',
+    values: [[...TABLE_NAMES, 'live_lease']],
+  });
+  const missing = new Set(rows.map(([name]) => name));
+  for (const [i, table] of TABLES.entries()) {
+    if (missing.has(TABLE_NAMES[i]))
+      await make(session, `CREATE TABLE IF NOT EXISTS ${table.replace('%', order)}`);
+  }
+  if (missing.has('live_lease'))
+    await make(session, 'CREATE INDEX IF NOT EXISTS live_lease ON live (lease) WHERE lease <> 0');
 }
 
 async function bringUpToDate(session: Session): Promise<void> {
@@ -187,10 +201,12 @@ async function bringUpToDate(session: Session): Promise<void> {
   await session.run({ text: 'COMMIT' });
 }
 
+/** Runs DDL. It waits only briefly for its lock each time, because other nodes' statements queue behind it. */
 async function make(session: Session, text: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
-      await session.run({ text });
+      // Statements in one message form one transaction.
+      await session.run({ text: `SET LOCAL lock_timeout = ${DDL_LOCK_MS}; ${text}` });
       return;
     } catch (error) {
       const code = error instanceof Error && 'code' in error ? String(error.code) : '';

@@ -1,6 +1,6 @@
 // Installs the programs that the tests drive. --chromium is required. --etcd and --shells are optional: without them,
 // the comparisons with etcd and the runs of copied commands are skipped with a notice. So are the Kubernetes tests
-// without --kubernetes, which needs micromamba.
+// without --kubernetes, which needs micromamba, and the tests of ZooKeeper and Consul without --stores.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { ensureChromium, HEADLESS, onPath } from './chromium.mjs';
@@ -8,6 +8,7 @@ import { ensureCondaProgram } from './conda.mjs';
 import { installPackages } from './debian.mjs';
 import { ensurePostgres } from './postgres-programs.mjs';
 import { ensureShells } from './shells.mjs';
+import { ensureConsul, zooKeeperClassPath } from './store-programs.mjs';
 
 /** Python clients. They are installed for the system Python, which may not be the first on PATH. */
 const PYTHON_CLIENTS = ['etcd3', 'etcd3gw', 'etcd'];
@@ -25,11 +26,13 @@ const PROGRAMS = {
 };
 
 /** Returns the Debian packages that are requested but not installed. */
-function missingPackages({ chromium, etcd, shells }) {
+function missingPackages({ chromium, etcd, shells, stores }) {
   const isMissing = (program) => onPath(program) === undefined;
   const missing = [];
   if (shells && isMissing('zsh')) missing.push('zsh');
   if (chromium && !process.env.CHROMIUM_PATH && isMissing(HEADLESS)) missing.push(HEADLESS);
+  // Not zookeeperd, which would start a server on the default port.
+  if (stores && zooKeeperClassPath() === undefined) missing.push('zookeeper');
   if (!etcd) return missing;
   const programs = Object.keys(PROGRAMS).filter(isMissing);
   const clients = PYTHON_CLIENTS.filter((name) => !hasPythonClient(name));
@@ -41,8 +44,8 @@ function missingPackages({ chromium, etcd, shells }) {
   return [...new Set(missing)];
 }
 
-export async function prepare({ chromium, etcd, shells, kubernetes }) {
-  await installPackages(missingPackages({ chromium, etcd, shells }));
+export async function prepare({ chromium, etcd, shells, kubernetes, stores }) {
+  await installPackages(missingPackages({ chromium, etcd, shells, stores }));
   if (shells) ensureShells();
   if (chromium) console.log(`chromium: ${await ensureChromium()}`);
   if (kubernetes) {
@@ -52,6 +55,10 @@ export async function prepare({ chromium, etcd, shells, kubernetes }) {
     console.log(
       `kubectl: ${kubectl ?? 'NOT FOUND, the tests use the one on PATH or are left out'}`,
     );
+  }
+  if (stores) {
+    console.log(`zookeeper: ${zooKeeperClassPath() ?? 'NOT FOUND, its tests are left out'}`);
+    console.log(`consul: ${ensureConsul() ?? 'NOT FOUND, its tests are left out'}`);
   }
   if (!etcd) return;
   console.log(
@@ -73,6 +80,7 @@ if (process.argv[1] === import.meta.filename) {
     etcd: process.argv.includes('--etcd'),
     shells: process.argv.includes('--shells'),
     kubernetes: process.argv.includes('--kubernetes'),
+    stores: process.argv.includes('--stores'),
   }).catch((error) => {
     console.error(error.message);
     process.exit(1);

@@ -145,7 +145,7 @@ async function test() {
   const lintAndTypes = check('lint', inSpareTime(script('lint'))).then(() =>
     check('types', inSpareTime(script('typecheck'))),
   );
-  await prepared(() => prepare({ chromium: true, etcd: true, shells: true }));
+  await prepared(() => prepare({ chromium: true, etcd: true, shells: true, stores: true }));
   await vitest(['unit'], '!full');
   if (await build) {
     await vitest(ON_SERVERS, '!full');
@@ -163,7 +163,9 @@ async function testRest() {
   if (!(await buildIfNeeded())) return;
   const before = etcdVersions().map(({ version }) => version);
   const etcds = check('etcd in other versions', buildEtcds);
-  await prepared(() => prepare({ chromium: true, etcd: true, shells: true, kubernetes: true }));
+  await prepared(() =>
+    prepare({ chromium: true, etcd: true, shells: true, kubernetes: true, stores: true }),
+  );
   await vitest(['unit'], 'full');
   await playwright('end-to-end tests', 'full', [...ONLY_FULL, '--grep-invert', LOADS]);
   await etcds;

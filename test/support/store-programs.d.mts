@@ -1,0 +1,3 @@
+export function zooKeeperClassPath(): string | undefined;
+export function consulProgram(): string | undefined;
+export function ensureConsul(): string | undefined;

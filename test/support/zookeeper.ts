@@ -1,0 +1,179 @@
+/**
+ * Starts real ZooKeeper servers on free loopback ports:
+ *
+ *     const zookeeper = await TestZooKeeper.start();
+ *     await zookeeper.put({ '/app/mode': 'fast' });
+ *     await zookeeper.dispose();
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import zookeeper, { type Client, type Option } from 'node-zookeeper-client';
+import { freePorts } from '../../src-main/base/testing/free-ports.ts';
+import { until } from '../../src-main/base/testing/wait.ts';
+import { TestServer } from '../../src-main/remote/testing/server.ts';
+import { zooKeeperClassPath } from './store-programs.mjs';
+import { removeDir, tempDir } from './tools.ts';
+
+const CLASS_PATH = zooKeeperClassPath();
+export const hasZooKeeper: boolean = CLASS_PATH !== undefined;
+if (!hasZooKeeper) console.warn('SKIPPED: tests of ZooKeeper, which is not installed.');
+
+/** A small JVM that starts quickly. JMX opens no port unless it is asked to. */
+const JAVA_FLAGS = [
+  ...['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'],
+  ...['-XX:+DisableAttachMechanism', '-Djava.net.preferIPv4Stack=true'],
+  ...['-Dzookeeper.jmx.log4j.disable=true', '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'],
+];
+const MAIN = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
+/** Timeouts are those of Debian's configuration. */
+const SETTINGS = [
+  ...['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'clientPortAddress=127.0.0.1'],
+  ...['admin.enableServer=false', 'forceSync=no', 'preAllocSize=1024', 'maxClientCnxns=0'],
+];
+/** Limits of one transaction of `put`. The server closes the connection if a request exceeds 1 MiB. */
+const BATCH_NODES = 1_000;
+const BATCH_BYTES = 500_000;
+
+export interface ZooKeeperOptions {
+  /** The number of servers. Default: 1. */
+  count?: number;
+  /** Lines added to zoo.cfg. */
+  settings?: readonly string[];
+}
+
+/** One server of an ensemble. It keeps its folder and ports across restarts. */
+export class ZooKeeperServer {
+  readonly port: number;
+  readonly #config: string;
+  #process: TestServer | undefined;
+
+  constructor(port: number, config: string) {
+    this.port = port;
+    this.#config = config;
+  }
+
+  /** host:port, for clients. */
+  get address(): string {
+    return `127.0.0.1:${this.port}`;
+  }
+
+  /** Starts the server and waits until it serves clients, which needs a quorum. */
+  async start(): Promise<void> {
+    const flags = [...JAVA_FLAGS, '-cp', CLASS_PATH ?? '', MAIN, this.#config];
+    const process = new TestServer(['java'], flags);
+    this.#process = process;
+    await until('ZooKeeper', async () => {
+      if (process.hasEnded) throw new Error(`ZooKeeper exited: ${process.stderr}`);
+      return (await this.status()).includes('Mode: ');
+    });
+  }
+
+  /** Returns the response to `srvr`, or an empty string if the server is down. */
+  status(): Promise<string> {
+    const socket = connect(this.port, '127.0.0.1').setTimeout(2_000, () => socket.destroy());
+    socket.write('srvr');
+    return text(socket).catch(() => '');
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#process?.signal(signal);
+  }
+
+  async kill(): Promise<void> {
+    await this.#process?.kill();
+  }
+}
+
+export class TestZooKeeper {
+  readonly servers: ZooKeeperServer[];
+  readonly #dir: string;
+  readonly #clients: Client[] = [];
+  #writer: Promise<Client> | undefined;
+
+  private constructor(dir: string, servers: ZooKeeperServer[]) {
+    this.#dir = dir;
+    this.servers = servers;
+  }
+
+  static async start({ count = 1, settings = [] }: ZooKeeperOptions = {}): Promise<TestZooKeeper> {
+    const dir = tempDir();
+    const ports = await freePorts(3 * count);
+    const clientPorts = ports.slice(0, count);
+    const peers = clientPorts.map(
+      (_, i) => `server.${i + 1}=127.0.0.1:${ports[count + i]}:${ports[2 * count + i]}`,
+    );
+    const servers = clientPorts.map((port, i) => {
+      const data = join(dir, String(i + 1));
+      mkdirSync(data);
+      writeFileSync(join(data, 'myid'), String(i + 1));
+      const own = [`dataDir=${data}`, `clientPort=${port}`, ...(count > 1 ? peers : [])];
+      writeFileSync(join(data, 'zoo.cfg'), [...SETTINGS, ...own, ...settings].join('\n'));
+      return new ZooKeeperServer(port, join(data, 'zoo.cfg'));
+    });
+    const ensemble = new TestZooKeeper(dir, servers);
+    try {
+      await Promise.all(servers.map((server) => server.start()));
+      return ensemble;
+    } catch (error) {
+      await ensemble.dispose();
+      throw error;
+    }
+  }
+
+  /** The servers as ZooKeeper's clients take them: host:port,host:port. */
+  get hosts(): string {
+    return this.servers.map(({ address }) => address).join(',');
+  }
+
+  get url(): string {
+    return `zookeeper://${this.hosts}`;
+  }
+
+  /** Opens a session that may write. It is closed by `dispose`. */
+  async client(hosts = this.hosts, options: Partial<Option> = {}): Promise<Client> {
+    const client = zookeeper.createClient(hosts, { spinDelay: 100, ...options });
+    this.#clients.push(client);
+    await new Promise<void>((resolve) => {
+      client.once('connected', resolve);
+      client.connect();
+    });
+    return client;
+  }
+
+  /** Creates these new nodes, and their missing parents without data. List a parent before its children. */
+  async put(nodes: Record<string, string | Buffer>): Promise<void> {
+    this.#writer ??= this.client();
+    const client = await this.#writer;
+    const exists = promisify(client.exists.bind(client) as (path: string, done: Done) => void);
+    const known = new Set(['']);
+    let batch = { transaction: client.transaction(), nodes: 0, bytes: 0 };
+    const flush = async () => {
+      const { transaction } = batch;
+      if (batch.nodes > 0) await promisify(transaction.commit.bind(transaction))();
+      batch = { transaction: client.transaction(), nodes: 0, bytes: 0 };
+    };
+    const create = async (path: string, data?: Buffer): Promise<void> => {
+      const parent = path.slice(0, path.lastIndexOf('/'));
+      if (!known.has(parent) && !(await exists(parent))) await create(parent);
+      known.add(parent).add(path);
+      const bytes = path.length + (data?.length ?? 0);
+      if (batch.nodes === BATCH_NODES || batch.bytes + bytes > BATCH_BYTES) await flush();
+      batch.transaction.create(path, data);
+      batch.nodes++;
+      batch.bytes += bytes;
+    };
+    for (const [path, data] of Object.entries(nodes)) await create(path, Buffer.from(data));
+    await flush();
+  }
+
+  async dispose(): Promise<void> {
+    for (const client of this.#clients) client.close();
+    await Promise.all(this.servers.map((server) => server.kill()));
+    removeDir(this.#dir);
+  }
+}
+
+type Done = (error: unknown, result: unknown) => void;

@@ -25,6 +25,10 @@ export interface BenchArguments {
   before: string | undefined;
   /** The URL of a PostgreSQL server for database-backed nodes. If empty, the benchmark starts its own. */
   database: string | undefined;
+  /** The etcd executable to compare with, instead of the newest release. */
+  etcd: string | undefined;
+  /** The major version of Node that runs the benchmark and our nodes. */
+  node: number;
   noEtcd: boolean;
   /** All servers and the client use TLS. */
   tls: boolean;
@@ -32,9 +36,12 @@ export interface BenchArguments {
   users: boolean;
 }
 
+const APP_NODE = 24;
+
 export const HELP = `npm run bench -- [options]
-  --quick           run a smaller benchmark that takes under two minutes
-  --only W          run only workloads whose name contains W (repeatable)
+  --quick           run fewer and shorter rounds
+  --only W          run only workloads whose name contains W (repeatable); "go-" selects those that use
+                    etcd's Go client, whose durations are fixed
   --rounds N        number of rounds per workload and server
   --seconds S       measured duration of each run
   --keys N          number of keys for the restart, app (--growth --only app) or database benchmark
@@ -47,6 +54,8 @@ export const HELP = `npm run bench -- [options]
   --before FILE     compare with another build of the node, given its main.js
   --database [URL]  compare the node on PostgreSQL with kine and with a node on its own storage; creates its own
                     databases, and starts a server if URL is omitted. With --keys N, compares N keys with 10,000
+  --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
+  --node N          use this major version of Node if it can be installed; the default is ${APP_NODE}, as in the desktop app
   --no-etcd         skip etcd and measure only the node
   --tls             use TLS for client and peer connections on all servers
   --users           enable authentication and run as a user who only has permissions on the keys
@@ -106,6 +115,8 @@ export function parseArguments(args: string[]): BenchArguments {
       json: { type: 'string' },
       before: { type: 'string' },
       database: { type: 'string' },
+      etcd: { type: 'string' },
+      node: { type: 'string' },
       'no-etcd': { type: 'boolean', default: false },
       tls: { type: 'boolean', default: false },
       users: { type: 'boolean', default: false },
@@ -155,6 +166,8 @@ export function parseArguments(args: string[]): BenchArguments {
     json: values.json,
     before: values.before,
     database: values.database,
+    etcd: values.etcd,
+    node: positive('node', values.node) ?? APP_NODE,
     noEtcd: values['no-etcd'],
     tls: values.tls,
     users: values.users,

@@ -44,8 +44,9 @@ export function ourEngine(name = 'raftdeck', main: string = OURS): Engine {
   return { name, command: process.execPath, args: [...NODE_EXEC_ARGV, main], env };
 }
 
-/** Returns the etcd on PATH, or undefined if there is none. */
-export function etcdEngine(): Engine | undefined {
+/** Returns the given etcd, or else the one on PATH, or undefined if there is none. */
+export function etcdEngine(given: string | undefined): Engine | undefined {
+  if (given !== undefined) return { name: 'etcd', command: given, args: [] };
   for (const dir of (process.env.PATH ?? '').split(delimiter)) {
     const command = join(dir, 'etcd');
     if (dir !== '' && existsSync(command)) return { name: 'etcd', command, args: [] };

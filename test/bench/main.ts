@@ -1,11 +1,17 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { join } from 'node:path';
 import { errorMessage } from '../../src-main/base/errors.ts';
+import { nodeFolder } from '../support/nodes.mjs';
 import { runAbuse } from './abuse/run.ts';
 import { HELP, parseArguments } from './arguments.ts';
 import { measureCeilings } from './ceiling.ts';
 import { etcdEngine, ourEngine } from './cluster.ts';
 import { runDatabase } from './database.ts';
+import { runDevelopment } from './development.ts';
+import { goPrograms } from './go-client.ts';
 import { runGrowth } from './growth.ts';
 import { runIdle } from './idle.ts';
 import { LoadGenerator } from './load-generator.ts';
@@ -25,7 +31,13 @@ async function main(args: string[]): Promise<void> {
     console.log(HELP);
     return;
   }
-  const etcd = noEtcd ? undefined : etcdEngine();
+  if (!process.versions.node.startsWith(`${wanted.node}.`)) {
+    const folder = nodeFolder(wanted.node);
+    if (folder !== undefined) return runAgainWith(join(folder, 'node'));
+    console.warn(`Node ${wanted.node} cannot be installed: using ${process.version}`);
+  }
+  const go = await goPrograms();
+  const etcd = noEtcd ? undefined : etcdEngine(wanted.etcd ?? go.etcd);
   if (etcd === undefined && !noEtcd) console.warn('etcd is not on PATH: figures without a ratio');
   const engines = [
     ourEngine(),
@@ -88,7 +100,10 @@ async function main(args: string[]): Promise<void> {
       figures = { machine, scale: growthScale, ceilings, points };
     } else {
       const results = new Results();
-      await runPlan({ ...shared, users, scale, results });
+      const plan = { ...shared, users, scale, results };
+      if (go.client === undefined) console.warn('Go is not on PATH: skipping the Go client');
+      else if (!tls && !users) await runDevelopment(plan, go.client);
+      await runPlan(plan);
       console.log(`\n${markdownTable(results, names)}`);
       figures = { machine, scale, ceilings, samples: results.toJson() };
     }
@@ -96,6 +111,14 @@ async function main(args: string[]): Promise<void> {
   } finally {
     generator.stop();
   }
+}
+
+/** Runs this benchmark with another Node executable. */
+async function runAgainWith(node: string): Promise<void> {
+  const child = spawn(node, [...process.execArgv, ...process.argv.slice(1)], { stdio: 'inherit' });
+  process.once('exit', () => child.kill());
+  const [code] = await once(child, 'exit');
+  process.exitCode = code ?? 1;
 }
 
 function save(file: string | undefined, figures: object): void {

@@ -6,10 +6,12 @@ import {
   BIRTH,
   GROUPS,
   type Group,
+  type Measurement,
   measureBirth,
   measureRestart,
   RESTART,
   RESTART_MEMORY,
+  type Sample,
   type Scale,
   type Workload,
 } from './workloads.ts';
@@ -76,16 +78,27 @@ async function runRound(
 ): Promise<void> {
   for (const cluster of inTurn(clusters, round)) {
     const sample = await workload.run(cluster, plan.generator, plan.scale, round);
-    plan.results.add(workload, cluster.engine.name, sample);
-    const { value, p50Ms, p99Ms, cpuUsPerOperation } = sample;
-    const latencies =
-      p50Ms === undefined ? '' : `, p50 ${p50Ms.toFixed(2)} p99 ${p99Ms?.toFixed(2)} ms`;
-    const cpu = cpuUsPerOperation === undefined ? '' : `, ${cpuUsPerOperation.toFixed(0)} µs CPU`;
-    plan.say(
-      `round ${round + 1} ${workload.id} ${cluster.engine.name}: ${value.toFixed(0)} ${workload.unit}${latencies}${cpu}`,
-    );
+    record(plan, workload, cluster.engine, round, sample);
     await new Promise((resolve) => setTimeout(resolve, REST_MS));
   }
+}
+
+/** Adds a sample to the results and prints it. */
+export function record(
+  plan: Plan,
+  measurement: Measurement,
+  engine: Engine,
+  round: number,
+  sample: Sample,
+): void {
+  plan.results.add(measurement, engine.name, sample);
+  const { value, p50Ms, p99Ms, cpuUsPerOperation } = sample;
+  const latencies =
+    p50Ms === undefined ? '' : `, p50 ${p50Ms.toFixed(2)} p99 ${p99Ms?.toFixed(2)} ms`;
+  const cpu = cpuUsPerOperation === undefined ? '' : `, ${cpuUsPerOperation.toFixed(0)} µs CPU`;
+  plan.say(
+    `round ${round + 1} ${measurement.id} ${engine.name}: ${value.toFixed(0)} ${measurement.unit}${latencies}${cpu}`,
+  );
 }
 
 async function runBirths(plan: Plan): Promise<void> {
@@ -116,6 +129,6 @@ async function runRestarts(plan: Plan): Promise<void> {
   }
 }
 
-function inTurn<T>(list: readonly T[], round: number): readonly T[] {
+export function inTurn<T>(list: readonly T[], round: number): readonly T[] {
   return round % 2 === 0 ? list : [...list].reverse();
 }

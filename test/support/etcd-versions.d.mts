@@ -9,5 +9,18 @@ export function builtEtcd(version: string): string | undefined;
 export function installedEtcd(): EtcdVersion | undefined;
 /** Returns all available versions, oldest first. Builds nothing. */
 export function etcdVersions(): EtcdVersion[];
+export interface GoProgram {
+  /** The version of etcd's modules. */
+  version: string;
+  /** The name of the executable, which must change whenever the source does. */
+  name: string;
+  source: string;
+  /** The imported package, relative to go.etcd.io/etcd. */
+  dependency: string;
+}
+/** Returns the path of a one-file Go program, building it if necessary, or undefined without Go. */
+export function ensureGoProgram(program: GoProgram): Promise<string | undefined>;
+/** Returns the path of a version, building it if necessary, or undefined without Go. */
+export function ensureEtcd(version: string): Promise<string | undefined>;
 /** Builds the missing versions. Without Go, skips them and prints a notice. */
 export function ensureEtcdVersions(): Promise<void>;

@@ -28,13 +28,13 @@ func main() { etcdmain.Main(os.Args) }
 `;
 
 const run = promisify(execFile);
-const exe = process.platform === 'win32' ? 'etcd.exe' : 'etcd';
+const EXTENSION = process.platform === 'win32' ? '.exe' : '';
 
 function cacheDir() {
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'raftdeck', 'etcd');
 }
 
-const pathOf = (version) => join(cacheDir(), version, exe);
+const pathOf = (version, name = 'etcd') => join(cacheDir(), version, name + EXTENSION);
 
 /** Returns the path of an already built version, or undefined. */
 export function builtEtcd(version) {
@@ -59,7 +59,7 @@ export function etcdVersions() {
 }
 
 /** Builds in a temporary folder and renames the result, so that no reader sees a partial file. */
-async function build(version) {
+async function build({ version, name, source, dependency }) {
   const target = join(cacheDir(), version);
   await mkdir(target, { recursive: true });
   const dir = await mkdtemp(join(cacheDir(), '.build-'));
@@ -67,28 +67,40 @@ async function build(version) {
   const env = { ...process.env, CGO_ENABLED: '0' };
   const go = (...args) => run('go', args, { cwd: dir, env, timeout: BUILD_TIMEOUT_MS });
   try {
-    await writeFile(join(dir, 'main.go'), MAIN);
+    await writeFile(join(dir, 'main.go'), source);
     await go('mod', 'init', 'etcdbuild');
     // Fetching the package instead of the module skips the module's test dependencies.
-    await go('get', `go.etcd.io/etcd/server/v3/etcdmain@v${version}`);
+    await go('get', `go.etcd.io/etcd/${dependency}@v${version}`);
     // Skip the debug information, which takes a seventh of the build time.
-    await go('build', '-trimpath', '-gcflags=all=-dwarf=false', '-ldflags=-s -w', '-o', exe, '.');
-    await rename(join(dir, exe), pathOf(version));
+    await go('build', '-trimpath', '-gcflags=all=-dwarf=false', '-ldflags=-s -w', '-o', 'out', '.');
+    await rename(join(dir, 'out'), pathOf(version, name));
   } finally {
     await rm(dir, { recursive: true, force: true });
   }
 }
 
+/** Returns the path of a one-file Go program that uses a package of etcd, building it if necessary. Needs Go to build. */
+export async function ensureGoProgram(program) {
+  const path = pathOf(program.version, program.name);
+  if (existsSync(path)) return path;
+  if (onPath('go') === undefined) return undefined;
+  const started = Date.now();
+  await build(program);
+  const seconds = Math.round((Date.now() - started) / 1000);
+  console.log(`${program.name} ${program.version}: built in ${seconds} s`);
+  return path;
+}
+
+/** Returns the path of a version, building it if necessary. Needs Go to build. */
+export function ensureEtcd(version) {
+  return ensureGoProgram({ version, name: 'etcd', source: MAIN, dependency: 'server/v3/etcdmain' });
+}
+
 /** Builds the missing versions. Without Go, skips them and prints a notice. Throws if a build fails. */
 export async function ensureEtcdVersions() {
-  const hasGo = onPath('go') !== undefined;
   for (const version of BUILT_VERSIONS) {
-    if (builtEtcd(version) === undefined && hasGo) {
-      const started = Date.now();
-      await build(version);
-      console.log(`etcd ${version}: built in ${Math.round((Date.now() - started) / 1000)} s`);
-    }
-    console.log(`etcd ${version}: ${builtEtcd(version) ?? 'LEFT OUT, there is no Go to build it'}`);
+    const path = await ensureEtcd(version);
+    console.log(`etcd ${version}: ${path ?? 'LEFT OUT, there is no Go to build it'}`);
   }
 }
 

@@ -2,4 +2,7 @@
  * The etcd release that Raftdeck's nodes emulate and report in Status and /version. Clients depend on it: from 3.5.13
  * on, Kubernetes reads from its watch cache and requests progress notifications.
  */
-export const ETCD_RELEASE = '3.5.37';
+export const ETCD_RELEASE = '3.7.4';
+
+/** The gRPC health service name that only Raftdeck's servers know. It tells them apart from an etcd of the same version. */
+export const OWN_HEALTH_SERVICE = 'raftdeck';

@@ -107,6 +107,7 @@ const CALLS: Record<string, Call> = {
   putAt: (c, url) => c.putAt(url, { key }),
   hashKv: (c, url) => c.hashKv(url, 0),
   inspectRaft: (c, url) => c.inspectRaft(url, 0),
+  checkOwnServer: (c, url) => c.checkOwnServer(url),
   faults: (c, url) => c.faults(url),
   setFaults: (c, url) => c.setFaults(url, FaultSet.create()),
   keepAlive: (c) => renewOnce(c, 1n),

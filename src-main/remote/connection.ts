@@ -1,3 +1,4 @@
+import { OWN_HEALTH_SERVICE } from '../base/etcd-release.ts';
 import {
   AlarmRequest,
   type AlarmResponse,
@@ -31,6 +32,7 @@ import {
   TxnRequest,
   TxnResponse,
 } from '../proto/etcd/rpc.ts';
+import { HealthService } from '../proto/grpc/health.ts';
 import {
   FaultGetRequest,
   FaultLabService,
@@ -229,6 +231,11 @@ export class EtcdConnection extends FailOver {
     options: CallOptions = {},
   ): Promise<RaftResponse> {
     return this.at(endpoint, InspectService.raft, { afterEvent }, options);
+  }
+
+  /** Resolves if the server is one of Raftdeck's: a member, a node on a database or an opened snapshot. Needs no permission. */
+  async checkOwnServer(endpoint: string, options: CallOptions = {}): Promise<void> {
+    await this.at(endpoint, HealthService.check, { service: OWN_HEALTH_SERVICE }, options);
   }
 
   /** Returns the faults that are injected into a member. Throws Unsupported if the member has no fault injection. */

@@ -10,8 +10,8 @@ const FRESH_MS = 10_000;
 /** How long a stale version is used during its refresh, so that a hung member delays no caller. */
 const USABLE_MS = 30_000;
 const TIMEOUT_MS = 1_500;
-/** The versions that Raftdeck's nodes report. Its first release reported 3.5.0. */
-const OWN_RELEASES: ReadonlySet<string> = new Set(['3.5.0', ETCD_RELEASE]);
+/** The version that Raftdeck's first release reported. The second reported 3.5.37, to which no fact applies. */
+const FIRST_RELEASE = '3.5.0';
 const ANY: readonly VersionRange[] = [['0.0.0', null]];
 
 /** null if the endpoint is unreachable. */
@@ -26,6 +26,8 @@ export interface VersionSource {
   status(url: string, limits: { timeoutMs: number }): Promise<StatusResponse>;
   /** Only Raftdeck's nodes implement this call. */
   inspectRaft(url: string, afterEvent: number, limits: { timeoutMs: number }): Promise<unknown>;
+  /** Resolves only for Raftdeck's current servers. */
+  checkOwnServer(url: string, limits: { timeoutMs: number }): Promise<unknown>;
 }
 
 export class MemberVersions {
@@ -59,13 +61,21 @@ export class MemberVersions {
     return known.possible;
   }
 
+  /** Returns true for a Raftdeck server, which has none of etcd's quirks. Rejects if the server lacks the call. */
+  async #isOwn(url: string, version: string): Promise<boolean> {
+    const limits = { timeoutMs: TIMEOUT_MS };
+    if (version === ETCD_RELEASE) await this.#source.checkOwnServer(url, limits);
+    else if (version === FIRST_RELEASE) await this.#source.inspectRaft(url, 0, limits);
+    else return false;
+    return true;
+  }
+
   async #fetch(url: string): Promise<Possible> {
     const limits = { timeoutMs: TIMEOUT_MS };
     try {
       const { version } = await this.#source.status(url, limits);
       if (version === '') return ANY;
-      const isOwn = () => this.#source.inspectRaft(url, 0, limits).then(Boolean, () => false);
-      return OWN_RELEASES.has(version) && (await isOwn()) ? [] : [[version, version]];
+      return (await this.#isOwn(url, version).catch(() => false)) ? [] : [[version, version]];
     } catch (error) {
       if (!(error instanceof RemoteError)) return null;
       if (error.code === 'PermissionDenied') return ETCD_FACTS.statusForRootOnly.versions;

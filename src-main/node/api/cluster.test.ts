@@ -75,3 +75,25 @@ describe('a cluster that has no version yet', () => {
     await caller.unary(MaintenanceService.status, {});
   });
 });
+
+describe('the status of a call that this member does not serve', () => {
+  it.each([
+    ['3.4', RpcStatus.UNAVAILABLE],
+    ['3.5', RpcStatus.UNAVAILABLE],
+    ['3.6', RpcStatus.FAILED_PRECONDITION],
+    ['3.7', RpcStatus.FAILED_PRECONDITION],
+    ['3.10', RpcStatus.FAILED_PRECONDITION],
+    ['unknown', RpcStatus.UNAVAILABLE],
+  ])('is the one that a client of version %s retries', async (version, status) => {
+    const { backend, caller } = setUp();
+    const metadata = { 'client-api-version': version };
+    const watch = () => caller.bidi(WatchService.watch, metadata).ended;
+    const range = () =>
+      caller.unary(KVService.range, RangeRequest.fromPartial({ key: Buffer.from('a') }), metadata);
+    backend.currentStatus.isLearner = true;
+    for (const call of [watch, range]) await expect(call()).rejects.toMatchObject({ status });
+    backend.currentStatus.isLearner = false;
+    backend.isCapable = false;
+    for (const call of [watch, range]) await expect(call()).rejects.toMatchObject({ status });
+  });
+});

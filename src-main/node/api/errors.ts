@@ -1,6 +1,8 @@
 import { CodedError } from '../../base/errors.ts';
 import type { NodeErrorCode } from '../errors.ts';
+import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
+import { compareVersions } from '../version.ts';
 
 /** Errors that only the API layer raises. */
 export const API_ERROR_CODES = ['BadLeaderTransferee'] as const;
@@ -8,7 +10,7 @@ export type ApiErrorCode = (typeof API_ERROR_CODES)[number];
 
 interface GrpcError {
   status: RpcStatus;
-  /** Clients compare the message exactly, so it must match etcd's (api/v3rpc/rpctypes/error.go of etcd 3.5). */
+  /** Clients compare the message exactly, so it must match etcd's (api/v3rpc/rpctypes/error.go of etcd 3.7). */
   message: string;
 }
 
@@ -47,7 +49,7 @@ const GRPC_ERRORS: Record<NodeErrorCode | ApiErrorCode, GrpcError> = {
   LeaseExist: { status: S.FAILED_PRECONDITION, message: 'etcdserver: lease already exists' },
   LeaseTtlTooLarge: { status: S.OUT_OF_RANGE, message: 'etcdserver: too large lease TTL' },
   RequestTooLarge: { status: S.INVALID_ARGUMENT, message: 'etcdserver: request is too large' },
-  // etcd 3.4 and 3.5 return this and MemberNotEnoughStarted as UNKNOWN, despite the codes in their own table. Clients
+  // etcd returns this and MemberNotEnoughStarted as UNKNOWN, despite the codes in its own table. Clients
   // match the message.
   TooManyRequests: { status: S.UNKNOWN, message: 'etcdserver: too many requests' },
   InvalidClientApiVersion: {
@@ -172,6 +174,20 @@ export function grpcError(code: MappedCode): GrpcError {
 /** Creates an error with etcd's message. */
 export function apiError(code: MappedCode): CodedError<MappedCode> {
   return new CodedError(code, GRPC_ERRORS[code].message);
+}
+
+/**
+ * Creates one of the two errors whose status changed from UNAVAILABLE to FAILED_PRECONDITION in etcd 3.6. etcd's Go
+ * client tries the next endpoint only for the status of its own version, which it sends as metadata. Other clients send
+ * no version and retry on UNAVAILABLE.
+ */
+export function notServedError(
+  code: 'NotCapable' | 'NotSupportedForLearner',
+  { metadata }: Pick<CallContext, 'metadata'>,
+): RpcError {
+  const { status, message } = GRPC_ERRORS[code];
+  const isSince36 = compareVersions(metadata.get('client-api-version') ?? '', '3.6') >= 0;
+  return new RpcError(isSince36 ? S.FAILED_PRECONDITION : status, message);
 }
 
 /** Maps a coded error to gRPC. Any other error is a bug, which the transport logs and returns as INTERNAL. */

@@ -6,7 +6,7 @@ import type {
 } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 import { type ApiDeps, DEFAULT_LEADER_CHECK_INTERVAL_MS } from './deps.ts';
-import { apiError, toRpcError } from './errors.ts';
+import { apiError, notServedError, toRpcError } from './errors.ts';
 
 /** The metadata key of clients that prefer failing to waiting for a leader (rpctypes.MetadataRequireLeaderKey). */
 const REQUIRE_LEADER_KEY = 'hasleader';
@@ -37,7 +37,7 @@ export class Guard {
   ): UnaryHandler<Request, Response> {
     return (request, context) => {
       try {
-        this.#checkServing(forLearners(request));
+        this.#checkServing(forLearners(request), context);
         checkLeader(this.#backend, context);
         return handler(request, context).catch(rethrow);
       } catch (error) {
@@ -66,7 +66,7 @@ export class Guard {
     forLearners = false,
   ): Promise<void> {
     try {
-      this.#checkServing(forLearners);
+      this.#checkServing(forLearners, context);
       checkLeader(this.#backend, context);
       if (!requiresLeader(context)) return await run();
       await this.#whileLed(run);
@@ -79,9 +79,11 @@ export class Guard {
    * A learner may lack part of the state, so it serves only requests that accept stale data, as etcd's interceptor
    * does.
    */
-  #checkServing(forLearners: boolean): void {
-    if (!this.#backend.isCapable) throw apiError('NotCapable');
-    if (!forLearners && this.#backend.isLearner) throw apiError('NotSupportedForLearner');
+  #checkServing(forLearners: boolean, context: CallContext): void {
+    if (!this.#backend.isCapable) throw notServedError('NotCapable', context);
+    if (!forLearners && this.#backend.isLearner) {
+      throw notServedError('NotSupportedForLearner', context);
+    }
   }
 
   /** Rejects if the member stays leaderless. The transport then aborts the handler's signal. */

@@ -1,3 +1,4 @@
+import { OWN_HEALTH_SERVICE } from '../../base/etcd-release.ts';
 import {
   HealthService,
   HealthCheckResponse_ServingStatus as ServingStatus,
@@ -6,8 +7,8 @@ import { type ServiceImplementation, serverStream, unary } from '../rpc/service.
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { callEnd } from './guard.ts';
 
-/** The name for the entire server, which is the only one that etcd registers. */
-const WHOLE_SERVER = '';
+/** The empty name means the entire server, and is the only one that etcd registers. */
+const SERVICES: ReadonlySet<string> = new Set(['', OWN_HEALTH_SERVICE]);
 
 /**
  * The standard gRPC health service for load balancers and probes, matching grpc-go's in etcd. It bypasses Guard,
@@ -18,12 +19,12 @@ export function healthService(): ServiceImplementation {
     name: 'grpc.health.v1.Health',
     methods: [
       unary(HealthService.check, async ({ service }) => {
-        if (service !== WHOLE_SERVER) throw new RpcError(RpcStatus.NOT_FOUND, 'unknown service');
+        if (!SERVICES.has(service)) throw new RpcError(RpcStatus.NOT_FOUND, 'unknown service');
         return { status: ServingStatus.SERVING };
       }),
       serverStream(HealthService.watch, async ({ service }, responses, { signal }) => {
         // The stream for an unknown service also stays open, because the service may be registered later.
-        const known = service === WHOLE_SERVER;
+        const known = SERVICES.has(service);
         responses.write({ status: known ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN });
         await callEnd(signal);
         throw new RpcError(RpcStatus.CANCELLED, 'Stream has ended.');

@@ -53,7 +53,7 @@ describe('maintenance', () => {
   it('has no downgrade to cancel, which is no error', async () => {
     const { caller } = setUp();
     const done = await caller.unary(MaintenanceService.downgrade, { action: 2, version: '' });
-    expect(done.version).toBe(ETCD_API_VERSION);
+    expect(done.version).toBe('3.7');
   });
 
   it('lists alarms by a read and changes them by an entry', async () => {

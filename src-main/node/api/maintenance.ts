@@ -19,7 +19,7 @@ import {
   serverStream,
   unary,
 } from '../rpc/service.ts';
-import { ETCD_API_VERSION } from '../version.ts';
+import { ETCD_API_VERSION, minorVersion } from '../version.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { apiError } from './errors.ts';
@@ -88,6 +88,11 @@ class MaintenanceApi {
     this.#authenticator = authenticator;
   }
 
+  /** As in etcd, the storage version follows this version, so it rises only when all members have been upgraded. */
+  get #clusterVersion(): string {
+    return this.#backend.state.clusterVersion() ?? ETCD_API_VERSION;
+  }
+
   status(): StatusResponse {
     const status = this.#backend.status();
     const size = this.#backend.size();
@@ -102,7 +107,7 @@ class MaintenanceApi {
       raftAppliedIndex: status.appliedIndex,
       errors: status.errors,
       isLearner: status.isLearner,
-      storageVersion: ETCD_API_VERSION,
+      storageVersion: this.#clusterVersion,
       dbSizeQuota: BigInt(this.#backend.quotaBytes),
       downgradeInfo: { enabled: false, targetVersion: '' },
     };
@@ -132,7 +137,7 @@ class MaintenanceApi {
   }
 
   /**
-   * Rejects every target version, because no older version can read a member's data. As in etcd 3.6, cancelling a
+   * Rejects every target version, because members cannot lower the cluster version. As in etcd, cancelling a
    * downgrade that never started succeeds.
    */
   async downgrade({ action, version }: DowngradeRequest): Promise<DowngradeResponse> {
@@ -141,7 +146,7 @@ class MaintenanceApi {
       throw apiError('WrongDowngradeVersionFormat');
     }
     if (!isCancel) throw apiError('InvalidDowngradeTargetVersion');
-    return { header: this.#backend.header(), version: ETCD_API_VERSION };
+    return { header: this.#backend.header(), version: minorVersion(this.#clusterVersion) };
   }
 
   /** As in etcd, only the leader accepts this call. etcdctl finds the leader among its endpoints. */

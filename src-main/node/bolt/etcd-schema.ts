@@ -20,8 +20,12 @@ import {
   encodeLease,
 } from '../storage/schema/small-tables.ts';
 import type { RangeBounds, StateView } from '../storage/types.ts';
+import { compareVersions } from '../version.ts';
 import { etcdKeyRow, etcdRevision } from './etcd-rows.ts';
 import type { BoltBucket, BoltRow } from './writer.ts';
+
+/** The file uses nothing from later versions, and etcd 3.5 and 3.6 exit if its cluster version is above their own. */
+const MAX_FILE_VERSION = '3.5.0';
 
 /** The row with the applied index. It can differ between members whose state is equal. */
 export const CONSISTENT_INDEX = 'consistent_index';
@@ -99,8 +103,10 @@ function rowsBehind(view: StateView, bounds: RangeBounds & { gte: Uint8Array }):
 }
 
 function clusterRows(view: StateView): BoltRow[] {
-  const version = view.get('meta', META_CLUSTER_VERSION);
-  return version === undefined ? [] : [textRow('clusterVersion', version)];
+  const version = view.get('meta', META_CLUSTER_VERSION)?.toString();
+  if (version === undefined) return [];
+  const isNewer = compareVersions(version, MAX_FILE_VERSION) > 0;
+  return [textRow('clusterVersion', isNewer ? MAX_FILE_VERSION : version)];
 }
 
 function memberRows(view: StateView): BoltRow[] {

@@ -167,7 +167,11 @@ describe('/version and /metrics', () => {
   it('names the version that clients parse', async () => {
     const { type, body } = await ask('/version');
     expect(type).toBe('application/json');
-    expect(JSON.parse(body)).toEqual({ etcdserver: ETCD_RELEASE, etcdcluster: '3.5.0' });
+    expect(JSON.parse(body)).toEqual({
+      etcdserver: ETCD_RELEASE,
+      etcdcluster: '3.7.0',
+      storage: '3.7.0',
+    });
   });
 
   it('speaks Prometheus text under etcd’s names', async () => {

@@ -134,7 +134,11 @@ class Gateway {
 
   #version(response: ServerResponse): void {
     const cluster = this.#backend.state.clusterVersion() ?? ETCD_API_VERSION;
-    respondJson(response, 200, { etcdserver: ETCD_RELEASE, etcdcluster: cluster });
+    respondJson(response, 200, {
+      etcdserver: ETCD_RELEASE,
+      etcdcluster: cluster,
+      storage: cluster,
+    });
   }
 
   /** Uses gzip if the client accepts it, as Prometheus does, because the text is very repetitive. */

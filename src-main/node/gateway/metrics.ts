@@ -6,6 +6,7 @@ import type { NodeCounters } from '../metrics/node-counters.ts';
 import { MetricsText, type Sample } from '../metrics/text.ts';
 import type { PeerTraffic } from '../peer/traffic.ts';
 import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
+import { minorVersion } from '../version.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 import { addProcessMetrics } from './process-metrics.ts';
 
@@ -78,7 +79,7 @@ function addServerMetrics(text: MetricsText, backend: Backend): void {
   const cluster = backend.state.clusterVersion();
   if (cluster === undefined) return;
   one('etcd_cluster_version', 'Version that all members support.', {
-    cluster_version: cluster.split('.').slice(0, 2).join('.'),
+    cluster_version: minorVersion(cluster),
   });
 }
 

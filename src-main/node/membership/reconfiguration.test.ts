@@ -44,10 +44,16 @@ it('trusts a connection after five seconds, as etcd does, and sooner where elect
 });
 
 describe('adding a member', () => {
-  it('needs everyone connected for a while', () => {
+  it('needs a quorum of the enlarged cluster, connected for a while', () => {
     expect(mayAddVoter(view(UP, UP, UP), false)).toBeUndefined();
     expect(mayAddVoter(view(UP, UP, FRESH), false)).toBe('Unhealthy');
     expect(mayAddVoter(view(UP, UP, DOWN), true)).toBe('Unhealthy');
+    for (const isLearner of [true, false]) {
+      expect(mayAddVoter(view(UP, DOWN), isLearner)).toBe('Unhealthy');
+      expect(mayAddVoter(view(UP, UP, UP, DOWN), isLearner)).toBeUndefined();
+      expect(mayAddVoter(view(UP, UP, UP, UP, DOWN), isLearner)).toBeUndefined();
+      expect(mayAddVoter(view(UP, UP, UP, DOWN, DOWN), isLearner)).toBe('Unhealthy');
+    }
     // The local member always counts as connected.
     expect(mayAddVoter(view(DOWN), false)).toBeUndefined();
   });

@@ -39,13 +39,14 @@ function isHealthy(view: ReconfigurationView, id: bigint): boolean {
 }
 
 /**
- * Checks that the started members still form a quorum after an addition (etcd's mayAddMember). An unstarted voter
- * counts against the quorum, so a second cannot be added until the first is up.
+ * Checks that the started voters, and the connected ones, still form a quorum after an addition (etcd's mayAddMember).
+ * The new member counts as a voter that is down, even if it starts as a learner.
  */
 export function mayAddVoter(view: ReconfigurationView, isLearner: boolean): Refusal {
   const voters = votersOf(view);
   if (!isLearner && !readyFor(voters.length + 1, voters)) return 'MemberNotEnoughStarted';
-  return voters.every(({ ID }) => isHealthy(view, ID)) ? undefined : 'Unhealthy';
+  const healthy = voters.filter(({ ID }) => isHealthy(view, ID)).length;
+  return voters.length === 1 || healthy >= quorumOf(voters.length + 1) ? undefined : 'Unhealthy';
 }
 
 /** Growing from one member to two is always allowed, because a cluster could not grow otherwise. */

@@ -14,6 +14,7 @@ import {
   WatchService,
 } from '../../proto/etcd/rpc.ts';
 import { toRpcError } from '../api/errors.ts';
+import { healthService } from '../api/health.ts';
 import {
   bidi,
   type MethodImplementation,
@@ -78,6 +79,7 @@ export function snapshotService(store: SnapshotStore, scanned: Scanned): Service
       ...{ dbSize: meta.pages * meta.pageBytes, dbSizeInUse: usedBytes },
     })),
     read(AuthService.authStatus, () => ({ header, enabled: false, authRevision: 0 })),
+    ...healthService().methods,
     ...WRITES.map(
       ({ path }): MethodImplementation => ({
         kind: 'unary',

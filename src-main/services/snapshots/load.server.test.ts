@@ -153,7 +153,8 @@ for (const [i, [name, binary, isAvailable]] of SERVERS.entries()) {
         ...{ revision: head, compactRevision: COMPACTED, leases: 1, damage: null },
         keys: (await live.local('')).size,
         members: [member.name],
-        etcdVersion: (await live.status()).version.slice(0, 3),
+        // Raftdeck writes its snapshots for etcd 3.5, so that every version can restore them.
+        etcdVersion: binary === undefined ? '3.5' : (await live.status()).version.slice(0, 3),
       });
       if (binary !== undefined) {
         expect(info.likelyClusterId).toBe(idToHex((await live.status()).header?.clusterId ?? 0n));

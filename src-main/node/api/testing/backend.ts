@@ -300,7 +300,7 @@ export class TestBackend implements Backend {
       alarms: () => backend.alarms,
       members: () => backend.memberList,
       isRemoved: () => false,
-      clusterVersion: () => '3.5.0',
+      clusterVersion: () => '3.7.0',
       onLeaseEvents: unexpected,
       pendingCompaction: undefined,
       compactSlice: unexpected,

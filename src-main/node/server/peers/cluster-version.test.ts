@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { compareVersions, versionToPropose } from './cluster-version.ts';
+import { compareVersions } from '../../version.ts';
+import { versionToPropose } from './cluster-version.ts';
 
 function propose(versions: (string | undefined)[], agreed?: string, strict = false) {
   return versionToPropose({

@@ -1,4 +1,5 @@
 import type { Member } from '../../../proto/etcd/rpc.ts';
+import { compareVersions } from '../../version.ts';
 
 export interface ClusterVersionView {
   members: readonly Pick<Member, 'ID'>[];
@@ -23,14 +24,4 @@ export function versionToPropose(view: ClusterVersionView): string | undefined {
   if (lowest === undefined) return undefined;
   if (view.agreed === undefined) return all || !view.strict ? lowest : undefined;
   return all && compareVersions(lowest, view.agreed) > 0 ? lowest : undefined;
-}
-
-/** Compares versions such as "3.5.0" numerically. */
-export function compareVersions(a: string, b: string): number {
-  const [left, right] = [a, b].map((version) => version.split('.').map(Number));
-  for (let i = 0; i < 3; i++) {
-    const difference = (left?.[i] ?? 0) - (right?.[i] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }

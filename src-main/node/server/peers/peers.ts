@@ -94,7 +94,9 @@ export class Peers {
   membershipMayHaveChanged(): void {
     const { state, identity } = this.#deps;
     if (state.isRemoved(identity.memberId)) this.#leave();
-    if (this.#followMembers()) this.#deps.membersChanged();
+    if (!this.#followMembers()) return;
+    this.#deps.membersChanged();
+    this.decideClusterVersion();
   }
 
   /** Returns false if the members are unchanged. */
@@ -116,7 +118,8 @@ export class Peers {
   }
 
   /**
-   * Proposes a new cluster version if one is due. The leader calls this when it is elected and when a member connects.
+   * Proposes a new cluster version if one is due. The leader calls this when it is elected, when a member connects, and
+   * when the members change, because the last member of an older version may have been removed.
    */
   decideClusterVersion(): void {
     const { group, state, identity, config, propose, logger } = this.#deps;

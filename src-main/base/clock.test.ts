@@ -1,0 +1,25 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { systemClock } from './clock.ts';
+
+const DAY_MS = 86_400_000;
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+test('a timer beyond the limit of setTimeout fires on time', () => {
+  const fired = vi.fn();
+  systemClock.setTimer(60 * DAY_MS, fired);
+  vi.advanceTimersByTime(60 * DAY_MS - 1);
+  expect(fired).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(fired).toHaveBeenCalledOnce();
+});
+
+test('such a timer can be cancelled at any time', () => {
+  const fired = vi.fn();
+  const cancel = systemClock.setTimer(60 * DAY_MS, fired);
+  vi.advanceTimersByTime(30 * DAY_MS);
+  cancel();
+  vi.advanceTimersByTime(60 * DAY_MS);
+  expect(fired).not.toHaveBeenCalled();
+});

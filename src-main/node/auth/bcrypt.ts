@@ -157,7 +157,6 @@ class BcryptThread {
     const library = require.resolve('hash-wasm/dist/bcrypt.umd.min.js');
     const program = `${readFileSync(library, 'utf8')}\n${PROGRAM}`;
     this.#worker = new Worker(program, { eval: true });
-    this.#worker.unref();
     this.#worker.on('message', (answer) => this.#answered(answer));
     this.#worker.on('error', (error) => this.#take()?.reject(error));
     this.#worker.on('exit', () => {
@@ -165,6 +164,8 @@ class BcryptThread {
       this.#take()?.reject(nodeError('Stopped'));
       this.#owner.ended();
     });
+    // This comes last, because adding a message listener references the worker again.
+    this.#worker.unref();
   }
 
   run(job: Job): void {

@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncFolder } from '../../base/fs/sync-folder.ts';
@@ -15,6 +16,13 @@ const STATE_FILE = /^state-(\d{6,})\.mdb(-lock)?$/;
 
 export function stateFile(dir: string, generation: number): string {
   return join(dir, `state-${String(generation).padStart(6, '0')}.mdb`);
+}
+
+/** Returns the paths of all generations in the folder. */
+export function stateFilesIn(dir: string): string[] {
+  return readdirSync(dir)
+    .filter((name) => STATE_FILE.test(name) && !name.endsWith('-lock'))
+    .map((name) => join(dir, name));
 }
 
 /** Returns the active generation. For a folder without one it returns the first generation, with `isNew` set. */

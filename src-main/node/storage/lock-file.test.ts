@@ -25,7 +25,7 @@ describe('the lock of a data folder', () => {
     expect(() => LockFile.acquire(dir)).toThrow(`is in use by process ${process.pid}`);
     lock.release();
     lock.release();
-    expect((await readdir(dir)).filter((name) => name !== 'LOCK.held')).toEqual([]);
+    expect((await readdir(dir)).filter((name) => !/^LOCK\.(guard|held)/.test(name))).toEqual([]);
     LockFile.acquire(dir).release();
   });
 
@@ -96,8 +96,40 @@ describe('the lock of a data folder', () => {
     },
   );
 
-  it('stays with a process of another host, which nobody here can see', () => {
-    writeLock({ pid: 4_194_305, startTime: '1', host: 'anna-pc' });
+  it.runIf(process.platform === 'linux').each([
+    ['another host name', { pid: 1, startTime: '1', host: 'box1', guarded: true }],
+    ['the pid of a running process', { pid: process.ppid, startTime: '', guarded: true }],
+    ['a released version and another host name', { pid: 1, startTime: '1', host: 'box1' }],
+    ['a released version and the same pid', { pid: process.pid, startTime: '' }],
+  ])('is taken over after a crash in a container with %s', (_, holder) => {
+    writeLock(holder);
+    writeFileSync(join(dir, 'LOCK.guard'), 'damaged by a power failure');
+    const lock = LockFile.acquire(dir);
+    expect(readLockHolder(dir)).toMatchObject({ pid: process.pid, guarded: true });
+    lock.release();
+  });
+
+  it.runIf(process.platform === 'linux')(
+    'stays with a released version in another container while that has the state open',
+    async () => {
+      const path = join(dir, 'state-000001.mdb');
+      const script = `require('lmdb').open(process.argv[1]).get('k'); console.log(); process.stdin.resume()`;
+      const child = spawn(process.execPath, ['-e', script, path]);
+      try {
+        await once(child.stdout, 'data');
+        writeLock({ pid: 1, startTime: '1', host: 'box1' });
+        expect(() => LockFile.acquire(dir)).toThrow('in use by process 1 on the host box1');
+      } finally {
+        child.kill('SIGKILL');
+        await once(child, 'exit');
+      }
+      LockFile.acquire(dir).release();
+    },
+  );
+
+  it('stays with a process on another operating system, whose guard is not visible', () => {
+    const alone = process.platform === 'linux' || undefined;
+    writeLock({ pid: 4_194_305, startTime: '1', host: 'anna-pc', alone });
     expect(() => LockFile.acquire(dir)).toThrow(
       expect.objectContaining({
         code: 'DataDirInUse',

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 import { storageError } from './errors.ts';
 
 /*
@@ -19,8 +19,16 @@ const MAX_PAGE_BYTES = 65_536;
 /** Far above any quota. A file that claims more is not extended, not even sparsely. */
 const MAX_STATE_BYTES = 2 ** 40;
 
-/** Throws StateCorrupt for a file that LMDB could not open. */
+/** Throws StateCorrupt for a file that LMDB could not open or read. */
 export function checkStateFile(path: string): void {
+  const bytes = claimedBytes(path);
+  // Reading past the end of the file would also crash the process. A truncated file is extended with empty pages,
+  // which LMDB rejects with an error. An intact file is shorter only by free pages.
+  if (statSync(path).size < bytes) truncateSync(path, bytes);
+}
+
+/** Returns the size that the meta pages state, and changes nothing. Throws StateCorrupt if LMDB could not open the file. */
+export function claimedBytes(path: string): number {
   const file = openSync(path, 'r+');
   try {
     const first = readMeta(file, 0);
@@ -30,11 +38,9 @@ export function checkStateFile(path: string): void {
     if (first === undefined || second === undefined) {
       throw stateCorrupt(`${path} is not a state file`);
     }
-    // Reading past the end of the file would also crash the process. A truncated file is extended with empty pages,
-    // which LMDB rejects with an error. An intact file is shorter only by free pages.
     const bytes = (Math.max(lastPage(first), lastPage(second)) + 1) * pageBytes;
     if (bytes > MAX_STATE_BYTES) throw stateCorrupt(`${path} claims a size of ${bytes} bytes`);
-    if (fstatSync(file).size < bytes) ftruncateSync(file, bytes);
+    return bytes;
   } finally {
     closeSync(file);
   }

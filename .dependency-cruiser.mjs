@@ -131,7 +131,7 @@ const LAYERS = {
   ],
   'src-main/node/': [
     ['main'],
-    ['serve-database', 'snapshot'],
+    ['serve-database', 'snapshot', 'temporary'],
     ['stop-signal'],
     ['database'],
     ['client-listener'],

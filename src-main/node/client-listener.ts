@@ -103,6 +103,7 @@ export async function listenForClients(
       http1: gateway(),
     }),
   ];
+  member?.failures.onCut((exceptPeer) => servers[0]?.cutConnections(exceptPeer) ?? 0);
   try {
     await Promise.all(servers.map((server) => server.start()));
   } catch (error) {

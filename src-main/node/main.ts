@@ -3,6 +3,7 @@ import { CodedError, errorMessage } from '../base/errors.ts';
 import { syncFolder } from '../base/fs/sync-folder.ts';
 import type { Logger } from '../base/logger.ts';
 import { SNAPSHOT_MODE } from '../base/snapshot-reports.ts';
+import { TEMPORARY_MODE } from '../base/temporary-node.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
@@ -32,7 +33,15 @@ export const EXIT_USAGE = 2;
 const STOP_GRACE_MS = 1_000;
 
 /** Runs one node in the foreground until SIGINT or SIGTERM. Resolves with the exit code. */
-export async function runNode(args: string[], clock: Clock = systemClock): Promise<number> {
+export async function runNode(
+  args: string[],
+  clock: Clock = systemClock,
+  onServing?: (node: NodeServer) => void,
+): Promise<number> {
+  if (args[0] === TEMPORARY_MODE) {
+    const { runTemporary } = await import('./temporary/main.ts');
+    return runTemporary(args[1] ?? '', (flags, serving) => runNode(flags, clock, serving));
+  }
   if (args[0] === SNAPSHOT_MODE) return (await import('./snapshot/main.ts')).serveSnapshot(args);
   let config: NodeConfig | undefined;
   let logger: Logger;
@@ -52,7 +61,7 @@ export async function runNode(args: string[], clock: Clock = systemClock): Promi
     return EXIT_USAGE;
   }
   try {
-    return await serve(config, logger, clock);
+    return await serve(config, logger, clock, onServing);
   } catch (error) {
     logger.error('node cannot start', { reason: errorMessage(error) });
     printError(error);
@@ -63,7 +72,12 @@ export async function runNode(args: string[], clock: Clock = systemClock): Promi
   }
 }
 
-async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<number> {
+async function serve(
+  config: NodeConfig,
+  logger: Logger,
+  clock: Clock,
+  onServing?: (node: NodeServer) => void,
+): Promise<number> {
   const tls = await openTls(config, logger);
   if (config.databaseUrl !== undefined) {
     const { serveDatabase } = await import('./serve-database.ts');
@@ -128,6 +142,7 @@ async function serve(config: NodeConfig, logger: Logger, clock: Clock): Promise<
       clock,
     });
     logger.info('serving clients', { urls: config.listenClientUrls });
+    onServing?.(node);
     const stopped = stopSignal(logger).then(() => EXIT_OK);
     const code = await Promise.race([failed, removed, stopped]);
     // After a fatal error nothing more may be written, not even during shutdown.

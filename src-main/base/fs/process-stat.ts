@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { systemErrorCode } from '../errors.ts';
 
 export interface ProcessStat {
@@ -8,6 +8,9 @@ export interface ProcessStat {
   isPaused: boolean;
   /** The start time in clock ticks since boot. */
   startTicks: string;
+  parent: number;
+  /** The process is in the foreground of a terminal, which sends it Ctrl-C. */
+  isForeground: boolean;
 }
 
 /** Returns whether a process with this pid exists. Zombies and processes of other users count. */
@@ -20,7 +23,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** Reads fields 3 and 22 of /proc/{pid}/stat. Returns undefined if the process or /proc does not exist. */
+/** Reads /proc/{pid}/stat. Returns undefined if the process or /proc does not exist. */
 export function processStat(pid: number): ProcessStat | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
@@ -31,8 +34,25 @@ export function processStat(pid: number): ProcessStat | undefined {
       isZombie: state === 'Z' || state === 'X',
       isPaused: state === 'T',
       startTicks: fields[19] ?? '',
+      parent: Number(fields[1]),
+      isForeground: fields[2] === fields[5],
     };
   } catch {
     return undefined;
+  }
+}
+
+/** Sends SIGKILL to a process and, where /proc lists them, to its descendants. */
+export function killTree(root: number): void {
+  const all = existsSync('/proc/self') ? readdirSync('/proc').map(Number).filter(Boolean) : [];
+  const parents = all.map((pid) => ({ pid, parent: processStat(pid)?.parent }));
+  const tree = new Set([root]);
+  for (const member of tree) {
+    for (const { pid, parent } of parents) if (parent === member) tree.add(pid);
+    try {
+      process.kill(member, 'SIGKILL');
+    } catch {
+      // It has exited already.
+    }
   }
 }

@@ -16,6 +16,7 @@ import type {
   StateMachine,
 } from '../apply/types.ts';
 import type { KvHash } from '../bolt/hash.ts';
+import type { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { CallContext } from '../rpc/service.ts';
@@ -174,6 +175,8 @@ export interface Backend {
   openSnapshot(signal: AbortSignal): Promise<StateSnapshot>;
   /** Hashes the history up to a revision (0 for the current one). Throws Compacted and FutureRev. */
   hashKv(revision: number, signal?: AbortSignal): Promise<KvHash>;
+  /** Returns the hash that a revision had before it was compacted, if this run of the node has kept it. */
+  keptHash?(revision: number): Promise<KvHash | undefined>;
   /** Hashes the entire state. */
   hash(signal?: AbortSignal): Promise<{ hash: number; revision: number }>;
   /** Transfers leadership to a voter. */
@@ -186,4 +189,5 @@ export interface InspectBackend {
   inspectRaft(afterEvent: number): RaftResponse;
   /** Undefined without --experimental-fault-lab. */
   readonly faults: Faults | undefined;
+  readonly failures: ClientFailures;
 }

@@ -1,10 +1,12 @@
 import { FaultLabService } from '../../proto/raftdeck/inspect.ts';
-import { type Faults, refusalOfFaults } from '../faults/faults.ts';
+import type { ClientFailures } from '../faults/client-failures.ts';
+import { type Faults, isEmpty, refusalOfFaults } from '../faults/faults.ts';
 import { type ServiceImplementation, unary } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
+import { toRpcError } from './errors.ts';
 
 /** Injects faults into this member. Served only with --experimental-fault-lab. */
-export function faultLabService(faults: Faults): ServiceImplementation {
+export function faultLabService(faults: Faults, failures: ClientFailures): ServiceImplementation {
   return {
     name: 'raftdeck.inspect.FaultLab',
     methods: [
@@ -14,9 +16,16 @@ export function faultLabService(faults: Faults): ServiceImplementation {
           throw new RpcError(RpcStatus.INVALID_ARGUMENT, `raftdeck: faults: ${refusal}`);
         }
         faults.set(wanted);
+        // Healing must not wait for a quorum.
+        if (isEmpty(wanted)) failures.heal().catch(() => {});
         return faults.get();
       }),
       unary(FaultLabService.get, async () => faults.get()),
+      unary(FaultLabService.step, (request, { peer }) =>
+        failures.step(request, peer).catch((error: unknown) => {
+          throw toRpcError(error);
+        }),
+      ),
     ],
   };
 }

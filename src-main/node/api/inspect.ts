@@ -15,6 +15,7 @@ function inspectService(backend: InspectBackend): ServiceImplementation {
 
 /** Creates the services that etcd does not have. */
 export function createOwnServices(backend: InspectBackend): ServiceImplementation[] {
-  const { faults } = backend;
-  return [inspectService(backend), ...(faults === undefined ? [] : [faultLabService(faults)])];
+  const { faults, failures } = backend;
+  const lab = faults === undefined ? [] : [faultLabService(faults, failures)];
+  return [inspectService(backend), ...lab];
 }

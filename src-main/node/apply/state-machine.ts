@@ -48,6 +48,7 @@ import type { ApplyResult, InternalRequestBody, StateMachine } from './types.ts'
 
 /** A state machine that can apply several entries as one batch. */
 export interface BatchingStateMachine extends StateMachine {
+  readonly hub: ReplayingWatchHub;
   /**
    * Keeps the applied index in memory until `endBatch`, so that the batch writes one meta row. The batch must be
    * applied within one event-loop tick, and the store must not be flushed during it.

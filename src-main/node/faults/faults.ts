@@ -88,3 +88,8 @@ export function refusalOfFaults({ links, disk, durationMs }: FaultSet): string |
   if (!errors.includes(disk?.error ?? DiskError.NONE)) return 'unknown disk error';
   return undefined;
 }
+
+/** Returns true for the set that heals a member. */
+export function isEmpty({ links, disk }: FaultSet): boolean {
+  return links.length === 0 && disk === undefined;
+}

@@ -112,6 +112,14 @@ export class ReplayingWatchHub implements WatchHub, WatcherOwner {
     this.#delivered = this.#kv.revision;
   }
 
+  /** Pauses the current watchers as if their clients were slow, and returns them so that they can be resumed. */
+  holdAll(): Watcher[] {
+    this.reload();
+    const watchers = [...this.#unsynced];
+    for (const watcher of watchers) this.#move(watcher, 'held');
+    return watchers;
+  }
+
   resumed(watcher: HubWatcher): void {
     if (watcher.state === 'held') this.#move(watcher, 'unsynced');
     else watcher.resumeAsked = true;

@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { batches } from '../../base/batches.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import { listen } from '../../base/inherited-listeners.ts';
 import { PeerMembers } from '../../proto/raftdeck/internal.ts';
 import {
   type Message,
@@ -74,7 +75,7 @@ export class PeerTransport implements PeerNetwork {
               : error,
           ),
         );
-        server.listen({ host, port }, resolve);
+        listen(server, { host, port }, resolve);
       });
       this.#servers.push(server);
     }

@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { CodedError, errorMessage } from '../../base/errors.ts';
+import { listen } from '../../base/inherited-listeners.ts';
 import type { Logger } from '../../base/logger.ts';
 
 export interface ListenAddress {
@@ -76,8 +77,13 @@ export class SniffingListener {
     }
   }
 
-  destroySockets(): void {
-    for (const socket of this.#sockets) socket.destroy();
+  /** Closes every socket except that of one peer ("address:port"), and returns their number. */
+  destroySockets(exceptPeer?: string): number {
+    const doomed = [...this.#sockets].filter(
+      ({ remoteAddress, remotePort }) => `${remoteAddress}:${remotePort}` !== exceptPeer,
+    );
+    for (const socket of doomed) socket.destroy();
+    return doomed.length;
   }
 
   #createServer(secure: boolean): Server {
@@ -97,7 +103,7 @@ export class SniffingListener {
     return new Promise((resolve, reject) => {
       server.once('error', (error) => reject(listenError(host, port, error)));
       // Bind exclusively, so that even a cluster worker cannot silently share the port.
-      server.listen(path === undefined ? { host, port, exclusive: true } : { path }, () => {
+      listen(server, path === undefined ? { host, port, exclusive: true } : { path }, () => {
         const address = server.address();
         this.#servers.push(server);
         server.removeAllListeners('error');

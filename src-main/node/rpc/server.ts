@@ -49,4 +49,6 @@ export interface RpcServer {
    * aborting them. Resolves when every socket is closed. It is idempotent.
    */
   stop(graceMs: number): Promise<void>;
+  /** Closes every connection abruptly, except that of one peer, and returns their number. */
+  cutConnections(exceptPeer?: string): number;
 }

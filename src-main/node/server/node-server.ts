@@ -15,6 +15,7 @@ import { LocalReads } from '../api/local-reads.ts';
 import type { BatchingStateMachine } from '../apply/state-machine.ts';
 import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/types.ts';
 import type { KvHash } from '../bolt/hash.ts';
+import { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import { minimumTtlSeconds } from '../lease/expiry.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
@@ -34,6 +35,7 @@ export class NodeServer implements Backend, InspectBackend {
   readonly reads: LocalReads;
   readonly limits: NodeLimits;
   readonly faults: Faults | undefined;
+  readonly failures: ClientFailures;
   readonly #deps: MemberDeps;
   readonly #parts: MemberParts;
   readonly #group: RaftGroup;
@@ -55,6 +57,7 @@ export class NodeServer implements Backend, InspectBackend {
       minLeaseTtlSeconds: minimumTtlSeconds(config.electionTimeoutMs),
     };
     this.faults = deps.faults;
+    this.failures = new ClientFailures(this, deps.clock);
     this.#parts = createParts(deps, (leader, role, term) =>
       this.#leadershipChanged(leader, role, term),
     );
@@ -125,7 +128,7 @@ export class NodeServer implements Backend, InspectBackend {
       ? this.#group.propose(body, principal, caller)
       : quota.refuse();
     // The response type corresponds to the request type.
-    return applied as Promise<unknown> as Promise<{
+    return this.failures.mayLose(body, applied, principal) as Promise<unknown> as Promise<{
       response: ApplyResponses[K];
       revision: number;
     }>;
@@ -215,6 +218,10 @@ export class NodeServer implements Backend, InspectBackend {
 
   hashKv(revision: number, signal?: AbortSignal): Promise<KvHash> {
     return this.#parts.hashes.kv(revision, signal);
+  }
+
+  keptHash(revision: number): Promise<KvHash | undefined> {
+    return this.#parts.hashes.kept(revision);
   }
 
   countPast({ key, rangeEnd, revision }: RangeRequest, signal?: AbortSignal): Promise<number> {

@@ -79,6 +79,39 @@ export namespace DiskError {
   export type BROKEN = typeof DiskError.BROKEN;
 }
 
+/** Every step begins with a read barrier. The comments say whether to send it to every member or to any one. */
+export const FailureStep = {
+  /** PROBE_LEADER - Changes nothing. */
+  PROBE_LEADER: 0,
+  /** SELECT_WRITES - Every member: selects the writes whose response may be lost, by prefix. */
+  SELECT_WRITES: 1,
+  /** LOSE_RESPONSE - One member: the next selected write, through any member, loses its response. */
+  LOSE_RESPONSE: 2,
+  /** CUT_CONNECTIONS - Every member: closes all client connections except the caller's. */
+  CUT_CONNECTIONS: 3,
+  /** EXPIRE_LEASES - One member: expires the selected leases. */
+  EXPIRE_LEASES: 4,
+  /** HOLD_WATCHES - Every member: stops delivering events to the open watches. */
+  HOLD_WATCHES: 5,
+  /** COMPACT - One member: adds two revisions, and compacts the history up to the second. */
+  COMPACT: 6,
+  /** RELEASE_WATCHES - Every member: resumes the held watches. */
+  RELEASE_WATCHES: 7,
+} as const;
+
+export type FailureStep = typeof FailureStep[keyof typeof FailureStep];
+
+export namespace FailureStep {
+  export type PROBE_LEADER = typeof FailureStep.PROBE_LEADER;
+  export type SELECT_WRITES = typeof FailureStep.SELECT_WRITES;
+  export type LOSE_RESPONSE = typeof FailureStep.LOSE_RESPONSE;
+  export type CUT_CONNECTIONS = typeof FailureStep.CUT_CONNECTIONS;
+  export type EXPIRE_LEASES = typeof FailureStep.EXPIRE_LEASES;
+  export type HOLD_WATCHES = typeof FailureStep.HOLD_WATCHES;
+  export type COMPACT = typeof FailureStep.COMPACT;
+  export type RELEASE_WATCHES = typeof FailureStep.RELEASE_WATCHES;
+}
+
 export interface RaftRequest {
   /** The number of the caller's last event; 0 for none. */
   afterEvent: number;
@@ -208,6 +241,20 @@ export interface DiskFault {
   error: DiskError;
 }
 
+export interface StepRequest {
+  step: FailureStep;
+  /** Selects the writes to these keys, or the leases of these keys. Empty selects all. */
+  prefix: Buffer;
+  /** Selects one lease; 0 for all. */
+  lease: bigint;
+}
+
+export interface StepResponse {
+  isLeader: boolean;
+  /** The number of connections, leases or watches that the step affected. */
+  count: number;
+}
+
 function createBaseRaftRequest(): RaftRequest {
   return { afterEvent: 0 };
 }
@@ -226,7 +273,7 @@ export const RaftRequest: MessageFns<RaftRequest> = {
   decode(input: BinaryReader | Uint8Array, length?: number): RaftRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -416,7 +463,7 @@ export const RaftResponse: MessageFns<RaftResponse> = {
   decode(input: BinaryReader | Uint8Array, length?: number): RaftResponse {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -709,7 +756,7 @@ export const Progress: MessageFns<Progress> = {
   decode(input: BinaryReader | Uint8Array, length?: number): Progress {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -833,7 +880,7 @@ export const Peer: MessageFns<Peer> = {
   decode(input: BinaryReader | Uint8Array, length?: number): Peer {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -924,7 +971,7 @@ export const Timing: MessageFns<Timing> = {
   decode(input: BinaryReader | Uint8Array, length?: number): Timing {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1024,7 +1071,7 @@ export const Log: MessageFns<Log> = {
   decode(input: BinaryReader | Uint8Array, length?: number): Log {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1145,7 +1192,7 @@ export const Event: MessageFns<Event> = {
   decode(input: BinaryReader | Uint8Array, length?: number): Event {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1260,7 +1307,7 @@ export const FaultGetRequest: MessageFns<FaultGetRequest> = {
   decode(input: BinaryReader | Uint8Array, length?: number): FaultGetRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1312,7 +1359,7 @@ export const FaultSet: MessageFns<FaultSet> = {
   decode(input: BinaryReader | Uint8Array, length?: number): FaultSet {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1400,7 +1447,7 @@ export const LinkFault: MessageFns<LinkFault> = {
   decode(input: BinaryReader | Uint8Array, length?: number): LinkFault {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1494,7 +1541,7 @@ export const DiskFault: MessageFns<DiskFault> = {
   decode(input: BinaryReader | Uint8Array, length?: number): DiskFault {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
+    if (previousRecursionDepth >= 1000) {
       throw new globalThis.Error("protobuf decode recursion limit exceeded");
     }
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
@@ -1543,6 +1590,155 @@ export const DiskFault: MessageFns<DiskFault> = {
   },
 };
 
+function createBaseStepRequest(): StepRequest {
+  return { step: 0, prefix: Buffer.alloc(0), lease: 0n };
+}
+
+export const StepRequest: MessageFns<StepRequest> = {
+  encode(message: StepRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.step !== 0) {
+      writer.uint32(8).int32(message.step);
+    }
+    if (message.prefix.length !== 0) {
+      writer.uint32(18).bytes(message.prefix);
+    }
+    if (message.lease !== 0n) {
+      if (BigInt.asIntN(64, message.lease) !== message.lease) {
+        throw new globalThis.Error("value provided for field message.lease of type int64 too large");
+      }
+      writer.uint32(24).int64(message.lease);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StepRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStepRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.step = reader.int32() as any;
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.prefix = Buffer.from(reader.bytes());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.lease = reader.int64() as bigint;
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StepRequest>): StepRequest {
+    return StepRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<StepRequest>): StepRequest {
+    const message = createBaseStepRequest();
+    message.step = object.step ?? 0;
+    message.prefix = object.prefix ?? Buffer.alloc(0);
+    message.lease = (object.lease !== undefined && object.lease !== null) ? BigInt(object.lease) : 0n;
+    return message;
+  },
+};
+
+function createBaseStepResponse(): StepResponse {
+  return { isLeader: false, count: 0 };
+}
+
+export const StepResponse: MessageFns<StepResponse> = {
+  encode(message: StepResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.isLeader !== false) {
+      writer.uint32(8).bool(message.isLeader);
+    }
+    if (message.count !== 0) {
+      writer.uint32(16).uint32(message.count);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StepResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStepResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.isLeader = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.count = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StepResponse>): StepResponse {
+    return StepResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<StepResponse>): StepResponse {
+    const message = createBaseStepResponse();
+    message.isLeader = object.isLeader ?? false;
+    message.count = object.count ?? 0;
+    return message;
+  },
+};
+
 export type InspectService = typeof InspectService;
 export const InspectService = {
   /** Returns this member's Raft state and the events after a given one. */
@@ -1584,12 +1780,24 @@ export const FaultLabService = {
     responseSerialize: (value: FaultSet): Buffer => Buffer.from(FaultSet.encode(value).finish()),
     responseDeserialize: (value: Buffer): FaultSet => FaultSet.decode(value),
   },
+  /** Performs one step of a failure that clients see. services/raft/failures.ts has the order of the steps. */
+  step: {
+    path: "/raftdeck.inspect.FaultLab/Step" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: StepRequest): Buffer => Buffer.from(StepRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): StepRequest => StepRequest.decode(value),
+    responseSerialize: (value: StepResponse): Buffer => Buffer.from(StepResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): StepResponse => StepResponse.decode(value),
+  },
 } as const;
 
 export interface FaultLabServer extends UntypedServiceImplementation {
   /** Replaces the active faults and returns them. An empty set clears all faults. */
   set: handleUnaryCall<FaultSet, FaultSet>;
   get: handleUnaryCall<FaultGetRequest, FaultSet>;
+  /** Performs one step of a failure that clients see. services/raft/failures.ts has the order of the steps. */
+  step: handleUnaryCall<StepRequest, StepResponse>;
 }
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | bigint | undefined;

@@ -21,6 +21,7 @@ import {
   FaultLabService,
   FaultSet,
   InspectService,
+  StepRequest,
 } from '../../../src-main/proto/raftdeck/inspect.ts';
 import type { Method } from './caller.ts';
 import { bytes, KEYLESS, PASSWORD } from './people.ts';
@@ -275,6 +276,7 @@ export const OWN_ROWS: readonly Row[] = [
   row('', InspectService.raft, { afterEvent: 0 }),
   row('', FaultLabService.get, {}),
   row('', FaultLabService.set, FaultSet.fromPartial({})),
+  row('', FaultLabService.step, StepRequest.create()),
 ];
 
 /** The order matters: some requests delete keys, and the last one disables authentication. */

@@ -98,6 +98,10 @@ class H2Server implements RpcServer {
     return this.#stopped;
   }
 
+  cutConnections(exceptPeer?: string): number {
+    return this.#listener.destroySockets(exceptPeer);
+  }
+
   async #stop(graceMs: number): Promise<void> {
     this.#listener.stopAccepting();
     // Streams last as long as their clients want, so waiting for them would always use up the grace period.

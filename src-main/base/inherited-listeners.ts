@@ -1,0 +1,27 @@
+/**
+ * Listening sockets that the parent process bound and handed over. The port is never released in between, so no other
+ * process can take it.
+ */
+import type { AddressInfo, ListenOptions, Server, Socket } from 'node:net';
+
+/** By port. `early` holds the connections that arrived before a server took the socket over. */
+const inherited = new Map<number, { holder: Server; early: Socket[] }>();
+
+export function inheritListener(holder: Server): void {
+  const early: Socket[] = [];
+  holder.on('connection', (socket) => early.push(socket.on('error', () => {})));
+  inherited.set((holder.address() as AddressInfo).port, { holder, early });
+}
+
+/** Like `server.listen`, but takes over the inherited socket if there is one for the port. */
+export function listen(server: Server, options: ListenOptions, onListening: () => void): void {
+  const port = options.port ?? 0;
+  const found = inherited.get(port);
+  inherited.delete(port);
+  server.listen(found?.holder ?? options, () => {
+    onListening();
+    for (const socket of found?.early ?? []) {
+      if (!socket.destroyed) server.emit('connection', socket.setNoDelay());
+    }
+  });
+}

@@ -14,6 +14,8 @@ const CLAMPS = `function longToNumber(int64: bigint | string): number {
   return Math.max(MIN_SAFE_INTEGER, Math.min(MAX_SAFE_INTEGER, globalThis.Number(int64)));
 }
 `;
+// ts-proto's limit of 100 nested messages is too low for etcd's transactions, which use two for each level.
+const DEPTH_LIMIT = ['previousRecursionDepth >= 100)', 'previousRecursionDepth >= 1000)'];
 
 const { stdout } = spawnSync(process.execPath, [TS_PROTO], {
   input: await buffer(process.stdin),
@@ -21,5 +23,7 @@ const { stdout } = spawnSync(process.execPath, [TS_PROTO], {
   maxBuffer: 64 * 1024 * 1024,
 });
 const response = fromBinary(CodeGeneratorResponseSchema, stdout);
-for (const file of response.file) file.content = file.content.replace(THROWS, CLAMPS);
+for (const file of response.file) {
+  file.content = file.content.replace(THROWS, CLAMPS).replaceAll(...DEPTH_LIMIT);
+}
 process.stdout.write(toBinary(CodeGeneratorResponseSchema, response));

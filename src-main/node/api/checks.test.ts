@@ -8,7 +8,6 @@ import {
   type RequestOp,
   TxnRequest,
 } from '../../proto/etcd/rpc.ts';
-import { MAX_TXN_DEPTH } from '../apply/txn-check.ts';
 import {
   checkDeleteRangeSize,
   checkPut,
@@ -16,6 +15,8 @@ import {
   checkRange,
   checkTxn,
   checkTxnSize,
+  LEGACY_TXN_DEPTH,
+  MAX_TXN_DEPTH,
 } from './checks.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
@@ -88,8 +89,6 @@ describe('keys written twice by a transaction', () => {
     ['a put below an open range', txn([put('A'), del('a', '\0')]), undefined],
     ['overlapping deletes', txn([del('a', 'c'), del('b')]), undefined],
     ['keys that differ in a high byte', txn([put('\xc3'), put('\xc4')]), undefined],
-    ['as deep as it may be', deepTxn(MAX_TXN_DEPTH), undefined],
-    ['deeper than an entry can be decoded', deepTxn(MAX_TXN_DEPTH + 1), 'TooManyOps'],
     ['a put in both branches of a nested one', txn([nested([put('a')], [put('a')])]), undefined],
     ['puts by two nested ones', txn([nested([put('a')]), nested([], [put('a')])]), 'DuplicateKey'],
     ['a put and a nested one', txn([put('a'), nested([], [put('a')])]), 'DuplicateKey'],
@@ -213,5 +212,17 @@ describe('the size of requests', () => {
       });
     }
     expect(refused).toBeGreaterThan(100);
+  });
+});
+
+describe('the depth of a transaction', () => {
+  it.each([
+    ['3.5.0', LEGACY_TXN_DEPTH],
+    [undefined, LEGACY_TXN_DEPTH],
+    ['3.7.0', MAX_TXN_DEPTH],
+  ])('in a cluster of version %s is at most %i', (version, most) => {
+    const check = (depth: number) =>
+      codeOf(() => checkTxn(deepTxn(depth), 1_000, { clusterVersion: () => version }));
+    expect([check(most), check(most + 1)]).toEqual([undefined, 'TooManyOps']);
   });
 });

@@ -186,7 +186,7 @@ export function notServedError(
   { metadata }: Pick<CallContext, 'metadata'>,
 ): RpcError {
   const { status, message } = GRPC_ERRORS[code];
-  const isSince36 = compareVersions(metadata.get('client-api-version') ?? '', '3.6') >= 0;
+  const isSince36 = compareVersions(String(metadata.get('client-api-version') ?? ''), '3.6') >= 0;
   return new RpcError(isSince36 ? S.FAILED_PRECONDITION : status, message);
 }
 

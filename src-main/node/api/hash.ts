@@ -24,9 +24,10 @@ export async function hashKv(
   { revision }: HashKVRequest,
   { signal }: CallContext,
 ): Promise<HashKVResponse> {
-  const sum = await backend.hashKv(revision, signal);
+  const kept = await backend.keptHash?.(revision);
+  const sum = kept ?? (await backend.hashKv(revision, signal));
   return {
-    header: backend.header(sum.revision),
+    header: backend.header(kept === undefined ? sum.revision : undefined),
     hash: sum.hash,
     compactRevision: sum.compactRevision === 0 ? NEVER_COMPACTED : sum.compactRevision,
     hashRevision: sum.hashRevision,

@@ -136,7 +136,7 @@ class KvApi {
 
   async txn(request: TxnRequest, caller: CallContext): Promise<TxnResponse> {
     const { maxTxnOps, maxRequestBytes } = this.#backend.limits;
-    checkTxn(request, maxTxnOps);
+    checkTxn(request, maxTxnOps, this.#backend.state);
     if (isReadOnly(request)) {
       return this.#backend.reads.txn(request, caller, () => this.#authenticator.of(caller));
     }

@@ -230,6 +230,14 @@ describe('progress', () => {
     expect(received[1]).toMatchObject({ watchId: -1, events: [], header: { revision: 10 } });
   });
 
+  it('is not announced on a stream without watchers, nor later', () => {
+    const { caller, stream, received } = setUp();
+    stream.send(progress);
+    stream.send(create());
+    caller.clock.advance(1_000);
+    expect(received).toMatchObject([{ created: true }]);
+  });
+
   it('waits for the watcher that is behind', () => {
     const { backend, caller, stream, watcher, received } = setUp();
     stream.send(create());

@@ -343,6 +343,8 @@ export class WatchStream implements EntryOwner {
    * waits until all watchers have caught up. etcd 3.5.8 and later drop the request instead.
    */
   #sendProgress(): void {
+    // As in etcd, a stream without watchers gets no response.
+    if (this.#entries.size === 0) this.#progressRequested = false;
     if (!this.#progressRequested) return;
     const behind = [...this.#entries.values()].some((entry) => !this.#isSynced(entry));
     if (!behind && !this.#blocked) {

@@ -3,17 +3,15 @@ import { nodeError } from '../errors.ts';
 import { currentLease, keyValueOf, versionValue } from '../storage/schema/current.ts';
 import type { ApplyContext } from './context.ts';
 
-/** For a standalone put, etcd checks the lease before the key. */
 export function applyPut(context: ApplyContext, request: PutRequest): PutResponse {
-  requireLease(context, request);
-  requirePrevious(context, request);
+  checkPutState(context, request);
   return put(context, request);
 }
 
-/** For a put inside a transaction, etcd checks the key before the lease. */
-export function checkTxnPut(context: ApplyContext, request: PutRequest): void {
-  requirePrevious(context, request);
+/** Throws if the put's lease, or a key whose value or lease it keeps, does not exist. etcd checks in this order. */
+export function checkPutState(context: ApplyContext, request: PutRequest): void {
   requireLease(context, request);
+  requirePrevious(context, request);
 }
 
 /** Executes a put that has passed its checks. */

@@ -4,13 +4,6 @@ import { isOpenEnd, keyRangeOf, rangeContains } from '../mvcc/key-range.ts';
 import type { KeyRange } from '../mvcc/types.ts';
 
 /**
- * The maximum nesting of transactions; etcd allows 127. The entry codec rejects messages nested 100 deep, and each
- * level here uses two. A member crashes on an entry that it cannot decode, so do not raise this until all members can
- * decode it.
- */
-export const MAX_TXN_DEPTH = 32;
-
-/**
  * Throws NodeError if a transaction writes a key twice. It runs before proposing and again at apply time. The result
  * must be the same on every member, so it ignores flags such as the operation limit.
  */

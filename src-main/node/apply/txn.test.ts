@@ -179,13 +179,13 @@ describe('what fails, fails before anything is written', () => {
     ['LeaseNotFound', 'a lease', { success: [first, putOp({ key: 'b', lease: 3n })] }],
     ['KeyNotFound', 'a key', { success: [first, putOp({ key: 'b', ignoreValue: true })] }],
     [
-      'KeyNotFound',
-      'the key before the lease',
+      'LeaseNotFound',
+      'the lease before the key',
       { success: [putOp({ key: 'b', ignoreValue: true, lease: 3n })] },
     ],
     [
-      'LeaseNotFound',
-      'puts before reads',
+      'FutureRev',
+      'in the order of the operations',
       { success: [rangeOp({ key: 'a', revision: 99 }), putOp({ key: 'b', lease: 3n })] },
     ],
     ['DuplicateKey', 'a key put twice', { success: [first, putOp({ key: 'first' })] }],

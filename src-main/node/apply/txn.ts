@@ -14,7 +14,7 @@ import type { KeyRange } from '../mvcc/types.ts';
 import { compareHolds } from './compare.ts';
 import type { ApplyContext } from './context.ts';
 import { applyDeleteRange } from './delete-range.ts';
-import { checkTxnPut, put } from './put.ts';
+import { checkPutState, put } from './put.ts';
 import { checkWrites } from './txn-check.ts';
 
 const READ_ONLY = 'a read-only transaction contains a write';
@@ -33,14 +33,13 @@ interface PlannedOp {
 
 /**
  * Applies a transaction in one revision, or none if it writes nothing. As in etcd, all comparisons, including nested
- * ones, see the state before the first write. The chosen path is validated before that write: first the puts, then the
- * read revisions.
+ * ones, see the state before the first write. The chosen path is validated before that write, in the order of its
+ * operations. Older members check in another order, which can change the error but never the state.
  */
 export function applyTxn(context: ApplyContext, request: TxnRequest): TxnResponse {
   checkWrites(request);
   const plan = planOf(context.kv, request);
-  checkPuts(context, plan);
-  checkReads(context.kv, plan);
+  checkPlan(context, plan);
   return execute(plan, context.kv, context);
 }
 
@@ -48,16 +47,17 @@ export function applyTxn(context: ApplyContext, request: TxnRequest): TxnRespons
  * Also rejects a put that keeps the old value or lease of a key that an earlier open-ended delete removes.
  * `checkWrites` misses that case, and etcd members crash on it.
  */
-function checkPuts(context: ApplyContext, plan: Plan): void {
+function checkPlan(context: ApplyContext, plan: Plan): void {
   const deleted: KeyRange[] = [];
   forEachOp(plan, ({ request }) => {
+    if (request?.$case === 'requestRange') checkTxnRead(context.kv, request.value);
     if (request?.$case === 'requestDeleteRange') {
       const range = keyRangeOf(request.value.key, request.value.rangeEnd);
       if (isOpenEnd(range.end)) deleted.push(range);
     }
     if (request?.$case !== 'requestPut') return;
     const { key, ignoreValue, ignoreLease } = request.value;
-    checkTxnPut(context, request.value);
+    checkPutState(context, request.value);
     if (!ignoreValue && !ignoreLease) return;
     if (deleted.some((range) => rangeContains(range, key))) throw nodeError('KeyNotFound');
   });

@@ -49,8 +49,27 @@ export async function hashKv(
   schedule: Schedule,
   signal?: AbortSignal,
 ): Promise<KvHash> {
-  const hasher = new HistoryHasher(view, revision, new Pacer(schedule, signal));
-  return hasher.run();
+  const { scheduled = 0 } = compactionOf(view) ?? {};
+  return new HistoryHasher(view, revision, scheduled, new Pacer(schedule, signal)).run();
+}
+
+/**
+ * Returns the hash that `hashKv` had for the compact revision before that compaction, or undefined if the compaction has
+ * begun to remove rows.
+ */
+export async function hashBeforeCompaction(
+  view: StateView,
+  schedule: Schedule,
+): Promise<KvHash | undefined> {
+  const { scheduled = 0, running = 0, finished = 0 } = compactionOf(view) ?? {};
+  const previous = Math.max(running, finished, 0);
+  if (previous >= scheduled) return undefined;
+  return new HistoryHasher(view, scheduled, previous, new Pacer(schedule)).run();
+}
+
+function compactionOf(view: StateView): ReturnType<typeof decodeCompaction> | undefined {
+  const row = view.get('meta', META_COMPACTION);
+  return row === undefined ? undefined : decodeCompaction(row);
 }
 
 /** Hashes the entire logical state except the applied index (etcd's Hash). */
@@ -85,12 +104,11 @@ class HistoryHasher {
   /** True if no key exists at the revision. Computed on first use. */
   #isEmpty: boolean | undefined;
 
-  constructor(view: StateView, revision: number, pacer: Pacer) {
+  constructor(view: StateView, revision: number, compactRevision: number, pacer: Pacer) {
     this.#view = view;
     this.#pacer = pacer;
     this.#applied = appliedOf(view);
-    const compaction = view.get('meta', META_COMPACTION);
-    this.#compactRevision = compaction === undefined ? 0 : decodeCompaction(compaction).scheduled;
+    this.#compactRevision = compactRevision;
     const isAsked = revision > 0;
     if (isAsked && revision < this.#compactRevision) throw nodeError('Compacted');
     if (isAsked && revision > this.#applied.revision) throw nodeError('FutureRev');

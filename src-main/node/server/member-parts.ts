@@ -46,7 +46,7 @@ export type MemberParts = Core & LocalParts & Duties;
 export function createParts(deps: MemberDeps, onLeadership: OnLeadership): MemberParts {
   const core = createCore(deps, onLeadership, (call) => answer(duties, call));
   const local = createLocalParts(deps, core);
-  const duties = createDuties(deps, core, local.hashes);
+  const duties = createDuties(deps, core);
   return { ...core, ...local, ...duties };
 }
 
@@ -71,6 +71,7 @@ function createCore(
     propose: (request) => group.propose(request, MEMBER),
   });
   const { transport } = peers;
+  const hashes = new StateHashes(opened.store, deps.schedule);
   const group: RaftGroup = new RaftGroup({
     ...deps,
     inspector,
@@ -81,9 +82,12 @@ function createCore(
     sendSnapshot: (to, header, chunks) => transport.sendSnapshot(to, header, chunks),
     isConnected: (id) => transport.isConnected(id),
     onLeadership,
-    onApplied: () => peers.membershipMayHaveChanged(),
+    onApplied: () => {
+      peers.membershipMayHaveChanged();
+      hashes.keep(state.pendingCompaction);
+    },
   });
-  return { inspector, peers, group };
+  return { inspector, peers, group, hashes };
 }
 
 /** Returns the dependencies that most components share. */
@@ -112,7 +116,6 @@ function createLocalParts(deps: MemberDeps, core: Core) {
   const space = deps.disk.space?.bind(deps.disk, config.dataDir);
   const disk = space && new DiskGuard({ ...common, space });
   return {
-    hashes: new StateHashes(store, schedule),
     clientSnapshots: new ClientSnapshots({
       ...deps.disk,
       ...{ dir, logger, write: snapshotOf(store, schedule) },
@@ -142,9 +145,9 @@ function createLocalParts(deps: MemberDeps, core: Core) {
 }
 
 /** Creates the components for the leader's duties, through which other members also forward requests to the leader. */
-function createDuties(deps: MemberDeps, core: Core, hashes: StateHashes) {
+function createDuties(deps: MemberDeps, core: Core) {
   const { config } = deps;
-  const { group, peers } = core;
+  const { group, peers, hashes } = core;
   const { raft, driver, proposals } = group;
   const { transport, calls } = peers;
   const common = shared(deps, core);

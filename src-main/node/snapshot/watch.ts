@@ -69,7 +69,7 @@ export class WatchReplay {
 
   #handle({ requestUnion: request }: WatchRequest): void {
     if (request?.$case === 'createRequest') this.#create(request.value);
-    else if (request?.$case === 'progressRequest') this.#isProgressRequested = true;
+    else if (request?.$case === 'progressRequest') this.#isProgressRequested = this.#ids.size > 0;
     else if (request?.$case === 'cancelRequest') {
       const watchId = Number(request.value.watchId);
       if (!this.#ids.delete(watchId)) return;

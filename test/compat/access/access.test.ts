@@ -28,8 +28,6 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
     'who runs our nodes must see that they live; old etcds told it, too',
   '/etcdserverpb.Cluster/MemberAdd ':
     'etcd reads the URLs before it asks who it is that sends them',
-  '/etcdserverpb.Auth/AuthStatus ':
-    'before 3.7 etcd told root alone, and that is what we report to be',
   '/etcdserverpb.Auth/Authenticate no password': 'etcd tells strangers that there is such a user',
 };
 

@@ -169,8 +169,9 @@ async function runCall(input: Buffer): Promise<void> {
 
 /** Generates deeply nested transactions or protobuf groups. */
 function nested(random: Random, txnMethod: number): Buffer {
-  // Favour depths near the limits: 100 messages for the codecs, and fewer for a request.
-  const depth = random.below(4) > 0 ? 25 + random.below(30) : random.below(MAX_NESTING);
+  // Favour depths near the limits: groups, transactions, and messages for the codecs.
+  const near = oneOf(random, [100, 129, 500]) - 5 + random.below(10);
+  const depth = random.below(4) > 0 ? near : random.below(MAX_NESTING);
   if (random.below(3) === 0) {
     const field = oneOf(random, [4, 100]);
     const open = Array.from({ length: depth }, () => varint(BigInt((field << 3) | 3)));

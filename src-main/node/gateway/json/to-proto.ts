@@ -4,8 +4,8 @@ import type { Field, Message } from './schema.ts';
 
 const WIRE_VARINT = 0;
 const WIRE_BYTES = 2;
-/** Limits recursive messages such as transactions. etcd's decoder allows 10,000 levels. */
-const MAX_DEPTH = 100;
+/** Limits recursive messages such as transactions, which use two levels each. etcd's decoder allows 10,000 levels. */
+const MAX_DEPTH = 300;
 
 const BASE64 = /^[\w+/-]*={0,2}$/;
 

@@ -175,10 +175,6 @@ describe('flags', () => {
       ['--experimental-enable-v2v3', '/v2'],
       'This is an etcd setting. The v2 API under a custom prefix is not supported by Raftdeck.',
     ],
-    [
-      ['--force-new-cluster'],
-      'This is an etcd setting. This startup option is not supported by Raftdeck.',
-    ],
     [['--proxy', 'on'], 'This is an etcd setting. The v2 proxy is not supported by Raftdeck.'],
     [['--zzzzzzzzzzzz'], 'See raftdeck node --help.'],
     [['--pre-vote', 'false'], 'Write --pre-vote=false.'],

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { AuthToken } from './config/auth-token.ts';
 import { checkDatabaseUrl } from './config/database-url.ts';
 import { ConfigError } from './config/errors.ts';
+import { defaultDataDir } from './config/etcd-folder.ts';
 import type { Settings } from './config/flags.ts';
 import { helpText } from './config/help.ts';
 import { type IdleFlags, readSettings } from './config/settings.ts';
@@ -86,6 +87,8 @@ export interface NodeConfig {
   faultLab: boolean;
   /** A snapshot to restore on the first start. Ignored if the member already has data. */
   restoreFrom: string | undefined;
+  /** Makes this member the only member of its cluster at startup, and keeps its data. */
+  forceNewCluster: boolean;
   authToken: AuthToken;
   /** How long an unused simple token stays valid. */
   authTokenTtlMs: number;
@@ -122,7 +125,7 @@ function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags'> {
   if (faultLab) {
     checkLoopback([...settings['listen-client-urls'], ...settings['listen-client-http-urls']]);
   }
-  const dataDir = resolve(settings['data-dir'] ?? `${name}.raftdeck`);
+  const dataDir = resolve(settings['data-dir'] ?? defaultDataDir(name));
   return {
     name,
     dataDir,
@@ -164,6 +167,7 @@ function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags'> {
     watchProgressIntervalMs: watchInterval(settings),
     faultLab,
     restoreFrom: restoreFile(settings),
+    forceNewCluster: settings['force-new-cluster'],
     authToken: settings['auth-token'],
     authTokenTtlMs: 1000 * (settings['auth-token-ttl'] || DEFAULT_TOKEN_TTL_SECONDS),
     bcryptCost: bcryptCost(settings['bcrypt-cost']),

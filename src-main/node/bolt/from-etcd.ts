@@ -112,6 +112,9 @@ async function restoreKeys(store: StateStore, file: BoltFile, newest: Newest): P
     }
     const main = readU64(at, 0);
     const sub = readU64(at, U64_BYTES + 1);
+    last = main;
+    // `etcdutl snapshot restore --bump-revision` raises the revision with a row that has no key.
+    if (value.length === 0) continue;
     const kv = KeyValue.decode(value);
     const name = kv.key.toString('latin1');
     const before = newest.get(name);
@@ -132,7 +135,6 @@ async function restoreKeys(store: StateStore, file: BoltFile, newest: Newest): P
       store.put('current', kv.key, currentOf(versionOf(event)));
       newest.set(name, { main, sub, lease });
     }
-    last = main;
     if (++rows % ROWS_PER_BATCH > 0) continue;
     store.endBatch();
     await store.pressure;

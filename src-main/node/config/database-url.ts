@@ -1,20 +1,23 @@
+import { parseConnectionString } from '../../base/postgres/connection-string.ts';
+import { ConnectionStringError } from '../../base/postgres/parameters.ts';
 import { ConfigError } from './errors.ts';
 
-/** Throws ConfigError for an invalid URL. The message omits the URL, which may contain a password. */
+/** Throws ConfigError for an invalid connection string. The message omits the string, which may contain a password. */
 export function checkDatabaseUrl(url: string | undefined): string | undefined {
-  if (url === undefined) return undefined;
-  if (URL.canParse(url) && /^postgres(?:ql)?:$/.test(new URL(url).protocol)) return url;
-  throw new ConfigError(
-    '--database-url must have the form postgres://user:password@host:5432/database',
-    'In the password write # as %23, / as %2F, ? as %3F and % as %25.',
-  );
+  try {
+    if (url !== undefined) parseConnectionString(url);
+    return url;
+  } catch (error) {
+    if (!(error instanceof ConnectionStringError)) throw error;
+    throw new ConfigError(`--database-url: ${error.message}`, error.hint);
+  }
 }
 
 /** Flags that apply only to members with local storage. */
 const OF_MEMBERS = [
   ...['data-dir', 'listen-peer-urls', 'initial-advertise-peer-urls', 'initial-cluster'],
   ...['initial-cluster-state', 'quota-backend-bytes', 'experimental-fault-lab', 'enable-v2'],
-  ...['experimental-initial-corrupt-check', 'experimental-corrupt-check-time'],
+  ...['experimental-initial-corrupt-check', 'experimental-corrupt-check-time', 'force-new-cluster'],
 ];
 
 /**

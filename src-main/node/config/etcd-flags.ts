@@ -48,7 +48,7 @@ const REFUSED: ByReason = {
   'The v2 proxy': 'proxy',
   'The v2 API under a custom prefix': 'enable-v2v3',
   'This logging option': 'debug log-package-levels',
-  'This startup option': 'force-new-cluster wal-dir',
+  'This startup option': 'wal-dir',
 };
 
 const SWITCHES = new Set(
@@ -57,7 +57,7 @@ const SWITCHES = new Set(
     ' initial-election-tick-advance socket-reuse-port socket-reuse-address unsafe-no-fsync' +
     ' enable-lease-checkpoint enable-lease-checkpoint-persist compact-hash-check-enabled' +
     ' enable-log-rotation enable-pprof enable-distributed-tracing discovery-insecure-transport' +
-    ' discovery-insecure-skip-tls-verify debug force-new-cluster'
+    ' discovery-insecure-skip-tls-verify debug'
   ).split(' '),
 );
 /** Values that are equivalent to omitting the flag. */

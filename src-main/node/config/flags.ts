@@ -54,6 +54,10 @@ export const FLAGS = {
     'etcd-cluster',
     'token that distinguishes this cluster from others',
   ),
+  'force-new-cluster': onOff(
+    false,
+    'remove all other members at startup and keep the data, to recover from a lost quorum',
+  ),
   'strict-reconfig-check': onOff(true, 'reject membership changes that would cause quorum loss'),
   'strict-capability': onOff(
     false,

@@ -92,6 +92,8 @@ export class MemberTable {
   }
 
   #put(member: Member): void {
+    // Only --force-new-cluster brings a removed member back.
+    this.#removed.delete(member.ID);
     this.#members.set(member.ID, member);
     this.#store.put('members', idKey(member.ID), encodeMember(member));
   }

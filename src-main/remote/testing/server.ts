@@ -21,6 +21,7 @@ export interface ServerExit {
 export interface ServerOptions {
   /** Added to this process's environment. */
   env?: NodeJS.ProcessEnv | undefined;
+  cwd?: string;
   uid?: number;
   gid?: number;
 }

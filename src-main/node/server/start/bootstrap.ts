@@ -6,6 +6,7 @@ import type { Member } from '../../../proto/etcd/rpc.ts';
 import type { ConfState, HardState } from '../../../proto/raftdeck/raft.ts';
 import { type BatchingStateMachine, createStateMachine } from '../../apply/state-machine.ts';
 import { restoreState } from '../../bolt/from-etcd.ts';
+import { RESTORED_MEMBER, restoredCluster } from '../../config/etcd-folder.ts';
 import type { NodeConfig } from '../../config.ts';
 import type { NodeIo } from '../../io.ts';
 import { clusterId, memberId } from '../../membership/identity.ts';
@@ -15,6 +16,7 @@ import type { StateStore } from '../../storage/types.ts';
 import type { WalGroupState, WalMetadata, WriteAheadLog } from '../../wal/types.ts';
 import { createWal, openWal, walExists } from '../../wal/wal.ts';
 import { type NodeMarker, readMarker, writeMarker } from './data-dir.ts';
+import { checkHasData, forceNewCluster } from './force-new-cluster.ts';
 import { joinCluster } from './join.ts';
 import { selfId, whyForeign } from './ownership.ts';
 
@@ -49,7 +51,7 @@ export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): 
   const { disk, schedule } = io;
   disk.claim(config.dataDir);
   const marker = await readMarker(disk.files, config.dataDir);
-  if (marker?.removed === true) throw memberRemoved();
+  if (marker?.removed === true && !config.forceNewCluster) throw memberRemoved();
   const walDir = join(config.dataDir, 'member', 'wal');
   const stateDir = join(config.dataDir, 'member', 'state');
   await disk.files.makeFolder(stateDir);
@@ -58,13 +60,20 @@ export async function openNode(config: NodeConfig, io: NodeIo, logger: Logger): 
   try {
     // Restore before anything loads the state. After an interrupted first start, the state may already be restored.
     const isEmpty = marker === undefined && store.get('meta', META_APPLIED) === undefined;
-    if (config.restoreFrom !== undefined && isEmpty) {
-      const restored = await restoreState(store, config.restoreFrom);
-      logger.info('restored from a snapshot', { file: config.restoreFrom, ...restored });
+    const fromEtcd = marker === undefined ? await restoredByEtcd(config, io) : undefined;
+    const file = fromEtcd?.file ?? config.restoreFrom;
+    if (file !== undefined && isEmpty) {
+      logger.info('restored from a snapshot', { file, ...(await restoreState(store, file)) });
     }
     const later = (task: () => void) => void io.clock.setTimer(AFTER_START_MS, task);
     const state = createStateMachine(store, { schedule, later });
-    if (marker === undefined) return await createNew(config, io, logger, walDir, store, state);
+    if (marker === undefined) {
+      const joins = config.initialClusterState === 'existing';
+      const beginning =
+        fromEtcd?.beginning ??
+        (joins ? await enterCluster(config, io, logger) : foundCluster(config));
+      return await createNew(config, io, beginning, walDir, store, state);
+    }
     // The marker is written last, so a log must have existed. Without the log a member could vote twice in a term.
     if (!(await walExists(walDir, disk))) throw logMissing(walDir);
     return await reopen(config, io, logger, marker, walDir, store, state);
@@ -111,16 +120,45 @@ function foundCluster(config: NodeConfig): Beginning {
       isLearner: false,
     }),
   );
+  const id = clusterId(config.initialCluster, config.initialClusterToken);
+  return founding({ clusterId: id, memberId: selfId(config) }, members);
+}
+
+function founding(identity: WalMetadata, members: Member[]): Beginning {
   return {
-    identity: {
-      clusterId: clusterId(config.initialCluster, config.initialClusterToken),
-      memberId: selfId(config),
-    },
+    identity,
     members,
     confState: emptyConfState(members.map(({ ID }) => ID).sort((a, b) => (a < b ? -1 : 1))),
     hardState: { term: FIRST.term, vote: 0n, commit: FIRST.index },
     at: FIRST,
   };
+}
+
+/**
+ * Returns the database and the cluster in a folder from `etcdutl snapshot restore`, if this is one. As in etcd, the
+ * members and IDs come from the folder, and the --initial-cluster flags are not needed.
+ */
+async function restoredByEtcd(
+  config: NodeConfig,
+  io: NodeIo,
+): Promise<{ file: string; beginning: Beginning } | undefined> {
+  if (!(await io.disk.files.list(config.dataDir)).includes(RESTORED_MEMBER)) return undefined;
+  const dir = join(config.dataDir, RESTORED_MEMBER);
+  const restored = restoredCluster(dir);
+  if (restored === undefined) {
+    throw new CodedError('DataDirUnusable', `${dir} is not a complete restored snapshot`, {
+      hint: 'Remove the data folder and run `etcdutl snapshot restore` again.',
+    });
+  }
+  const { identity, members: listed } = restored;
+  // A sole member is usually restored with etcd's default peer URL, at which later members could not reach it.
+  const isAlone = listed.length === 1 || config.forceNewCluster;
+  const members = isAlone ? [selfAs(identity.memberId, config)] : listed;
+  return { file: join(dir, 'snap', 'db'), beginning: founding(identity, members) };
+}
+
+function selfAs(ID: bigint, { name, initialAdvertisePeerUrls }: NodeConfig): Member {
+  return { ID, name, peerURLs: initialAdvertisePeerUrls, clientURLs: [], isLearner: false };
 }
 
 /** A joining member knows only the member list. It cannot vote until the leader's snapshot brings the configuration. */
@@ -138,15 +176,11 @@ async function enterCluster(config: NodeConfig, io: NodeIo, logger: Logger): Pro
 async function createNew(
   config: NodeConfig,
   io: NodeIo,
-  logger: Logger,
+  { identity, members, confState, hardState, at }: Beginning,
   walDir: string,
   store: StateStore,
   state: BatchingStateMachine,
 ): Promise<Opened> {
-  const joins = config.initialClusterState === 'existing';
-  const { identity, members, confState, hardState, at } = joins
-    ? await enterCluster(config, io, logger)
-    : foundCluster(config);
   // An interrupted first start may have bootstrapped the state already.
   if (state.appliedIndex === 0) state.bootstrap(confState, members, at.index, at.term);
   store.endBatch();
@@ -154,13 +188,7 @@ async function createNew(
   const initial = [{ group: GROUP, hardState, snapshot: { ...at, confState } }];
   const wal = await createWal(walDir, identity, initial, io.disk);
   // The marker is written last: a start without it begins again, and a start with it finds everything in place.
-  await writeMarker(io.disk.files, config.dataDir, {
-    format: 1,
-    name: config.name,
-    clusterId: idToHex(identity.clusterId),
-    memberId: idToHex(identity.memberId),
-    token: config.initialClusterToken,
-  });
+  await writeMarker(io.disk.files, config.dataDir, markerFor(config, identity));
   const restore: RaftRestore = {
     hardState,
     confState,
@@ -171,11 +199,23 @@ async function createNew(
   return { identity, wal, store, state, restore };
 }
 
+function markerFor(config: NodeConfig, identity: WalMetadata): NodeMarker {
+  const startedAs = selfId(config);
+  return {
+    format: 1,
+    name: config.name,
+    clusterId: idToHex(identity.clusterId),
+    memberId: idToHex(identity.memberId),
+    token: config.initialClusterToken,
+    ...(startedAs !== identity.memberId && { startedAs: idToHex(startedAs) }),
+  };
+}
+
 async function reopen(
   config: NodeConfig,
   io: NodeIo,
   logger: Logger,
-  marker: NodeMarker | undefined,
+  marker: NodeMarker,
   walDir: string,
   store: StateStore,
   state: BatchingStateMachine,
@@ -195,7 +235,9 @@ async function reopen(
     );
   }
   const { memberId } = recovery.metadata;
-  const foreign = whyForeign(config, marker, memberId, state.members());
+  // The surviving folder is often recovered on another host, with other flags.
+  const isForced = config.forceNewCluster || marker.forcing === true;
+  const foreign = isForced ? undefined : whyForeign(config, marker, memberId, state.members());
   if (foreign !== undefined) {
     await wal.close();
     throw new CodedError(
@@ -204,13 +246,26 @@ async function reopen(
       { hint: 'Use its original peer URLs and cluster token, or another --data-dir.' },
     );
   }
-  if (state.isRemoved(memberId)) {
+  if (state.isRemoved(memberId) && !isForced) {
     await wal.close();
     throw memberRemoved();
   }
   const group = recovery.groups.get(GROUP);
   if (group === undefined) throw logMissing(walDir);
-  const restore = await reconcile(wal, group, state);
+  let restore = await reconcile(wal, group, state);
+  if (isForced) {
+    checkHasData(state);
+    const others = state.members().filter(({ ID }) => ID !== memberId);
+    const forced = markerFor(config, recovery.metadata);
+    await writeMarker(io.disk.files, config.dataDir, { ...forced, forcing: true });
+    await forceNewCluster(selfAs(memberId, config), restore, state, store);
+    restore = await reconcile(wal, group, state);
+    await writeMarker(io.disk.files, config.dataDir, forced);
+    logger.warn('forced a new cluster; remove --force-new-cluster before adding members', {
+      removed: others.map(({ ID, name }) => name || idToHex(ID)),
+      revision: state.revision,
+    });
+  }
   logger.info('restarted from disk', {
     applied: restore.applied,
     commit: restore.hardState.commit,

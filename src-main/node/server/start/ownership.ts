@@ -25,7 +25,7 @@ export function whyForeign(
     return ` of the cluster with the token "${marker.token}", but the flags specify "${token}"`;
   }
   const wanted = selfId(config);
-  if (wanted === id) return undefined;
+  if (wanted === id || idToHex(wanted) === marker?.startedAs) return undefined;
   const own = members.find(({ ID }) => ID === id)?.peerURLs ?? [];
   if (config.initialAdvertisePeerUrls.every((url) => own.includes(url))) return undefined;
   if (marker?.name === config.name && hasSharedPeer(config, id, members)) return undefined;

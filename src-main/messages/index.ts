@@ -14,6 +14,7 @@ import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
 import { snapshotsMessage } from './snapshots.ts';
 import { storageMessage } from './storage.ts';
+import { storesMessage } from './stores.ts';
 import { supervisorMessage } from './supervisor.ts';
 import { tunnelMessage } from './tunnels.ts';
 import { valuesMessage } from './values.ts';
@@ -34,6 +35,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...kubernetesMessage.templates,
   ...rendererMessage.templates,
   ...storageMessage.templates,
+  ...storesMessage.templates,
   ...snapshotsMessage.templates,
   ...supervisorMessage.templates,
   ...tunnelMessage.templates,

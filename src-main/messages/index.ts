@@ -12,6 +12,7 @@ import { kubernetesMessage } from './kubernetes.ts';
 import { kubernetesCodecMessage } from './kubernetes-codec.ts';
 import { remoteMessage } from './remote.ts';
 import { rendererMessage } from './renderer.ts';
+import { shardingMessage } from './sharding.ts';
 import { snapshotsMessage } from './snapshots.ts';
 import { storageMessage } from './storage.ts';
 import { storesMessage } from './stores.ts';
@@ -36,6 +37,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...rendererMessage.templates,
   ...storageMessage.templates,
   ...storesMessage.templates,
+  ...shardingMessage.templates,
   ...snapshotsMessage.templates,
   ...supervisorMessage.templates,
   ...tunnelMessage.templates,

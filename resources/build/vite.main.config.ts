@@ -34,6 +34,15 @@ const builtNode: Plugin = {
     id.endsWith('/node/main.ts') ? { id: '../node/node.js', external: true } : undefined,
 };
 
+/** The declarations of `raftdeck/testing` are written by hand, and the implementation is checked against them. */
+const testingTypes: Plugin = {
+  name: 'testing-types',
+  generateBundle() {
+    const source = readFileSync('src-main/hosts/testing/api.d.ts', 'utf8');
+    this.emitFile({ type: 'asset', fileName: 'testing.d.ts', source });
+  },
+};
+
 const codeCache = { 'code-cache': 'src-main/start/code-cache.ts' };
 const keyFileReader = { 'key-file-reader': 'src-main/services/keys/files/key-file-reader.ts' };
 
@@ -43,8 +52,13 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
     input: { main: 'src-main/start/node.ts', node: 'src-main/node/main.ts', ...codeCache },
   },
   cli: {
-    plugins: [commonJs, builtNode],
-    input: { cli: 'src-main/hosts/cli/main.ts', ...keyFileReader, ...codeCache },
+    plugins: [commonJs, builtNode, testingTypes],
+    input: {
+      cli: 'src-main/hosts/cli/main.ts',
+      testing: 'src-main/hosts/testing/index.ts',
+      ...keyFileReader,
+      ...codeCache,
+    },
   },
   // An ES module, because Electron waits for the top-level await of its entry point.
   app: {

@@ -5,6 +5,7 @@ import { diffMessage } from './diff.ts';
 import { editsMessage } from './edits.ts';
 import { experimentsMessage } from './experiments.ts';
 import { exportsMessage } from './exports.ts';
+import { failuresMessage } from './failures.ts';
 import { featuresMessage } from './features.ts';
 import { importsMessage } from './imports.ts';
 import { keysMessage } from './keys.ts';
@@ -28,6 +29,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...editsMessage.templates,
   ...experimentsMessage.templates,
   ...exportsMessage.templates,
+  ...failuresMessage.templates,
   ...featuresMessage.templates,
   ...importsMessage.templates,
   ...keysMessage.templates,

@@ -39,6 +39,8 @@ import {
   type FaultSet,
   InspectService,
   type RaftResponse,
+  type StepRequest,
+  type StepResponse,
 } from '../proto/raftdeck/inspect.ts';
 import {
   isAbandoned,
@@ -241,6 +243,10 @@ export class EtcdConnection extends FailOver {
   /** Returns the faults that are injected into a member. Throws Unsupported if the member has no fault injection. */
   faults(endpoint: string, options: CallOptions = {}): Promise<FaultSet> {
     return this.at(endpoint, FaultLabService.get, FaultGetRequest.create(), options);
+  }
+
+  failureStep(endpoint: string, step: StepRequest, options: CallOptions): Promise<StepResponse> {
+    return this.at(endpoint, FaultLabService.step, step, options);
   }
 
   setFaults(endpoint: string, faults: FaultSet, options: CallOptions = {}): Promise<FaultSet> {

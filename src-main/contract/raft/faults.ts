@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { inCluster, nodeName } from '../fields.ts';
+import { inCluster, MAX_KEY_BYTES, nodeName } from '../fields.ts';
+import { FAILURES, type FailureResult } from './failures.ts';
 
 const linkFault = z
   .object({
@@ -35,6 +36,18 @@ export const FAULT_CALLS = {
       durationMs: z.number().int().min(1).max(3_600_000).optional(),
     }),
     output: gives<Record<string, never>>(),
+    effect: 'destroy',
+  },
+  /** Triggers a failure that the cluster's clients see. */
+  'faults.trigger': {
+    input: inCluster({
+      failure: z.enum(FAILURES),
+      /** Limits `lost-response` to writes to these keys, and `lease-expires` to their leases. */
+      prefix: z.string().max(MAX_KEY_BYTES).optional(),
+      /** Limits `lease-expires` to one lease, in hexadecimal. */
+      lease: z.string().max(64).optional(),
+    }),
+    output: gives<FailureResult>(),
     effect: 'destroy',
   },
   /** Clears all injected faults and resumes paused members. */

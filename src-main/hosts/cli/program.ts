@@ -6,6 +6,7 @@ import type { Output } from './output.ts';
 import { addBackup } from './program-backup.ts';
 import { addClusters, addNodes } from './program-clusters.ts';
 import { addOpen } from './program-open.ts';
+import { addRun } from './program-run.ts';
 import { addClusterOptions, type ClusterFlags, clusterSettings } from './up-options.ts';
 import { packageVersion } from './version.ts';
 
@@ -15,6 +16,7 @@ Examples:
   raftdeck serve --port 8123        serve the app to a browser, also without a display
   raftdeck up                       run a three-node cluster without the app
   raftdeck up --json                print its endpoints as JSON, for scripts
+  raftdeck run -- npm test          run a command with a fresh temporary cluster
   raftdeck node --name n1           run one node with etcd's flags
   raftdeck clusters                 list the local clusters
   raftdeck keys list /app/          list keys in a local or remote cluster
@@ -72,6 +74,7 @@ export function buildProgram(
   addOpen(program, output, report);
   addServe(program, output, report);
   addUp(program, output, report);
+  addRun(program, output, report);
   addClusters(program, output, report, isNoCommand(args[1]));
   addNodes(program, output, report);
   addKeys(program, output, report);
@@ -160,7 +163,18 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
   });
 }
 
-const COMMANDS = ['app', 'open', 'serve', 'up', 'clusters', 'nodes', 'keys', 'backup'];
+const COMMANDS = [
+  'app',
+  'open',
+  'serve',
+  'up',
+  'run',
+  'fault',
+  'clusters',
+  'nodes',
+  'keys',
+  'backup',
+];
 
 function helpFor(first: string | undefined): string {
   return first !== undefined && COMMANDS.includes(first)

@@ -18,6 +18,7 @@ export function raftHandlers(
   return {
     calls: {
       'faults.set': (input) => done(cluster(input).raft.setFaults(input)),
+      'faults.trigger': (input) => cluster(input).raft.trigger(input),
       'faults.heal': (input) => done(cluster(input).raft.healAll()),
     },
     streams: {

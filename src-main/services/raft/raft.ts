@@ -2,7 +2,9 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import type { CallParsed } from '../../contract/calls.ts';
 import type { NodeView } from '../../contract/overview/overview.ts';
+import type { FailureResult } from '../../contract/raft/failures.ts';
 import type { RaftEventView, RaftView } from '../../contract/raft/raft.ts';
+import { failuresMessage } from '../../messages/failures.ts';
 import { featuresMessage } from '../../messages/features.ts';
 import type { RaftResponse } from '../../proto/raftdeck/inspect.ts';
 import { EventKind, FaultSet, Role } from '../../proto/raftdeck/inspect.ts';
@@ -14,6 +16,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { Poller } from '../shared/poller.ts';
+import { type FailureTarget, triggerFailure } from './failures.ts';
 import { observedEvents, withDurations } from './observed-events.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 import {
@@ -132,6 +135,29 @@ export class RaftInspector implements Disposable {
       sets.map(({ url, faults }) => this.#connection.setFaults(url, faults, FAULTS_LIMITS)),
     );
     this.#poller.runSoon();
+  }
+
+  async trigger(input: CallParsed<'faults.trigger'>): Promise<FailureResult> {
+    const supervisor = () => {
+      if (this.#supervisor !== null) return this.#supervisor;
+      throw failure('Unsupported', failuresMessage('notLocal'));
+    };
+    // A command that has just opened the cluster has not heard from its members yet.
+    const { quorum } = await this.#monitor.until(({ nodes }) => nodes.length > 0, IDS_WITHIN_MS);
+    const isRunning = ({ process, reach }: NodeView) =>
+      process === null ? reach === 'answers' : process.pid !== null && process.state !== 'paused';
+    const target: FailureTarget = {
+      ...{ clock: this.#clock, quorum },
+      running: () =>
+        this.#monitor
+          .overview()
+          .nodes.filter(isRunning)
+          .map(({ name }) => name),
+      step: (name, step) => this.#connection.failureStep(this.#urlOf(name), step, FAULTS_LIMITS),
+      kill: (name) => supervisor().killNode(name),
+      start: (name) => supervisor().startNode(name),
+    };
+    return triggerFailure(target, input.failure, input).finally(() => this.#poller.runSoon());
   }
 
   async heal(): Promise<void> {

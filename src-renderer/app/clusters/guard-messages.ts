@@ -25,6 +25,7 @@ const en = {
   do_nodes_kill: '{node} will be killed.',
   do_nodes_restart: '{node} will be restarted.',
   do_nodes_pause: '{node} will be paused and stop responding.',
+  do_faults_trigger: 'A failure will be triggered for the clients of this cluster.',
   do_faults_set: {
     one: 'A fault will be injected into {n} node.',
     other: 'Faults will be injected into {n} nodes.',
@@ -79,6 +80,7 @@ const zh: Translation<typeof en> = {
   do_nodes_kill: '强制终止 {node}。',
   do_nodes_restart: '重启 {node}。',
   do_nodes_pause: '暂停 {node}，该节点将停止响应。',
+  do_faults_trigger: '为此集群的客户端触发故障。',
   do_faults_set: '向 {n} 个节点注入故障。',
   do_keys_delete: '删除 {n} 个键。',
   do_keys_deleteRange: '删除整个范围内的键。',

@@ -34,7 +34,7 @@ const METHODS: Readonly<Record<Kind, string>> = {
     Lease/LeaseGrant Lease/LeaseRevoke Lease/LeaseKeepAlive Lease/LeaseTimeToLive
     Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote Cluster/MemberList
     Maintenance/Alarm Maintenance/Defragment Maintenance/MoveLeader
-    Maintenance/Downgrade Auth/AuthEnable Auth/AuthDisable Auth/AuthStatus
+    Maintenance/Downgrade FaultLab/Step Auth/AuthEnable Auth/AuthDisable Auth/AuthStatus
     Auth/UserAdd Auth/UserGet Auth/UserList Auth/UserDelete Auth/UserChangePassword Auth/UserGrantRole Auth/UserRevokeRole
     Auth/RoleAdd Auth/RoleGet Auth/RoleList Auth/RoleDelete Auth/RoleGrantPermission Auth/RoleRevokePermission
     Lock/Lock Lock/Unlock Election/Campaign Election/Proclaim Election/Leader Election/Observe Election/Resign`,

@@ -1,0 +1,16 @@
+/** The failures that clients meet in production. Separate from the schemas, so that it can be used without zod. */
+export const FAILURES = [
+  'leader-dies',
+  'lost-response',
+  'connections-cut',
+  'lease-expires',
+  'watch-compacted',
+] as const;
+export type Failure = (typeof FAILURES)[number];
+
+export interface FailureResult {
+  /** The leader when the failure was triggered. */
+  leader: string;
+  /** The number of killed nodes, responses to lose, cut connections, expired leases or held watches. */
+  count: number;
+}

@@ -1,0 +1,81 @@
+/** Implements `raftdeck fault`, for a saved local cluster or for the cluster of the enclosing `raftdeck run`. */
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { CodedError } from '../../base/errors.ts';
+import type { Failure, FailureResult } from '../../contract/raft/failures.ts';
+import type { CommonOptions } from './clusters.ts';
+import { EXIT_OK, type Output, UsageError } from './output.ts';
+import { CONTROL_VARIABLE } from './run-control.ts';
+
+export type FaultName = Failure | 'heal';
+
+export interface FaultOptions extends CommonOptions {
+  prefix?: string;
+  lease?: string;
+}
+
+const SUMMARIES: Record<FaultName, (result: Partial<FailureResult>) => string> = {
+  'leader-dies': ({ leader }) => `Killed the leader, ${leader}`,
+  'lost-response': () => 'The next write will be applied, but its response will be lost',
+  'connections-cut': ({ count }) => `Connections cut: ${count}`,
+  'lease-expires': ({ count }) => `Leases expired: ${count}`,
+  'watch-compacted': ({ count }) => `Watches left behind a compaction: ${count}`,
+  heal: () => 'Healed the cluster',
+};
+
+export async function runFault(
+  name: FaultName,
+  cluster: string | undefined,
+  options: FaultOptions,
+  output: Output,
+): Promise<number> {
+  const { prefix, lease } = options;
+  const selection = { ...(prefix && { prefix }), ...(lease && { lease }) };
+  const allowed = { 'lost-response': ['prefix'], 'lease-expires': ['prefix', 'lease'] }[
+    name as string
+  ];
+  for (const flag of Object.keys(selection).filter((one) => !allowed?.includes(one))) {
+    throw new UsageError(`--${flag} does not apply to ${name}`, 'see raftdeck fault --help');
+  }
+  const result = await (cluster === undefined
+    ? inRun(name, selection)
+    : inSaved(name, cluster, selection, options));
+  output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
+  return EXIT_OK;
+}
+
+async function inSaved(
+  failure: FaultName,
+  cluster: string,
+  selection: Record<string, string>,
+  options: FaultOptions,
+): Promise<Partial<FailureResult>> {
+  const { withDataFolder } = await import('./data-folder.ts');
+  const { findLocal } = await import('./cluster-state.ts');
+  return withDataFolder(options, async (client) => {
+    const { id: clusterId } = await findLocal(client, cluster);
+    return failure === 'heal'
+      ? client.call('faults.heal', { clusterId })
+      : client.call('faults.trigger', { clusterId, failure, ...selection });
+  });
+}
+
+async function inRun(
+  name: FaultName,
+  selection: Record<string, string>,
+): Promise<Partial<FailureResult>> {
+  const control = process.env[CONTROL_VARIABLE];
+  if (!control) {
+    const hint = `name a local cluster (raftdeck fault ${name} dev), or use this inside "raftdeck run"`;
+    throw new UsageError('no cluster was given', hint);
+  }
+  const call = request(`${control}/${name}?${new URLSearchParams(selection)}`, { method: 'POST' });
+  const [response] = (await once(call.end(), 'response').catch((cause: unknown) => {
+    const hint = `unset ${CONTROL_VARIABLE}, and name a local cluster`;
+    throw new CodedError('Unavailable', 'the enclosing "raftdeck run" has exited', { hint, cause });
+  })) as [IncomingMessage];
+  const body = (await json(response)) as Partial<FailureResult> & { error?: string; hint?: string };
+  if (body.error !== undefined) throw new CodedError('Failed', body.error, { hint: body.hint });
+  return body;
+}

@@ -1,0 +1,70 @@
+/** Defines the flags of `raftdeck run` and `raftdeck fault`. */
+import { Argument, type Command, Option } from 'commander';
+import { IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
+import { FAILURES } from '../../contract/raft/failures.ts';
+import { MAX_NODES } from '../../supervisor/limits.ts';
+import type { ClusterOptions } from '../testing/api.d.ts';
+import type { FaultName, FaultOptions } from './fault.ts';
+import { CONFIRM_HELP, DATA_DIR_HELP, folder, integer, nonEmpty } from './options.ts';
+import type { Output } from './output.ts';
+
+const RUN_HELP = `
+The command finds the cluster in ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS. It is started directly,
+not by a shell. When it exits, the nodes are stopped and their data is deleted.
+
+The exit code is that of the command, or 125 if the cluster cannot start, 126 if the command
+cannot be executed, and 127 if it is not found.
+
+Examples:
+  raftdeck run -- npm test
+  raftdeck run --nodes 3 --seed fixtures/keys.yaml -- go test ./...
+  raftdeck run --seed backup.db -- etcdctl get --prefix /app/`;
+
+const FAULT_HELP = `
+Failures:
+  leader-dies       kill the leader; it restarts only if the others have no quorum
+  lost-response     the next write is applied, but its call fails
+  connections-cut   close every client connection
+  lease-expires     expire leases now, even while they are kept alive
+  watch-compacted   every open watch falls behind a compaction, which deletes the history
+  heal              start the stopped nodes and cancel pending faults
+
+Examples:
+  raftdeck fault leader-dies dev
+  raftdeck fault lease-expires dev --prefix /locks/
+  raftdeck run -- sh -c 'raftdeck fault lost-response && ./deploy.sh'`;
+
+export function addRun(program: Command, output: Output, report: (exitCode: number) => void): void {
+  const format = new Option('--seed-format <name>', 'format of the seed (default: detected)');
+  program
+    .command('run')
+    .description('run a command with a fresh temporary cluster')
+    .usage('[options] -- <command> [arguments...]')
+    .argument('<command>', 'the program to run', nonEmpty)
+    .argument('[arguments...]', 'its arguments')
+    .option('--nodes <n>', 'number of nodes (default: 1)', integer(1, MAX_NODES))
+    .option('--seed <file>', 'a snapshot, or any file that "keys import" reads', nonEmpty)
+    .addOption(format.choices(IMPORT_FORMATS))
+    .passThroughOptions()
+    .addHelpText('after', RUN_HELP)
+    .action(async (command: string, args: string[], options: ClusterOptions) => {
+      const { runCommand } = await import('./run.ts');
+      report(await runCommand(command, args, options, output));
+    });
+  program
+    .command('fault')
+    .description('trigger a failure that clients meet in production')
+    .addArgument(new Argument('<failure>', 'see below').choices([...FAILURES, 'heal']))
+    .argument('[cluster]', 'id or name of a local cluster (default: that of "raftdeck run")')
+    .option('--prefix <prefix>', 'affect only the writes or leases of these keys', nonEmpty)
+    .option('--lease <id>', 'expire only this lease (hexadecimal)', nonEmpty)
+    .option('--data-dir <dir>', DATA_DIR_HELP, folder)
+    .option('--confirm <name>', CONFIRM_HELP)
+    .option('--json', 'print one line of JSON')
+    .allowExcessArguments(false)
+    .addHelpText('after', FAULT_HELP)
+    .action(async (name: FaultName, cluster: string | undefined, options: FaultOptions) => {
+      const { runFault } = await import('./fault.ts');
+      report(await runFault(name, cluster, options, output));
+    });
+}

@@ -1,0 +1,130 @@
+/** One run of a temporary node, as its owner sees it. node/temporary/main.ts is the other side. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { Server, Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { settlesWithin } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
+import {
+  TEMPORARY_MODE,
+  type TemporaryCalls,
+  type TemporaryRequest,
+  type TemporaryResponse,
+} from '../../base/temporary-node.ts';
+import { failuresMessage } from '../../messages/failures.ts';
+import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from '../../supervisor/node-runtime.ts';
+
+/** The path is the same from the sources and from the bundle. */
+const NODE_ENTRY = fileURLToPath(new URL('../../../dist/main/node/main.js', import.meta.url));
+/** A node that has not exited by then is hung or paused, and is killed. */
+const EXIT_WITHIN_MS = 3_000;
+const MAX_STDERR_CHARS = 4_000;
+
+export class NodeProcess {
+  readonly #child: ChildProcess;
+  readonly #pending = new Map<number, (response: TemporaryResponse | Error) => void>();
+  readonly #exited: Promise<void>;
+  #exit: Error | undefined;
+  #nextId = 0;
+
+  constructor(name: string, folder: string) {
+    // A test runner's NODE_OPTIONS would load its debugger, loaders and coverage into the node.
+    const env = Object.entries(process.env).filter(
+      ([variable]) => !/^(ETCD_(?!UNSUPPORTED)|NODE_(OPTIONS|V8_COVERAGE)$)/.test(variable),
+    );
+    this.#child = spawn(process.execPath, [...NODE_EXEC_ARGV, NODE_ENTRY, TEMPORARY_MODE, folder], {
+      env: nodeRuntimeEnvironment(Object.fromEntries(env)),
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      serialization: 'advanced',
+      // In its own process group, the node outlives a signal to the owner's group and can clean up.
+      detached: true,
+      windowsHide: true,
+    });
+    let stderr = '';
+    this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      stderr = (stderr + text).slice(-MAX_STDERR_CHARS);
+    });
+    this.#child.on('message', (response: TemporaryResponse) =>
+      this.#pending.get(response.id)?.(response),
+    );
+    this.#exited = new Promise((resolve) => {
+      const exited = (fallback: string) => {
+        // JSON log lines repeat the error that the node prints.
+        const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('{'));
+        const cause = lines.join(' ') || fallback;
+        this.#exit ??= new CodedError(
+          'Unavailable',
+          failuresMessage('nodeExited', { name, cause }),
+        );
+        for (const settle of this.#pending.values()) settle(this.#exit);
+        resolve();
+      };
+      this.#child.on('error', (error) => exited(error.message));
+      // 'close' is not emitted after `disconnect`.
+      this.#child.once('exit', (code, signal) => {
+        const report = () => exited(signal ?? `exit code ${code}`);
+        if (this.#child.stderr?.closed === false) this.#child.stderr.once('close', report);
+        else report();
+      });
+    });
+  }
+
+  /** Undefined once the process has exited. */
+  get pid(): number | undefined {
+    return this.#exit === undefined ? this.#child.pid : undefined;
+  }
+
+  call<Name extends keyof TemporaryCalls>(
+    name: Name,
+    ...args: Parameters<TemporaryCalls[Name]>
+  ): Promise<ReturnType<TemporaryCalls[Name]>> {
+    return this.#send(name, args) as Promise<ReturnType<TemporaryCalls[Name]>>;
+  }
+
+  /** Passes a listening socket to the node, and closes this process's copy. */
+  async handOver(server: Server): Promise<void> {
+    try {
+      await this.#send('inherit', [], server);
+    } finally {
+      server.close();
+    }
+  }
+
+  kill(): Promise<void> {
+    this.#keepOwnerAlive(true);
+    this.#child.kill('SIGKILL');
+    return this.#exited;
+  }
+
+  /** Closes the channel, which makes the node exit. Unlike a kill, that lets it save its code cache. */
+  async stop(): Promise<void> {
+    this.#keepOwnerAlive(true);
+    if (this.#child.connected) this.#child.disconnect();
+    if (!(await settlesWithin(EXIT_WITHIN_MS, this.#exited))) await this.kill();
+  }
+
+  #send(name: keyof TemporaryCalls, args: unknown[], server?: Server): Promise<unknown> {
+    if (this.#exit !== undefined) return Promise.reject(this.#exit);
+    const request: TemporaryRequest = { id: this.#nextId++, name, args };
+    return new Promise((resolve, reject) => {
+      this.#pending.set(request.id, (response) => {
+        this.#pending.delete(request.id);
+        if (this.#pending.size === 0 && this.#child.connected) this.#keepOwnerAlive(false);
+        if (response instanceof Error) reject(response);
+        else if (response.error === undefined) resolve(response.result);
+        else reject(new CodedError('Unavailable', response.error));
+      });
+      this.#keepOwnerAlive(true);
+      // A send fails only if the node has exited, which rejects the call with the reason.
+      this.#child.send(request, server, () => {});
+    });
+  }
+
+  /** An idle node does not keep its owner running, so a test that forgets `stop` still exits. */
+  #keepOwnerAlive(isNeeded: boolean): void {
+    const child = this.#child;
+    for (const handle of [child, child.channel, child.stderr as Socket | null]) {
+      if (isNeeded) handle?.ref();
+      else handle?.unref();
+    }
+  }
+}

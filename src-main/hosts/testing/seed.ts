@@ -1,0 +1,79 @@
+/** Reads the seed of a temporary cluster with the app's importer, or recognises it as a snapshot. */
+import { type FileHandle, open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { CodedError } from '../../base/errors.ts';
+import { IMPORT_FORMATS } from '../../contract/keys/file-formats.ts';
+import { failuresMessage } from '../../messages/failures.ts';
+import { readKeyFile } from '../../services/keys/files/read-file.ts';
+import { readStaged } from '../../services/keys/files/staged-entries.ts';
+import { isBolt, MAGIC_END, openFile, readAt } from '../../services/snapshots/files.ts';
+import { isArchive, unpack } from '../../services/snapshots/unpack.ts';
+
+export interface Seed {
+  /** The flags that make the nodes restore a snapshot. */
+  flags?: string[];
+  /** The keys to write once the nodes serve. */
+  pages?: AsyncIterable<{ key: Buffer; value: Buffer }[]>;
+}
+
+/** Validates the complete file, and writes intermediate files to `folder`. Throws NotFound, InvalidArgument. */
+export async function prepareSeed(
+  path: string,
+  formatName: string | undefined,
+  folder: string,
+): Promise<Seed> {
+  const format = IMPORT_FORMATS.find((one) => one === formatName) ?? null;
+  if (format === null && formatName !== undefined) {
+    throw new CodedError(
+      'InvalidArgument',
+      failuresMessage('seedFormatUnknown', { name: formatName }),
+      { hint: failuresMessage('seedFormatHint', { formats: IMPORT_FORMATS.join(', ') }) },
+    );
+  }
+  const given = await openFile(path);
+  const snapshot = await snapshotIn(given, path, folder).finally(() => given.close());
+  if (snapshot !== undefined) return { flags: ['--experimental-restore-from', snapshot] };
+
+  const staged = join(folder, 'seed.jsonl');
+  const job = { from: path, to: staged, format, prefix: new Uint8Array() };
+  const { choices, faults } = readKeyFile(job, () => {});
+  if (choices.length > 0) {
+    throw new CodedError('InvalidArgument', failuresMessage('seedAmbiguous', { path }), {
+      hint: failuresMessage('seedFormatHint', { formats: choices.join(', ') }),
+    });
+  }
+  for (const { line, message: cause } of faults) {
+    throw new CodedError('InvalidArgument', failuresMessage('seedInvalid', { path, line, cause }), {
+      hint: failuresMessage('seedInvalidHint'),
+    });
+  }
+  return { pages: pagesOf(staged) };
+}
+
+/** Returns the path of the snapshot that the file is or contains, or undefined for a file of keys. */
+async function snapshotIn(
+  file: FileHandle,
+  path: string,
+  folder: string,
+): Promise<string | undefined> {
+  if (isBolt(await readAt(file, 0, MAGIC_END))) return path;
+  if (!(await isArchive(file))) return undefined;
+  const unpacked = join(folder, 'seed.db');
+  const target = await open(unpacked, 'wx+');
+  try {
+    await unpack(file, target, { path, signal: new AbortController().signal });
+    return unpacked;
+  } catch (error) {
+    // An archive without a snapshot may be a compressed file of keys.
+    if (error instanceof CodedError && error.code === 'InvalidArgument') return undefined;
+    throw error;
+  } finally {
+    await target.close();
+  }
+}
+
+async function* pagesOf(staged: string): NonNullable<Seed['pages']> {
+  for await (const { entries } of readStaged(staged)) {
+    yield entries.map(({ key, value }) => ({ key, value }));
+  }
+}

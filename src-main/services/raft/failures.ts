@@ -1,0 +1,120 @@
+/**
+ * Triggers the failures that clients meet in production. The app and temporary clusters share this code, and differ
+ * only in how they reach a node.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { CodedError } from '../../base/errors.ts';
+import { FAILURES, type Failure, type FailureResult } from '../../contract/raft/failures.ts';
+import { failuresMessage } from '../../messages/failures.ts';
+import { FailureStep, type StepRequest, type StepResponse } from '../../proto/raftdeck/inspect.ts';
+
+const LEADER_WITHIN_MS = 20_000;
+const PROBE_INTERVAL_MS = 20;
+/** Probing again would not change these errors. */
+const REFUSALS = ['Unsupported', 'PermissionDenied', 'Unauthenticated'];
+
+export interface FailureTarget {
+  readonly clock: Clock;
+  /** The number of nodes that make a majority. */
+  readonly quorum: number;
+  /** Returns the names of the nodes that are running. */
+  running(): string[];
+  step(node: string, request: StepRequest): Promise<StepResponse>;
+  kill(node: string): Promise<void>;
+  start(node: string): Promise<void>;
+}
+
+export interface FailureOptions {
+  /** Limits `lost-response` to writes to these keys, and `lease-expires` to their leases. */
+  prefix?: string | undefined;
+  /** Limits `lease-expires` to one lease. A string is hexadecimal. */
+  lease?: string | bigint | undefined;
+  /** Runs while the watches of `watch-compacted` are behind. */
+  meanwhile?: (() => unknown) | undefined;
+}
+
+/** Throws InvalidArgument, NotFound if the failure would affect nobody, or NoLeader. */
+export async function triggerFailure(
+  target: FailureTarget,
+  failure: Failure,
+  { prefix = '', lease, meanwhile }: FailureOptions = {},
+): Promise<FailureResult> {
+  if (!FAILURES.includes(failure)) {
+    const names = FAILURES.join(', ');
+    throw new CodedError(
+      'InvalidArgument',
+      failuresMessage('unknownFailure', { name: failure, names }),
+    );
+  }
+  const selection = { prefix: Buffer.from(prefix), lease: leaseId(lease) };
+  const leader = await findLeader(target);
+  const on = async (nodes: string[], step: FailureStep): Promise<number> => {
+    const all = await Promise.all(nodes.map((node) => target.step(node, { step, ...selection })));
+    return all.reduce((sum, { count }) => sum + count, 0);
+  };
+  switch (failure) {
+    case 'leader-dies': {
+      const survivors = target.running().length - 1;
+      await target.kill(leader);
+      // No client could recover from a lost quorum.
+      if (survivors < target.quorum) await target.start(leader);
+      return { leader, count: 1 };
+    }
+    case 'lost-response':
+      await on(target.running(), FailureStep.SELECT_WRITES);
+      await on([leader], FailureStep.LOSE_RESPONSE);
+      return { leader, count: 1 };
+    case 'connections-cut':
+      return { leader, count: await on(target.running(), FailureStep.CUT_CONNECTIONS) };
+    case 'lease-expires': {
+      const count = await on([leader], FailureStep.EXPIRE_LEASES);
+      if (count === 0) throw nobodyAffected('noLease');
+      return { leader, count };
+    }
+    case 'watch-compacted':
+      try {
+        const count = await on(target.running(), FailureStep.HOLD_WATCHES);
+        if (count === 0) throw nobodyAffected('noWatch');
+        await meanwhile?.();
+        await on([leader], FailureStep.COMPACT);
+        return { leader, count };
+      } finally {
+        await on(target.running(), FailureStep.RELEASE_WATCHES);
+      }
+  }
+}
+
+/** Returns the name of the leader, and waits for an election that is in progress. Throws NoLeader. */
+export async function findLeader(target: FailureTarget): Promise<string> {
+  const { clock } = target;
+  const request = { step: FailureStep.PROBE_LEADER, prefix: Buffer.alloc(0), lease: 0n };
+  const deadlineMs = clock.nowMs() + LEADER_WITHIN_MS;
+  while (target.running().length >= target.quorum && clock.nowMs() < deadlineMs) {
+    const probes = target.running().map(async (node) => {
+      if ((await target.step(node, request)).isLeader) return node;
+      throw new Error(`${node} is not the leader`);
+    });
+    try {
+      return await Promise.any(probes);
+    } catch (error) {
+      const refusal = (error as AggregateError).errors.find(({ code }) => REFUSALS.includes(code));
+      if (refusal !== undefined) throw refusal;
+    }
+    await sleep(PROBE_INTERVAL_MS, clock);
+  }
+  const hint = failuresMessage('healFirst');
+  throw new CodedError('NoLeader', failuresMessage('noLeader'), { hint });
+}
+
+function nobodyAffected(id: 'noLease' | 'noWatch'): Error {
+  return new CodedError('NotFound', failuresMessage(id), { hint: failuresMessage(`${id}Hint`) });
+}
+
+/** Returns 0, which selects every lease, only if no lease is given. */
+function leaseId(lease: string | bigint | undefined): bigint {
+  if (lease === undefined) return 0n;
+  const isHex = typeof lease === 'string' && /^[\da-f]{1,16}$/i.test(lease);
+  const id = isHex ? BigInt(`0x${lease}`) : lease;
+  if (typeof id === 'bigint' && id !== 0n) return BigInt.asIntN(64, id);
+  throw new CodedError('InvalidArgument', failuresMessage('badLease', { id: String(lease) }));
+}

@@ -3,7 +3,7 @@
 const main = (...paths) => paths.map((path) => `src-main/${path}`);
 const renderer = (...paths) => paths.map((path) => `src-renderer/${path}`);
 
-const ANYWHERE = main('messages/', 'base/message.ts', 'base/yaml-keys.ts');
+const ANYWHERE = main('messages/', 'base/message.ts', 'base/yaml-keys.ts', 'base/postgres/');
 const NODE = main('node/', 'base/', 'proto/');
 const HOST = main('hosts/', 'services/', 'supervisor/', 'contract/', 'base/');
 const SHARED_UI = [...renderer('api/', 'lib/', 'stores/', 'components/'), ...main('contract/')];

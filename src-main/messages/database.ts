@@ -31,6 +31,78 @@ export const databaseMessage = defineMessages('database', {
     en: 'add sslrootcert=FILE to the URL, where FILE is the CA certificate',
     zh: '请在 URL 中添加 sslrootcert=FILE，其中 FILE 为 CA 证书',
   },
+  protectPassfile: {
+    en: 'the password file is ignored until you run chmod 600 {file}',
+    zh: '密码文件已被忽略，请先运行 chmod 600 {file}',
+  },
+  wrongCertificateName: {
+    en: "the server's certificate is not valid for {host}",
+    zh: '服务器证书对 {host} 无效',
+  },
+  noRootCert: {
+    en: 'the root certificate {file} does not exist',
+    zh: '根证书 {file} 不存在',
+  },
+  correctTlsFiles: {
+    en: 'correct sslrootcert, sslcrl, sslcert, sslkey or sslpassword',
+    zh: '请更正 sslrootcert、sslcrl、sslcert、sslkey 或 sslpassword',
+  },
+  noTls: {
+    en: 'the server does not support TLS',
+    zh: '服务器不支持 TLS',
+  },
+  enableTls: {
+    en: 'turn ssl on in the server, or use sslmode=prefer',
+    zh: '请在服务器上开启 ssl，或使用 sslmode=prefer',
+  },
+  useTls: {
+    en: 'use sslmode=require, or allow the connection in pg_hba.conf',
+    zh: '请使用 sslmode=require，或在 pg_hba.conf 中允许该连接',
+  },
+  notPostgres: {
+    en: 'the server did not respond as PostgreSQL does',
+    zh: '服务器的响应不符合 PostgreSQL 协议',
+  },
+  noChannelBinding: {
+    en: 'channel_binding=require is set, but the server does not use channel binding',
+    zh: '已设置 channel_binding=require，但服务器未使用通道绑定',
+  },
+  enableChannelBinding: {
+    en: 'connect with TLS, and use scram-sha-256 in pg_hba.conf',
+    zh: '请使用 TLS 连接，并在 pg_hba.conf 中使用 scram-sha-256',
+  },
+  methodNotAllowed: {
+    en: "require_auth does not allow the server's authentication method, {method}",
+    zh: 'require_auth 不允许服务器的认证方式 {method}',
+  },
+  changeMethod: {
+    en: 'change require_auth, or the method in pg_hba.conf',
+    zh: '请修改 require_auth 或 pg_hba.conf 中的认证方式',
+  },
+  usePasswordLogin: {
+    en: 'let the user log in with a password or a certificate in pg_hba.conf',
+    zh: '请在 pg_hba.conf 中允许该用户使用密码或证书登录',
+  },
+  noUsableHost: {
+    en: 'none of the hosts accepts writes ({reasons})',
+    zh: '没有任何主机接受写入（{reasons}）',
+  },
+  startPrimary: {
+    en: 'start the primary, or promote a standby',
+    zh: '请启动主库，或提升一个备库',
+  },
+  allowConnections: {
+    en: 'raise the connection limit; a node needs two connections and uses up to nine',
+    zh: '请提高连接数上限；每个节点至少需要 2 个连接，最多使用 9 个',
+  },
+  sharedSession: {
+    en: 'a connection pooler shares sessions among its clients',
+    zh: '连接池在多个客户端之间共享会话',
+  },
+  useSessionMode: {
+    en: 'connect directly, or set pool_mode = session and server_reset_query = DISCARD ALL in the pooler',
+    zh: '请直接连接，或在连接池中设置 pool_mode = session 和 server_reset_query = DISCARD ALL',
+  },
   standby: { en: 'the server is a standby', zh: '该服务器是备库' },
   usePrimary: { en: 'connect to the primary', zh: '请连接到主库' },
   readOnly: { en: 'the server is read-only', zh: '该服务器处于只读模式' },

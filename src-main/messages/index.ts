@@ -1,5 +1,6 @@
 import type { Templates } from '../base/message.ts';
 import { clustersMessage } from './clusters.ts';
+import { connectionStringMessage } from './connection-string.ts';
 import { databaseMessage } from './database.ts';
 import { diffMessage } from './diff.ts';
 import { editsMessage } from './edits.ts';
@@ -24,6 +25,7 @@ import { valuesMessage } from './values.ts';
 /** Every message that the main process can report, by id. */
 export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...clustersMessage.templates,
+  ...connectionStringMessage.templates,
   ...databaseMessage.templates,
   ...diffMessage.templates,
   ...editsMessage.templates,

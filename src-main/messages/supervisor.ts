@@ -93,14 +93,6 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'nodes on a database have no election timing and no quota',
     zh: '基于数据库的节点没有选举时间设置，也没有配额',
   },
-  invalidDatabaseUrl: {
-    en: 'the database URL must have the form postgres://user:password@host:5432/database',
-    zh: '数据库 URL 的格式必须为 postgres://user:password@host:5432/database',
-  },
-  invalidDatabaseUrlHint: {
-    en: 'In the password write # as %23, / as %2F, ? as %3F and % as %25.',
-    zh: '密码中的 # 请写作 %23，/ 写作 %2F，? 写作 %3F，% 写作 %25。',
-  },
 
   // Clusters and nodes
   noSuchCluster: { en: 'there is no cluster {id}', zh: '集群 {id} 不存在' },

@@ -16,7 +16,11 @@ import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
 import { CodedError, errorMessage, systemErrorCode } from '../base/errors.ts';
 import type { Text } from '../base/message.ts';
-import { type DatabaseUrl, parseDatabaseUrl } from '../contract/clusters/database-url.ts';
+import {
+  type DatabaseUrl,
+  databaseUrlError,
+  splitDatabaseUrl,
+} from '../contract/clusters/database-url.ts';
 import type { TimingPreset } from '../contract/clusters/local.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { writeFileAtomic } from './atomic-file.ts';
@@ -169,13 +173,11 @@ function reportDuplicates(
 
 /** Parses a database URL and separates its password. Throws DefinitionInvalid. */
 export function databaseOf(text: string): DatabaseUrl {
-  const parsed = parseDatabaseUrl(text);
-  if (parsed !== null) return parsed;
-  throw new CodedError<SupervisorErrorCode>(
-    'DefinitionInvalid',
-    supervisorMessage('invalidDatabaseUrl'),
-    { hint: supervisorMessage('invalidDatabaseUrlHint') },
-  );
+  const error = databaseUrlError(text);
+  if (error === null) return splitDatabaseUrl(text);
+  throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', error.text, {
+    hint: error.hintText,
+  });
 }
 
 export interface NewCluster {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDatabaseUrl, withPassword } from './database-url.ts';
+import { databaseUrlError, parseDatabaseUrl, withPassword } from './database-url.ts';
 
 test.each([
   ['postgres://me:s3cret@db.example:5432/keys', 'postgres://me@db.example:5432/keys', 's3cret'],
@@ -13,6 +13,14 @@ test.each([
     'postgres:///keys?host=%2Frun%2Fpostgresql',
     'x&y',
   ],
+  ['postgres://me:a#b@c@h1:1,[::1]:2/keys', 'postgres://me@h1:1,[::1]:2/keys', 'a%23b%40c'],
+  ['postgres://me:a%25@/keys?host=%2Fa', 'postgres://me@/keys?host=%2Fa', 'a%'],
+  ['postgres://db?pass%77ord=a@b%25&port=1', 'postgres://db?port=1', 'a%40b%25'],
+  ['postgres://me:old@db/keys?password=$%26', 'postgres://me@db/keys', '%24%26'],
+  ["host=db password = 'a \\'b' dbname='my keys'", "host=db dbname='my keys'", "a 'b"],
+  ['sslpassword=key host=db password=%41', 'host=db', '%41\0key'],
+  ['postgres://db/keys?sslpassword=key', 'postgres://db/keys', '\0key'],
+  ['password=only', 'postgres://', 'only'],
   ['POSTGRES://me@db/keys', 'postgres://me@db/keys', undefined],
 ])('keeps the password of %s apart', (text, url, password) => {
   const parsed = parseDatabaseUrl(text);
@@ -21,9 +29,32 @@ test.each([
   expect(parsed && parseDatabaseUrl(withPassword(parsed))).toEqual(parsed);
 });
 
-test.each(['', 'localhost:5432', 'http://db/keys', 'postgres://me:a#b@db/keys', 'mysql://db'])(
+test.each(['', 'localhost:5432', 'http://db/keys', 'postgres://me:a/b@db/keys', 'mysql://db'])(
   'takes %j for no database',
   (text) => {
     expect(parseDatabaseUrl(text)).toBeNull();
   },
 );
+
+test.each([
+  'postgres://me:hun/ter2@db/keys',
+  'postgres://me:1234/hunter2@db/keys',
+  'postgres://me:hunter2%@db/keys',
+  'postgres://me:hunter2/keys',
+  'postgres://db/keys?password=a&hunter2',
+  'postgres://db/keys?password=a&hunter2=b',
+  'postgress://me:hunter2@db/keys?sslmode=require',
+  'host=db password=my hunter2',
+  "host=db password='hunter2",
+  'host=db user= password=hunter2',
+])('rejects %s without showing the password', (text) => {
+  const error = databaseUrlError(text);
+  expect(error).not.toBeNull();
+  expect(`${error?.message} ${error?.hint}`).not.toMatch(/hun|ter2/);
+});
+
+test('accepts passwords as released versions stored them', () => {
+  expect(withPassword({ url: 'postgres://me@db/keys', password: 'a/b@c%' })).toBe(
+    'postgres://me:a%2Fb%40c%25@db/keys',
+  );
+});

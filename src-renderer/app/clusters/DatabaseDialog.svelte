@@ -1,10 +1,10 @@
 <script lang="ts">
-import { parseDatabaseUrl } from '../../../src-main/contract/clusters/database-url.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import TextField from '../../components/TextField.svelte';
 import { useMessages } from '../../lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterFormDialog from './ClusterFormDialog.svelte';
+import { databaseProblem } from './database-problem.ts';
 import { localClusterMessages } from './local-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
@@ -12,7 +12,7 @@ const w = useMessages(localClusterMessages);
 
 let url = $state('');
 
-const isInvalid = $derived(parseDatabaseUrl(url) === null);
+const problem = $derived(databaseProblem(url, w('errDatabase')));
 
 async function submit(): Promise<void> {
   await app.client.call('clusters.setDatabase', { clusterId: cluster.id, url: url.trim() });
@@ -28,7 +28,7 @@ async function submit(): Promise<void> {
   submitLabel={w('changeDatabaseDo')}
   busyLabel={w('changingDatabase')}
   submitTestid="change-database-do"
-  invalid={isInvalid}
+  invalid={problem !== null}
   unchanged={url.trim() === cluster.databaseUrl}
   onopen={() => {
     url = cluster.databaseUrl ?? '';
@@ -39,7 +39,7 @@ async function submit(): Promise<void> {
     bind:value={url}
     label={w('databaseUrl')}
     mono
-    error={isInvalid ? w('errDatabase') : null}
+    error={problem}
     testid="change-database-url"
   />
 </ClusterFormDialog>

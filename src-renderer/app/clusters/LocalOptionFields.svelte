@@ -6,6 +6,7 @@ import Segments from '../../components/Segments.svelte';
 import Select from '../../components/Select.svelte';
 import TextField from '../../components/TextField.svelte';
 import { useMessages } from '../../lib/context.ts';
+import { databaseProblem } from './database-problem.ts';
 import { localClusterMessages } from './local-messages.ts';
 import type { LocalOptions } from './local-options.svelte.ts';
 
@@ -87,7 +88,7 @@ const isOnDatabase = $derived(options.engine === 'database');
             size="sm"
             width="100%"
             error={options.databaseUrl !== '' && options.databaseProblem !== null
-              ? w(options.databaseProblem)
+              ? databaseProblem(options.databaseUrl, w(options.databaseProblem))
               : null}
             testid="local-database-url"
           />

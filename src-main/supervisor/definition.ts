@@ -70,9 +70,9 @@ const nodeSchema = z.strictObject({
   joins: z.boolean().optional(),
   /**
    * A membership change in progress, stored before its first step. After a crash the app checks whether the cluster
-   * applied the change, and completes or reverts it.
+   * applied the change, and completes or reverts it. 'forcing' starts the node with --force-new-cluster.
    */
-  change: z.enum(['adding', 'removing', 'removingWithData']).optional(),
+  change: z.enum(['adding', 'removing', 'removingWithData', 'forcing']).optional(),
 });
 
 const timingSchema = z

@@ -53,6 +53,10 @@ function memberArgs(
   }
   // Fault injection is acceptable because the node listens only on 127.0.0.1.
   else args.push(['--experimental-fault-lab']);
+  // `node` may be older than the definition, and a second start with this flag would remove the members added since.
+  if (cluster.nodes.find(({ name }) => name === node.name)?.change === 'forcing') {
+    args.push(['--force-new-cluster']);
+  }
   if (cluster.strictCapability === true) args.push(['--strict-capability']);
   if (cluster.v2Api === true) args.push(['--enable-v2']);
   // A joining member gets its state from the leader.

@@ -17,6 +17,7 @@ import { rendererMessage } from './renderer.ts';
 import { shardingMessage } from './sharding.ts';
 import { snapshotsMessage } from './snapshots.ts';
 import { storageMessage } from './storage.ts';
+import { driverMessage } from './store-drivers.ts';
 import { storesMessage } from './stores.ts';
 import { supervisorMessage } from './supervisor.ts';
 import { tunnelMessage } from './tunnels.ts';
@@ -28,6 +29,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...connectionStringMessage.templates,
   ...databaseMessage.templates,
   ...diffMessage.templates,
+  ...driverMessage.templates,
   ...editsMessage.templates,
   ...experimentsMessage.templates,
   ...exportsMessage.templates,

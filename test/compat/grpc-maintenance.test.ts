@@ -93,7 +93,8 @@ compatSuite('Maintenance', [], (it) => {
             listed: types(listed),
             ofType: types(ofType),
             rest,
-            errors: answer.errors.map((line) => line.replace(/\d{6,}/, '<member>')),
+            // Go's protobuf text varies its white space on purpose.
+            errors: answer.errors.map((line) => line.replace(/\d{6,}\s+/, '<member> ').trim()),
           };
         } finally {
           const disarmed = await alarm(c, DEACTIVATE, type, own);

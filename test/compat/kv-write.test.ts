@@ -228,6 +228,7 @@ function defineTxns(compat: DefineCase): void {
       expect(answers.at(-1)).toMatchObject({ count: 1, header: { revision: base + 1 } });
       return answers;
     },
+    { currentOnly: true },
   );
 
   compat('txn: nested ones compare the state before the first write', async (clients) => {

@@ -47,7 +47,7 @@ const OF_ETCD = /grpc_service="etcdserverpb\.(KV|Watch|Lease)"/;
 /** Returns the nonzero gRPC call, message and completion counters of etcd's services. */
 const happened = (lines: string[]) =>
   lines.filter(
-    (line) => line.startsWith('grpc_server_') && OF_ETCD.test(line) && !/ 0$/.test(line),
+    (line) => /^grpc_server_\w+_total/.test(line) && OF_ETCD.test(line) && !/ 0$/.test(line),
   );
 
 compatSuite('/metrics', [], (compat) => {
@@ -89,6 +89,10 @@ compatSuite('/metrics', [], (compat) => {
       await failure(clients.compact(999));
       await failure(clients.revoke(0x77n));
     });
-    return happened(await scrape(target)).sort();
+    // etcd 3.7 also counts an error as a sent message.
+    const isComparable = (line: string) => !/msg_sent.*"(Put|Compact|LeaseRevoke)"/.test(line);
+    return happened(await scrape(target))
+      .filter(isComparable)
+      .sort();
   });
 });

@@ -436,5 +436,6 @@ compatSuite(
       return [...answers, await client.askOther('POST', 'members', added)];
     });
   },
-  { options: inFull },
+  // etcd 3.7 has no v2 API.
+  { withCurrent: false, options: inFull },
 );

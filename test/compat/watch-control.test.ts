@@ -105,21 +105,24 @@ function defineIds(compat: DefineCase): void {
     return watch.received;
   });
 
-  compat('progress: each request is answered, watchers or none', async (clients) => {
-    const watch = new WatchCall(clients);
-    watch.requestProgress();
-    await watch.responses(1);
-    watch.create({ key: bytes('pr/a'), watchId: 3 });
-    await watch.responses(2);
-    watch.requestProgress();
-    watch.requestProgress();
-    await watch.responses(4);
-    await clients.set('pr/other', '1');
-    watch.requestProgress();
-    await watch.responses(5);
-    watch.close();
-    return watch.received;
-  });
+  compat(
+    'progress: each request is answered, unless there is no watcher',
+    async (clients) => {
+      const watch = new WatchCall(clients);
+      watch.requestProgress();
+      watch.create({ key: bytes('pr/a'), watchId: 3 });
+      await watch.responses(1);
+      watch.requestProgress();
+      watch.requestProgress();
+      await watch.responses(3);
+      await clients.set('pr/other', '1');
+      watch.requestProgress();
+      await watch.responses(4);
+      watch.close();
+      return watch.received;
+    },
+    { currentOnly: true },
+  );
 }
 
 function defineCompaction(compat: DefineCase): void {

@@ -19,6 +19,8 @@ import type { KvHash } from '../bolt/hash.ts';
 import type { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { LeaseView } from '../lease/types.ts';
+import type { MemberEvents } from '../metrics/member-events.ts';
+import type { RaftStatus } from '../raft/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import type { StoreSize } from '../storage/types.ts';
 import type { EncodedRange } from './range-writer.ts';
@@ -169,6 +171,9 @@ export interface Backend {
   /** Promotes a learner that has caught up. */
   memberPromote(id: bigint, signal?: AbortSignal): Promise<void>;
   status(): NodeStatus;
+  /** These two are undefined for a node on a database, which has no Raft. */
+  readonly events?: MemberEvents;
+  raftStatus?(): RaftStatus;
   size(): StoreSize;
   defragment(): Promise<void>;
   /** Throws TooManyRequests if too many snapshots are open. */

@@ -10,6 +10,7 @@ import { ETCD_API_VERSION } from '../version.ts';
 import { allowOrigin, DEFAULT_ACCESS, refusalOf } from './access.ts';
 import type { JsonCalls } from './calls.ts';
 import { CHECKS, runChecks } from './checks.ts';
+import { debugVars } from './debug-vars.ts';
 import { unhealthyReason } from './health.ts';
 import { type HealthCounters, type NodeMetrics, renderMetrics } from './metrics.ts';
 import { respond } from './respond.ts';
@@ -59,6 +60,7 @@ class Gateway {
       ['/health', (url, response) => this.#health(url, response)],
       ['/version', (_, response) => this.#version(response)],
       ['/metrics', (_, response) => this.#metrics(response)],
+      ['/debug/vars', (_, response) => respondJson(response, 200, debugVars(backend))],
       ...this.#checkRoutes(),
     ]);
   }

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from '../../base/logger.ts';
-import type { MethodCount } from '../rpc/call-counts.ts';
+import { countEnd, type MethodCount } from '../rpc/call-counts.ts';
 import { parseTimeoutMs } from '../rpc/h2/grpc-headers.ts';
 import { BufferedRequests } from '../rpc/h2/request-stream.ts';
 import { handlerError } from '../rpc/handler-error.ts';
@@ -49,6 +49,7 @@ type StreamMethod = Exclude<MethodImplementation, UnaryMethod>;
 export class JsonCall implements CallContext {
   readonly #deps: JsonCallDeps;
   readonly #method: JsonMethod;
+  readonly #startedMs = performance.now();
   /** Kept instead of the request, because the connection may receive the next request before the handler finishes. */
   readonly #headers: IncomingHttpHeaders;
   readonly #socket: Socket;
@@ -206,8 +207,7 @@ export class JsonCall implements CallContext {
     this.#open = false;
     clearTimeout(this.#timer);
     this.#deps.streams.delete(this);
-    const { ended } = this.#method.count;
-    ended[status] = (ended[status] as number) + 1;
+    countEnd(this.#method.count, status, this.#startedMs);
     if (status !== RpcStatus.OK) {
       this.#aborted = true;
       if (status === RpcStatus.CANCELLED) this.#abort?.abort();

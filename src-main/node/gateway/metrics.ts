@@ -8,6 +8,7 @@ import type { PeerTraffic } from '../peer/traffic.ts';
 import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
 import { minorVersion } from '../version.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
+import { addEventMetrics } from './event-metrics.ts';
 import { addProcessMetrics } from './process-metrics.ts';
 
 /** The results of /health requests. */
@@ -50,10 +51,13 @@ export function renderMetrics(
   text.add('etcd_server_health_success', 'counter', 'Successful health checks.', health.success);
   text.add('etcd_server_health_failures', 'counter', 'Failed health checks.', health.failures);
   addStateMetrics(text, backend);
+  if (backend.events !== undefined) addEventMetrics(text, backend.events);
   if (node !== undefined) {
     addNodeMetrics(text, node);
     addPeerMetrics(text, node.counters.peers, node.roundTrips);
+    addConnectionMetrics(text, node.counters.peers, backend.memberId);
     addCallMetrics(text, node.counters.calls);
+    addCallTimes(text, node.counters);
     if (node.database !== undefined) addDatabaseMetrics(text, node.database);
   }
   addProcessMetrics(text, startTimeMs);
@@ -135,6 +139,37 @@ function addPeerMetrics(
     'Heartbeat round-trip time.',
     [...roundTrips].map(([id, times]) => [{ To: hex(id) }, times] as const),
   );
+}
+
+function addConnectionMetrics(text: MetricsText, { members }: PeerTraffic, self: bigint): void {
+  const each = (of: 'isConnected' | 'disconnects') =>
+    [...members].map(
+      ([id, count]): Sample => [
+        { Local: self.toString(16), Remote: id.toString(16) },
+        Number(count[of]),
+      ],
+    );
+  text.addAll(
+    'etcd_network_active_peers',
+    'gauge',
+    'Whether a member is connected.',
+    each('isConnected'),
+  );
+  text.addAll(
+    'etcd_network_disconnected_peers_total',
+    'counter',
+    'Lost connections to members.',
+    each('disconnects'),
+  );
+}
+
+/** Omits the methods that were never called, to keep the text short. */
+function addCallTimes(text: MetricsText, { calls, callTimes }: NodeCounters): void {
+  const histograms = calls.methods.flatMap((count) => {
+    const times = callTimes.get(count.method.path);
+    return times === undefined || count.started === 0 ? [] : [[labelsOf(count), times] as const];
+  });
+  text.addTimes('grpc_server_handling_seconds', 'Duration of calls.', histograms);
 }
 
 function addCallMetrics(text: MetricsText, { methods }: CallCounts): void {

@@ -17,11 +17,12 @@ export function addProcessMetrics(text: MetricsText, startTimeMs: number): void 
   const virtualKib = numberIn('/proc/self/status', /^VmSize:\s+(\d+)/m);
   gauge('virtual_memory_bytes', 'Address space.', virtualKib && virtualKib * KIB);
   gauge('open_fds', 'Open file descriptors.', countOpenFds());
-  gauge(
-    'max_fds',
-    'Maximum number of open file descriptors.',
-    numberIn('/proc/self/limits', /^Max open files\s+(\d+)/m),
-  );
+  gauge('max_fds', 'Maximum number of open file descriptors.', maxOpenFiles());
+}
+
+/** Returns undefined except on Linux. */
+export function maxOpenFiles(): number | undefined {
+  return numberIn('/proc/self/limits', /^Max open files\s+(\d+)/m);
 }
 
 function numberIn(path: string, pattern: RegExp): number | undefined {

@@ -1,4 +1,4 @@
-import { LatencyHistogram } from './latency-histogram.ts';
+import { doublingHistogram } from './latency-histogram.ts';
 
 /** The database's size estimates for a table. */
 export interface TableSize {
@@ -18,9 +18,9 @@ export class CommitStats {
   /** Commits that were retried because of a conflict with another node. */
   lostRaces = 0;
   /** Commit latency, from the first statement to the confirmation: 0.5 ms to 8 s. */
-  readonly commits = new LatencyHistogram(0.5, 15);
+  readonly commits = doublingHistogram(0.5, 15);
   /** The part of the commit latency spent waiting for the lock on `head`. */
-  readonly lockWaits = new LatencyHistogram(0.5, 15);
+  readonly lockWaits = doublingHistogram(0.5, 15);
 }
 
 /** The database metrics that /metrics exposes. */

@@ -1,6 +1,4 @@
-const GROWTH = 2;
-
-/** A latency histogram with exponential buckets, for Prometheus. */
+/** A latency histogram for Prometheus. */
 export class LatencyHistogram {
   /** Ascending upper bounds in milliseconds. Larger values go into an overflow bucket. */
   readonly boundsMs: readonly number[];
@@ -12,10 +10,9 @@ export class LatencyHistogram {
   #leastMs = Number.POSITIVE_INFINITY;
   #mostMs = 0;
 
-  /** Each bucket's bound is twice the previous one. */
-  constructor(firstMs: number, buckets: number) {
-    this.boundsMs = Array.from({ length: buckets }, (_, i) => firstMs * GROWTH ** i);
-    this.#counts = new Float64Array(buckets + 1);
+  constructor(boundsMs: readonly number[]) {
+    this.boundsMs = boundsMs;
+    this.#counts = new Float64Array(boundsMs.length + 1);
   }
 
   get counts(): Readonly<ArrayLike<number>> {
@@ -49,12 +46,22 @@ export class LatencyHistogram {
   }
 }
 
+/** Creates a histogram in which each bucket's bound is twice the previous one. */
+export function doublingHistogram(firstMs: number, buckets: number): LatencyHistogram {
+  return new LatencyHistogram(Array.from({ length: buckets }, (_, i) => firstMs * 2 ** i));
+}
+
+/** etcd's buckets for gRPC calls, which are Prometheus' defaults: 5 ms to 10 s. */
+export function callHistogram(): LatencyHistogram {
+  return new LatencyHistogram([5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000]);
+}
+
 /** etcd's buckets for disk latency: 1 ms to 8 s. */
 export function diskHistogram(): LatencyHistogram {
-  return new LatencyHistogram(1, 14);
+  return doublingHistogram(1, 14);
 }
 
 /** etcd's buckets for peer round trips: 0.1 ms to 3 s. */
 export function networkHistogram(): LatencyHistogram {
-  return new LatencyHistogram(0.1, 16);
+  return doublingHistogram(0.1, 16);
 }

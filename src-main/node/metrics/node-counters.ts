@@ -1,6 +1,6 @@
 import { PeerTraffic } from '../peer/traffic.ts';
 import { CallCounts } from '../rpc/call-counts.ts';
-import { diskHistogram } from './latency-histogram.ts';
+import { callHistogram, diskHistogram, type LatencyHistogram } from './latency-histogram.ts';
 
 /** Counters that are updated as events occur, because they cannot be computed at scrape time. */
 export class NodeCounters {
@@ -8,6 +8,12 @@ export class NodeCounters {
   readonly walSync = diskHistogram();
   /** The time from passing rows to LMDB until they are durable. */
   readonly stateCommit = diskHistogram();
-  readonly calls: CallCounts = new CallCounts();
+  /** The durations of calls, by method path. */
+  readonly callTimes = new Map<string, LatencyHistogram>();
+  readonly calls: CallCounts = new CallCounts((path) => {
+    const times = callHistogram();
+    this.callTimes.set(path, times);
+    return times;
+  });
   readonly peers: PeerTraffic = new PeerTraffic();
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { LatencyHistogram } from './latency-histogram.ts';
+import { doublingHistogram } from './latency-histogram.ts';
 import { MetricsText } from './text.ts';
 
 test('a histogram is written in seconds, each bucket with all that took less', () => {
-  const times = new LatencyHistogram(1, 3);
+  const times = doublingHistogram(1, 3);
   for (const ms of [0.5, 1, 3, 500]) times.observe(ms);
   const text = new MetricsText();
   text.addTimes('sync_seconds', 'Syncs.', [[{ To: 'a' }, times]]);

@@ -94,6 +94,7 @@ export class PeerSender {
 
   close(): void {
     this.#closed = true;
+    this.#count.isConnected = false;
     clearTimeout(this.#timer);
     this.#socket?.destroy();
   }
@@ -110,6 +111,7 @@ export class PeerSender {
       this.#socket = socket;
       this.#connectedAtMs = performance.now();
       this.#wasConnected = true;
+      this.#count.isConnected = true;
       this.#backoffMs = RECONNECT_MIN_MS;
       this.#lastError = '';
       socket.once('close', () => this.#lost());
@@ -134,6 +136,8 @@ export class PeerSender {
     this.#socket = undefined;
     this.#connectedAtMs = undefined;
     if (this.#closed) return;
+    this.#count.isConnected = false;
+    this.#count.disconnects++;
     this.#logger.warn('peer connection lost', { peer: this.#address.id.toString(16) });
     this.#events.unreachable();
     this.#retryLater();

@@ -4,6 +4,9 @@ export interface PeerCount {
   receivedBytes: number;
   /** Frames dropped because the connection was down or its queue was full. */
   lostFrames: number;
+  /** The state of the outgoing connection, and how often it was lost. */
+  isConnected: boolean;
+  disconnects: number;
 }
 
 export class PeerTraffic {
@@ -17,7 +20,13 @@ export class PeerTraffic {
   of(id: bigint): PeerCount {
     const known = this.#counts.get(id);
     if (known !== undefined) return known;
-    const count = { sentBytes: 0, receivedBytes: 0, lostFrames: 0 };
+    const count = {
+      sentBytes: 0,
+      receivedBytes: 0,
+      lostFrames: 0,
+      isConnected: false,
+      disconnects: 0,
+    };
     this.#counts.set(id, count);
     return count;
   }

@@ -12,12 +12,33 @@ export interface MethodCount {
   sentBytes: number;
   /** Finished calls, indexed by status code. */
   readonly ended: Float64Array;
+  readonly durations: Durations | undefined;
+}
+
+interface Durations {
+  observe(ms: number): void;
+}
+
+/** Counts the end of a call. `startedMs` is a performance.now() timestamp. */
+export function countEnd(
+  { ended, durations }: MethodCount,
+  status: RpcStatus,
+  startedMs: number,
+): void {
+  ended[status] = (ended[status] as number) + 1;
+  durations?.observe(performance.now() - startedMs);
 }
 
 const STATUSES = Object.keys(RpcStatus).length;
 
 export class CallCounts {
   readonly #counts: MethodCount[] = [];
+  readonly #durationsOf: ((path: string) => Durations) | undefined;
+
+  /** `durationsOf` is called once for each method. */
+  constructor(durationsOf?: (path: string) => Durations) {
+    this.#durationsOf = durationsOf;
+  }
 
   get methods(): readonly Readonly<MethodCount>[] {
     return this.#counts;
@@ -30,6 +51,7 @@ export class CallCounts {
     const count = {
       ...{ method, started: 0, received: 0, receivedBytes: 0, sent: 0, sentBytes: 0 },
       ended: new Float64Array(STATUSES),
+      durations: this.#durationsOf?.(method.path),
     };
     this.#counts.push(count);
     return count;

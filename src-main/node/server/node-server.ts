@@ -19,6 +19,7 @@ import { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import { minimumTtlSeconds } from '../lease/expiry.ts';
 import type { LatencyHistogram } from '../metrics/latency-histogram.ts';
+import type { MemberEvents } from '../metrics/member-events.ts';
 import { keyRangeOf } from '../mvcc/key-range.ts';
 import type { RaftStatus, Role } from '../raft/types.ts';
 import type { StoreSize } from '../storage/types.ts';
@@ -42,6 +43,7 @@ export class NodeServer implements Backend, InspectBackend {
   #started: Promise<unknown> | undefined;
   #leader = 0n;
   #leaderChanges = 0;
+  #lateHeartbeats = 0;
   #stopping = false;
 
   constructor(deps: MemberDeps) {
@@ -63,6 +65,10 @@ export class NodeServer implements Backend, InspectBackend {
     );
     this.#group = this.#parts.group;
     this.catchUp = this.#parts.catchUp;
+    this.#group.driver.onHeartbeatDue = (lateMs) => {
+      // As in etcd, a late heartbeat counts once for each recipient.
+      if (lateMs > config.heartbeatIntervalMs) this.#lateHeartbeats += this.members().length - 1;
+    };
   }
 
   /**
@@ -97,6 +103,12 @@ export class NodeServer implements Backend, InspectBackend {
   get proposals(): { pending: number; failed: number } {
     const { size, failed } = this.#group.proposals;
     return { pending: size, failed };
+  }
+
+  get events(): MemberEvents {
+    const { slowApplies, reads } = this.#group.driver;
+    const lateHeartbeats = this.#lateHeartbeats;
+    return { lateHeartbeats, slowApplies, ...reads.counts, ...this.#parts.leases.counts };
   }
 
   /** Round-trip times to the other members, measured while this member was the leader. */

@@ -1,6 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it, type TestOptions } from 'vitest';
+import { ETCD_RELEASE } from '../../../src-main/base/etcd-release.ts';
 import { hasEtcd } from '../../../src-main/remote/testing/etcd.ts';
-import { type Engine, startMember, type TestMember } from '../../support/cluster.ts';
+import {
+  type ClusterOptions,
+  type Engine,
+  startMember,
+  type TestMember,
+} from '../../support/cluster.ts';
+import { builtEtcd } from '../../support/etcd-versions.mjs';
 import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
 
@@ -8,6 +15,11 @@ import { hasPostgres } from '../../support/postgres.ts';
 export const etcdWanted = wanted('etcd') && hasEtcd;
 export const raftdeckWanted = wanted('raftdeck');
 const databaseWanted = process.env.COMPAT_TARGETS !== undefined && wanted('database');
+
+/** The etcd release that our node reports. `npm run test:all` builds it. */
+export const CURRENT_ETCD: string | undefined = wanted('etcd')
+  ? builtEtcd(ETCD_RELEASE)
+  : undefined;
 
 function wanted(engine: Engine): boolean {
   const list = process.env.COMPAT_TARGETS;
@@ -17,12 +29,17 @@ function wanted(engine: Engine): boolean {
 /** A case drives one target, asserts what must hold on any server, and returns a transcript for comparison. */
 export type CompatCase = (target: TestMember) => Promise<unknown>;
 
+export interface CaseOptions extends TestOptions {
+  /** Set if older versions of etcd behave differently, so that only the current one is compared. */
+  currentOnly?: boolean;
+}
+
 /** Declares a case. */
-export type Compat = (name: string, run: CompatCase, options?: TestOptions) => void;
+export type Compat = (name: string, run: CompatCase, options?: CaseOptions) => void;
 
 interface NamedCase {
   name: string;
-  options: TestOptions;
+  options: CaseOptions;
   run: CompatCase;
 }
 
@@ -54,6 +71,8 @@ const OTHERWISE_ON_A_DATABASE = new Set([
 export interface SuiteOptions {
   /** `npm run test:all` also runs the suite on a database. */
   onDatabase?: boolean;
+  /** False if `npm run test:all` does not also compare with the current etcd. */
+  withCurrent?: boolean;
   /** Applies to the whole suite, for example `inFull`. */
   options?: TestOptions;
 }
@@ -67,25 +86,43 @@ export function compatSuite(
   title: string,
   flags: string[],
   define: (compat: Compat) => void,
-  { onDatabase = false, options: suiteOptions = {} }: SuiteOptions = {},
+  { onDatabase = false, withCurrent = true, options: suiteOptions = {} }: SuiteOptions = {},
 ): void {
   const cases: NamedCase[] = [];
   define((name, run, options = {}) => cases.push({ name, options, run }));
   if (!databaseWanted)
     describe(title, suiteOptions, () => compare(title, 'raftdeck', flags, cases));
+  if (!databaseWanted && withCurrent) {
+    describe.skipIf(CURRENT_ETCD === undefined)(
+      `${title}, against etcd ${ETCD_RELEASE}`,
+      inFull,
+      () => compare(title, 'raftdeck', flags, cases, CURRENT_ETCD),
+    );
+  }
   if (!hasPostgres || !(databaseWanted || onDatabase)) return;
   const possible = cases.filter(({ name }) => !OTHERWISE_ON_A_DATABASE.has(name));
   if (possible.length === 0) return;
   describe(`${title}, on PostgreSQL`, inFull, () => compare(title, 'database', flags, possible));
 }
 
-function compare(title: string, engine: Engine, flags: string[], cases: NamedCase[]): void {
+function compare(
+  title: string,
+  engine: Engine,
+  flags: string[],
+  cases: NamedCase[],
+  current?: string,
+): void {
   const isWanted = engine === 'database' || raftdeckWanted;
+  const hasReference = etcdWanted || current !== undefined;
+  const reference: ClusterOptions = current === undefined ? {} : { command: [current] };
+  // etcd 3.7 no longer accepts the prefix.
+  const theirFlags =
+    current === undefined ? flags : flags.map((flag) => flag.replace('--experimental-', '--'));
   let etcd: TestMember | undefined;
   let own: TestMember | undefined;
   beforeAll(async () => {
     await together(
-      etcdWanted && startMember('etcd', flags).then((target) => (etcd = target)),
+      hasReference && startMember('etcd', theirFlags, reference).then((target) => (etcd = target)),
       isWanted && startMember(engine, flags).then((target) => (own = target)),
     );
   });
@@ -93,14 +130,19 @@ function compare(title: string, engine: Engine, flags: string[], cases: NamedCas
     await etcd?.dispose();
     await own?.dispose();
   });
-  if (!etcdWanted) {
+  if (!hasReference) {
     console.warn(`${title}: no etcd here, so ours is held to the cases' own assertions alone`);
     it.skip('COMPARISON WITH THE REAL etcd SKIPPED: it is not installed (Debian: etcd-server)');
   }
   if (!isWanted) it.skip('OURS SKIPPED by COMPAT_TARGETS');
-  for (const { name, options, run } of cases) {
+  for (const {
+    name,
+    options: { currentOnly = false, ...options },
+    run,
+  } of cases) {
     it(name, options, async () => {
       const [theirs, ours] = await together(etcd && run(etcd), own && run(own));
+      if (currentOnly && current === undefined) return;
       if (etcd !== undefined && own !== undefined) expect(ours).toEqual(theirs);
     });
   }

@@ -1,4 +1,3 @@
-import type { TestOptions } from 'vitest';
 import {
   type Compare,
   Compare_CompareTarget as Of,
@@ -7,7 +6,7 @@ import {
   Compare_CompareResult as Result,
   type TxnRequest,
 } from '../../../src-main/proto/etcd/rpc.ts';
-import type { Compat } from './compat.ts';
+import type { CaseOptions, Compat } from './compat.ts';
 import { type GrpcClients, withClients } from './grpc.ts';
 import { mask } from './mask.ts';
 
@@ -15,7 +14,7 @@ import { mask } from './mask.ts';
 export const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 export type GrpcCase = (clients: GrpcClients, base: number) => Promise<unknown>;
-export type DefineCase = (name: string, run: GrpcCase, options?: TestOptions) => void;
+export type DefineCase = (name: string, run: GrpcCase, options?: CaseOptions) => void;
 
 /** Defines cases whose responses are masked relative to their starting revision. */
 export function grpcCases(compat: Compat): DefineCase {

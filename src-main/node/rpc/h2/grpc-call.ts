@@ -1,5 +1,5 @@
 import type { Logger } from '../../../base/logger.ts';
-import type { MethodCount } from '../call-counts.ts';
+import { countEnd, type MethodCount } from '../call-counts.ts';
 import { handlerError } from '../handler-error.ts';
 import type { CallContext, CallMetadata, MessageSink, MethodImplementation } from '../service.ts';
 import { RpcError, RpcStatus } from '../status.ts';
@@ -47,6 +47,7 @@ export class GrpcCall implements StreamListener, CallContext {
   readonly #stream: H2Stream;
   readonly #method: MethodImplementation;
   readonly #count: MethodCount;
+  readonly #startedMs = performance.now();
   readonly #fields: readonly HeaderField[];
   readonly #encoding: string;
   /** Created only for input that `wholeMessage` cannot handle. */
@@ -330,7 +331,7 @@ export class GrpcCall implements StreamListener, CallContext {
   /** Returns false if the call had already ended. */
   #close(status: RpcStatus): boolean {
     if (!this.#open) return false;
-    this.#count.ended[status] = (this.#count.ended[status] as number) + 1;
+    countEnd(this.#count, status, this.#startedMs);
     this.#holdRequest(0);
     this.#open = false;
     this.#request = undefined;

@@ -156,3 +156,30 @@ test('large proposals of one turn go to the leader in several messages, and all 
   });
   expect(sizes).toEqual([2, 2, 1]);
 });
+
+test('counts a batch of entries that takes more than 100 ms to apply', async () => {
+  const fake = new FakeClock();
+  let [busyMs, applyMs] = [0, 100];
+  const clock = { nowMs: () => fake.nowMs() + busyMs, setTimer: fake.setTimer.bind(fake) };
+  const store = new MemoryStore();
+  const state = createStateMachine(store, { schedule });
+  const endBatch = state.endBatch.bind(state);
+  state.endBatch = () => {
+    busyMs += applyMs;
+    endBatch();
+  };
+  await withDriver([1n], { clock, store, state }, async ({ raft, driver, proposals }) => {
+    raft.campaign();
+    const apply = () => {
+      const body = { $case: 'clusterVersion', value: { version: '3.7.0' } } as const;
+      const applied = proposals.add(body, 60_000, raft.leader, undefined);
+      driver.wake();
+      return applied;
+    };
+    await apply();
+    expect(driver.slowApplies).toBe(0);
+    applyMs = 101;
+    await apply();
+    expect(driver.slowApplies).toBe(1);
+  });
+});

@@ -59,6 +59,8 @@ export interface DriverOptions {
 const LEADERLESS_ELECTIONS = 3;
 /** The maximum size of one batch of proposals, because forwarded proposals must fit into a peer frame. */
 const MAX_PROPOSED_BYTES = 1024 * 1024;
+/** etcd's default for --warning-apply-duration. */
+const SLOW_APPLY_MS = 100;
 
 /**
  * The loop that drives one Raft group (raft/README.md). It passes the input of an event-loop tick to Raft as one batch,
@@ -66,6 +68,9 @@ const MAX_PROPOSED_BYTES = 1024 * 1024;
  */
 export class RaftDriver {
   readonly reads: ReadBatcher;
+  slowApplies = 0;
+  /** Receives the delay of each round of this leader's heartbeats. */
+  onHeartbeatDue: (lateMs: number) => void = () => {};
   readonly #o: DriverOptions;
   readonly #writer: WalWriter;
   readonly #queue = new ApplyQueue();
@@ -99,6 +104,7 @@ export class RaftDriver {
       raft: options.raft,
       needsEveryTick: () => this.#needsEveryTick,
       tick: (count) => this.#tick(count),
+      onHeartbeatDue: (lateMs) => this.onHeartbeatDue(lateMs),
     });
     this.#writer = new WalWriter(
       options.wal,
@@ -327,15 +333,17 @@ export class RaftDriver {
 
   #apply(): void {
     if (this.#queue.empty || this.#throttled) return;
-    const { state, raft, store } = this.#o;
+    const { state, raft, store, clock } = this.#o;
     if (store.pressure !== undefined) {
       this.#waitForStore(store.pressure);
       return;
     }
+    const startedMs = clock.nowMs();
     // All entries share one batch and one metadata row. Responses are sent asynchronously, after endBatch.
     state.beginBatch();
     for (const entry of this.#queue.take()) this.#applyEntry(entry);
     state.endBatch();
+    if (clock.nowMs() - startedMs > SLOW_APPLY_MS) this.slowApplies++;
     raft.applied(state.appliedIndex);
     this.reads.applied(state.appliedIndex);
     this.#o.onApplied(state.appliedIndex);

@@ -143,3 +143,17 @@ test('a read that the leader confirmed before it fell is still served', async ()
   await settled();
   expect(order).toEqual(['confirmed']);
 });
+
+test('counts rounds without a response, and reads that are given up', async () => {
+  const { reads, asked, request } = setup();
+  const served = request('served');
+  reads.startRound(0);
+  reads.confirmed(asked[0] as number, 1, 1);
+  await served;
+  reads.tick(100);
+  expect(reads.counts).toEqual({ slowReadIndexes: 0, failedReadIndexes: 0 });
+  const lost = request('lost', 300);
+  for (const nowMs of [100, 200, 300, 400]) reads.tick(nowMs);
+  await lost;
+  expect(reads.counts).toEqual({ slowReadIndexes: 2, failedReadIndexes: 1 });
+});

@@ -22,6 +22,8 @@ interface Round {
  * next round starts when it completes. A round without a response is retried with a new context.
  */
 export class ReadBatcher {
+  /** Rounds that were retried for lack of a response, and times that reads were given up. */
+  readonly counts = { slowReadIndexes: 0, failedReadIndexes: 0 };
   /** Requests a read index from Raft. Returns false if that is not possible now, for example without a leader. */
   readonly #ask: (context: number) => boolean;
   readonly #retryMs: number;
@@ -92,13 +94,16 @@ export class ReadBatcher {
   tick(nowMs: number, hasLeader = true): void {
     const round = this.#round;
     if (round !== undefined && nowMs - round.startedMs >= this.#retryMs) {
+      this.counts.slowReadIndexes++;
       this.#round = undefined;
       this.#next = round.waiters.concat(this.#next);
     }
+    const pending = this.#pending;
     this.#next = this.#expire(this.#next, nowMs);
     for (const entry of this.#confirmed) entry.waiters = this.#expire(entry.waiters, nowMs);
     this.#leaderlessSinceMs = hasLeader ? undefined : (this.#leaderlessSinceMs ?? nowMs);
     if (nowMs - (this.#leaderlessSinceMs ?? nowMs) >= this.#leaderlessLimitMs) this.#refuse();
+    if (this.#pending < pending) this.counts.failedReadIndexes++;
     this.startRound(nowMs);
   }
 

@@ -17,6 +17,8 @@ export interface TickerOptions {
   needsEveryTick(): boolean;
   /** Receives the ticks that may have an effect. The others go directly to Raft. */
   tick(count: number): void;
+  /** Reports the delay of a tick that makes a leader send heartbeats. */
+  onHeartbeatDue?(lateMs: number): void;
 }
 
 /**
@@ -87,9 +89,11 @@ export class Ticker {
     // Timers can fire slightly early.
     const elapsed = Math.max(1, Math.round((nowMs - this.#tickedAtMs) / tickMs));
     const wasPaused = this.#wasPaused();
-    if (this.#lateMs() > LATE_TICKS * tickMs) raft.timerLate();
+    const lateMs = this.#lateMs();
+    if (lateMs > LATE_TICKS * tickMs) raft.timerLate();
     this.#timer = undefined;
     const ahead = raft.ticksAhead;
+    if (raft.isLeader && elapsed >= ahead) this.#o.onHeartbeatDue?.(lateMs);
     // Otherwise a message has postponed the effect since the timer was set.
     if (elapsed >= ahead || wasPaused || needsEveryTick()) {
       this.#tickedAtMs = nowMs;

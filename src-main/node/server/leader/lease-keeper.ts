@@ -20,6 +20,8 @@ export type ProposeInTerm = (request: InternalRequestBody, term: number) => Prom
  * them only in its own term, because a paused leader must not revoke a lease that its successor has renewed.
  */
 export class LeaseKeeper {
+  /** The number of expired leases that this member has revoked. */
+  expired = 0;
   readonly #clock: Clock;
   readonly #leases: LeaseClock;
   readonly #propose: ProposeInTerm;
@@ -94,6 +96,7 @@ export class LeaseKeeper {
       if (this.#revoking.has(id)) continue;
       this.#revoking.add(id);
       this.#propose({ $case: 'leaseRevoke', value: { ID: id } }, term)
+        .then(() => this.expired++)
         .catch((error: unknown) =>
           // The lease is already revoked, or the next check proposes it again.
           this.#logger.debug('lease not revoked', {

@@ -5,6 +5,7 @@ import { PeerCall, PeerCall_Kind, type PeerReply } from '../../../proto/raftdeck
 import type { StateMachine } from '../../apply/types.ts';
 import { nodeError } from '../../errors.ts';
 import { LeaseClock, minimumTtlSeconds } from '../../lease/expiry.ts';
+import type { MemberEvents } from '../../metrics/member-events.ts';
 import { firstId } from '../group/first-id.ts';
 import { type PeerCalls, replyTo } from '../peers/peer-calls.ts';
 import { LeaseKeeper, type ProposeInTerm } from './lease-keeper.ts';
@@ -35,6 +36,7 @@ export class LeaseTimes {
   readonly #deps: LeaseTimesDeps;
   readonly #leases: LeaseClock;
   readonly #keeper: LeaseKeeper;
+  readonly #counts = { leasesGranted: 0, leasesRevoked: 0, leasesRenewed: 0 };
   #lastId: bigint;
   #stopped = false;
 
@@ -42,9 +44,18 @@ export class LeaseTimes {
     this.#deps = deps;
     this.#leases = new LeaseClock(deps.clock, minimumTtlSeconds(deps.electionTimeoutMs));
     deps.state.onLeaseEvents(this.#leases);
+    deps.state.onLeaseEvents({
+      granted: () => this.#counts.leasesGranted++,
+      revoked: () => this.#counts.leasesRevoked++,
+      checkpointed: () => {},
+    });
     this.#keeper = new LeaseKeeper(deps.clock, this.#leases, deps.propose, deps.logger);
     // Lease ids must be positive as int64.
     this.#lastId = BigInt.asUintN(63, firstId(deps.memberId, deps.startMs));
+  }
+
+  get counts(): Pick<MemberEvents, `leases${'Granted' | 'Revoked' | 'Renewed' | 'Expired'}`> {
+    return { ...this.#counts, leasesExpired: this.#keeper.expired };
   }
 
   nextId(): bigint {
@@ -97,6 +108,7 @@ export class LeaseTimes {
     if (this.#leases.isExpired(leaseId)) await this.#leases.whenSettled(leaseId);
     const ttl = this.#leases.renew(leaseId);
     if (!this.#keeper.leading) return replyTo(call, { notLeader: true });
+    if (ttl !== undefined) this.#counts.leasesRenewed++;
     return replyTo(call, ttl === undefined ? {} : { found: true, ttl });
   }
 

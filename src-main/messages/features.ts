@@ -40,6 +40,27 @@ export const featuresMessage = defineMessages('features', {
     zh: 'gRPC 代理不提供成员列表',
   },
   unknownMember: { en: 'member {name} does not exist', zh: '成员 {name} 不存在' },
+  quorumNotLost: { en: 'the cluster has not lost its quorum', zh: '集群并未失去法定人数' },
+  removeMembersInstead: {
+    en: 'Remove the failed members under Members instead. Nothing was changed.',
+    zh: '请改在“成员”页面中移除故障成员。未做任何更改。',
+  },
+  notASurvivor: {
+    en: '{name} is not a running voting member of this cluster',
+    zh: '{name} 不是此集群中正在运行的投票成员',
+  },
+  startSurvivor: {
+    en: 'Start the node whose data you want to keep, then try again. Nothing was changed.',
+    zh: '请先启动要保留其数据的节点，然后重试。未做任何更改。',
+  },
+  survivorNotServing: {
+    en: '{name} has not started serving as a new cluster yet',
+    zh: '{name} 尚未作为新集群开始提供服务',
+  },
+  checkSurvivorLog: {
+    en: 'Check its log. The recovery completes as soon as the node serves.',
+    zh: '请查看其日志。该节点开始提供服务后，恢复会自动完成。',
+  },
   lastVoter: {
     en: 'cannot remove the last voting member: the cluster would stop working',
     zh: '无法移除最后一个投票成员：集群将无法工作',

@@ -1,6 +1,6 @@
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { passes, until } from '../../src-main/base/testing/wait.ts';
 import { prepareDataDir } from '../../src-main/supervisor/data-dir.ts';
 import { InstanceLock } from '../../src-main/supervisor/instance-lock.ts';
@@ -61,6 +61,38 @@ async function parentOf(pid: number | null | undefined): Promise<number> {
 }
 
 describe('raftdeck clusters, while no app runs', () => {
+  it('recovers a lost quorum from the last node, and forces it only once', inFull, async () => {
+    const dir = await tempDir();
+    const made = await json(dir, 'clusters', 'create', 'dev');
+    onTestFinished(async () => void (await run(dir, 'clusters', 'stop', 'dev')));
+    const url = made.nodes[2]?.clientUrl;
+    await put(url, 'key', 'kept');
+    const recover = (...flags: string[]) => run(dir, 'clusters', 'recover', 'dev', ...flags);
+    expect((await recover('--yes')).stderr).toContain('has not lost its quorum');
+    for (const name of ['n1', 'n2']) await run(dir, 'nodes', 'kill', 'dev', name);
+    expect((await recover('--yes', '--node', 'n1')).stderr).toContain('n1 is not a running voter');
+    expect(await recover()).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(
+        'n3 will become the only member of dev; n1, n2 will be removed',
+      ),
+    });
+
+    const recovered = await json(dir, 'clusters', 'recover', 'dev', '--yes');
+    expect(recovered).toMatchObject({ health: 'healthy', leader: 'n3', endpoints: [url] });
+    expect(await get(url, 'key')).toBe('kept');
+    const folders = await readdir(join(dir, 'clusters', 'dev', 'nodes'));
+    expect(folders.map((name) => name.replace(/\d{4,}/, ''))).toEqual([
+      'n1.removed-',
+      'n2.removed-',
+      'n3',
+    ]);
+    const { nodes } = await json(dir, 'nodes', 'restart', 'dev', 'n3');
+    expect(await readFile(`/proc/${nodes[0]?.pid}/cmdline`, 'utf8')).not.toContain(
+      '--force-new-cluster',
+    );
+  });
+
   it('starts nodes that outlive the command, and stops them', async () => {
     const dir = await tempDir();
     const nothing = await run(dir, 'clusters');

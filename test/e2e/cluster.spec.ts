@@ -1,4 +1,5 @@
 import { inFull } from '../support/full.ts';
+import { expectAccessible } from './a11y.ts';
 import { expect, goTo, healthy, ownApp, screenshots, test, withNode } from './fixtures.ts';
 
 test.use({ firstRun: true });
@@ -96,6 +97,28 @@ test(
     await expect(page.getByTestId('raft-timeline')).toBeVisible();
   },
 );
+
+test('a permanently lost quorum is recovered from the last node', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page }) => {
+  await createKey(page, '/before/it', 'kept');
+  await goTo(page, 'overview');
+  await withNode(page, 'n1', 'kill');
+  await expect(page.getByTestId('node-n1')).toHaveAttribute('data-role', 'down');
+  await withNode(page, 'n2', 'kill');
+  await page.getByTestId('confirm-do').click();
+  await page.getByTestId('force-open').click();
+  await expect(page.getByTestId('force-new-cluster')).toContainText(
+    'n3 restarts as the only member',
+  );
+  await expectAccessible(page, 'force-new-cluster');
+  await screenshots(page, 'force-new-cluster');
+  await page.getByTestId('force-do').click();
+  await expect(page.getByText('n3 is now the only member')).toBeVisible();
+  await healthy(page);
+  await expect(page.getByTestId('node-n1')).toHaveCount(0);
+  await createKey(page, '/after/it', 'written');
+});
 
 test('logs of all nodes, and the notes', async ({ page }) => {
   await goTo(page, 'logs');

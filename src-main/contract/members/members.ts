@@ -50,6 +50,13 @@ export const MEMBER_CALLS = {
     output: gives<Record<string, never>>(),
     effect: 'destroy',
   },
+  /** Recovers from a permanently lost quorum: `node` becomes the only member. The folders of the others are kept. */
+  'members.forceNewCluster': {
+    input: inCluster({ node: z.string().min(1).max(64) }),
+    output: gives<Record<string, never>>(),
+    effect: 'destroy',
+    needs: 'processes',
+  },
   'members.moveLeader': {
     input: inCluster({ id: hexId }),
     output: gives<Record<string, never>>(),

@@ -20,6 +20,7 @@ import {
   TLS_HELP,
 } from './options.ts';
 import type { Output } from './output.ts';
+import type { RecoverOptions } from './recover.ts';
 import type { SecureOptions } from './security.ts';
 
 const CLUSTERS_HELP = `
@@ -98,6 +99,14 @@ export function addClusters(
     .option('--keep-data', 'keep the data files of the nodes')
     .action(async (cluster: string, options: RemoveOptions) => {
       report(await (await load()).removeCluster(cluster, options, output));
+    });
+  common(clusters.command('recover'))
+    .description('keep one node after a permanent loss of the quorum')
+    .argument('<cluster>', CLUSTER_HELP)
+    .option('--node <name>', 'the node to keep (default: the running node with the newest data)')
+    .option('--yes', 'confirm; without it, only show what would happen')
+    .action(async (cluster: string, options: RecoverOptions) => {
+      report(await (await import('./recover.ts')).recoverCluster(cluster, options, output));
     });
   addMakers(clusters, output, report);
   addSecurity(clusters, output, report);

@@ -38,7 +38,7 @@ export async function setSecure(
 }
 
 /** These commands act as the app, so they cannot honor another user or client certificate. */
-function rejectCredentials({ id, certificates }: ClusterSummary): void {
+export function rejectCredentials({ id, certificates }: ClusterSummary): void {
   const { user, cert } = credentialsOf({}, process.env);
   const isOtherCertificate = cert?.kind === 'file' && cert.path !== certificates?.client;
   if (user === undefined && !isOtherCertificate) return;

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { deleteOp, Machine, putOp } from '../apply/testing/machine.ts';
 import { STORE_KINDS, type StoreHome } from '../apply/testing/stores.ts';
 import type { StateStore, TableName } from '../storage/types.ts';
+import { etcdRevision } from './etcd-rows.ts';
 import { etcdBuckets } from './etcd-schema.ts';
 import { restoreState } from './from-etcd.ts';
 import { writeFileOf } from './testing/files.ts';
@@ -56,6 +57,18 @@ function live(): void {
 }
 
 describe('restoring', () => {
+  it('takes the row of --bump-revision as a revision, not as a key', async () => {
+    const bumped = etcdRevision(1_000, 0);
+    await writeFileOf(path, [
+      ...['auth', 'authRoles', 'authUsers'].map((name) => ({ name, rows: [] })),
+      { name: 'key', rows: [{ key: bumped, value: Buffer.alloc(0) }] },
+      { name: 'lease', rows: [] },
+      { name: 'meta', rows: [{ key: Buffer.from('scheduledCompactRev'), value: bumped }] },
+    ]);
+    const restored = await restoreState(await target.open(), path);
+    expect(restored).toEqual({ revision: 1_000, keys: 0, leases: 0 });
+  });
+
   it('gives the very rows of the state that was saved', async () => {
     live();
     await save();

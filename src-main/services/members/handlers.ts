@@ -11,6 +11,7 @@ export function memberHandlers(
       'members.promote': (input) => cluster(input).members.promote(input),
       'members.update': (input) => cluster(input).members.update(input),
       'members.remove': (input) => cluster(input).members.remove(input),
+      'members.forceNewCluster': (input) => cluster(input).members.forceNewCluster(input),
       'members.moveLeader': (input) => cluster(input).members.moveLeader(input),
     },
     streams: {},

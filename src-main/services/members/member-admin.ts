@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts';
 import { idToHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/disposable.ts';
@@ -18,6 +19,7 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { isMemberList, uniqueNames } from '../overview/member-list.ts';
 import { failure } from '../shared/errors.ts';
 import { addDatabaseNode, removeDatabaseNode } from './database-nodes.ts';
+import { restartAlone } from './force-new-cluster.ts';
 import { MemberChanger } from './member-change.ts';
 import { MemberClient } from './member-client.ts';
 import { isSame, readdress } from './member-urls.ts';
@@ -26,6 +28,8 @@ import { isSame, readdress } from './member-urls.ts';
 const SETTLE_EVERY_MS = 1_000;
 const LIST_TIMEOUT_MS = 3_000;
 const MOVE_TIMEOUT_MS = 10_000;
+/** How long a forced new cluster may take to serve, before the call fails and the change completes in the background. */
+const FORCE_TIMEOUT_MS = 60_000;
 /**
  * A slow member is not down, so a change that would lose the quorum is re-checked for this long before it is rejected.
  */
@@ -212,6 +216,26 @@ export class MemberAdmin implements Disposable {
     });
   }
 
+  forceNewCluster({ node }: { node: string }): Promise<Record<string, never>> {
+    return this.#sequencer.take(async () => {
+      const { supervisor, monitor, clock } = this.#options;
+      assert(supervisor !== null, 'only a local cluster has the capability');
+      const deadlineMs = clock.nowMs() + FORCE_TIMEOUT_MS;
+      try {
+        await restartAlone(supervisor, monitor, node);
+        do {
+          await new Promise<void>((resolve) => clock.setTimer(RECHECK_EVERY_MS, resolve));
+          await this.#settleNow();
+        } while (this.#unsettled().length > 0 && !this.#disposed && clock.nowMs() < deadlineMs);
+      } finally {
+        if (this.#unsettled().length > 0) this.#settleLater();
+      }
+      if (this.#unsettled().length === 0) return {};
+      const hint = featuresMessage('checkSurvivorLog');
+      throw failure('Timeout', featuresMessage('survivorNotServing', { name: node }), hint);
+    });
+  }
+
   /** Changes the peer URLs of a local cluster's nodes, and resolves when all running nodes have applied them. */
   readdress(
     urlsOf: (node: NodeDefinition) => string[],
@@ -291,8 +315,7 @@ export class MemberAdmin implements Disposable {
   }
 
   async #followNodes(supervisor: ClusterSupervisor): Promise<void> {
-    const sure = supervisor.definition.nodes.filter((node) => node.change === undefined);
-    const members = await this.#changer.membersNow(sure.map(clientUrl)).catch(() => []);
+    const members = await this.#changer.membersNow(certainMembers(supervisor)).catch(() => []);
     this.#useVoterEndpoints(supervisor, members);
     this.#options.monitor.poke();
   }
@@ -440,8 +463,7 @@ export class MemberAdmin implements Disposable {
     if (supervisor === null || this.#disposed) return;
     try {
       const unsettled = this.#unsettled();
-      const sure = supervisor.definition.nodes.filter((node) => node.change === undefined);
-      const members = await this.#changer.membersNow(sure.map(clientUrl));
+      const members = await this.#changer.membersNow(certainMembers(supervisor));
       const urls = new Set(members.flatMap((member) => member.peerURLs));
       for (const node of unsettled) {
         await this.#settleNode(supervisor, node, urls.has(peerUrl(node)));
@@ -466,6 +488,13 @@ export class MemberAdmin implements Disposable {
       await this.#removeLocal(supervisor, node.name, node.change === 'removingWithData');
     }
   }
+}
+
+/** Returns the client URLs of the nodes that are members whatever the outcome of an interrupted change. */
+function certainMembers({ definition }: ClusterSupervisor): string[] {
+  return definition.nodes
+    .filter(({ change }) => change === undefined || change === 'forcing')
+    .map(clientUrl);
 }
 
 function mark(

@@ -1,10 +1,12 @@
 <script lang="ts">
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
+import { survivors } from '../../../src-main/contract/members/survivors.ts';
 import type { ClusterOverview } from '../../../src-main/contract/overview/overview.ts';
 import Button from '../../components/Button.svelte';
 import Icon from '../../components/Icon.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
+import { forceMessages } from './force-messages.ts';
 import { overviewMessages } from './messages.ts';
 import type { NodeActions } from './node-actions.svelte.ts';
 import { operationStatuses, recoverySteps } from './quorum-help.ts';
@@ -13,12 +15,20 @@ interface Props {
   cluster: ClusterSummary;
   overview: ClusterOverview;
   actions: NodeActions;
+  /** Opens the dialog that forces a new cluster. */
+  onforce: () => void;
 }
 
-const { cluster, overview, actions }: Props = $props();
+const { cluster, overview, actions, onforce }: Props = $props();
 const app = useApp();
 const w = useMessages(overviewMessages);
+const force = useMessages(forceMessages);
 
+const canForce = $derived.by(() => {
+  const running = survivors(overview.nodes).length;
+  const isLocalRaft = can(cluster, 'processes') && can(cluster, 'raft');
+  return isLocalRaft && running > 0 && running < overview.quorum;
+});
 const works = $derived(operationStatuses(overview, w));
 const steps = $derived(recoverySteps(cluster, overview, w));
 
@@ -78,6 +88,15 @@ function startAll(nodes: readonly string[]): void {
       {/each}
     </ol>
   </section>
+  {#if canForce}
+    <section aria-labelledby="force-title" class="pad">
+      <div class="section-head"><h2 id="force-title">{force('offerTitle')}</h2></div>
+      <p class="sm dim">{force('offerText')}</p>
+      <div class="do">
+        <Button size="sm" testid="force-open" onclick={onforce}>{force('offer')}</Button>
+      </div>
+    </section>
+  {/if}
 </div>
 
 <style>

@@ -17,6 +17,7 @@ import AvailabilityLane from './AvailabilityLane.svelte';
 import { Activity } from './activity.svelte.ts';
 import EventList from './EventList.svelte';
 import FirstSteps from './FirstSteps.svelte';
+import ForceNewClusterDialog from './ForceNewClusterDialog.svelte';
 import { overviewMessages } from './messages.ts';
 import NodeFacts from './NodeFacts.svelte';
 import NodeTable from './NodeTable.svelte';
@@ -37,6 +38,8 @@ const w = useMessages(overviewMessages);
 
 const actions = untrack(() => new NodeActions(client, cluster.id));
 const activity = untrack(() => new Activity(client, cluster.id));
+
+let forcing = $state.raw<ViewProps['overview']>(null);
 
 const sentence = $derived.by((): Sentence | null => {
   if (overview === null) return null;
@@ -258,7 +261,7 @@ function onkeydown(event: KeyboardEvent): void {
       <ActivityPane samples={activity.samples} {isOnDatabase} isAcross />
     {/if}
     <div class="bottom" class:split={isTrouble} class:active={hasActivity && !isAlone}>
-      {#if isTrouble}<QuorumHelp {cluster} {overview} {actions} />{/if}
+      {#if isTrouble}<QuorumHelp {cluster} {overview} {actions} onforce={() => (forcing = overview)} />{/if}
       <section class="events" aria-labelledby="events-title">
         <div class="section-head">
           <h2 id="events-title">{w('eventsTitle')}</h2>
@@ -287,6 +290,10 @@ function onkeydown(event: KeyboardEvent): void {
   {/if}
   </div>
 </div>
+
+{#if forcing !== null}
+  <ForceNewClusterDialog overview={forcing} onclose={() => (forcing = null)} />
+{/if}
 
 <style>
   .content {

@@ -1,0 +1,52 @@
+/** Implements `raftdeck clusters recover`. */
+import { can } from '../../contract/clusters/capabilities.ts';
+import { survivors } from '../../contract/members/survivors.ts';
+import { findLocal, overviewOf, waitForLeader } from './cluster-state.ts';
+import { type CommonOptions, printStatus } from './clusters.ts';
+import { withDataFolder } from './data-folder.ts';
+import { EXIT_OK, type Output, UsageError } from './output.ts';
+import { rejectCredentials } from './security.ts';
+
+export interface RecoverOptions extends CommonOptions {
+  node?: string;
+  yes?: true;
+}
+
+/** Without --yes, only reports what would happen. */
+export async function recoverCluster(
+  wanted: string,
+  options: RecoverOptions,
+  output: Output,
+): Promise<number> {
+  const recovered = await withDataFolder(options, async (client) => {
+    const cluster = await findLocal(client, wanted);
+    const { id } = cluster;
+    rejectCredentials(cluster);
+    const { nodes, quorum } = await overviewOf(client, id);
+    const running = survivors(nodes).map(({ name }) => name);
+    if (!can(cluster, 'raft') || running.length >= quorum) {
+      const hint = `nothing needs to be recovered; see raftdeck clusters status ${id}`;
+      throw new UsageError(`${id} has not lost its quorum`, hint);
+    }
+    const node = options.node ?? running[0];
+    if (node === undefined || !running.includes(node)) {
+      const hint = `start the node whose data you want to keep: raftdeck nodes start ${id} NODE`;
+      const message =
+        node === undefined
+          ? `no node of ${id} is running`
+          : `${node} is not a running voter of ${id}`;
+      throw new UsageError(message, hint);
+    }
+    if (options.yes !== true) {
+      const others = nodes.flatMap(({ name }) => (name === node ? [] : [name])).join(', ');
+      throw new UsageError(
+        `${node} will become the only member of ${id}; ${others} will be removed, and writes that never reached ${node} will be lost`,
+        'add --yes to confirm, or start the other nodes if they still have their data',
+      );
+    }
+    await client.call('members.forceNewCluster', { clusterId: id, node });
+    return waitForLeader(client, id, wanted);
+  });
+  printStatus(recovered, options, output);
+  return EXIT_OK;
+}

@@ -1,5 +1,4 @@
 import type { Clock } from '../base/clock.ts';
-import { CodedError } from '../base/errors.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Backend } from './api/backend.ts';
 import type { ApiDeps } from './api/deps.ts';
@@ -13,6 +12,7 @@ import type { NodeMetrics } from './gateway/metrics.ts';
 import { V2Api } from './gateway/v2/api.ts';
 import type { NodeCounters } from './metrics/node-counters.ts';
 import { createH2Server } from './rpc/h2/server.ts';
+import type { ListenAddress } from './rpc/listener.ts';
 import { GRPC_OVERHEAD_BYTES } from './rpc/server.ts';
 import type { NodeServer } from './server/node-server.ts';
 import type { CredentialFiles } from './tls/credentials.ts';
@@ -93,28 +93,20 @@ export async function listenForClients(
     createH2Server({
       ...shared,
       services,
-      listen: config.listenClientUrls.map(parseUrl),
+      listen: config.listenClientUrls.map((url) =>
+        addressOf(url, config.listenClientHttpUrls.includes(url) ? 'client-http' : 'client'),
+      ),
       http1: gateway(calls, v2),
     }),
     createH2Server({
       ...shared,
       services: [],
-      listen: config.listenMetricsUrls.map(parseUrl),
+      listen: config.listenMetricsUrls.map((url) => addressOf(url, 'metrics')),
       http1: gateway(),
     }),
   ];
   member?.failures.onCut((exceptPeer) => servers[0]?.cutConnections(exceptPeer) ?? 0);
-  try {
-    await Promise.all(servers.map((server) => server.start()));
-  } catch (error) {
-    if (error instanceof CodedError && error.code === 'PortInUse') {
-      throw new CodedError('PortInUse', `client ${error.message}`, {
-        hint: 'Stop the process that uses the port, or choose another --listen-client-urls.',
-        cause: error,
-      });
-    }
-    throw error;
-  }
+  await Promise.all(servers.map((server) => server.start()));
   // Scripts and test harnesses wait for this line of etcd's log.
   void Promise.resolve(member?.whenReady() ?? true).then((isReady) => {
     if (isReady) logger.info('ready to serve client requests');
@@ -125,4 +117,8 @@ export async function listenForClients(
       await Promise.all(servers.map((server) => server.stop(graceMs)));
     },
   };
+}
+
+function addressOf(url: string, use: 'client' | 'client-http' | 'metrics'): ListenAddress {
+  return { ...parseUrl(url), flag: `--listen-${use}-urls` };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { FLAGS } from './config/flags.ts';
 import { helpText } from './config/help.ts';
-import { duration, parseRetention } from './config/values.ts';
+import { duration, parseRetention, parseUrl } from './config/values.ts';
 import { ConfigError, type NodeConfig, parseNodeFlags } from './config.ts';
 
 function parse(...args: string[]): NodeConfig {
@@ -147,7 +147,10 @@ describe('flags', () => {
     [['--snapshot-count'], /--snapshot-count needs a value/],
     [['--name='], /--name "": it must not be empty/],
     [['--auto-compaction-retention', 'soon'], /not a duration/],
-    [['--auto-compaction-retention', '1000h'], /of at most 596h/],
+    [['--listen-metrics-urls', 'https://127.0.0.1:1'], /^--listen-metrics-urls includes/],
+    [['--listen-client-http-urls', 'unixs://a:1'], /^--listen-client-http-urls includes/],
+    [['--listen-client-urls', 'unix://'], /not a URL of the form unix:/],
+    [['--initial-cluster=default=http://b:1', '--initial-advertise-peer-urls=http://a:1'], /but/],
     [['--experimental-corrupt-check-time', '5'], /such as 30s/],
     [['--experimental-corrupt-check-time', '-5s'], /such as 30s/],
     [
@@ -169,17 +172,37 @@ describe('flags', () => {
   test.each([
     [['--nam', 'x'], 'Did you mean --name?'],
     [['--experimental-pre-vote'], 'Did you mean --pre-vote?'],
-    [['--discovery', 'x'], 'This is an etcd setting. Discovery is not supported by Raftdeck.'],
-    [['--discovery-srv', 'x'], 'This is an etcd setting. Discovery is not supported by Raftdeck.'],
-    [
-      ['--experimental-enable-v2v3', '/v2'],
-      'This is an etcd setting. The v2 API under a custom prefix is not supported by Raftdeck.',
-    ],
-    [['--proxy', 'on'], 'This is an etcd setting. The v2 proxy is not supported by Raftdeck.'],
+    [['--discovery-srv', 'x'], 'Raftdeck has no discovery: list the members in --initial-cluster.'],
+    [['--proxy', 'on'], 'Raftdeck has no v2 proxy: connect clients to the members.'],
     [['--zzzzzzzzzzzz'], 'See raftdeck node --help.'],
     [['--pre-vote', 'false'], 'Write --pre-vote=false.'],
   ])('%j: a way out', (args, hint) => {
     expect(refusal(() => parse(...args)).hint).toBe(hint);
+  });
+});
+
+test.each([
+  ['unix://localhost:2379', 'localhost:2379', false],
+  ['unix:///run/my%20etcd.sock', '/run/my etcd.sock', false],
+  ['unixs:/run/etcd.sock', '/run/etcd.sock', true],
+  ['unix://2379', './2379', false],
+])('the socket of %s', (url, path, secure) => {
+  expect(parseUrl(url)).toMatchObject({ path, secure });
+});
+
+test.each([
+  [
+    ['--listen-peer-urls=http://10.0.0.1:9', '--initial-cluster=a=http://localhost:2380'],
+    'localhost:2380',
+  ],
+  [['--initial-advertise-peer-urls=http://10.0.0.1:9', '--initial-cluster=a=http://a:9'], 'a:9'],
+  [['--initial-cluster=default=http://localhost:2380'], '127.0.0.1:2380'],
+  [['--initial-cluster=', '--initial-advertise-peer-urls='], '127.0.0.1:2380'],
+])('%j founds a cluster, as in etcd', (args, address) => {
+  const peerUrls = [`http://${address}`];
+  expect(parse('--name=a', ...args)).toMatchObject({
+    initialAdvertisePeerUrls: peerUrls,
+    initialCluster: [{ name: 'a', peerUrls }],
   });
 });
 
@@ -217,19 +240,21 @@ describe('variables', () => {
     expect(parseWith({ ...env, ETCD_UNSUPPORTED_ARCH: 'arm64' })).toEqual(parse());
   });
 
+  test('unknown variables are reported without their values, and ignored', () => {
+    const config = parseWith({ ETCD_NAMES: 'x', ETCD_ROOT_PASSWORD: 'secret', ETCD_PROXY: 'on' });
+    expect(config.unrecognized).toMatchObject([
+      { name: 'ETCD_NAMES', hint: 'Did you mean ETCD_NAME?' },
+      { name: 'ETCD_ROOT_PASSWORD' },
+    ]);
+    expect(config.idleFlags).toHaveProperty('ETCD_PROXY');
+    expect(JSON.stringify(config)).not.toContain('secret');
+  });
+
   test.each([
-    ['ETCD_NAMES', /unknown environment variable ETCD_NAMES/, /Did you mean ETCD_NAME\?/],
-    ['ETCD_DISCOVERY', /unknown environment variable ETCD_DISCOVERY/, /Discovery is not supported/],
-    [
-      'ETCD_SERVICE_HOST',
-      /ETCD_SERVICE_HOST/,
-      /Unset it: the node reads every ETCD_\* variable as a setting/,
-    ],
-    ['ETCD_SNAPSHOT_COUNT', /ETCD_SNAPSHOT_COUNT "x": it must be an integer/, undefined],
-  ])('%s is refused by name', (variable, message, hint) => {
-    const error = refusal(() => parseWith({ [variable]: 'x' }));
-    expect(error.message).toMatch(message);
-    if (hint !== undefined) expect(error.hint).toMatch(hint);
+    ['ETCD_DISCOVERY_SRV', 'ETCD_DISCOVERY_SRV is not supported'],
+    ['ETCD_SNAPSHOT_COUNT', 'ETCD_SNAPSHOT_COUNT "x": it must be an integer'],
+  ])('%s is refused by name', (variable, message) => {
+    expect(() => parseWith({ [variable]: 'x' })).toThrow(message);
   });
 
   test('a variable that cannot be read is refused even if a flag is fine elsewhere', () => {
@@ -260,6 +285,7 @@ test('retention: hours, revisions, Go durations', () => {
   expect(parseRetention('periodic', '2')).toBe(7_200_000);
   expect(parseRetention('revision', '1000')).toBe(1000);
   expect(parseRetention('periodic', '1h30m')).toBe(5_400_000);
+  expect(parseRetention('periodic', '720')).toBe(30 * 86_400_000);
   expect(parseRetention('periodic', '0')).toBe(0);
   expect(() => parseRetention('revision', '1h')).toThrow(/number of revisions/);
 });

@@ -1,13 +1,18 @@
 import { resolve } from 'node:path';
+import { ETCD_RELEASE } from '../base/etcd-release.ts';
 import type { AuthToken } from './config/auth-token.ts';
 import { checkDatabaseUrl } from './config/database-url.ts';
 import { ConfigError } from './config/errors.ts';
 import { defaultDataDir } from './config/etcd-folder.ts';
+import type { NamedSetting } from './config/flag.ts';
 import type { Settings } from './config/flags.ts';
 import { helpText } from './config/help.ts';
-import { type IdleFlags, readSettings } from './config/settings.ts';
+import { initialMembers } from './config/initial-cluster.ts';
+import { type IdleFlags, inTermsOfFile, readSettings } from './config/settings.ts';
 import { clientTls, peerTls } from './config/tls.ts';
+import type { Unrecognized } from './config/unknown.ts';
 import {
+  type Address,
   type AutoCompaction,
   type InitialMember,
   parseRetention,
@@ -41,7 +46,11 @@ export interface NodeConfig {
   dataDir: string;
   /** The database that stores the keys, or undefined if the node stores them itself. */
   databaseUrl: string | undefined;
+  /** Distributes the tables of an existing database over the Citus workers at startup. */
+  shardDatabase: boolean;
   listenClientUrls: string[];
+  /** Those of `listenClientUrls` that --listen-client-http-urls gave. */
+  listenClientHttpUrls: string[];
   /** URLs that serve only /metrics and the health probes. */
   listenMetricsUrls: string[];
   advertiseClientUrls: string[];
@@ -98,41 +107,54 @@ export interface NodeConfig {
   logOutputs: string[];
   /** The flags that were given but have no effect, each with the reason. */
   idleFlags: IdleFlags;
+  unrecognized: Unrecognized[];
 }
 
 /**
- * Parses flags and ETCD_* variables. Returns undefined after printing the help or the version. Throws ConfigError with
- * a one-line message.
+ * Parses flags, ETCD_* variables and the settings of a configuration file. Returns undefined after printing the help or
+ * the version. Throws ConfigError with a one-line message.
  */
 export function parseNodeFlags(
   args: string[],
   env: NodeJS.ProcessEnv = {},
+  inFile: readonly NamedSetting[] = [],
 ): NodeConfig | undefined {
-  const line = readSettings(args, env);
-  if (line.wants === 'run') return { ...checkConfig(line.settings), idleFlags: line.idle };
-  process.stdout.write(line.wants === 'help' ? helpText() : `${NODE_VERSION}\n`);
-  return undefined;
+  const line = readSettings(args, env, inFile);
+  if (line.wants !== 'run') {
+    // Scripts for Raftdeck read the first line, and scripts for etcd search for the second.
+    const version = `${NODE_VERSION}\netcd Version: ${ETCD_RELEASE}\n`;
+    process.stdout.write(line.wants === 'help' ? helpText() : version);
+    return undefined;
+  }
+  try {
+    return { ...checkConfig(line.settings), idleFlags: line.idle, unrecognized: line.unrecognized };
+  } catch (error) {
+    throw error instanceof ConfigError && inFile.length > 0 ? inTermsOfFile(error, inFile) : error;
+  }
 }
 
-function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags'> {
+function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags' | 'unrecognized'> {
   const { name } = settings;
-  const peerUrls = settings['initial-advertise-peer-urls'] ?? settings['listen-peer-urls'];
-  const initialCluster = settings['initial-cluster'] ?? [{ name, peerUrls }];
-  checkSelf(name, peerUrls, initialCluster);
+  const dataDir = resolve(settings['data-dir'] ?? defaultDataDir(name));
+  const { peerUrls, initialCluster } = initialMembers(settings, dataDir);
   checkTiming(settings['heartbeat-interval'], settings['election-timeout']);
+  if (settings['shard-database'] && settings['database-url'] === undefined) {
+    throw new ConfigError('--shard-database requires --database-url');
+  }
   const mode = settings['auto-compaction-mode'];
   const faultLab = settings['experimental-fault-lab'];
   if (faultLab) {
     checkLoopback([...settings['listen-client-urls'], ...settings['listen-client-http-urls']]);
   }
-  const dataDir = resolve(settings['data-dir'] ?? defaultDataDir(name));
   return {
     name,
     dataDir,
     databaseUrl: checkDatabaseUrl(settings['database-url']),
+    shardDatabase: settings['shard-database'],
     clientTls: clientTls(settings, dataDir),
     peerTls: peerTls(settings, dataDir),
     listenClientUrls: [...settings['listen-client-urls'], ...settings['listen-client-http-urls']],
+    listenClientHttpUrls: settings['listen-client-http-urls'],
     listenMetricsUrls: settings['listen-metrics-urls'],
     advertiseClientUrls: settings['advertise-client-urls'] ?? settings['listen-client-urls'],
     listenPeerUrls: settings['listen-peer-urls'],
@@ -176,22 +198,6 @@ function checkConfig(settings: Settings): Omit<NodeConfig, 'idleFlags'> {
   };
 }
 
-function checkSelf(name: string, peerUrls: string[], initialCluster: InitialMember[]): void {
-  const self = initialCluster.find((member) => member.name === name);
-  if (self === undefined) {
-    throw new ConfigError(
-      `--initial-cluster has no member "${name}"`,
-      `Add ${name}=${peerUrls[0]} to it, or correct --name.`,
-    );
-  }
-  const [listed, advertised] = [self.peerUrls, peerUrls].map((urls) => [...urls].sort().join());
-  if (listed !== advertised) {
-    throw new ConfigError(
-      `--initial-cluster gives "${name}" ${listed} but --initial-advertise-peer-urls is ${advertised}`,
-    );
-  }
-}
-
 function checkTiming(heartbeatMs: number, electionMs: number): void {
   // An election timeout must span several heartbeats (etcd's tuning guide), or healthy leaders are deposed.
   if (electionMs < 2 * heartbeatMs) {
@@ -204,7 +210,7 @@ function checkTiming(heartbeatMs: number, electionMs: number): void {
 
 /** Restricts fault injection to loopback, because any client that can reach it can take the member down. */
 function checkLoopback(clientUrls: string[]): void {
-  const open = clientUrls.find((url) => !isLoopback(parseUrl(url).host));
+  const open = clientUrls.find((url) => !isLocal(parseUrl(url)));
   if (open === undefined) return;
   throw new ConfigError(
     `--experimental-fault-lab requires client URLs on 127.0.0.1, not ${open}`,
@@ -212,8 +218,13 @@ function checkLoopback(clientUrls: string[]): void {
   );
 }
 
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host);
+function isLocal({ host, path }: Address): boolean {
+  return (
+    path !== undefined ||
+    host === 'localhost' ||
+    host === '::1' ||
+    /^127\.\d+\.\d+\.\d+$/.test(host)
+  );
 }
 
 /**

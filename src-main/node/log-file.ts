@@ -20,10 +20,12 @@ export class RotatingLogFile {
 
   constructor(path: string, maxBytes = LOG_FILE_BYTES, kept = LOG_FILES_KEPT) {
     this.#path = path;
-    this.#maxBytes = maxBytes;
     this.#kept = kept;
     this.#fd = openSync(path, 'a');
-    this.#size = fstatSync(this.#fd).size;
+    const stat = fstatSync(this.#fd);
+    this.#size = stat.size;
+    // A device or a pipe, such as /dev/null, must never be renamed.
+    this.#maxBytes = stat.isFile() ? maxBytes : Number.POSITIVE_INFINITY;
   }
 
   write(line: string): void {

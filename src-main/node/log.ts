@@ -5,6 +5,12 @@ import type { Logger } from '../base/logger.ts';
 import type { LogLevel } from './config.ts';
 import { RotatingLogFile } from './log-file.ts';
 
+/** The outputs that are not files. Under systemd, stderr goes to the journal. */
+const DESCRIPTORS = new Map([
+  ...['stdout', '/dev/stdout'].map((name) => [name, 1] as const),
+  ...['stderr', '/dev/stderr', 'default', 'systemd/journal', ''].map((name) => [name, 2] as const),
+]);
+
 /**
  * Creates a logger that writes JSON lines `{"level","ts","node","msg",…}`, where `ts` is an ISO time. The outputs are
  * those of etcd's --log-outputs: "stderr" (or "default"), "stdout", or a file, which is rotated. Throws if a file
@@ -12,10 +18,8 @@ import { RotatingLogFile } from './log-file.ts';
  */
 export function createNodeLogger(name: string, level: LogLevel, outputs: string[]): Logger {
   const streams: DestinationStream[] = outputs.map((output) => {
-    if (output === 'stderr' || output === 'default' || output === '') {
-      return pino.destination({ dest: 2, sync: true });
-    }
-    if (output === 'stdout') return pino.destination({ dest: 1, sync: true });
+    const descriptor = DESCRIPTORS.get(output);
+    if (descriptor !== undefined) return pino.destination({ dest: descriptor, sync: true });
     const path = resolve(output);
     mkdirSync(dirname(path), { recursive: true });
     return new RotatingLogFile(path);

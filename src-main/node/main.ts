@@ -7,8 +7,8 @@ import { TEMPORARY_MODE } from '../base/temporary-node.ts';
 import { supervisorMessage } from '../messages/supervisor.ts';
 import { openSecrets } from './auth/secrets.ts';
 import { type ClientListener, listenForClients } from './client-listener.ts';
-import { configFileOf, flagsInFile } from './config/config-file.ts';
-import { isSecure, type NodeConfig, parseNodeFlags } from './config.ts';
+import { loadConfig, warnOfIgnored } from './config/load.ts';
+import { isSecure, type NodeConfig } from './config.ts';
 import { Faults } from './faults/faults.ts';
 import { faultyIo } from './faults/faulty-io.ts';
 import { collectWhenIdle } from './idle-memory.ts';
@@ -20,7 +20,7 @@ import { NodeServer } from './server/node-server.ts';
 import { openNode } from './server/start/bootstrap.ts';
 import { exposedFolders, removeLeftovers } from './server/start/data-dir.ts';
 import { systemIo } from './server/start/system-io.ts';
-import { stopSignal } from './stop-signal.ts';
+import { exitOnEarlySignal, stopSignal } from './stop-signal.ts';
 import { CredentialFiles } from './tls/credentials.ts';
 import { SecurePeers } from './tls/peers.ts';
 
@@ -32,7 +32,10 @@ export const EXIT_USAGE = 2;
 /** How long calls in progress may take to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
 
-/** Runs one node in the foreground until SIGINT or SIGTERM. Resolves with the exit code. */
+/**
+ * Runs one node in the foreground until SIGINT or SIGTERM, and resolves with the exit code. The caller must exit the
+ * process, because a thread or a database connection could keep it alive.
+ */
 export async function runNode(
   args: string[],
   clock: Clock = systemClock,
@@ -43,19 +46,14 @@ export async function runNode(
     return runTemporary(args[1] ?? '', (flags, serving) => runNode(flags, clock, serving));
   }
   if (args[0] === SNAPSHOT_MODE) return (await import('./snapshot/main.ts')).serveSnapshot(args);
+  exitOnEarlySignal();
   let config: NodeConfig | undefined;
   let logger: Logger;
   try {
-    const file = configFileOf(args, process.env);
-    config =
-      file === undefined
-        ? parseNodeFlags(args, process.env)
-        : parseNodeFlags(await flagsInFile(file));
+    config = await loadConfig(args, process.env);
     if (config === undefined) return EXIT_OK;
     logger = createNodeLogger(config.name, config.logLevel, config.logOutputs);
-    for (const [flag, reason] of Object.entries(config.idleFlags)) {
-      logger.warn('this flag has no effect', { flag, reason });
-    }
+    warnOfIgnored(config, logger);
   } catch (error) {
     printError(error);
     return EXIT_USAGE;
@@ -65,10 +63,7 @@ export async function runNode(
   } catch (error) {
     logger.error('node cannot start', { reason: errorMessage(error) });
     printError(error);
-    const code = error instanceof CodedError ? EXIT_USAGE : EXIT_FAILURE;
-    // The database driver may keep a rejected connection open, which would keep the process alive.
-    if (config.databaseUrl !== undefined) process.exit(code);
-    return code;
+    return error instanceof CodedError ? EXIT_USAGE : EXIT_FAILURE;
   }
 }
 

@@ -26,7 +26,6 @@ test.each([
   [['--no-such-flag'], {}, 'unknown flag --no-such-flag', 'See raftdeck node --help.'],
   [['--max-txn-op=1'], {}, 'unknown flag --max-txn-op', 'Did you mean --max-txn-ops?'],
   [['--cert-file=x'], {}, '--cert-file and --key-file must be set together', undefined],
-  [[], { ETCD_NO_SUCH: 'x' }, 'unknown environment variable ETCD_NO_SUCH', 'ETCD_*'],
   [[], { ETCD_AUTH_TOKEN: 'jwt' }, 'ETCD_AUTH_TOKEN "jwt": sign-method must be', undefined],
   [[], { ETCD_ELECTION_TIMEOUT: 'soon' }, 'ETCD_ELECTION_TIMEOUT "soon"', undefined],
 ])('%j with %j: exit code 2, and nothing is touched', async (flags, env, message, hint) => {
@@ -58,10 +57,12 @@ test('variables alone start a node, and a flag wins over its variable', async ()
     ETCD_MAX_REQUEST_BYTES: '2000',
     ETCDCTL_API: '3',
     ETCDCTL_WHATEVER: 'x',
+    ETCD_SERVICE_HOST: '127.0.0.1',
   };
   const started = node(['--max-request-bytes=1000'], env);
   await started.says('serving clients');
   expect(existsSync(join(dir, 'data/member'))).toBe(true);
+  expect(started.stderr).toMatch(/ETCD_SERVICE_HOST.*unrecognized environment variable/);
   const client = connect(base);
   await client.put('key', 'v');
   await expect(client.put('key', 'v'.repeat(1_500))).rejects.toMatchObject({
@@ -90,7 +91,7 @@ test('idle watchers hear of progress as often as the flag says', async () => {
 
 test("a supervisor's ETCD_* variables stay out of its nodes", async () => {
   const dir = await tempDir();
-  // The first variable would stop a node from starting, and the second would make it reject every put.
+  // The second variable would make a node reject every put.
   const env = { ETCD_NO_SUCH_SETTING: 'x', ETCD_MAX_REQUEST_BYTES: '1' };
   const app = raftdeck(['up', '--json', '--nodes', '1', '--data-dir', dir], env);
   const { endpoints } = JSON.parse(await app.firstLine()) as { endpoints: string[] };

@@ -16,7 +16,7 @@ export async function run(args: string[], output: Output = processOutput()): Pro
     // A node parses its own etcd-style flags, and starts without loading the rest of the command line.
     if (args[0] === 'node') {
       const { runNode } = await import('../../node/main.ts');
-      return await runNode(args.slice(1));
+      process.exit(await runNode(args.slice(1)));
     }
     let exitCode = EXIT_OK;
     const program = buildProgram(args, output, (code) => {

@@ -2,13 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { parseNodeFlags } from '../config.ts';
-import { configFileOf, flagsInFile } from './config-file.ts';
+import { loadConfig } from './load.ts';
+import { configFileOf } from './settings.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-'));
 afterAll(() => rmSync(dir, { recursive: true }));
 
-function file(text: string): string {
+const load = (path: string) => loadConfig(['--name=ignored', '--config-file', path], {});
+
+function file(text: string | Buffer): string {
   const path = join(dir, 'etcd.conf.yml');
   writeFileSync(path, text);
   return path;
@@ -40,22 +42,66 @@ peer-transport-security:
   auto-tls: false
   allowed-cn: member
 `);
-  expect(parseNodeFlags(await flagsInFile(path))).toMatchObject({
+  expect(await load(path)).toMatchObject({
     ...{ name: 'n1', dataDir: '/var/lib/n1', snapshotCount: 5_000, strictReconfigCheck: false },
     listenClientUrls: ['http://127.0.0.1:12379', 'http://127.0.0.1:12380'],
     autoCompaction: { mode: 'periodic', retention: 3_600_000 },
     ...{ watchProgressIntervalMs: 600_000, logOutputs: ['stderr'] },
     clientTls: { allowedHostnames: ['a.example'] },
     peerTls: { trustedCa: { flag: '--peer-trusted-ca-file' }, allowedCommonNames: ['member'] },
-    idleFlags: { '--enable-pprof': 'profiling and tracing are not supported' },
+    idleFlags: { [`enable-pprof (${path}, line 13)`]: 'profiling and tracing are not supported' },
   });
 });
 
-test('what is no such file, or has a setting that there is not, is refused by name', async () => {
-  await expect(flagsInFile('/nowhere')).rejects.toThrow('--config-file /nowhere: ENOENT');
-  await expect(flagsInFile(file('just words'))).rejects.toThrow('the file contains no settings');
-  const flags = await flagsInFile(file('snapshot-cuont: 5'));
-  expect(() => parseNodeFlags(flags)).toThrow('unknown flag --snapshot-cuont');
+const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le');
+
+test.each<[string | Buffer, object]>([
+  ['', { name: 'default' }],
+  ['strict-reconfig-check: no\npre-vote: Off', { strictReconfigCheck: false, preVote: false }],
+  ['quota-backend-bytes: 8_589_934_592', { quotaBackendBytes: 2 ** 33 }],
+  ['quota-backend-bytes: 8.589934592e+09', { quotaBackendBytes: 2 ** 33 }],
+  ['max-txn-ops: 0x100\nmax-learners: 010', { maxTxnOps: 256, maxLearners: 8 }],
+  ['name: no\ninitial-cluster-token: 0_1', { name: 'no', initialClusterToken: '0_1' }],
+  [
+    'name: 1:30\ninitial-cluster-token: 2024-01-01',
+    { name: '1:30', initialClusterToken: '2024-01-01' },
+  ],
+  ['name: a\nname: b\nName: c\nMAX-TXN-OPS: 5', { name: 'b', maxTxnOps: 5 }],
+  ['name: a\n---\nname: [', { name: 'a' }],
+  ['\ufeffname: é\r\n', { name: 'é' }],
+  [utf16('name: é\r\n'), { name: 'é' }],
+  [utf16('name: é').swap16(), { name: 'é' }],
+  ['x: &x {name: a, max-txn-ops: 5}\n<<: *x\nname: b', { name: 'b', maxTxnOps: 5 }],
+  ['socket-options:\n  reuse-address: true', { unrecognized: [] }],
+  [
+    'client-transport-security: {allowed-cn: [a, b], name: c}',
+    { name: 'default', clientTls: { allowedCommonNames: ['a', 'b'] } },
+  ],
+  ['snapshot-cuont: 5', { unrecognized: [{ hint: 'Did you mean snapshot-count?' }] }],
+])('reads %j', async (text, expected) => {
+  expect(await load(file(text))).toMatchObject(expected);
+});
+
+test.each([
+  ['just words', 'must contain settings of the form'],
+  ['name: a\n\tdata-dir: b', 'line 2 is not valid YAML'],
+  ['&a {<<: *a}', 'line 1 merges a map into itself'],
+  ['\nname: *b', 'line 2 uses the unknown anchor *b'],
+  ['\npre-vote: maybe', 'pre-vote (FILE, line 2) "maybe": it must be true or false'],
+  ['name: {a: b}', 'name (FILE, line 1) must be a value'],
+  ['socket-options: on', 'socket-options (FILE, line 1) must be a group'],
+  ['discovery-config:\n  token: t', 'discovery-config.token (FILE, line 2) is not supported'],
+  [
+    'peer-transport-security:\n  cert-file: a',
+    'peer-transport-security.cert-file (FILE, line 2) and peer-transport-security.key-file must',
+  ],
+])('rejects %j and names the place', async (text, message) => {
+  const path = file(text);
+  await expect(load(path)).rejects.toThrow(message.replace('FILE', path));
+});
+
+test('rejects a missing file', async () => {
+  await expect(load('/nowhere')).rejects.toThrow('--config-file /nowhere: ENOENT');
 });
 
 test('the file comes from a flag or its variable', () => {
@@ -63,10 +109,6 @@ test('the file comes from a flag or its variable', () => {
   expect(configFileOf(['--name', 'x', '--config-file', 'a'], env)).toBe('a');
   expect(configFileOf(['-config-file=a'], env)).toBe('a');
   expect(configFileOf(['--name', 'x'], env)).toBe('b');
+  expect(configFileOf(['--version'], env)).toBeUndefined();
   expect(configFileOf(['--name', 'x'], {})).toBeUndefined();
-});
-
-test('rejects a repeated setting and names its line', async () => {
-  const path = file('name: a\nclient-transport-security:\n  cert-file: b\n  cert-file: c\n');
-  await expect(flagsInFile(path)).rejects.toThrow('Map keys must be unique at line 4');
 });

@@ -1,69 +1,82 @@
+/** Maps the keys of etcd's configuration file to flags. */
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '../../base/errors.ts';
-import { DUPLICATE_KEY, duplicateKeyAt } from '../../base/yaml-keys.ts';
 import { ConfigError } from './errors.ts';
-import { FLAGS, flagNamed, variableOf } from './flags.ts';
-import { duration } from './values.ts';
+import { etcdFlag } from './etcd-flags.ts';
+import type { NamedSetting } from './flag.ts';
+import { FLAGS, flagNamed } from './flags.ts';
+import {
+  readYaml,
+  type YamlEntries,
+  type YamlEntry,
+  yamlBoolean,
+  yamlNumber,
+} from './yaml-settings.ts';
 
-const NAME = 'config-file';
-const FLAG = /^--?config-file(?:=(.*))?$/s;
+const CLIENT_FLAGS = /^(client-.*|cert-file|key-file|trusted-ca-file|auto-tls)$/;
 
-/** The nested sections of the file, each with the keys whose flag has a different name. */
-const GROUPS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'client-transport-security': { 'allowed-hostname': 'client-cert-allowed-hostname' },
-  'peer-transport-security': {
-    'allowed-cn': 'peer-cert-allowed-cn',
-    'allowed-hostname': 'peer-cert-allowed-hostname',
-  },
-};
+/** The placeholders of the flags that take a number. */
+const NUMBERS = ['<n>', '<ms>', '<s>', '<years>'];
 
-/** Returns the path given by --config-file or ETCD_CONFIG_FILE. */
-export function configFileOf(args: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
-  const at = args.findLastIndex((arg) => FLAG.test(arg));
-  const given = at < 0 ? undefined : (FLAG.exec(args[at] as string)?.[1] ?? args[at + 1] ?? '');
-  return given || env[variableOf(NAME)] || undefined;
+/** The nested groups, each with the function that returns the flag for one of its keys. */
+const GROUPS = new Map<string, (key: string) => string>([
+  [
+    'client-transport-security',
+    (key) => (CLIENT_FLAGS.test(key) ? key : `client-${certificateRule(key)}`),
+  ],
+  ['peer-transport-security', (key) => `peer-${certificateRule(key)}`],
+  ['socket-options', (key) => `socket-${key}`],
+  ['discovery-config', (key) => `discovery-${key}`],
+  ['discovery-config.client', (key) => `discovery-${key}`],
+]);
+
+function certificateRule(key: string): string {
+  return key.startsWith('allowed-') ? `cert-${key}` : key;
 }
 
-/**
- * Converts an etcd configuration file to the equivalent flags. As in etcd, other flags and environment variables are
- * ignored when a file is given. Throws ConfigError.
- */
-export async function flagsInFile(path: string): Promise<string[]> {
-  const settings = await read(path);
-  return Object.entries(settings).flatMap(([key, value]) => {
-    const names = GROUPS[key];
-    if (names === undefined) return flagOf(key, value);
-    const prefix = key.startsWith('peer-') ? 'peer-' : '';
-    return Object.entries(value ?? {}).flatMap(([name, one]) =>
-      flagOf(names[name] ?? prefix + name, one),
-    );
-  });
-}
-
-async function read(path: string): Promise<object> {
+/** Returns the settings that have a value, including unknown ones. Throws ConfigError. */
+export function settingsInFile(path: string): NamedSetting[] {
   try {
-    // Imported lazily, because few nodes need it and it slows down startup.
-    const { parseDocument, isMap, isPair, isScalar } = await import('yaml');
-    const text = readFileSync(path, 'utf8');
-    const document = parseDocument(text, { uniqueKeys: false });
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    const at = duplicateKeyAt(document.contents, { isMap, isPair, isScalar });
-    if (at !== null) {
-      throw new Error(`${DUPLICATE_KEY} at line ${text.slice(0, at).split('\n').length}`);
-    }
-    const settings: unknown = document.toJS();
-    if (typeof settings === 'object' && settings !== null) return settings;
-    throw new Error('the file contains no settings');
+    return settingsOf(readYaml(readFileSync(path)), path, undefined);
   } catch (error) {
-    throw new ConfigError(`--${NAME} ${path}: ${errorMessage(error)}`);
+    if (error instanceof ConfigError) throw error;
+    throw new ConfigError(`--config-file ${path}: ${errorMessage(error)}`);
   }
 }
 
-/** Returns no flag for an empty setting. */
-function flagOf(name: string, value: unknown): string[] {
-  if (value === null || value === undefined || value === '') return [];
+function settingsOf(entries: YamlEntries, path: string, group: string | undefined): NamedSetting[] {
+  // As in Go's JSON decoder, keys match in any case, and the lower-case spelling has priority.
+  const sorted = [...entries].sort(([a], [b]) => (a < b ? -1 : 1));
+  return sorted.flatMap(([written, entry]) => {
+    const key = written.toLowerCase();
+    const setting = group === undefined ? key : `${group}.${key}`;
+    const where = `${setting} (${path}, line ${entry.line})`;
+    if (GROUPS.has(setting)) {
+      const value = entry.value() ?? new Map();
+      if (value instanceof Map) return settingsOf(value, path, setting);
+      throw new ConfigError(`${where} must be a group of indented settings`);
+    }
+    const name = GROUPS.get(group ?? '')?.(key) ?? key;
+    const isKnown = flagNamed(name) !== undefined || etcdFlag(name) !== undefined;
+    const text = isKnown ? textOf(name, entry, where) : '';
+    return isKnown && text === '' ? [] : [{ name, text, where }];
+  });
+}
+
+/** Returns the value as it is written after a flag. */
+function textOf(name: string, entry: YamlEntry, where: string): string {
+  const value = entry.value() ?? '';
   const known = flagNamed(name);
-  // Numeric durations in the file are nanoseconds.
-  const isDuration = known !== undefined && FLAGS[known].parse === duration;
-  return [`--${name}=${value}${isDuration && typeof value === 'number' ? 'ns' : ''}`];
+  if (value instanceof Map) {
+    if (known === undefined) return '{}';
+    throw new ConfigError(`${where} must be a value, not a group of settings`);
+  }
+  if (Array.isArray(value)) return value.filter((item) => item !== null).join();
+  const takes = known && FLAGS[known].takes;
+  if (takes === undefined) return yamlBoolean(value) ?? value;
+  const number = yamlNumber(value);
+  if (number === undefined) return value;
+  // A number is a duration in nanoseconds.
+  if (takes === '<duration>') return `${number}ns`;
+  return NUMBERS.includes(takes) ? number : value;
 }

@@ -37,19 +37,26 @@ const IGNORED: ByReason = {
     ' discovery-keepalive-time discovery-keepalive-timeout discovery-insecure-transport' +
     ' discovery-insecure-skip-tls-verify discovery-cert discovery-key discovery-cacert discovery-user' +
     ' discovery-password',
+  'the Raft log stays in the data folder': 'wal-dir',
+  'use --log-level': 'debug log-package-levels',
+  'etcd ignores it too':
+    'cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer' +
+    ' max-retry-attempts peer-heartbeat-interval peer-election-timeout retry-interval snapshot v vv' +
+    ' test.coverprofile test.outputdir',
   'the v2 proxy is not supported':
     'proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout proxy-read-timeout',
 };
 
 /** Rejected, because ignoring them would not do what the user expects. */
 const REFUSED: ByReason = {
-  'This deprecated form of the CA flag': 'ca-file peer-ca-file',
-  Discovery: 'discovery discovery-srv discovery-token discovery-endpoints',
-  'The v2 proxy': 'proxy',
-  'The v2 API under a custom prefix': 'enable-v2v3',
-  'This logging option': 'debug log-package-levels',
-  'This startup option': 'wal-dir',
+  'Use --trusted-ca-file or --peer-trusted-ca-file.': 'ca-file peer-ca-file',
+  'Raftdeck has no discovery: list the members in --initial-cluster.':
+    'discovery discovery-srv discovery-token discovery-endpoints',
+  'Raftdeck has no v2 proxy: connect clients to the members.': 'proxy',
+  'Use --enable-v2, which stores the keys under /v2/.': 'enable-v2v3',
 };
+/** etcd 3.7 no longer has these flags, so it ignores them as variables and in the configuration file. */
+const REMOVED = new Set(['ca-file', 'peer-ca-file', 'discovery', 'proxy', 'enable-v2v3']);
 
 const SWITCHES = new Set(
   (
@@ -57,7 +64,7 @@ const SWITCHES = new Set(
     ' initial-election-tick-advance socket-reuse-port socket-reuse-address unsafe-no-fsync' +
     ' enable-lease-checkpoint enable-lease-checkpoint-persist compact-hash-check-enabled' +
     ' enable-log-rotation enable-pprof enable-distributed-tracing discovery-insecure-transport' +
-    ' discovery-insecure-skip-tls-verify debug'
+    ' discovery-insecure-skip-tls-verify debug force snapshot v vv'
   ).split(' '),
 );
 /** Values that are equivalent to omitting the flag. */
@@ -82,10 +89,8 @@ export function etcdFlag(name: string): EtcdFlag | undefined {
     isSwitch: SWITCHES.has(plain),
     effect({ text, where }) {
       if (OFF.has(text) || refused === undefined) return reason;
-      throw new ConfigError(
-        `unknown ${where.startsWith('--') ? 'flag' : 'environment variable'} ${where}`,
-        `This is an etcd setting. ${refused} is not supported by Raftdeck.`,
-      );
+      if (REMOVED.has(plain) && !where.startsWith('--')) return refused;
+      throw new ConfigError(`${where} is not supported`, refused);
     },
   };
 }

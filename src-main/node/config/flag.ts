@@ -6,6 +6,11 @@ export interface Given {
   where: string;
 }
 
+/** A value with the name of its flag. */
+export interface NamedSetting extends Given {
+  name: string;
+}
+
 /** A setting that can be given as a flag or as an environment variable. */
 export interface Flag<T> {
   /** The placeholder for the value in --help; undefined for a boolean flag. */

@@ -8,22 +8,33 @@ import {
   list,
   nonEmpty,
   optionalUrls,
+  orDefault,
   parseInitialCluster,
   set,
   text,
+  unlessEmpty,
   urls,
 } from './values.ts';
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'dpanic', 'panic', 'fatal'] as const;
 
+/** etcd's logging library also takes upper case, and "warning". */
+function logLevel(value: string): (typeof LEVELS)[number] {
+  return choice(...LEVELS)(value.toLowerCase().replace(/^warning$/, 'warn') || 'info');
+}
+
 /** Every setting of a node. Names and meanings are etcd's, unless marked "Raftdeck only". */
 export const FLAGS = {
   name: flag('<name>', nonEmpty, 'default', 'human-readable name of this member'),
-  'data-dir': optional('<dir>', text, 'data directory (default: <name>.raftdeck)'),
+  'data-dir': optional('<dir>', unlessEmpty(text), 'data directory (default: <name>.raftdeck)'),
   'database-url': optional(
     '<url>',
     text,
     'store the keys in this PostgreSQL database, which any number of nodes can share (Raftdeck only)',
+  ),
+  'shard-database': onOff(
+    false,
+    'with --database-url on Citus: move the tables of an existing database to the workers; stop all other nodes first (Raftdeck only)',
   ),
   'listen-client-urls': flag(
     '<urls>',
@@ -31,7 +42,7 @@ export const FLAGS = {
     'http://127.0.0.1:2379',
     'URLs to listen on for clients',
   ),
-  'advertise-client-urls': optional('<urls>', urls, 'client URLs to advertise'),
+  'advertise-client-urls': optional('<urls>', unlessEmpty(urls), 'client URLs to advertise'),
   'listen-client-http-urls': flag(
     '<urls>',
     optionalUrls,
@@ -45,8 +56,12 @@ export const FLAGS = {
     'URLs that serve only /metrics and probes such as /health',
   ),
   'listen-peer-urls': flag('<urls>', urls, 'http://127.0.0.1:2380', 'URLs to listen on for peers'),
-  'initial-advertise-peer-urls': optional('<urls>', urls, 'peer URLs to advertise'),
-  'initial-cluster': optional('<list>', parseInitialCluster, 'initial members, as name=peerUrl,…'),
+  'initial-advertise-peer-urls': optional('<urls>', unlessEmpty(urls), 'peer URLs to advertise'),
+  'initial-cluster': optional(
+    '<list>',
+    unlessEmpty(parseInitialCluster),
+    'initial members, as name=peerUrl,…',
+  ),
   'initial-cluster-state': flag('<state>', choice('new', 'existing'), 'new', 'new or existing'),
   'initial-cluster-token': flag(
     '<token>',
@@ -71,7 +86,12 @@ export const FLAGS = {
   ),
   'election-timeout': flag('<ms>', integer(10), '1000', 'time without a leader before an election'),
   'pre-vote': onOff(true, 'run a pre-vote, so that a rejoining member does not disrupt the leader'),
-  'snapshot-count': flag('<n>', integer(1), '10000', 'applied entries between log compactions'),
+  'snapshot-count': flag(
+    '<n>',
+    orDefault(10_000),
+    '10000',
+    'applied entries between log compactions',
+  ),
   'max-wals': flag(
     '<n>',
     integer(0),
@@ -86,7 +106,7 @@ export const FLAGS = {
   ),
   'quota-backend-bytes': flag(
     '<n>',
-    integer(-1),
+    integer(Number.MIN_SAFE_INTEGER),
     '0',
     'storage quota; 0: 2 GiB; negative: no limit',
   ),
@@ -116,7 +136,7 @@ export const FLAGS = {
   'max-request-bytes': flag('<n>', integer(1), '1572864', 'maximum request size'),
   'max-concurrent-streams': flag(
     '<n>',
-    integer(1, 2 ** 32 - 1),
+    orDefault(100_000, 2 ** 32 - 1),
     '100000',
     'maximum concurrent calls per connection; the client queues further calls',
   ),
@@ -145,7 +165,7 @@ export const FLAGS = {
   ),
   'experimental-compaction-batch-limit': flag(
     '<n>',
-    integer(1, 100_000),
+    (value) => Math.min(orDefault(50)(value), 100_000),
     '50',
     'history rows that a compaction deletes per batch before it yields to requests (etcd: 1000)',
   ),
@@ -173,7 +193,7 @@ export const FLAGS = {
   'auth-token-ttl': flag('<s>', integer(0), '300', 'seconds until an unused simple token expires'),
   'bcrypt-cost': flag('<n>', integer(0), '10', 'bcrypt cost for password hashes, 4 to 31'),
   logger: flag('<kind>', choice('zap'), 'zap', 'log format; only zap (JSON lines) is supported'),
-  'log-level': flag('<level>', choice(...LEVELS), 'info', `minimum log level: ${LEVELS.join()}`),
+  'log-level': flag('<level>', logLevel, 'info', `minimum log level: ${LEVELS.join()}`),
   'log-outputs': flag('<list>', list, 'stderr', 'default, stderr, stdout or file paths'),
 };
 

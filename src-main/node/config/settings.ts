@@ -2,7 +2,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { checkBesideDatabase } from './database-url.ts';
 import { ConfigError } from './errors.ts';
 import { etcdFlag } from './etcd-flags.ts';
-import type { Flag, Given } from './flag.ts';
+import type { Flag, Given, NamedSetting } from './flag.ts';
 import {
   FLAGS,
   type FlagName,
@@ -10,12 +10,15 @@ import {
   nameOf,
   type Settings,
   VARIABLE_PREFIX,
+  variableOf,
 } from './flags.ts';
-import { isNoSetting, unknownFlag, unknownVariable } from './unknown.ts';
+import { isNoSetting, type Unrecognized, unknownFlag, unrecognized } from './unknown.ts';
 
 export type CommandLine =
   | { wants: 'help' | 'version' }
-  | { wants: 'run'; settings: Settings; idle: IdleFlags };
+  | { wants: 'run'; settings: Settings; idle: IdleFlags; unrecognized: Unrecognized[] };
+
+const CONFIG_FILE = 'config-file';
 
 /** The ignored flags, each with the reason. */
 export type IdleFlags = Record<string, string>;
@@ -23,25 +26,39 @@ export type IdleFlags = Record<string, string>;
 class GivenSettings {
   readonly byName = new Map<FlagName, Given>();
   readonly idle: IdleFlags = {};
+  readonly unrecognized: Unrecognized[] = [];
 
-  /** Returns false for an unknown flag. Throws ConfigError for an etcd flag that is rejected. */
-  add(name: string, given: Given): boolean {
-    const known = flagNamed(name);
-    if (known !== undefined) this.byName.set(known, given);
-    const foreign = known === undefined ? etcdFlag(name) : undefined;
-    const reason = foreign?.effect(given);
-    if (reason !== undefined) this.idle[given.where] = reason;
-    return known !== undefined || foreign !== undefined;
+  /** Throws ConfigError for an etcd setting that is rejected. `kind` is undefined for a flag. */
+  add(setting: NamedSetting, kind?: Unrecognized['kind']): void {
+    if (setting.name === CONFIG_FILE) return;
+    const known = flagNamed(setting.name);
+    if (known !== undefined) return void this.byName.set(known, setting);
+    const foreign = etcdFlag(setting.name);
+    const reason = foreign?.effect(setting);
+    if (reason !== undefined) this.idle[setting.where] = reason;
+    if (foreign === undefined && kind) this.unrecognized.push(unrecognized(kind, setting));
   }
 }
 
+/** Returns the path given by --config-file or ETCD_CONFIG_FILE, unless the help or the version is requested. */
+export function configFileOf(args: string[], env: NodeJS.ProcessEnv): string | undefined {
+  const flags = readFlags(args);
+  if (typeof flags === 'string') return undefined;
+  return flags.get(CONFIG_FILE)?.text || env[variableOf(CONFIG_FILE)] || undefined;
+}
+
 /** As in etcd, a flag overrides its variable, which overrides the default. Throws ConfigError. */
-export function readSettings(args: string[], env: NodeJS.ProcessEnv): CommandLine {
+export function readSettings(
+  args: string[],
+  env: NodeJS.ProcessEnv,
+  inFile: readonly NamedSetting[],
+): CommandLine {
   const given = new GivenSettings();
   const flags = readFlags(args);
   if (flags === 'help' || flags === 'version') return { wants: flags };
+  for (const setting of inFile) given.add(setting, 'setting');
   readVariables(env, given);
-  for (const [name, value] of flags) given.add(name, value);
+  for (const [name, value] of flags) given.add({ name, ...value });
   if (given.byName.has('database-url')) {
     checkBesideDatabase((name) => given.byName.get(name as FlagName)?.where);
   }
@@ -51,7 +68,7 @@ export function readSettings(args: string[], env: NodeJS.ProcessEnv): CommandLin
       chosen(flag, given.byName.get(name as FlagName)),
     ]),
   ) as Settings;
-  return { wants: 'run', settings, idle: given.idle };
+  return { wants: 'run', settings, idle: given.idle, unrecognized: given.unrecognized };
 }
 
 /**
@@ -77,6 +94,7 @@ function readFlags(args: string[]): Map<string, Given> | 'help' | 'version' {
 
 /** Returns undefined for an unknown flag. */
 function takesNoValue(name: string): boolean | undefined {
+  if (name === CONFIG_FILE) return false;
   const known = flagNamed(name);
   return known === undefined ? etcdFlag(name)?.isSwitch : FLAGS[known].takes === undefined;
 }
@@ -96,9 +114,7 @@ function readVariables(env: NodeJS.ProcessEnv, given: GivenSettings): void {
   for (const [variable, value] of Object.entries(env).sort()) {
     if (!variable.startsWith(VARIABLE_PREFIX) || value === undefined || value === '') continue;
     if (isNoSetting(variable)) continue;
-    if (!given.add(nameOf(variable), { text: value, where: variable })) {
-      throw unknownVariable(variable);
-    }
+    given.add({ name: nameOf(variable), text: value, where: variable }, 'environment variable');
   }
 }
 
@@ -112,4 +128,18 @@ function chosen(flag: Flag<unknown>, given: Given | undefined): unknown {
     const hint = error instanceof ConfigError ? error.hint : undefined;
     throw new ConfigError(`${given.where} "${given.text}": ${errorMessage(error)}`, hint);
   }
+}
+
+/** Rewrites an error about flags so that it names the settings of the configuration file and their lines. */
+export function inTermsOfFile(error: ConfigError, inFile: readonly NamedSetting[]): ConfigError {
+  const rename = (text: string): string =>
+    text.replace(/--([a-z][a-z-]+)/g, (_, flag: string) => {
+      return inFile.findLast(({ name }) => flagNamed(name) === flag)?.where ?? keyInFile(flag);
+    });
+  return new ConfigError(rename(error.message), error.hint && rename(error.hint));
+}
+
+function keyInFile(flag: string): string {
+  const [, peer, key] = /^(peer-)?((?:client-)?(?:cert|key)-file|auto-tls)$/.exec(flag) ?? [];
+  return key === undefined ? flag : `${peer ?? 'client-'}transport-security.${key}`;
 }

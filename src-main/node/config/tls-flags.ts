@@ -2,7 +2,7 @@ import { opensslCiphers } from '../tls/ciphers.ts';
 import type { TlsVersion } from '../tls/options.ts';
 import { ConfigError } from './errors.ts';
 import { type Flag, flag, onOff, optional } from './flag.ts';
-import { integer, list } from './values.ts';
+import { list, orDefault } from './values.ts';
 
 /** Node.js rejects dates after the year 9999. */
 const MAX_YEARS = 1_000;
@@ -23,6 +23,11 @@ export const TLS_FLAGS = {
     'require a client certificate; its common name is the user unless the client sends a token',
   ),
   'client-crl-file': file('revocation list for client certificates (PEM or DER)'),
+  'client-cert-allowed-cn': optional(
+    '<list>',
+    names,
+    'allowed common names of client certificates (etcd has this only in its configuration file)',
+  ),
   'client-cert-allowed-hostname': optional(
     '<list>',
     names,
@@ -54,7 +59,7 @@ export const TLS_FLAGS = {
   ),
   'self-signed-cert-validity': flag(
     '<years>',
-    integer(1, MAX_YEARS),
+    orDefault(1, MAX_YEARS),
     '1',
     'validity period of generated certificates',
   ),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { NamedFile, PeerTlsOptions, TlsOptions } from '../tls/options.ts';
-import { requiresCertificates } from '../tls/options.ts';
+import { certifiedName, requiresCertificates } from '../tls/options.ts';
 import { ConfigError } from './errors.ts';
 import type { FlagName, Settings } from './flags.ts';
 import { isSecure, parseUrl } from './values.ts';
@@ -10,21 +10,20 @@ type FileFlag = {
 }[FlagName];
 
 export function clientTls(settings: Settings, dataDir: string): TlsOptions {
-  const urls = [
-    ...settings['listen-client-urls'],
-    ...settings['listen-client-http-urls'],
-    ...settings['listen-metrics-urls'],
-  ];
+  const flags = ['listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'] as const;
+  const urls = flags.flatMap((flag) => settings[flag]);
   const own = pair(settings, 'cert-file', 'key-file');
   const selfSigned = settings['auto-tls'] && own.cert === undefined;
-  checkServed('listen-client-urls', urls, selfSigned || own.cert !== undefined, 'auto-tls');
+  for (const flag of flags) {
+    checkServed(flag, settings[flag], selfSigned || own.cert !== undefined, 'auto-tls');
+  }
   return {
     ...common(settings),
     ...(selfSigned ? selfSignedFiles(join(dataDir, 'fixtures', 'client'), urls, settings) : own),
     trustedCa: fileOf(settings, 'trusted-ca-file'),
     revoked: fileOf(settings, 'client-crl-file'),
     clientCertAuth: settings['client-cert-auth'],
-    allowedCommonNames: [],
+    allowedCommonNames: settings['client-cert-allowed-cn'] ?? [],
     allowedHostnames: settings['client-cert-allowed-hostname'] ?? [],
   };
 }
@@ -99,7 +98,7 @@ function selfSignedFiles(folder: string, urls: readonly string[], settings: Sett
     cert: file('cert.pem'),
     key: file('key.pem'),
     selfSigned: {
-      hosts: [...new Set(urls.map((url) => parseUrl(url).host))],
+      hosts: [...new Set(urls.map((url) => certifiedName(parseUrl(url))))],
       years: settings['self-signed-cert-validity'],
     },
   };

@@ -1,6 +1,7 @@
-// Errors for unknown flags and variables, with spelling suggestions.
+// Reports unknown flags, variables and keys, with spelling suggestions.
 import { ConfigError } from './errors.ts';
-import { FLAGS, nameOf, VARIABLE_PREFIX, variableOf } from './flags.ts';
+import type { NamedSetting } from './flag.ts';
+import { FLAGS, variableOf } from './flags.ts';
 
 /** etcd reads this variable, but it is not a setting. The supervisor passes it on for older etcd versions. */
 const NO_SETTINGS = new Set([variableOf('unsupported-arch')]);
@@ -14,12 +15,18 @@ export function unknownFlag(name: string): ConfigError {
   );
 }
 
-export function unknownVariable(variable: string): ConfigError {
-  const more = hint(nameOf(variable), variableOf);
-  return new ConfigError(
-    `unknown environment variable ${variable}`,
-    `${more} Unset it: the node reads every ${VARIABLE_PREFIX}* variable as a setting.`,
-  );
+/** A variable or a key of the configuration file that is ignored with a warning, as in etcd. */
+export interface Unrecognized {
+  kind: 'environment variable' | 'setting';
+  name: string;
+  hint: string;
+}
+
+export function unrecognized(
+  kind: Unrecognized['kind'],
+  { name, where }: NamedSetting,
+): Unrecognized {
+  return { kind, name: where, hint: hint(name, kind === 'setting' ? String : variableOf) };
 }
 
 export function isNoSetting(variable: string): boolean {

@@ -1,9 +1,14 @@
+import { unescape as unescapeUrl } from 'node:querystring';
 import { ConfigError } from './errors.ts';
 
 export interface Address {
+  /** For a Unix socket, its path. */
   host: string;
+  /** For a Unix socket, 0. */
   port: number;
-  /** True for https. */
+  /** Set for a Unix socket. */
+  path?: string;
+  /** True for https and unixs. */
   secure: boolean;
 }
 
@@ -23,8 +28,11 @@ export interface AutoCompaction {
 /** An IPv6 address is in brackets, and may end in dotted IPv4 notation. */
 const URL_PATTERN = /^http(s?):\/\/(\[[0-9a-fA-F:.]+\]|[^:/[\]\s?#@]+):(\d{1,5})\/?$/;
 
-/** Splits `http://host:port` and `https://host:port`. */
+const SOCKET_PATTERN = /^unix(s?):(?:\/\/|(?!\/\/))([^?#]*[^?#/])\/?$/;
+
+/** Splits `http://host:port`, `unix:///absolute/path` and `unix://relative:path`, also with https and unixs. */
 export function parseUrl(url: string): Address {
+  if (url.startsWith('unix')) return parseSocketUrl(url);
   const match = URL_PATTERN.exec(url);
   const port = Number(match?.[3]);
   if (match === null || port > 65_535) {
@@ -32,6 +40,17 @@ export function parseUrl(url: string): Address {
   }
   const host = (match[2] as string).replace(/^\[|\]$/g, '');
   return { host, port, secure: match[1] === 's' };
+}
+
+function parseSocketUrl(url: string): Address {
+  const [, secure, written] = SOCKET_PATTERN.exec(url) ?? [];
+  const name = unescapeUrl(written ?? '');
+  if (name === '' || name.includes('\0')) {
+    throw new ConfigError(`"${url}" is not a URL of the form unix:///path or unix://name:port`);
+  }
+  // Node.js would take a number for a port.
+  const path = Number.isNaN(Number(name)) ? name : `./${name}`;
+  return { host: path, port: 0, path, secure: secure === 's' };
 }
 
 export function isSecure(url: string): boolean {
@@ -50,7 +69,12 @@ export function nonEmpty(value: string): string {
 export function urls(value: string): string[] {
   const list = value.split(',').map((url) => url.trim().replace(/\/$/, ''));
   for (const url of list) parseUrl(url);
-  return list;
+  return [...new Set(list)];
+}
+
+/** As in etcd, an empty value counts as unset. */
+export function unlessEmpty<T>(parse: (value: string) => T): (value: string) => T | undefined {
+  return (value) => (value === '' ? undefined : parse(value));
 }
 
 export function optionalUrls(value: string): string[] {
@@ -66,14 +90,25 @@ export function set(value: string): ReadonlySet<string> {
   return new Set(list(value).filter((item) => item !== ''));
 }
 
-export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (value: string) => number {
+/** Accepts Go's notations, such as 8_000 and 0x1F. Without `max`, a huge number, which means "no limit", is capped. */
+export function integer(min: number, max?: number): (value: string) => number {
   return (value) => {
-    const number = Number(value);
-    if (!/^-?\d+$/.test(value) || number < min || number > max) {
-      throw new ConfigError(`it must be an integer of at least ${min}`);
+    const digits = value.replace(/(?<=\w)_(?=\w)/g, '');
+    const number = Math.min(Number(digits), Number.MAX_SAFE_INTEGER);
+    if (
+      !/^([-+]?\d+|0[xob][\da-f]+)$/i.test(digits) ||
+      !(number >= min && number <= (max ?? number))
+    ) {
+      const range = max === undefined ? `of at least ${min}` : `from ${min} to ${max}`;
+      throw new ConfigError(`it must be an integer ${range}`);
     }
     return number;
   };
+}
+
+/** As in etcd, 0 selects the default. */
+export function orDefault(fallback: number, max?: number): (value: string) => number {
+  return (value) => integer(0, max)(value) || fallback;
 }
 
 export function choice<T extends string>(...choices: T[]): (value: string) => T {
@@ -103,8 +138,8 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   m: 60_000,
   h: 3_600_000,
 };
-/** The longest delay that setTimeout accepts, about 24 days. */
-export const MAX_DURATION_MS: number = 2 ** 31 - 1;
+/** The longest duration of Go, about 292 years. */
+const MAX_DURATION_MS = 2 ** 63 / 1e6;
 
 /** Longer text is rejected before parsing, because a long run of digits makes the pattern slow. */
 const MAX_DURATION_CHARS = 100;
@@ -118,7 +153,7 @@ export function duration(value: string): number {
     throw new ConfigError('it must be a duration such as 30s, 10m or 1h30m');
   }
   const ms = parts.reduce((sum, p) => sum + Number(p[1]) * (UNITS_MS[p[2] as string] as number), 0);
-  if (ms > MAX_DURATION_MS) throw new ConfigError('it must be at most 596h');
+  if (ms > MAX_DURATION_MS) throw new ConfigError('it must be at most 2562047h');
   return ms;
 }
 
@@ -141,6 +176,7 @@ export function parseInitialCluster(value: string): InitialMember[] {
  * duration.
  */
 export function parseRetention(mode: AutoCompaction['mode'], value: string): number {
+  if (value === '') return 0;
   const isNumber = /^\d+$/.test(value);
   if (mode === 'revision') {
     if (!isNumber) throw retentionError(value, 'a number of revisions');
@@ -149,7 +185,7 @@ export function parseRetention(mode: AutoCompaction['mode'], value: string): num
   try {
     return duration(isNumber ? `${value}h` : value);
   } catch {
-    throw retentionError(value, 'a duration such as 30m or 1h, of at most 596h');
+    throw retentionError(value, 'a duration such as 30m or 1h');
   }
 }
 

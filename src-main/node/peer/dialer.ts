@@ -50,9 +50,9 @@ export class PeerDialer {
     }
   }
 
-  #connect({ host, port, secure = false }: PeerAddress): Socket {
-    if (!secure) return connect({ host, port, noDelay: true });
+  #connect({ host, port, path, secure = false }: PeerAddress): Socket {
+    if (!secure) return connect(path === undefined ? { host, port, noDelay: true } : { path });
     if (this.#tls === undefined) throw new Error('peer TLS is not configured');
-    return this.#tls.connect({ host, port });
+    return this.#tls.connect({ host, port, path });
   }
 }

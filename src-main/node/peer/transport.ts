@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { batches } from '../../base/batches.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
-import { listen } from '../../base/inherited-listeners.ts';
+import { listenOn } from '../../base/listen.ts';
 import { PeerMembers } from '../../proto/raftdeck/internal.ts';
 import {
   type Message,
@@ -59,33 +59,21 @@ export class PeerTransport implements PeerNetwork {
 
   /** Starts listening. Rejects with PortInUse if an address is taken. */
   async start(): Promise<void> {
-    for (const { host, port, secure = false } of this.#options.listen) {
-      const server = this.#createServer(secure).on('connection', (socket) => {
+    for (const address of this.#options.listen) {
+      const server = this.#createServer(address).on('connection', (socket) => {
         this.#accepted.add(socket);
         socket.once('close', () => this.#accepted.delete(socket));
       });
-      await new Promise<void>((resolve, reject) => {
-        server.once('error', (error: NodeJS.ErrnoException) =>
-          reject(
-            error.code === 'EADDRINUSE'
-              ? new CodedError('PortInUse', `peer port ${port} on ${host} is in use`, {
-                  hint: 'Stop the process that uses the port, or choose another --listen-peer-urls.',
-                  cause: error,
-                })
-              : error,
-          ),
-        );
-        listen(server, { host, port }, resolve);
-      });
+      await listenOn(server, { ...address, flag: '--listen-peer-urls' });
       this.#servers.push(server);
     }
   }
 
-  #createServer(secure: boolean): Server {
+  #createServer({ secure, path }: PeerEndpoint): Server {
     const accept = (socket: Socket): void => void this.#accept(socket);
     if (!secure) return createServer({ noDelay: true }, accept);
     if (this.#options.tls === undefined) throw new Error('peer TLS is not configured');
-    return this.#options.tls.createServer(accept);
+    return this.#options.tls.createServer(accept, path !== undefined);
   }
 
   /** Replaces the set of members to connect to. */
@@ -194,7 +182,7 @@ export class PeerTransport implements PeerNetwork {
     if (this.#senders.has(id) || id === this.#options.self.memberId || host === '') return;
     if (this.#unknownPeers.size >= MAX_UNKNOWN_PEERS) return;
     this.#unknownPeers.add(id);
-    this.#connectTo({ id, host, port, secure });
+    this.#connectTo({ id, host, port, secure, path: port === 0 ? host : undefined });
   }
 
   #closed(socket: Socket): void {

@@ -25,7 +25,7 @@ export interface PeerIdentity {
   version: string;
   /** The etcd release whose API this member implements. The cluster version is derived from it. */
   apiVersion: string;
-  /** The advertised peer address. An empty host and port 0 mean that there is none. */
+  /** The advertised peer address. With port 0, the host is the path of a Unix socket, or empty if there is no address. */
   readonly host: string;
   readonly port: number;
   readonly secure?: boolean;
@@ -37,6 +37,8 @@ export interface PeerIdentity {
 export interface PeerEndpoint {
   host: string;
   port: number;
+  /** A Unix socket to use instead of the host and port. */
+  path?: string | undefined;
   /** Whether the endpoint uses TLS. */
   secure?: boolean;
 }

@@ -1,16 +1,11 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { CodedError, errorMessage } from '../../base/errors.ts';
-import { listen } from '../../base/inherited-listeners.ts';
+import { type BindAddress, listenOn } from '../../base/listen.ts';
 import type { Logger } from '../../base/logger.ts';
 
-export interface ListenAddress {
-  host: string;
-  port: number;
-  /** Whether the address uses TLS. */
+export interface ListenAddress extends BindAddress {
+  /** Whether the address uses TLS. An address that is listed both with and without TLS serves both. */
   secure?: boolean;
-  /** A local socket to listen on instead of the host and port. */
-  path?: string;
 }
 
 /**
@@ -21,8 +16,6 @@ export type SecureServer = (
   serve: (socket: TLSSocket, commonName: string | undefined) => void,
 ) => Server;
 
-export type ListenErrorCode = 'PortInUse' | 'ListenFailed';
-
 /** The servers that accepted sockets are handed to. Bytes that were read to detect the protocol are put back first. */
 export interface ConnectionHandlers {
   http2(socket: Socket, commonName: string | undefined): void;
@@ -31,6 +24,9 @@ export interface ConnectionHandlers {
 
 /** The start of every HTTP/2 connection (RFC 9113, 3.4). No HTTP/1.1 method starts with these letters. */
 const HTTP2_PREFACE_START = Buffer.from('PRI ');
+
+/** The first byte of a TLS connection: the record type of a handshake. */
+const TLS_HANDSHAKE = 0x16;
 
 /** A client that sends nothing for this long is disconnected. Until then it costs one file descriptor. */
 const SNIFF_TIMEOUT_MS = 30_000;
@@ -55,7 +51,11 @@ export class SniffingListener {
   async listen(addresses: readonly ListenAddress[]): Promise<ListenAddress[]> {
     const bound: ListenAddress[] = [];
     try {
-      for (const address of addresses) bound.push(await this.#bind(address));
+      for (const address of addresses) {
+        const same = addresses.filter((other) => other === address || isSamePlace(address, other));
+        const earlier = bound[addresses.findIndex((other) => same.includes(other))];
+        bound.push(earlier ?? (await this.#bind(address, same)));
+      }
     } catch (error) {
       this.stopAccepting();
       throw error;
@@ -86,8 +86,13 @@ export class SniffingListener {
     return doomed.length;
   }
 
-  #createServer(secure: boolean): Server {
-    if (!secure) return createServer({ noDelay: true }, (socket) => this.#sniff(socket));
+  #createServer(addresses: readonly ListenAddress[]): Server {
+    const tls = addresses.some(({ secure }) => secure) ? this.#createTlsServer() : undefined;
+    if (tls !== undefined && addresses.every(({ secure }) => secure)) return tls;
+    return createServer({ noDelay: true }, (socket) => this.#sniff(socket, undefined, tls));
+  }
+
+  #createTlsServer(): Server {
     if (this.#secureServer === undefined) throw new Error('TLS is not configured');
     return this.#secureServer((socket, commonName) => {
       if (socket.alpnProtocol === 'h2') this.#handlers.http2(socket, commonName);
@@ -96,23 +101,19 @@ export class SniffingListener {
     });
   }
 
-  #bind({ host, port, path, secure = false }: ListenAddress): Promise<ListenAddress> {
-    const server = this.#createServer(secure).prependListener('connection', (socket) =>
+  /** `same` has all the entries for this address. */
+  async #bind(address: ListenAddress, same: readonly ListenAddress[]): Promise<ListenAddress> {
+    const { host, port } = address;
+    const server = this.#createServer(same).prependListener('connection', (socket) =>
       this.#track(socket),
     );
-    return new Promise((resolve, reject) => {
-      server.once('error', (error) => reject(listenError(host, port, error)));
-      // Bind exclusively, so that even a cluster worker cannot silently share the port.
-      listen(server, path === undefined ? { host, port, exclusive: true } : { path }, () => {
-        const address = server.address();
-        this.#servers.push(server);
-        server.removeAllListeners('error');
-        server.on('error', (error) =>
-          this.#logger.error('accepting connections failed', { host, port, error: error.message }),
-        );
-        resolve({ host, port: typeof address === 'object' && address ? address.port : port });
-      });
-    });
+    await listenOn(server, address);
+    this.#servers.push(server);
+    server.on('error', (error) =>
+      this.#logger.error('accepting connections failed', { host, port, error: error.message }),
+    );
+    const bound = server.address();
+    return { host, port: typeof bound === 'object' && bound ? bound.port : port };
   }
 
   #track(socket: Socket): void {
@@ -124,7 +125,8 @@ export class SniffingListener {
     );
   }
 
-  #sniff(socket: Socket, commonName?: string): void {
+  /** On a port that serves both http and https, `tls` takes the connections that start with a handshake. */
+  #sniff(socket: Socket, commonName?: string, tls?: Server): void {
     this.#undecided.add(socket);
     const timeout = setTimeout(() => socket.destroy(), SNIFF_TIMEOUT_MS);
     timeout.unref();
@@ -148,23 +150,15 @@ export class SniffingListener {
       socket.off('close', decided);
       decided();
       if (matches) this.#handlers.http2(socket, commonName);
+      else if (tls !== undefined && seen[0] === TLS_HANDSHAKE) tls.emit('connection', socket);
       else this.#handlers.http1(socket);
     };
     socket.on('readable', onReadable);
   }
 }
 
-function listenError(host: string, port: number, error: NodeJS.ErrnoException): Error {
-  if (error.code === 'EADDRINUSE') {
-    return new CodedError<ListenErrorCode>('PortInUse', `port ${port} on ${host} is in use`, {
-      hint: 'Stop the process that uses the port, or choose another port.',
-      cause: error,
-    });
-  }
-  const reason = errorMessage(error);
-  return new CodedError<ListenErrorCode>(
-    'ListenFailed',
-    `cannot listen on ${host}:${port}: ${reason}`,
-    { cause: error },
-  );
+/** Port 0 selects a new port each time. */
+function isSamePlace(a: ListenAddress, b: ListenAddress): boolean {
+  if (a.path !== undefined || b.path !== undefined) return a.path === b.path;
+  return a.host === b.host && a.port === b.port && a.port !== 0;
 }

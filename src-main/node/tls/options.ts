@@ -43,3 +43,12 @@ export interface PeerTlsOptions extends TlsOptions {
   /** Whether a peer's certificate must list the address that the peer connects from. */
   readonly checksAddresses: boolean;
 }
+
+/**
+ * Returns the name for which an address's certificate must be valid. For a Unix socket, etcd's clients use the file name
+ * without a port: `localhost` for unixs://localhost:2379.
+ */
+export function certifiedName({ host, path }: { host: string; path?: string | undefined }): string {
+  if (path === undefined) return host;
+  return /(?:^|\/)([\w.-]+)(?::\d+)?$/.exec(path)?.[1] ?? 'localhost';
+}

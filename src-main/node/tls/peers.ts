@@ -4,7 +4,7 @@ import { CodedError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isFor, refusalOf } from './admission.ts';
 import { CredentialFiles } from './credentials.ts';
-import type { PeerTlsOptions } from './options.ts';
+import { certifiedName, type PeerTlsOptions } from './options.ts';
 import { createSecureServer } from './server.ts';
 
 /** TLS between members. Each member both accepts and opens connections. */
@@ -31,8 +31,9 @@ export class SecurePeers {
     await this.#connecting.check();
   }
 
-  createServer(serve: (socket: TLSSocket) => void): Server {
-    const { checksAddresses } = this.#options;
+  /** A peer on a Unix socket has no address to check against its certificate. */
+  createServer(serve: (socket: TLSSocket) => void, isUnix = false): Server {
+    const checksAddresses = this.#options.checksAddresses && !isUnix;
     return createSecureServer(
       { files: this.#serving, logger: this.#logger, checksAddresses },
       serve,
@@ -40,12 +41,13 @@ export class SecurePeers {
   }
 
   /** The socket emits 'secureConnect' if the peer's certificate is valid for the address, and 'error' otherwise. */
-  connect({ host, port }: { host: string; port: number }): TLSSocket {
+  connect(address: { host: string; port: number; path?: string | undefined }): TLSSocket {
+    const { port, path } = address;
+    const host = certifiedName(address);
     const { context, revoked } = this.#connecting.current();
     const socket: TLSSocket = connect({
       ...context,
-      host,
-      port,
+      ...(path === undefined ? { host, port } : { path }),
       ...(isIP(host) === 0 && { servername: host }),
       // Self-signed peer certificates cannot be verified.
       rejectUnauthorized: this.#options.selfSigned === undefined,

@@ -1,0 +1,34 @@
+/** Runs nodes on one data folder, each as process 1 of its own pid, network and UTS namespaces, as containers do. */
+import { spawnSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import type { TestServer } from '../../src-main/remote/testing/server.ts';
+import { OUR_NODE, READY, Workplace } from '../compat/support/started.ts';
+import { inFull } from '../support/full.ts';
+
+const UNSHARE = ['--map-root-user', '--pid', '--net', '--uts', '--mount-proc', '--kill-child'];
+const canUnshare = spawnSync('unshare', [...UNSHARE, 'true']).status === 0;
+
+function container(place: Workplace, host: string, socket: string): TestServer {
+  return place.start(
+    ['unshare', ...UNSHARE, 'sh', '-c', 'hostname "$0" && exec "$@"', host, ...OUR_NODE],
+    `--listen-client-urls unix://${socket} --listen-peer-urls unix://${socket}.peer
+      --initial-advertise-peer-urls unix://peer`,
+  );
+}
+
+describe.skipIf(!canUnshare)('containers on one volume', inFull, () => {
+  test.each(['box1', 'box2'])('%s starts only after box1 has crashed', async (host) => {
+    const place = new Workplace();
+    const first = container(place, 'box1', 'first');
+    await first.says(READY);
+    const { code, stderr } = await container(place, host, 'second').exit;
+    expect(stderr).toContain('is in use by process 1');
+    expect(code).toBe(2);
+    await place.call('unix://first', '/v3/kv/put', { key: 'aw==', value: 'dg==' });
+    await first.kill();
+    await container(place, host, 'second').says(READY);
+    expect(await place.call('unix://second', '/v3/kv/range', { key: 'aw==' })).toMatchObject({
+      kvs: [{ value: 'dg==' }],
+    });
+  });
+});

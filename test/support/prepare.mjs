@@ -18,6 +18,7 @@ const hasPythonClient = (name) =>
   );
 
 const SSHD = '/usr/sbin/sshd';
+const PGBOUNCER = '/usr/sbin/pgbouncer';
 const PROGRAMS = {
   etcd: 'etcd-server',
   etcdctl: 'etcd-client',
@@ -41,6 +42,7 @@ function missingPackages({ chromium, etcd, shells, stores }) {
     ...clients.map((one) => `python3-${one}`),
   );
   if (!existsSync(SSHD)) missing.push('openssh-server');
+  if (!existsSync(PGBOUNCER)) missing.push('pgbouncer');
   return [...new Set(missing)];
 }
 
@@ -65,6 +67,7 @@ export async function prepare({ chromium, etcd, shells, kubernetes, stores }) {
     `postgres: ${ensurePostgres() ?? 'NOT FOUND, the tests of nodes on it are left out'}`,
   );
   if (!existsSync(SSHD)) console.log(`${SSHD}: NOT FOUND, the tests of SSH are left out`);
+  if (!existsSync(PGBOUNCER)) console.log(`${PGBOUNCER}: NOT FOUND, its tests are left out`);
   for (const name of Object.keys(PROGRAMS)) {
     console.log(`${name}: ${onPath(name) ?? 'NOT FOUND, the tests that drive it are left out'}`);
   }

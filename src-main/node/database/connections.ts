@@ -1,11 +1,14 @@
-import type { Duplex } from 'node:stream';
+import { createHash } from 'node:crypto';
 import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import { nodeError } from '../errors.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
-import { type RowReader, readMessages } from './binary.ts';
+import type { RowReader } from './binary.ts';
+import { Hosts } from './connect/hosts.ts';
+import { resolveSettings } from './connect/settings.ts';
 import { REQUEST_TIMEOUT_MS } from './deadlines.ts';
 import { isConflict, isFollowUp, isLost } from './errors.ts';
+import { Pool } from './pool.ts';
 import type { Session, SqlRow, SqlValue, Statement } from './session.ts';
 import { configureSession } from './session-settings.ts';
 
@@ -14,12 +17,12 @@ const MAX_NAMES = 200;
 
 /**
  * Names a generated statement, so that each connection plans it only once. Generated statements have few distinct
- * shapes.
+ * shapes. The name is a hash of the text, so that it never means different statements in two nodes.
  */
 export function prepared(text: string, values: readonly SqlValue[]): Statement {
   let name = names.get(text);
   if (name === undefined && names.size < MAX_NAMES) {
-    name = `raftdeck${names.size}`;
+    name = `raftdeck_${createHash('sha256').update(text).digest('base64url').slice(0, 16)}`;
     names.set(text, name);
   }
   return name === undefined ? { text, values } : { text, values, name };
@@ -27,7 +30,6 @@ export function prepared(text: string, values: readonly SqlValue[]): Statement {
 
 const MAX_TRIES = 20;
 const RETRY_MS = 50;
-const CONNECT_TIMEOUT_MS = 5_000;
 /**
  * A connection that is silent for this long is closed. The first limit allows counting many millions of keys; the
  * second allows one batch.
@@ -37,28 +39,6 @@ export const WRITE_SILENCE_MS = 10_000;
 
 /** Disables the driver's type parsers, because most of their output would be unused. */
 const AS_TEXT = { getTypeParser: () => (text: string) => text };
-
-/** Gives `sslmode` its libpq meaning. With the driver's meaning, "require" rejects most hosted databases. */
-function likeLibpq(text: string): string {
-  const url = new URL(text);
-  if (url.searchParams.has('sslmode')) url.searchParams.set('uselibpqcompat', 'true');
-  return url.href;
-}
-
-class Client extends pg.Client {
-  /** The server's latest error that was not merely the result of an earlier one. */
-  rootCause: unknown;
-
-  constructor(config?: string | pg.ClientConfig) {
-    super(config);
-    const connection = this.connection as pg.Connection & { attachListeners(stream: Duplex): void };
-    connection.attachListeners = (stream) =>
-      readMessages(stream, (message) => {
-        if (message.name === 'error' && !isFollowUp(message)) this.rootCause = message;
-        connection.emit(message.name === 'error' ? 'errorMessage' : message.name, message);
-      });
-  }
-}
 
 /**
  * Delivers rows as they arrive. The driver's own query builds and keeps an object per row, which costs several times as
@@ -120,7 +100,7 @@ function readRows(
 
 /** A node's pool of database connections. */
 export class Connections implements Session {
-  readonly #pool: pg.Pool;
+  readonly #pool: Pool;
   /** The number of connections opened so far. */
   opened = 0;
 
@@ -132,29 +112,23 @@ export class Connections implements Session {
     onError: (error: Error) => void,
     admit?: (session: Session) => Promise<void>,
   ) {
-    this.#pool = new pg.Pool({
-      Client,
-      connectionString: likeLibpq(url),
-      application_name: `raftdeck ${name}`,
-      max,
-      // Connections below the minimum need no idle timer.
-      min: Math.ceil(max / 2),
-      connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
-      onConnect: async (client) => {
+    const hosts = new Hosts(resolveSettings(url, `raftdeck ${name}`));
+    const open = async () => {
+      const connected = await hosts.connect(async (client) => {
         const session = sessionOn(client, WRITE_SILENCE_MS);
         await configureSession(session);
         await admit?.(session);
-      },
-      keepAlive: true,
-      // Independent statements share a round trip.
-      pipeline: true,
-    });
-    this.#pool.on('error', onError);
-    // An unhandled error event would crash the process. A pending query receives the error as well.
-    this.#pool.on('connect', (client) => {
+      });
       this.opened++;
-      client.on('error', () => {});
-    });
+      return connected;
+    };
+    this.#pool = new Pool(max, open, onError);
+  }
+
+  /** Connects now and stays connected. If the server has no connection left for this pool, `other` gives one up. */
+  async reserve(other: Connections): Promise<void> {
+    this.#pool.onStarved = () => other.#pool.shrink();
+    await this.session(async () => {});
   }
 
   /** Does not retry after a conflict, because some rows may have been delivered. */
@@ -186,25 +160,24 @@ export class Connections implements Session {
     work: (session: Session) => Promise<T>,
     silenceMs: number = SILENCE_MS,
   ): Promise<T> {
-    const client = await this.#pool.connect();
+    const client = await this.#pool.take();
     try {
       const result = await work(sessionOn(client, silenceMs));
-      client.release();
+      this.#pool.release(client, true);
       return result;
     } catch (error) {
-      client.release(true);
+      this.#pool.release(client, false);
       // Promise.all over pipelined statements does not always reject with the error of the first that failed.
-      throw isFollowUp(error) && client instanceof Client ? client.rootCause : error;
+      throw isFollowUp(error) ? client.rootCause : error;
     }
   }
 
   get load(): DatabaseMetrics['connections'] {
-    const { totalCount, idleCount, waitingCount } = this.#pool;
-    return { busy: totalCount - idleCount, idle: idleCount, waiting: waitingCount };
+    return this.#pool.load;
   }
 
   close(): Promise<void> {
-    return this.#pool.end();
+    return this.#pool.close();
   }
 }
 

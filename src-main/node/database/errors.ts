@@ -17,6 +17,9 @@ export class RefusedConnection extends Error {
   }
 }
 
+/** The connection string and the server do not fit together. A running node retries, but a starting node exits for good. */
+export class Misconfigured extends RefusedConnection {}
+
 /** Returns the SQLSTATE, or an empty string for an error that did not come from the server. */
 function stateOf(error: unknown): string {
   return error instanceof pg.DatabaseError ? (error.code ?? '') : '';
@@ -54,6 +57,20 @@ export function isConflict(error: unknown): boolean {
   return ['40001', '40P01', '55P03'].includes(stateOf(error));
 }
 
+/** Returns true if connecting failed for a reason that another host of the same database may not have. */
+export function isUnreachable(error: unknown): boolean {
+  if (error instanceof RefusedConnection) return !(error instanceof Misconfigured);
+  if (error instanceof pg.DatabaseError) return stateOf(error).startsWith('57');
+  if (error instanceof CodedError) return false;
+  // System errors, such as ECONNREFUSED or EAI_AGAIN. The codes of TLS errors have another form.
+  const code = systemErrorCode(error);
+  return code === undefined ? isOfConnection(error) : /^E(?:[A-Z]+|AI_\w+)$/.test(code);
+}
+
+export function isTooManyConnections(error: unknown): boolean {
+  return stateOf(error) === '53300';
+}
+
 export function isCancelled(error: unknown): boolean {
   return stateOf(error) === '57014';
 }
@@ -70,16 +87,20 @@ const ADVICE: Readonly<Record<string, Text>> = {
   '28P01': databaseMessage('correctPassword'),
   '42501': databaseMessage('grantCreate'),
   ECONNREFUSED: databaseMessage('startDatabase'),
-  ERR_TLS_CERT_ALTNAME_INVALID: databaseMessage('useCertificateName'),
+  '53300': databaseMessage('allowConnections'),
+  // A prepared statement already exists, or does not exist.
+  '42P05': databaseMessage('useSessionMode'),
+  '26000': databaseMessage('useSessionMode'),
+  ENOENT: databaseMessage('startDatabase'),
+  ENOTFOUND: databaseMessage('startDatabase'),
+  ETIMEDOUT: databaseMessage('startDatabase'),
 };
 
 /** Returns the cause of a startup error and, where known, the fix. */
 function diagnose(error: Error): { cause: Text; advice: Text | undefined } {
   if (error instanceof RefusedConnection) return { cause: error.reason, advice: error.advice };
-  // The driver has no code for a missing password.
-  if (/password must be a/.test(error.message)) {
-    return { cause: databaseMessage('passwordRequired'), advice: databaseMessage('addPassword') };
-  }
+  if (/no encryption$|SSL off$/.test(error.message))
+    return { cause: error.message, advice: databaseMessage('useTls') };
   const isUnknownCa = /self-signed|unable to (get|verify)/i.test(error.message);
   const advice = isUnknownCa
     ? databaseMessage('addRootCert')
@@ -96,9 +117,7 @@ export function unusable(error: unknown): unknown {
     return new Error(String(databaseMessage('unusable', { cause })), { cause: error });
   }
   const message = databaseMessage('unusableWithAdvice', { cause, advice });
-  const isTransient =
-    error instanceof RefusedConnection || systemErrorCode(error) === 'ECONNREFUSED';
-  return isTransient
+  return isUnreachable(error) || isTooManyConnections(error)
     ? new Error(String(message), { cause: error })
     : new CodedError('DatabaseUnusable', message, { cause: error });
 }

@@ -122,6 +122,7 @@ export class DatabaseNode implements ServedNode {
       await node.linearizableRead().catch(cannotStart);
       // The first connection was admitted before the node knew its database.
       await connections.session((session) => admission.verify(session)).catch(cannotStart);
+      await forWrites.reserve(connections).catch(cannotStart);
       await node.#nodes.start().catch(cannotStart);
       node.#sweeper.start();
       node.#compactor.start();

@@ -1,7 +1,8 @@
 /* PostgreSQL settings that the node depends on. A server, database, role, URL or PGOPTIONS can change any of their defaults. */
 
+import { randomUUID } from 'node:crypto';
 import { databaseMessage } from '../../messages/database.ts';
-import { isCancelled, RefusedConnection } from './errors.ts';
+import { isCancelled, Misconfigured, RefusedConnection } from './errors.ts';
 import type { Session } from './session.ts';
 
 /** The server ends the transaction of a frozen node after this time, so that other nodes can write again. */
@@ -44,6 +45,7 @@ const CHECK =
 /** Prepares a new connection. Throws RefusedConnection for a server that does not accept writes: its reads may be stale. */
 export async function configureSession(session: Session): Promise<void> {
   await applySettings(session);
+  await requireOwnSession(session);
   const [[isStandby, readOnly, commit] = []] = await session.run({ text: CHECK });
   // Read-only mode is not overridden, because it is also used to fence a former primary.
   if (isStandby !== 'f')
@@ -56,6 +58,23 @@ export async function configureSession(session: Session): Promise<void> {
   await session.run({
     text: `SET synchronous_commit = ${commit === 'remote_apply' ? commit : 'on'}`,
   });
+}
+
+/**
+ * Marks the session, to detect a pooler that shares sessions among its clients, where neither settings nor prepared statements
+ * last. Such a pooler shows the mark of another connection, or loses this one's.
+ */
+async function requireOwnSession(session: Session): Promise<void> {
+  const mark = randomUUID();
+  const read = async () => {
+    const text = "SELECT pg_catalog.current_setting('raftdeck.session', true)";
+    return (await session.run({ text }))[0]?.[0];
+  };
+  if (!(await read())) {
+    await session.run({ text: `SET raftdeck.session = '${mark}'` });
+    if ((await read()) === mark) return;
+  }
+  throw new Misconfigured(databaseMessage('sharedSession'), databaseMessage('useSessionMode'));
 }
 
 async function applySettings(session: Session): Promise<void> {

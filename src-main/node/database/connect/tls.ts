@@ -1,0 +1,106 @@
+/* TLS to PostgreSQL, with libpq's rules for certificates. The files are read for each connection, so they can be renewed. */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { delimiter, join } from 'node:path';
+import tls from 'node:tls';
+import { errorMessage } from '../../../base/errors.ts';
+import { databaseMessage } from '../../../messages/database.ts';
+import { Misconfigured } from '../errors.ts';
+import { userFile } from './files.ts';
+import type { ConnectionSettings } from './settings.ts';
+
+/** The authorities of Debian, Red Hat, SUSE, and Alpine or macOS. */
+const SYSTEM_BUNDLES = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/tls/certs/ca-bundle.crt',
+  '/etc/ssl/ca-bundle.pem',
+  '/etc/ssl/cert.pem',
+];
+
+/** Returns the options for a connection to the host with this name. Throws Misconfigured. */
+export function tlsOptions(settings: ConnectionSettings, host: string): tls.ConnectionOptions {
+  const { sslmode, sslsni = '1' } = settings;
+  try {
+    const trust = trustOf(settings);
+    return {
+      secureContext: tls.createSecureContext({
+        ...settings.tlsVersions,
+        ...trust,
+        ...clientCertificateOf(settings),
+      }),
+      rejectUnauthorized: trust !== undefined,
+      checkServerIdentity: (_, { raw }) =>
+        sslmode === 'verify-full' ? checkName(new X509Certificate(raw), host) : undefined,
+      ...(sslsni.startsWith('1') && isIP(host) === 0 && { servername: host }),
+      ALPNProtocols: ['postgresql'],
+    };
+  } catch (error) {
+    if (error instanceof Misconfigured) throw error;
+    throw new Misconfigured(errorMessage(error), databaseMessage('correctTlsFiles'));
+  }
+}
+
+/** Returns undefined if the server is not verified. As in libpq, an existing root certificate is used in every mode. */
+function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undefined {
+  const { sslmode, sslrootcert, sslcrl, sslcrldir, env } = settings;
+  if (sslrootcert === 'system') return systemTrust(env);
+  const file = sslrootcert || userFile(env, '.postgresql/root.crt');
+  if (existsSync(file)) {
+    const list = sslcrl || (sslcrldir ? '' : userFile(env, '.postgresql/root.crl'));
+    const lists = readExisting([list, ...hashedFiles(sslcrldir, /\.r\d+$/)]);
+    // Node.js reads only the first revocation list of each string.
+    const crl = lists.flatMap((text) => text.match(/-+BEGIN X509 CRL.+?END X509 CRL-+/gs) ?? []);
+    return { ca: readFileSync(file), crl };
+  }
+  if (!sslmode.startsWith('verify')) return undefined;
+  // libpq fails here, but released versions used the authorities of Node.js.
+  if (sslmode === 'verify-full' && !sslrootcert) return {};
+  throw new Misconfigured(databaseMessage('noRootCert', { file }), databaseMessage('addRootCert'));
+}
+
+/** Finds the authorities where OpenSSL would. Without any, those of Node.js apply. */
+function systemTrust({ SSL_CERT_FILE, SSL_CERT_DIR }: NodeJS.ProcessEnv): tls.SecureContextOptions {
+  const folders = SSL_CERT_DIR?.split(delimiter) ?? [];
+  const ca = readExisting([
+    SSL_CERT_FILE || (SYSTEM_BUNDLES.find(existsSync) ?? ''),
+    ...folders.flatMap((folder) => hashedFiles(folder, /\.\d+$/)),
+  ]);
+  if (ca.length > 0 || SSL_CERT_FILE) return { ca };
+  // Node.js 22.15 and later can read the certificate store of Windows.
+  const stored = (tls as { getCACertificates?(kind: string): string[] }).getCACertificates?.(
+    'system',
+  );
+  return stored?.length ? { ca: stored } : {};
+}
+
+function clientCertificateOf(settings: ConnectionSettings): tls.SecureContextOptions {
+  const { sslcert, sslkey, sslpassword, sslcertmode, env } = settings;
+  const file = sslcert || userFile(env, '.postgresql/postgresql.crt');
+  if (sslcertmode === 'disable' || !existsSync(file)) return {};
+  const key = readFileSync(sslkey || userFile(env, '.postgresql/postgresql.key'));
+  return { cert: readFileSync(file), key, passphrase: sslpassword ?? '' };
+}
+
+/** Unlike Node.js, libpq also finds an IP address among the DNS names, and in the common name if no address is listed. */
+function checkName(certificate: X509Certificate, host: string): Error | undefined {
+  const isAddress = isIP(host) !== 0;
+  if (isAddress && certificate.checkIP(host) !== undefined) return undefined;
+  const listsAddress = certificate.subjectAltName?.includes('IP Address:');
+  const subject = isAddress ? (listsAddress ? 'never' : 'always') : 'default';
+  if (certificate.checkHost(host, { subject, partialWildcards: false })) return undefined;
+  return new Misconfigured(
+    databaseMessage('wrongCertificateName', { host }),
+    databaseMessage('useCertificateName'),
+  );
+}
+
+/** Lists the files of a folder that was prepared with `openssl rehash`. */
+function hashedFiles(folder: string | undefined, suffix: RegExp): string[] {
+  if (!folder || !existsSync(folder)) return [];
+  return readdirSync(folder).flatMap((name) => (suffix.test(name) ? join(folder, name) : []));
+}
+
+function readExisting(files: readonly string[]): string[] {
+  return files.filter(existsSync).map((file) => readFileSync(file, 'utf8'));
+}

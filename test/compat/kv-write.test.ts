@@ -184,21 +184,29 @@ function defineTxns(compat: DefineCase): void {
     ];
   });
 
-  compat('txn: a branch that is not taken is checked for its form alone', async (clients, base) => {
-    const bad = [
-      get('nt/a', '', { revision: base + 99 }),
-      put('nt/none', '', { ignoreValue: true }),
-      put('nt/a', '', { lease: 4713n }),
-    ];
-    return [
-      await clients.txn({ success: [put('nt/a', '1')], failure: bad }),
-      await clients.txn({ compare: [versionIs('nt/a', 9)], success: bad, failure: [put('nt/b')] }),
-      await clients.txn({ success: [nested({ failure: bad, success: [put('nt/c')] })] }),
-      await failure(clients.txn({ success: [nested({ success: bad })] })),
-      await failure(clients.txn({ success: [put('nt/d')], failure: [put('')] })),
-      await clients.range({ ...prefix('nt/') }),
-    ];
-  });
+  compat(
+    'txn: a branch that is not taken is checked for its form alone',
+    async (clients, base) => {
+      const bad = [
+        get('nt/a', '', { revision: base + 99 }),
+        put('nt/none', '', { ignoreValue: true }),
+        put('nt/a', '', { lease: 4713n }),
+      ];
+      return [
+        await clients.txn({ success: [put('nt/a', '1')], failure: bad }),
+        await clients.txn({
+          compare: [versionIs('nt/a', 9)],
+          success: bad,
+          failure: [put('nt/b')],
+        }),
+        await clients.txn({ success: [nested({ failure: bad, success: [put('nt/c')] })] }),
+        await failure(clients.txn({ success: [nested({ success: bad })] })),
+        await failure(clients.txn({ success: [put('nt/d')], failure: [put('')] })),
+        await clients.range({ ...prefix('nt/') }),
+      ];
+    },
+    { currentOnly: true },
+  );
 
   compat(
     'txn: the first fault along the path decides, and nothing is written',

@@ -71,6 +71,8 @@ const OTHERWISE_ON_A_DATABASE = new Set([
 export interface SuiteOptions {
   /** `npm run test:all` also runs the suite on a database. */
   onDatabase?: boolean;
+  /** False for a suite that runs only against the current etcd. */
+  withInstalled?: boolean;
   /** False if `npm run test:all` does not also compare with the current etcd. */
   withCurrent?: boolean;
   /** Applies to the whole suite, for example `inFull`. */
@@ -86,11 +88,16 @@ export function compatSuite(
   title: string,
   flags: string[],
   define: (compat: Compat) => void,
-  { onDatabase = false, withCurrent = true, options: suiteOptions = {} }: SuiteOptions = {},
+  {
+    onDatabase = false,
+    withInstalled = true,
+    withCurrent = true,
+    options: suiteOptions = {},
+  }: SuiteOptions = {},
 ): void {
   const cases: NamedCase[] = [];
   define((name, run, options = {}) => cases.push({ name, options, run }));
-  if (!databaseWanted)
+  if (!databaseWanted && withInstalled)
     describe(title, suiteOptions, () => compare(title, 'raftdeck', flags, cases));
   if (!databaseWanted && withCurrent) {
     describe.skipIf(CURRENT_ETCD === undefined)(
@@ -99,7 +106,7 @@ export function compatSuite(
       () => compare(title, 'raftdeck', flags, cases, CURRENT_ETCD),
     );
   }
-  if (!hasPostgres || !(databaseWanted || onDatabase)) return;
+  if (!withInstalled || !hasPostgres || !(databaseWanted || onDatabase)) return;
   const possible = cases.filter(({ name }) => !OTHERWISE_ON_A_DATABASE.has(name));
   if (possible.length === 0) return;
   describe(`${title}, on PostgreSQL`, inFull, () => compare(title, 'database', flags, possible));

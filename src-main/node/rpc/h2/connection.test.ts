@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
 import { bidi, unary } from '../service.ts';
 import { Chat, Say, serve, signalled, stopAll } from '../testing/harness.ts';
+import { BANDWIDTH_PROBE } from './bandwidth-probe.ts';
 import { type ConnectionOptions, H2Connection } from './connection.ts';
 import { ErrorCode, Flag, FrameType, Setting } from './frames.ts';
 import * as limits from './limits.ts';
@@ -72,6 +73,13 @@ describe('requests', () => {
     client.send(FrameType.PING, 0, 0, Buffer.from('12345678'));
     const pong = await client.ofType(FrameType.PING);
     expect(pong).toMatchObject({ flags: Flag.ACK, payload: Buffer.from('12345678') });
+  });
+
+  it("acknowledges grpc-go's bandwidth probe", async () => {
+    const client = await echo();
+    client.send(FrameType.PING, 0, 0, BANDWIDTH_PROBE);
+    const response = client.ofType(FrameType.PING);
+    expect(await response).toMatchObject({ flags: Flag.ACK, payload: BANDWIDTH_PROBE });
   });
 
   it.each([

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { AbuseGuards } from './abuse.ts';
+import { BANDWIDTH_PROBE, PROBE_DELAY_MS } from './bandwidth-probe.ts';
 import { DEFAULT_WINDOW_BYTES, ReceiveWindow } from './flow.ts';
 import { checkFrame, protocolError } from './frame-check.ts';
 import {
@@ -75,6 +76,7 @@ export class H2Connection {
   #flushScheduled = false;
   /** The timeout for the client preface. */
   #timer: NodeJS.Timeout;
+  #hasProbe = false;
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -95,7 +97,7 @@ export class H2Connection {
     );
     this.#keepalive = new Keepalive(
       options.keepalive ?? limits.KEEPALIVE,
-      () => this.#ping(),
+      () => this.#ping(0, PING_PAYLOAD),
       () => socket.destroy(),
     );
     this.#timer = setTimeout(
@@ -426,19 +428,24 @@ export class H2Connection {
     this.#needsFlush();
   }
 
-  /** Sends a PING to check that the client is alive. */
-  #ping(): void {
-    this.#sender.output.frameHeader(PING_PAYLOAD.length, FrameType.PING, 0, 0);
-    this.#sender.output.bytesOf(PING_PAYLOAD, 0, PING_PAYLOAD.length);
+  #ping(flags: number, payload: Buffer): void {
+    this.#sender.output.frameHeader(payload.length, FrameType.PING, flags, 0);
+    this.#sender.output.bytesOf(payload, 0, payload.length);
     this.#needsFlush();
   }
 
   #onPing(flags: number, bytes: Buffer, start: number, end: number): void {
     this.#guards.control();
     if (flags & Flag.ACK) return;
-    this.#sender.output.frameHeader(8, FrameType.PING, Flag.ACK, 0);
-    this.#sender.output.bytesOf(bytes, start, end);
-    this.#needsFlush();
+    if (this.#hasProbe || BANDWIDTH_PROBE.compare(bytes, start, end) !== 0) {
+      this.#ping(Flag.ACK, bytes.subarray(start, end));
+      return;
+    }
+    this.#hasProbe = true;
+    setTimeout(() => {
+      this.#hasProbe = false;
+      if (!this.#closing.begun) this.#ping(Flag.ACK, BANDWIDTH_PROBE);
+    }, PROBE_DELAY_MS).unref();
   }
 
   #onWindowUpdate(id: number, increment: number): void {

@@ -51,7 +51,7 @@ function handleAppend(core: RaftCore, message: Message): void {
   if (log.tryAppend(message.index, message.logTerm, message.entries)) {
     const last = message.index + message.entries.length;
     log.commitTo(Math.min(message.commit, last));
-    acknowledge(core, message.from, last);
+    if (!message.silent) acknowledge(core, message.from, last);
     return;
   }
   const hint = log.findConflictByTerm(message.index, message.logTerm);

@@ -234,7 +234,7 @@ export function releaseHeld(core: RaftCore): void {
     for (const { from, entries } of core.held.take()) {
       proposeForwarded(core, entries);
       const progress = core.progress.get(from);
-      if (progress !== undefined) progress.proposed = core.log.lastIndex;
+      if (progress !== undefined) progress.awaited = core.log.lastIndex;
     }
   } else if (core.leader !== NONE) {
     // This node was the leader until now. The new leader has the same or a later term, so forwarding cannot loop.

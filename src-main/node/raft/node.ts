@@ -42,6 +42,7 @@ import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 import { applyConfChange, switchTo } from './membership.ts';
 import { localRead } from './readindex.ts';
 import { acknowledgeSelf, canStartReads, flushAppends, startReads } from './replication.ts';
+import { confirmsOwnRead } from './thrift.ts';
 import {
   type ConfState,
   type Entry,
@@ -199,6 +200,10 @@ export class RaftNode {
         return true;
       case MessageType.READ_INDEX: {
         const read = { context: message.readContext, from: message.from };
+        if (confirmsOwnRead(core, read.from, message.logTerm)) {
+          core.respondToRead(read.from, read.context, core.log.commit);
+          return true;
+        }
         const accepted = core.role === 'leader' && core.reads.add(read);
         if (!accepted) core.respondToRead(read.from, read.context, -1);
         return true;
@@ -293,7 +298,8 @@ export class RaftNode {
     if (core.leader === NONE) return false;
     const wire = core.forwarded.add(context, core.config.electionTicks);
     if (wire === undefined) return false;
-    core.send({ type: MessageType.READ_INDEX, to: core.leader, readContext: wire });
+    const logTerm = core.config.thrifty === true ? core.term : 0;
+    core.send({ type: MessageType.READ_INDEX, to: core.leader, readContext: wire, logTerm });
     return true;
   }
 
@@ -318,18 +324,18 @@ export class RaftNode {
   }
 
   /**
-   * Whether the commit index was withheld from a member (see `holdCommitNotices`). The next append or `flushCommit`
-   * sends it.
+   * Defined while entries or the commit index are withheld from a member (see `thrifty`). The value changes when the
+   * member that lags most is sent a newer commit index.
    */
-  get holdsCommit(): boolean {
-    return this.#core.commitHeld;
+  get heldSince(): number | undefined {
+    return this.#core.heldSince;
   }
 
-  /** Makes the next Ready send the commit index to every member. */
-  flushCommit(): void {
+  /** Makes the next Ready send all entries and the commit index to every member. */
+  sendWithheld(): void {
     const core = this.#core;
-    if (!core.commitHeld) return;
-    core.flushCommit = true;
+    if (core.heldSince === undefined) return;
+    core.releaseAll = true;
     core.unsent = true;
   }
 

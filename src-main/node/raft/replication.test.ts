@@ -167,51 +167,6 @@ describe('flow control', () => {
     expect(cluster.nodes.map((node) => node.app.applied)).toEqual([2, 2, 2]);
   });
 
-  it('may keep a commit for the next append, or until the driver wants it told', () => {
-    const cluster = new Cluster({ config: { holdCommitNotices: true } });
-    const { up } = cluster.elect(1);
-    cluster.settle();
-    const known = up.commit;
-    cluster.propose(1);
-    cluster.settle();
-    expect(up.commit).toBe(known + 1);
-    expect(up.holdsCommit).toBe(true);
-    expect(cluster.raft(2).commit).toBe(known);
-    cluster.propose(1);
-    cluster.settle();
-    expect(cluster.raft(2).commit).toBe(known + 1);
-    cluster.node(1).act((raft) => raft.flushCommit());
-    cluster.settle();
-    expect(up.holdsCommit).toBe(false);
-    expect([cluster.raft(2).commit, cluster.raft(3).commit]).toEqual([known + 2, known + 2]);
-  });
-
-  it('keeps no commit from the follower whose client waits for it', () => {
-    const cluster = new Cluster({ config: { holdCommitNotices: true } });
-    const { up } = cluster.elect(1);
-    cluster.settle();
-    expect(cluster.propose(2)).toBe('forwarded');
-    cluster.settle();
-    expect(cluster.raft(2).commit).toBe(up.commit);
-    expect(cluster.raft(3).commit).toBe(up.commit - 1);
-  });
-
-  it('keeps no commit from a follower whose state somebody looks at', () => {
-    let watched = true;
-    const config = { holdCommitNotices: true, isWatched: () => watched };
-    const cluster = new Cluster({ config });
-    const { up } = cluster.elect(1);
-    cluster.proposeAndSettle(1);
-    expect([cluster.raft(2).commit, cluster.raft(3).commit]).toEqual([up.commit, up.commit]);
-    watched = false;
-    // The leader advances its commit index on the response to the first append.
-    cluster.proposeAndSettle(1, 2);
-    expect([cluster.raft(2).commit, cluster.raft(3).commit]).toEqual([
-      up.commit - 1,
-      up.commit - 1,
-    ]);
-  });
-
   it('never tells a follower of a commit beyond what it is known to have', () => {
     const cluster = new Cluster();
     cluster.elect(1);

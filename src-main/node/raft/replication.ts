@@ -5,6 +5,7 @@ import type { RaftCore } from './core.ts';
 import { ENTRY_OVERHEAD_BYTES } from './log.ts';
 import type { Progress } from './progress.ts';
 import { jointCommitted } from './quorum.ts';
+import { hasReadQuorum, isAwaited, spareVoters } from './thrift.ts';
 
 /** Appends entries to the leader's log. The next flush sends them. */
 export function appendEntries(core: RaftCore, type: EntryType, data: readonly Buffer[]): void {
@@ -20,13 +21,22 @@ export function appendEntries(core: RaftCore, type: EntryType, data: readonly Bu
  */
 export function flushAppends(core: RaftCore): void {
   core.unsent = false;
-  core.commitHeld = false;
+  core.heldSince = undefined;
+  const spare = spareVoters(core);
   for (const progress of core.progress.values()) {
     if (progress.id === core.id) continue;
+    if (progress.next <= core.log.lastIndex && spare.includes(progress)) {
+      withhold(core, progress);
+      continue;
+    }
     // The loop is bounded: each iteration fills a slot of the window or pauses the member.
     while (sendAppend(core, progress)) {}
   }
-  core.flushCommit = false;
+  core.releaseAll = false;
+}
+
+function withhold(core: RaftCore, { sentCommit }: Progress): void {
+  core.heldSince = Math.min(core.heldSince ?? sentCommit, sentCommit);
 }
 
 /** Sends one append or starts a snapshot, if there is anything to send. Returns true if more may follow. */
@@ -41,7 +51,8 @@ function sendAppend(core: RaftCore, progress: Progress): boolean {
   }
   // With a full window, an empty append still detects lost messages.
   const entries = progress.paused ? [] : log.slice(progress.next, core.config.maxBytesPerAppend);
-  if (entries.length === 0 && !mustSendEmpty(core, progress)) return false;
+  const isNotice = entries.length === 0 && !progress.nudge && progress.state !== 'probe';
+  if (isNotice && !mustSendCommit(core, progress)) return false;
   const sent = core.send({
     type: MessageType.APPEND,
     to: progress.id,
@@ -49,19 +60,18 @@ function sendAppend(core: RaftCore, progress: Progress): boolean {
     logTerm,
     entries,
     commit: log.commit,
+    silent: isNotice && core.config.thrifty === true,
   });
   if (!sent) return false;
   progress.sent(prevIndex + entries.length, log.commit);
   return entries.length > 0;
 }
 
-function mustSendEmpty(core: RaftCore, progress: Progress): boolean {
-  if (progress.nudge || progress.state === 'probe') return true;
+function mustSendCommit(core: RaftCore, progress: Progress): boolean {
   if (progress.sentCommit >= Math.min(core.log.commit, progress.next - 1)) return false;
-  const isAwaited = progress.watched || progress.proposed > progress.sentCommit;
-  const held = core.config.holdCommitNotices === true && !core.flushCommit && !isAwaited;
-  if (held) core.commitHeld = true;
-  return !held;
+  if (core.config.thrifty !== true || core.releaseAll || isAwaited(progress)) return true;
+  withhold(core, progress);
+  return false;
 }
 
 function sendSnapshot(core: RaftCore, progress: Progress): void {
@@ -81,18 +91,26 @@ function sendSnapshot(core: RaftCore, progress: Progress): void {
 /** Sends heartbeats. Their commit index never exceeds what the member is known to have (thesis 3.5; etcd raft). */
 export function broadcastHeartbeat(core: RaftCore, needsResponse = true, calm = false): void {
   for (const progress of core.progress.values()) {
-    if (progress.id === core.id) continue;
-    const silent = !needsResponse && !progress.responsePending;
-    if (!silent) progress.heartbeatSent();
-    core.send({
-      type: MessageType.HEARTBEAT,
-      to: progress.id,
-      commit: Math.min(progress.match, core.log.commit),
-      readContext: core.reads.context,
-      silent,
-      calm,
-    });
+    if (progress.id !== core.id) sendHeartbeat(core, progress, needsResponse, calm);
   }
+}
+
+function sendHeartbeat(
+  core: RaftCore,
+  progress: Progress,
+  needsResponse: boolean,
+  calm: boolean,
+): void {
+  const silent = !needsResponse && !progress.responsePending;
+  if (!silent) progress.heartbeatSent();
+  core.send({
+    type: MessageType.HEARTBEAT,
+    to: progress.id,
+    commit: Math.min(progress.match, core.log.commit),
+    readContext: core.reads.context,
+    silent,
+    calm,
+  });
 }
 
 /** Commits the entry that a quorum has, if it is from this term (thesis 3.6.2). Older entries commit with it. */
@@ -123,7 +141,13 @@ export function canStartReads(core: RaftCore): boolean {
 export function startReads(core: RaftCore): void {
   core.reads.start(core.log.commit);
   confirmReads(core);
-  if (core.reads.context !== 0) broadcastHeartbeat(core);
+  if (core.reads.context === 0) return;
+  // If one of that quorum does not respond, the next periodic heartbeat takes the round to all members.
+  const toAll = core.config.thrifty !== true || !hasReadQuorum(core);
+  for (const progress of core.progress.values()) {
+    if (progress.id === core.id) continue;
+    if (toAll || progress.confirmsReads) sendHeartbeat(core, progress, true, false);
+  }
 }
 
 /** Responds to the read rounds that a quorum, including this node, has confirmed. */
@@ -134,6 +158,9 @@ export function confirmReads(core: RaftCore): void {
     member === id ? reads.newest : (core.progress.get(member)?.readAck ?? 0),
   );
   for (const round of reads.confirm(confirmed)) {
+    for (const progress of core.progress.values()) {
+      progress.confirmsReads = progress.readAck >= round.round;
+    }
     for (const read of round.reads) core.respondToRead(read.from, read.context, round.index);
   }
 }

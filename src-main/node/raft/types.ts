@@ -33,10 +33,13 @@ export interface RaftConfig {
   maxInflightAppends: number;
   /** Proposals are rejected while the uncommitted entries exceed this size. */
   maxUncommittedBytes: number;
-  /** Delays commit notifications that no append carries until the driver calls `flushCommit`. */
-  holdCommitNotices?: boolean;
   /**
-   * Whether clients are watching this member's state, in which case the leader must not delay its commit notifications.
+   * Saves messages (thrift.ts). Entries and read rounds go only to a quorum, and a commit index waits for the next
+   * append. The driver must call `sendWithheld` soon after `heldSince` is set.
+   */
+  thrifty?: boolean;
+  /**
+   * Whether clients are watching this member's state, in which case the leader must not delay its entries and commits.
    */
   isWatched?: () => boolean;
   random: Random;

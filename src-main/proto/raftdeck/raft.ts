@@ -102,6 +102,7 @@ export interface Message {
    * APPEND_RESPONSE: the highest index known to match, or the rejected index.
    */
   index: number;
+  /** READ_INDEX: the sender's term, or 0 from older members. */
   logTerm: number;
   entries: Entry[];
   /** Vote requests and responses carry it too, with its term in reject_hint, so that a voter learns of a missed commit. */
@@ -116,7 +117,7 @@ export interface Message {
   readContext: number;
   /** VOTE and PRE_VOTE: the leader requested this election, so it overrides the leader lease. */
   forced: boolean;
-  /** HEARTBEAT: no response is needed. Older members that do not know this field respond anyway. */
+  /** HEARTBEAT and empty APPEND: no response is needed. Older members that do not know this field respond anyway. */
   silent: boolean;
   /**
    * HEARTBEAT: the next heartbeat follows only after most of an election timeout. HEARTBEAT_RESPONSE: the sender

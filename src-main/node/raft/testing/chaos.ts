@@ -59,6 +59,7 @@ export class Chaos {
       maxInflightAppends: pick([1, 2, 4, 16]),
       maxBytesPerAppend: pick([1, 128, 1024]),
       idleHeartbeatTicks: 2 + 2 * (seed % 2),
+      thrifty: seed % 3 === 0,
     };
     this.cluster = new Cluster({ seed, voters, spares, config });
     this.#loss = pick([0, 20, 100, 300]);

@@ -4,7 +4,11 @@ import { CommitNotices, NOTICE_DELAY_MS } from './commit-notices.ts';
 
 function setUp() {
   const clock = new FakeClock();
-  const raft = { holdsCommit: false, lastIndex: 1, told: 0, flushCommit: () => void raft.told++ };
+  const raft = {
+    heldSince: undefined as number | undefined,
+    told: 0,
+    sendWithheld: () => void raft.told++,
+  };
   const notices = new CommitNotices(raft, clock, () => {});
   return { clock, raft, notices };
 }
@@ -13,7 +17,7 @@ test('followers learn of a commit when no append has taken it along', () => {
   const { clock, raft, notices } = setUp();
   notices.check();
   expect(clock.pendingTimers).toBe(0);
-  raft.holdsCommit = true;
+  raft.heldSince = 1;
   notices.check();
   clock.advance(NOTICE_DELAY_MS - 1);
   expect(raft.told).toBe(0);
@@ -23,9 +27,8 @@ test('followers learn of a commit when no append has taken it along', () => {
 
 test('while appends follow each other they need no notices, and the last one gets its own', () => {
   const { clock, raft, notices } = setUp();
-  raft.holdsCommit = true;
   for (let i = 0; i < 10; i++) {
-    raft.lastIndex++;
+    raft.heldSince = i;
     notices.check();
     clock.advance(NOTICE_DELAY_MS / 2);
   }
@@ -36,7 +39,7 @@ test('while appends follow each other they need no notices, and the last one get
 
 test('nothing is told once the node has stopped', () => {
   const { clock, raft, notices } = setUp();
-  raft.holdsCommit = true;
+  raft.heldSince = 1;
   notices.check();
   notices.stop();
   clock.advance(10 * NOTICE_DELAY_MS);

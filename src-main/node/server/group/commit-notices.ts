@@ -2,15 +2,15 @@ import type { Clock } from '../../../base/clock.ts';
 import type { RaftNode } from '../../raft/index.ts';
 
 /**
- * How long a new commit index waits for an append that can carry it. A client that puts keys sequentially causes the
- * next append sooner. A separate message would wake each follower, and its response the leader, while both are working
- * on the next put.
+ * How long withheld entries and commit indexes wait for an append that is sent anyway. A client that puts keys
+ * sequentially causes the next append sooner. A separate message would wake a follower while the other members are
+ * working on the next put.
  */
-export const NOTICE_DELAY_MS = 2;
+export const NOTICE_DELAY_MS = 4;
 
-type HoldingRaft = Pick<RaftNode, 'holdsCommit' | 'lastIndex' | 'flushCommit'>;
+type HoldingRaft = Pick<RaftNode, 'heldSince' | 'sendWithheld'>;
 
-/** Sends the commit index to the followers if no append carries it in time. */
+/** Sends what a thrifty leader has withheld from its followers, if no append carries it in time. */
 export class CommitNotices {
   readonly #raft: HoldingRaft;
   readonly #clock: Clock;
@@ -25,16 +25,16 @@ export class CommitNotices {
 
   /** Call this after each run of the driver. */
   check(): void {
-    if (!this.#raft.holdsCommit || this.#cancelTimer !== undefined) return;
-    const { lastIndex } = this.#raft;
+    const { heldSince } = this.#raft;
+    if (heldSince === undefined || this.#cancelTimer !== undefined) return;
     this.#cancelTimer = this.#clock.setTimer(NOTICE_DELAY_MS, () => {
       this.#cancelTimer = undefined;
-      // An append has already carried the commit index.
-      if (this.#raft.lastIndex !== lastIndex) {
+      // An append has already carried it.
+      if (this.#raft.heldSince !== heldSince) {
         this.check();
         return;
       }
-      this.#raft.flushCommit();
+      this.#raft.sendWithheld();
       this.#wake();
     });
   }

@@ -67,7 +67,7 @@ export class RaftGroup {
         maxBytesPerAppend: MAX_BYTES_PER_APPEND,
         maxInflightAppends: MAX_INFLIGHT_APPENDS,
         maxUncommittedBytes: MAX_UNCOMMITTED_BYTES,
-        holdCommitNotices: true,
+        thrifty: true,
         isWatched: () => this.#isWatched(),
         random: deps.random,
       },
@@ -194,7 +194,7 @@ export class RaftGroup {
     if (compactRevision !== this.#compactRevision) {
       this.#compactRevision = compactRevision;
       // Otherwise a follower could briefly accept a watch that starts in compacted history.
-      this.raft.flushCommit();
+      this.raft.sendWithheld();
     }
     this.#deps.onApplied();
     this.#logCompactor.applied(index).catch((error: unknown) => this.#deps.onFatal(error));

@@ -68,10 +68,23 @@ export interface DatabaseTable {
   deadRows: number;
 }
 
+/** A server that stores shards. While it is unreachable, `keys` and `bytes` are the last known values, or null. */
+export interface DatabaseWorker {
+  /** host:port */
+  address: string;
+  isUp: boolean;
+  shards: number;
+  /** An estimate. */
+  keys: number | null;
+  bytes: number | null;
+}
+
 export interface DatabaseView {
   nodes: DatabaseNodeView[];
   /** Largest first. Empty until a node has reported them. */
   tables: DatabaseTable[];
+  /** Empty unless the database has Citus. */
+  workers: DatabaseWorker[];
   revision: number | null;
   oldestRevision: number | null;
   atMs: number;

@@ -223,9 +223,9 @@ export class DatabaseNode implements ServedNode {
   get database(): DatabaseMetrics {
     const loads = this.#connections.map(({ load }) => load);
     const sum = (of: keyof (typeof loads)[0]) => loads.reduce((all, load) => all + load[of], 0);
-    const { tables, oldestRevision } = this.#nodes;
+    const { tables, workers, oldestRevision } = this.#nodes;
     return {
-      ...{ stats: this.#stats, isUp: this.#outage.isOver, tables, oldestRevision },
+      ...{ stats: this.#stats, isUp: this.#outage.isOver, tables, workers, oldestRevision },
       connections: { busy: sum('busy'), idle: sum('idle'), waiting: sum('waiting') },
     };
   }

@@ -1,27 +1,17 @@
 import type { Clock } from '../../base/clock.ts';
 import { Member } from '../../proto/etcd/rpc.ts';
-import type { TableSize } from '../metrics/database-stats.ts';
+import type { TableSize, WorkerSize } from '../metrics/database-stats.ts';
 import type { StoreSize } from '../storage/types.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import type { Outage } from './outage.ts';
-import { TABLE_NAMES } from './schema.ts';
+import { Sizes } from './sizes.ts';
 
 const REPORT_MS = 3_000;
 /** A node that has not reported for this long is dropped from the member list. */
 const GONE = "interval '30 seconds'";
 /** A node that has not reported for this long is no longer named as the leader. */
 const SILENT = "interval '10 seconds'";
-
-/**
- * Uses two row estimates: `reltuples` dates from the last vacuum, and `n_live_tup` is lost in a server crash. After a
- * crash, the row count of a table that was never vacuumed is unknown.
- */
-const TABLE_SIZES = `SELECT c.relname, pg_total_relation_size(c.oid),
-  CASE WHEN greatest(reltuples, n_live_tup, n_dead_tup) > 0 OR pg_relation_size(c.oid) = 0
-    THEN greatest(reltuples::int8, n_live_tup, 0) END, coalesce(n_dead_tup, 0)
-  FROM pg_class AS c LEFT JOIN pg_stat_user_tables AS s ON s.relid = c.oid
-  WHERE c.oid IN (${TABLE_NAMES.map((name) => `'${name}'::regclass`).join(', ')}) ORDER BY c.relname`;
 
 export interface Self {
   id: bigint;
@@ -35,10 +25,10 @@ export class Nodes {
   readonly #connections: Connections;
   readonly #clock: Clock;
   readonly #outage: Outage;
+  readonly #sizes: Sizes;
   #members: Member[] = [];
   #first = 0n;
   #cleaned = 0;
-  #tables: readonly TableSize[] = [];
   #cancel: () => void = () => {};
   #isStopped = false;
 
@@ -47,6 +37,7 @@ export class Nodes {
     this.#connections = connections;
     this.#clock = clock;
     this.#outage = outage;
+    this.#sizes = new Sizes(connections, clock);
   }
 
   get members(): Member[] {
@@ -62,17 +53,21 @@ export class Nodes {
   }
 
   get tables(): readonly TableSize[] {
-    return this.#tables;
+    return this.#sizes.tables;
+  }
+
+  get workers(): readonly WorkerSize[] {
+    return this.#sizes.workers;
   }
 
   get size(): StoreSize {
-    const bytes = this.#tables.reduce((sum, table) => sum + table.bytes, 0);
+    const bytes = this.tables.reduce((sum, table) => sum + table.bytes, 0);
     return { fileBytes: bytes, inUseBytes: bytes };
   }
 
   /** The database's estimate. */
   get keyCount(): number {
-    return this.#tables.find(({ name }) => name === 'live')?.rows ?? 0;
+    return this.tables.find(({ name }) => name === 'live')?.rows ?? 0;
   }
 
   /** The oldest revision whose versions have not been deleted. */
@@ -82,12 +77,14 @@ export class Nodes {
 
   async start(): Promise<void> {
     await this.#report();
+    await this.#sizes.start();
     this.#reportLater();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancel();
+    this.#sizes.stop();
     const text = 'DELETE FROM node WHERE id = $1';
     await this.#connections.run({ text, values: [signed(this.#self.id)] }).catch(() => {});
   }
@@ -128,11 +125,6 @@ export class Nodes {
     this.#first = BigInt.asUintN(64, idOf(first?.[0]));
     const [sweep] = await this.#connections.run({ text: 'SELECT cleaned FROM sweep' });
     this.#cleaned = numberOf(sweep?.[0]);
-    const tables = await this.#connections.run({ name: 'tables', text: TABLE_SIZES });
-    this.#tables = tables.map(([table, bytes, live, dead]) => ({
-      ...{ name: table ?? '', bytes: numberOf(bytes) },
-      ...{ rows: live == null ? null : numberOf(live), deadRows: numberOf(dead) },
-    }));
   }
 }
 

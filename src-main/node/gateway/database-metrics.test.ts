@@ -13,6 +13,7 @@ test('a node tells of its work with the database, and how large that is', () => 
     ...{ stats: figures, isUp: true, oldestRevision: 7 },
     connections: { busy: 1, idle: 2, waiting: 0 },
     tables: [{ name: 'live', bytes: 8_192, rows: 12, deadRows: 5 }],
+    workers: [{ address: 'w1:5432', isUp: false, shards: 3, keys: null, bytes: 100 }],
   });
   const lines = text.toString().trimEnd().split('\n');
   const figuresOf = lines.filter((line) => !/^#|_bucket/.test(line));
@@ -31,6 +32,9 @@ test('a node tells of its work with the database, and how large that is', () => 
     'table_rows{table="live"} 12',
     'table_dead_rows{table="live"} 5',
     'oldest_revision 7',
+    'worker_up{worker="w1:5432"} 0',
+    'worker_shards{worker="w1:5432"} 3',
+    'worker_bytes{worker="w1:5432"} 100',
   ]);
-  expect(lines.filter((line) => line.startsWith('# HELP '))).toHaveLength(11);
+  expect(lines.filter((line) => line.startsWith('# HELP '))).toHaveLength(15);
 });

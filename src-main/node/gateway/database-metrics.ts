@@ -1,4 +1,4 @@
-import type { DatabaseMetrics } from '../metrics/database-stats.ts';
+import type { DatabaseMetrics, WorkerSize } from '../metrics/database-stats.ts';
 import type { MetricsText, Sample } from '../metrics/text.ts';
 
 /** Adds the metrics of a database-backed node, which have no etcd equivalent. */
@@ -39,4 +39,23 @@ export function addDatabaseMetrics(text: MetricsText, database: DatabaseMetrics)
   each('rows', 'Estimated live rows in a table.', 'rows');
   each('dead_rows', 'Estimated dead rows in a table, awaiting vacuum.', 'deadRows');
   add('oldest_revision', 'gauge', 'Oldest revision that is still stored.', oldestRevision);
+  if (database.workers.length > 0) addWorkers(text, database.workers);
+}
+
+function addWorkers(text: MetricsText, workers: readonly WorkerSize[]): void {
+  const each = (name: string, help: string, of: Exclude<keyof WorkerSize, 'address'>) =>
+    text.addAll(
+      `raftdeck_database_worker_${name}`,
+      'gauge',
+      help,
+      workers.flatMap(({ address, [of]: value }): Sample[] => {
+        // A label cannot hold these characters unescaped, and no host name has them.
+        const worker = address.replace(/["\\\n{}]/g, '?');
+        return value === null ? [] : [[{ worker }, Number(value)]];
+      }),
+    );
+  each('up', 'Whether the coordinator can query a worker.', 'isUp');
+  each('shards', 'Shards on a worker, of all tables.', 'shards');
+  each('keys', 'Estimated keys on a worker.', 'keys');
+  each('bytes', "Size of a worker's shards with their indexes.", 'bytes');
 }

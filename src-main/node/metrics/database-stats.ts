@@ -11,6 +11,17 @@ export interface TableSize {
   deadRows: number;
 }
 
+/** A server that stores shards. While it is unreachable, `keys` and `bytes` are the last known values, or null. */
+export interface WorkerSize {
+  /** host:port */
+  address: string;
+  isUp: boolean;
+  shards: number;
+  /** An estimate. */
+  keys: number | null;
+  bytes: number | null;
+}
+
 /** The commit statistics of a database-backed node. */
 export class CommitStats {
   /** Keys put or deleted, in all commits. */
@@ -30,5 +41,7 @@ export interface DatabaseMetrics {
   /** `waiting` counts the statements that are waiting for a connection. */
   connections: { busy: number; idle: number; waiting: number };
   tables: readonly TableSize[];
+  /** Empty unless the database has Citus. */
+  workers: readonly WorkerSize[];
   oldestRevision: number;
 }

@@ -35,7 +35,11 @@ export class DatabaseInspector implements Disposable {
   /** By node name. */
   #counts: ReadonlyMap<string, NodeCounts> = new Map();
   /** All nodes see the same tables. The last reading is kept while the nodes are stopped. */
-  #tables: Pick<NodeCounts, 'tables' | 'oldestRevision'> = { tables: [], oldestRevision: null };
+  #tables: Pick<NodeCounts, 'tables' | 'workers' | 'oldestRevision'> = {
+    tables: [],
+    workers: [],
+    oldestRevision: null,
+  };
   #readAtMs = Number.NEGATIVE_INFINITY;
   #samples: DatabaseSample[] = [];
 
@@ -130,6 +134,7 @@ export class DatabaseInspector implements Disposable {
         return { name, ownId, clientUrl, role, reach, error, lostRaces, connections };
       }),
       tables: this.#tables.tables,
+      workers: this.#tables.workers,
       revision,
       oldestRevision: this.#tables.oldestRevision,
       atMs,

@@ -18,6 +18,9 @@ raftdeck_database_table_bytes{table="past"} 16384
 raftdeck_database_table_rows{table="live"} 12
 raftdeck_database_table_dead_rows{table="live"} 5
 raftdeck_database_oldest_revision 40
+raftdeck_database_worker_up{worker="[::1]:5433"} 0
+raftdeck_database_worker_shards{worker="[::1]:5433"} 48
+raftdeck_database_worker_bytes{worker="[::1]:5433"} 4096
 `;
 
 function counts(...of: Parameters<typeof text>) {
@@ -33,6 +36,7 @@ test('reads what a node tells, and nothing from one that keeps its keys itself',
       { name: 'past', bytes: 16_384, rows: null, deadRows: 0 },
       { name: 'live', bytes: 8_192, rows: 12, deadRows: 5 },
     ],
+    workers: [{ address: '[::1]:5433', isUp: false, shards: 48, keys: null, bytes: 4_096 }],
     oldestRevision: 40,
   });
   expect(countsOf(new Metrics('etcd_server_has_leader 1'))).toBeNull();

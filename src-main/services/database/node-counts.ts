@@ -1,5 +1,9 @@
 /** Reads the metrics of a node that runs on a database. The counters start at 0 with each process. */
-import type { DatabaseTable, DatabaseWork } from '../../contract/database/database.ts';
+import type {
+  DatabaseTable,
+  DatabaseWork,
+  DatabaseWorker,
+} from '../../contract/database/database.ts';
 import type { Metrics } from '../shared/prometheus-text.ts';
 
 const MS_PER_S = 1_000;
@@ -10,6 +14,7 @@ export interface NodeCounts {
   work: DatabaseWork;
   connections: { busy: number; idle: number; waiting: number };
   tables: DatabaseTable[];
+  workers: DatabaseWorker[];
   oldestRevision: number | null;
 }
 
@@ -39,8 +44,18 @@ export function countsOf(metrics: Metrics | null): NodeCounts | null {
       waiting: value('connection_waits'),
     },
     tables: tables.sort((a, b) => b.bytes - a.bytes),
+    workers: workersOf(metrics),
     oldestRevision: metrics.value(`${PREFIX}_oldest_revision`),
   };
+}
+
+function workersOf(metrics: Metrics): DatabaseWorker[] {
+  const of = (name: string) => metrics.by(`${PREFIX}_worker_${name}`, 'worker');
+  const [shards, keys, bytes] = [of('shards'), of('keys'), of('bytes')];
+  return [...of('up')].map(([address, up]) => ({
+    ...{ address, isUp: up === 1, shards: shards.get(address) ?? 0 },
+    ...{ keys: keys.get(address) ?? null, bytes: bytes.get(address) ?? null },
+  }));
 }
 
 /** Returns the work done between two readings. A restart resets the counters. */

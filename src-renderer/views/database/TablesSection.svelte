@@ -13,12 +13,24 @@ const w = useMessages(databaseMessages);
 
 const bytes = $derived(view.tables.reduce((sum, table) => sum + table.bytes, 0));
 const behind = $derived(view.tables.filter(isVacuumBehind));
-const GROWING = { live: 'grows_live', past: 'grows_past', log: 'grows_log', lease: 'grows_lease' };
+const GROWING = {
+  live: 'grows_live',
+  past: 'grows_past',
+  log: 'grows_log',
+  event_log: 'grows_log',
+  lease: 'grows_lease',
+};
+/** In a sharded database `event_log` has the changes, and `log` stays small. */
+const isShortLog = (name: string) =>
+  name === 'log' && view.tables.some((table) => table.name === 'event_log');
 
-const holds = (name: string) => (isKnown(name) ? w(`holds_${name}`) : '');
+const holds = (name: string) => {
+  if (isShortLog(name)) return w('holdsCommits');
+  return isKnown(name) ? w(`holds_${name}`) : '';
+};
 const remedy = (name: string) => {
   const key = GROWING[name as keyof typeof GROWING] as 'grows_live' | undefined;
-  return key === undefined ? '' : w(key);
+  return key === undefined || isShortLog(name) ? '' : w(key);
 };
 </script>
 

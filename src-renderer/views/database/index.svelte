@@ -18,6 +18,7 @@ import NodesSection from './NodesSection.svelte';
 import PlotsSection from './PlotsSection.svelte';
 import { ratesNow } from './rates.ts';
 import TablesSection from './TablesSection.svelte';
+import WorkersSection from './WorkersSection.svelte';
 
 const { cluster, overview, client }: ViewProps = $props();
 const t = useT();
@@ -33,11 +34,16 @@ const node = $derived(names.includes(shown) ? shown : null);
 const isSilent = $derived(
   overview !== null && overview.noLeaderSinceMs !== null && !isServed(overview),
 );
+const downWorkers = $derived(
+  view?.workers.filter(({ isUp, shards }) => !isUp && shards > 0).length ?? 0,
+);
 
 const sentence = $derived.by(() => {
   if (view === null) return { lead: '', rest: w('loading') };
   if (cluster.health === 'stopped') return { lead: w('statusStopped'), rest: '' };
   if (cluster.health === 'unreachable') return { lead: w('statusUnreachable'), rest: '' };
+  if (downWorkers > 0)
+    return { lead: w('statusWorkers', { n: downWorkers }), rest: w('statusWorkersRest') };
   if (isSilent) return { lead: w('statusSilent'), rest: w('statusSilentRest') };
   const now = ratesNow(model.samples, null);
   if (now === null) {
@@ -65,7 +71,7 @@ onMount(() => {
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="database-sentence">
-      {#if sentence.lead !== ''}<b role="status" class:t-danger={isSilent}>{sentence.lead}</b>{/if}
+      {#if sentence.lead !== ''}<b role="status" class:t-danger={isSilent || downWorkers > 0}>{sentence.lead}</b>{/if}
       {sentence.rest}
     </p>
     {#if names.length > 1}
@@ -108,6 +114,7 @@ onMount(() => {
     <div class="parts">
       <PlotsSection samples={model.samples} {node} />
       <NodesSection {view} {model} canManage={can(cluster, 'processes')} isStopped={cluster.health === 'stopped'} />
+      {#if view.workers.length > 0}<WorkersSection workers={view.workers} />{/if}
       <TablesSection {view} />
     </div>
   {:else if model.problem !== null}

@@ -6,6 +6,7 @@ export const KNOWN = [
   'live',
   'past',
   'log',
+  'event_log',
   'block',
   'lease',
   'setting',

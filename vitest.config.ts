@@ -74,7 +74,7 @@ export default defineConfig({
           ...onServers,
           name: 'integration',
           include: [
-            'test/{compat,robustness,app,packages}/**/*.test.ts',
+            'test/{compat,robustness,app,packages,claims}/**/*.test.ts',
             'test/releases/data.test.ts',
             SERVER_TESTS,
           ],

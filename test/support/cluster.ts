@@ -20,8 +20,9 @@ import {
   type ServerOptions,
   TestServer,
 } from '../../src-main/remote/testing/server.ts';
+import { DEFAULT_ENGINE, type TestDatabase } from './database-engines.ts';
 import { type Engine, TestMember } from './member.ts';
-import { sharedPostgres, type TestPostgres } from './postgres.ts';
+import type { TestPostgres } from './postgres.ts';
 import { NODE_MAIN } from './tools.ts';
 
 export * from './tools.ts';
@@ -53,7 +54,7 @@ export interface ClusterOptions {
   /** Added last for every member. If a flag is repeated, the last value wins. */
   flags?: readonly string[] | undefined;
   env?: NodeJS.ProcessEnv | undefined;
-  /** For the engine `database`: a server that the test may break. Default: one that tests share. */
+  /** For the engine `database`: a server that the test may break. Default: a shared one, or TEST_DATABASE_URL. */
   postgres?: TestPostgres;
   /** Replaces the engine's program, for example with another etcd version (etcd-versions.mjs). */
   command?: Command | undefined;
@@ -80,15 +81,20 @@ function electionTimeoutMs(engine: Engine, count: number, fastElections: boolean
 /** The members m0, m1, … of one cluster. */
 export class TestCluster {
   readonly members: TestMember[];
+  /** Set for the engine `database`, unless the test brings its own server. */
+  readonly database: TestDatabase | undefined;
 
-  private constructor(members: TestMember[]) {
+  private constructor(members: TestMember[], database?: TestDatabase) {
+    this.database = database;
     this.members = members;
   }
 
   /** Gives each member a folder and ports, but starts nothing. */
   static async prepare(options: ClusterOptions = {}): Promise<TestCluster> {
     const { engine = 'raftdeck', count = 1, fastElections = false, main } = options;
-    const { postgres = engine === 'database' ? await sharedPostgres() : undefined } = options;
+    const { postgres } = options;
+    const database = engine === 'database' && !postgres ? await DEFAULT_ENGINE.create() : undefined;
+    const databaseUrl = postgres?.database() ?? database?.url;
     const command =
       options.command ?? (main === undefined ? COMMANDS[engine] : [process.execPath, main]);
     const args = [
@@ -96,7 +102,7 @@ export class TestCluster {
       ...['--election-timeout', String(electionTimeoutMs(engine, count, fastElections))],
       ...(options.flags ?? []),
     ];
-    const env = { ...options.env, ...(postgres && { ETCD_DATABASE_URL: postgres.database() }) };
+    const env = { ...options.env, ...(databaseUrl && { ETCD_DATABASE_URL: databaseUrl }) };
     const urls = (await freePorts(2 * count)).map((port) => `http://127.0.0.1:${port}`);
     const [clientUrls, peerUrls] = [urls.slice(0, count), urls.slice(count)];
     const links: string[] = [];
@@ -116,7 +122,7 @@ export class TestCluster {
       for (const flag of engine === 'database' ? RAFT_ONLY_FLAGS : []) member.setFlag(flag, null);
       return member;
     });
-    return new TestCluster(await Promise.all(members));
+    return new TestCluster(await Promise.all(members), database);
   }
 
   /** Resolves once every member serves. */
@@ -173,6 +179,7 @@ export class TestCluster {
 
   async dispose(): Promise<void> {
     await Promise.all(this.members.map((member) => member.dispose()));
+    this.database?.drop();
   }
 }
 

@@ -30,6 +30,23 @@ export function sharedPostgres(): Promise<TestPostgres> {
   return worker.raftdeckPostgres;
 }
 
+/** Runs each text in its own transaction, and returns the rows with columns separated by "|". */
+export function psql(url: string, ...texts: string[]): string[] {
+  const args = [
+    '-d',
+    url,
+    '-XAtq',
+    '-v',
+    'ON_ERROR_STOP=1',
+    ...texts.flatMap((text) => ['-c', text]),
+  ];
+  const { status, stdout, stderr, error } = spawnSync(join(BIN ?? '', 'psql'), args, {
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(`psql: ${error?.message ?? stderr}`);
+  return stdout.split('\n').filter((line) => line !== '');
+}
+
 /** A real PostgreSQL server with its own folder and port. Each `database()` call creates an empty database. */
 export class TestPostgres {
   readonly port: number;
@@ -123,9 +140,7 @@ export class TestPostgres {
 
   /** Runs a statement and returns its rows, with columns separated by "|". */
   sql(text: string, database = `cluster${this.#databases}`): string[] {
-    const args = ['-d', this.url(database), '-XAtq', '-v', 'ON_ERROR_STOP=1', '-c', text];
-    const out = this.#run('psql', args);
-    return out.split('\n').filter((line) => line !== '');
+    return psql(this.url(database), text);
   }
 
   /** Returns the newest database as plain statements, which `sql` can load into an empty one. */

@@ -50,7 +50,7 @@ interface Latest extends Version {
   main: number;
 }
 
-function changesOf(events: readonly LogEvent[]): KeyChanges {
+export function changesOf(events: readonly LogEvent[]): KeyChanges {
   const latest = new Map<string, Latest>();
   const replaced: KeyChanges['replaced'] = [];
   const passed: Version[] = [];
@@ -81,7 +81,7 @@ function changesOf(events: readonly LogEvent[]): KeyChanges {
 const VERSION_TYPES = ['bytea', 'bytea', 'int8', 'int8', 'int4', 'int8', 'int8'] as const;
 
 /** Returns the created and deleted keys with their revisions. A deletion has a negative revision. */
-function movesOf(events: readonly LogEvent[]): { keys: Buffer[]; at: number[] } {
+export function movesOf(events: readonly LogEvent[]): { keys: Buffer[]; at: number[] } {
   const moves = events.filter(isMove);
   return {
     keys: moves.map(({ row }) => revisionUserKey(row)),
@@ -105,7 +105,7 @@ function columnsOf(versions: readonly Version[]): Column[] {
 type Column = readonly (Buffer | number | bigint)[];
 
 /** Builds one statement whose parts write only if `head` still has the expected commit sequence number. */
-class BatchStatement {
+export class BatchStatement {
   readonly #parts: string[] = [];
   readonly #values: SqlValue[] = [];
 
@@ -122,6 +122,18 @@ class BatchStatement {
   rows(columns: readonly Column[], types: readonly Element[]): string {
     const lists = columns.map((column, i) => this.list(column, types[i] as Element));
     return `unnest(${lists.join(', ')})`;
+  }
+
+  /** Returns a FROM expression with the columns VERSION_COLUMNS and, if `hasUntil`, `until`. */
+  versions(versions: readonly Version[], hasUntil = false): string {
+    const columns = columnsOf(versions);
+    if (!hasUntil) return this.rows(columns, VERSION_TYPES);
+    return this.rows([...columns, versions.map(({ until }) => until)], [...VERSION_TYPES, 'int8']);
+  }
+
+  /** Returns a statement without parts. */
+  only(text: string): Statement {
+    return { text, values: this.#values };
   }
 
   list(values: Column, type: Element): string {
@@ -147,8 +159,7 @@ function addKeys(statement: BatchStatement, changes: KeyChanges): void {
     );
   }
   if (passed.length > 0) {
-    const columns = [...columnsOf(passed), passed.map(({ until }) => until)];
-    const rows = statement.rows(columns, [...VERSION_TYPES, 'int8']);
+    const rows = statement.versions(passed, true);
     statement.add(`INSERT INTO past (${all}, until) SELECT r.* FROM h, ${rows} AS r`);
   }
   if (deleted.length > 0) {
@@ -156,11 +167,11 @@ function addKeys(statement: BatchStatement, changes: KeyChanges): void {
     statement.add(`DELETE FROM live USING h, ${rows} AS r(key) WHERE live.key = r.key`);
   }
   if (made.length > 0) {
-    const rows = statement.rows(columnsOf(made), VERSION_TYPES);
+    const rows = statement.versions(made);
     statement.add(`INSERT INTO live (${all}) SELECT r.* FROM h, ${rows} AS r`);
   }
   if (changed.length > 0) {
-    const rows = statement.rows(columnsOf(changed), VERSION_TYPES);
+    const rows = statement.versions(changed);
     const set = VERSION_COLUMNS.slice(1).map((column) => `${column} = r.${column}`);
     statement.add(
       `UPDATE live SET ${set.join(', ')} FROM h, ${rows} AS r(${all}) WHERE live.key = r.key`,
@@ -169,7 +180,7 @@ function addKeys(statement: BatchStatement, changes: KeyChanges): void {
 }
 
 /** Updates the key counts. A key belongs to the last block that starts at or before it. */
-function addCounts(statement: BatchStatement, moved: string, at: string): void {
+export function addCounts(statement: BatchStatement, moved: string, at: string): void {
   statement.add(
     'UPDATE block SET keys = keys + c.change FROM h, (' +
       'SELECT b.start, sum(CASE WHEN m.at > 0 THEN 1 ELSE -1 END) AS change ' +
@@ -227,33 +238,47 @@ function addSettings(statement: BatchStatement, rows: LoadedRows): boolean {
   return latest.size > 0;
 }
 
-/**
- * Returns the statement that writes a batch, or undefined if the batch changes nothing. The statement takes effect, and
- * returns a row, only if no other write has committed since `head` was read.
- */
-export function statementOf(
-  head: Head,
-  { revision, compacted }: Pick<Applied, 'revision' | 'compacted'>,
-  rows: LoadedRows,
-  batch: string,
-): Statement | undefined {
-  const events = withoutInnerVersions(rows.events);
-  if (events.length === 0 && rows.written.length === 0 && compacted === head.compacted) {
-    return undefined;
-  }
-  const statement = new BatchStatement();
+/** A batch to be written. `head` is the state that it was applied to. */
+export interface Batch extends Pick<Applied, 'revision' | 'compacted'> {
+  id: string;
+  head: Head;
+  rows: LoadedRows;
+}
+
+export function changesNothing({ head, compacted, rows }: Batch): boolean {
+  return rows.events.length === 0 && rows.written.length === 0 && compacted === head.compacted;
+}
+
+/** Adds the changes to leases and settings, and returns the UPDATE of `head`, with `more` among its assignments. */
+export function updateHead(
+  statement: BatchStatement,
+  { head, revision, compacted, rows }: Batch,
+  ...more: string[]
+): string {
   const set = [
     'turn = turn + 1',
     `revision = ${statement.value(revision)}`,
     `compacted = ${statement.value(compacted)}`,
+    ...more,
   ];
   // A restored database can reach the same sequence number again, but the revision is advanced then.
   const seen =
     `turn = ${statement.value(head.sequence)} AND revision = ${statement.value(head.revision)} ` +
     `AND ${HEAD_TABLE} = ${statement.value(head.table)}`;
-  addKeys(statement, changesOf(rows.events));
   addLeases(statement, rows);
   if (addSettings(statement, rows)) set.push('settings = turn + 1');
+  return `UPDATE head SET ${set.join(', ')} WHERE one = 1 AND ${seen} RETURNING turn`;
+}
+
+/**
+ * Returns the statement that writes a batch. It takes effect, and returns a row, only if no other write has committed
+ * since `head` was read.
+ */
+export function statementOf(batch: Batch): Statement {
+  const { id, head, revision, rows } = batch;
+  const statement = new BatchStatement();
+  addKeys(statement, changesOf(rows.events));
+  const update = updateHead(statement, batch);
   const moves = movesOf(rows.events);
   const moved = statement.list(moves.keys, 'bytea');
   const movedAt = statement.list(moves.at, 'int8');
@@ -262,12 +287,12 @@ export function statementOf(
     `${statement.value(revision)}::int8`,
     'h.turn',
     `${statement.value(head.revision + 1)}::int8`,
-    `${statement.value(batch)}::uuid`,
-    `${statement.value(encodeEvents(events))}::bytea`,
+    `${statement.value(id)}::uuid`,
+    `${statement.value(encodeEvents(withoutInnerVersions(rows.events)))}::bytea`,
     ...[moved, movedAt],
   ];
   return statement.end(
-    `UPDATE head SET ${set.join(', ')} WHERE one = 1 AND ${seen} RETURNING turn`,
+    update,
     `INSERT INTO log (last, turn, first, batch, events, moved, moved_at) SELECT ${log.join(', ')} FROM h RETURNING turn`,
   );
 }

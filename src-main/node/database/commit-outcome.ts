@@ -12,13 +12,15 @@ export async function commitOutcome(
   { id, state, applied }: PreparedBatch,
   connections: Connections,
 ): Promise<'written' | 'lost' | 'unknown'> {
+  // With shards, `log` keeps only the newest commits, whether or not they are compacted.
+  const mayBeTrimmed = state.shards === undefined ? 'compacted > $1' : 'true';
   try {
     const [[isThere, mayBeGone] = []] = await connections.session(async (session) => {
       await session.run({ text: 'UPDATE head SET turn = turn + 1 WHERE one = 1' });
       return session.run({
         text:
           'SELECT EXISTS (SELECT 1 FROM log WHERE last = $1 AND turn = $2 AND batch = $3), ' +
-          `compacted > $1 AND turn - ${RETAINED_COMMITS} > $2 FROM head`,
+          `${mayBeTrimmed} AND turn - ${RETAINED_COMMITS} > $2 FROM head`,
         values: [applied.revision, state.head.sequence + 1, id],
       });
     }, WRITE_SILENCE_MS);

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasPostgres, sharedPostgres, type TestPostgres } from '../../../test/support/postgres.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '../../../test/support/database-engines.ts';
+import { hasPostgres } from '../../../test/support/postgres.ts';
 import { type Random, seededRandom } from '../../base/prng.ts';
 import { until } from '../../base/testing/wait.ts';
 import type { RequestOp } from '../../proto/etcd/rpc.ts';
@@ -17,16 +18,16 @@ const COUNTS = 15;
 
 const nameOf = (i: number) => `key/${String(i).padStart(4, '0')}`;
 
-describe.skipIf(!hasPostgres)('counts of keys', () => {
-  let postgres: TestPostgres;
+describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('counts of keys, on $name', (engine) => {
+  let database: TestDatabase;
   let nodes: DatabaseNode[];
   let url: string;
   const node = (i: number) => nodes[i % nodes.length] as DatabaseNode;
-  const blocks = () => Number(postgres.sql('SELECT count(*) FROM block')[0]);
+  const blocks = () => Number(database.sql('SELECT count(*) FROM block')[0]);
 
   beforeAll(async () => {
-    postgres = await sharedPostgres();
-    url = postgres.database();
+    database = await engine.create();
+    url = database.url;
     nodes = await Promise.all(['n0', 'n1'].map((name) => openNode(name, url)));
     const txns = Array.from({ length: KEYS / KEYS_PER_TXN }, (_, txn) =>
       write(
@@ -37,7 +38,10 @@ describe.skipIf(!hasPostgres)('counts of keys', () => {
     await Promise.all(txns);
     await until('several blocks', () => blocks() > 1 || undefined);
   });
-  afterAll(() => Promise.all(nodes.map((one) => one.stop())));
+  afterAll(async () => {
+    await Promise.all(nodes.map((one) => one.stop()));
+    database.drop();
+  });
 
   test('are right at every revision, whoever writes and however blocks are split', async () => {
     const random = seededRandom(3);
@@ -52,10 +56,11 @@ describe.skipIf(!hasPostgres)('counts of keys', () => {
     await checkCount(random, node(0), [0], { key: '\0', rangeEnd: '\0' });
   });
 
-  test('are there after an earlier version, which can no longer write', async () => {
+  test('are there after an earlier version, which can no longer write', async ({ skip }) => {
+    skip(database.isSharded, 'the earlier version had no shards');
     const before = nodes;
     await Promise.all(before.map((one) => one.stop()));
-    postgres.sql(
+    database.sql(
       'DROP TABLE block; ALTER TABLE head DROP COLUMN counted; UPDATE head SET format = 1;' +
         'ALTER TABLE log DROP COLUMN moved, DROP COLUMN moved_at',
     );
@@ -69,7 +74,7 @@ describe.skipIf(!hasPostgres)('counts of keys', () => {
     const asBefore =
       'INSERT INTO log (last, turn, first, batch, events) SELECT revision, turn + 1, 1, ' +
       "'00000000-0000-0000-0000-000000000000', '' FROM head";
-    expect(() => postgres.sql(asBefore)).toThrow(/null value in column "moved"/);
+    expect(() => database.sql(asBefore)).toThrow(/null value in column "moved"/);
   });
 
   /** Checks a count against the keys that the range returns. */

@@ -1,4 +1,5 @@
 import { previousMain, revisionMain, revisionUserKey } from '../storage/schema/revisions.ts';
+import { evenBlocks } from './blocks.ts';
 import { numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import { readPage } from './log-pages.ts';
@@ -9,15 +10,26 @@ import { readPage } from './log-pages.ts';
  */
 export const RETAINED_COMMITS = 1_000;
 
-/** Deletes compacted history. It is safe for several nodes to do this concurrently. */
-export class HistoryCleaner {
+/** The background work on the tables. It is safe for several nodes to do this concurrently. */
+export interface Upkeep {
+  /** Runs at every sweep. */
+  tidy(): Promise<void>;
+  /** Deletes every version that is visible only before this revision. */
+  cleanTo(revision: number): Promise<void>;
+}
+
+/** The upkeep of tables that are not sharded. */
+export class HistoryCleaner implements Upkeep {
   readonly #connections: Connections;
 
   constructor(connections: Connections) {
     this.#connections = connections;
   }
 
-  /** Deletes every version that is visible only before this revision. */
+  tidy(): Promise<void> {
+    return evenBlocks(this.#connections);
+  }
+
   async cleanTo(revision: number): Promise<void> {
     const connections = this.#connections;
     const [row] = await connections.run({ text: 'SELECT cleaned FROM sweep' });

@@ -1,5 +1,6 @@
-import { afterAll, describe, expect, test } from 'vitest';
-import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { DATABASE_ENGINES, type TestDatabase } from '../../../test/support/database-engines.ts';
+import { hasPostgres } from '../../../test/support/postgres.ts';
 import { seededRandom } from '../../base/prng.ts';
 import { deleteRequest, putRequest, rangeRequest } from '../apply/testing/machine.ts';
 import type { DatabaseNode } from './node.ts';
@@ -23,12 +24,19 @@ interface Seen extends Written {
   least: number;
 }
 
-describe.skipIf(!hasPostgres)('keys that are known', () => {
+describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)('keys that are known, on $name', (engine) => {
+  let database: TestDatabase;
   const nodes: DatabaseNode[] = [];
-  afterAll(() => Promise.all(nodes.map((node) => node.stop())));
+  beforeAll(async () => {
+    database = await engine.create();
+  });
+  afterAll(async () => {
+    await Promise.all(nodes.map((node) => node.stop()));
+    database.drop();
+  });
 
   test('many that are asked for at once each get their own answer, then and later', async () => {
-    const url = (await sharedPostgres()).database();
+    const { url } = database;
     const [writer, reader] = [
       await openNode('w', url, () => {}),
       await openNode('r', url, () => {}),
@@ -59,7 +67,7 @@ describe.skipIf(!hasPostgres)('keys that are known', () => {
   });
 
   test('are never older than what was answered, whoever writes', async () => {
-    const url = (await sharedPostgres()).database();
+    const { url } = database;
     nodes.push(...(await Promise.all(['a', 'b'].map((name) => openNode(name, url, () => {})))));
     const written = new Map<string, Written[]>();
     const reads: Seen[] = [];
@@ -85,7 +93,7 @@ describe.skipIf(!hasPostgres)('keys that are known', () => {
         const random = seededRandom(client);
         for (let step = 0; step < STEPS; step++) {
           const node = nodes[random.below(2)] as DatabaseNode;
-          const key = `k${random.below(KEYS)}`;
+          const key = `hot${random.below(KEYS)}`;
           const size = SIZES[random.below(SIZES.length)] ?? 0;
           // Alternates between phases with few writes and phases in which every client writes.
           const isQuiet = step % 50 < 25;

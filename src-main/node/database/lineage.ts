@@ -5,7 +5,7 @@ import { RefusedConnection } from './errors.ts';
 import { decodeHead, HEAD_COLUMNS, HEAD_MISSING, type Head } from './head.ts';
 import { BUMPED, divergence, REVISION_BUMP } from './head-tracker.ts';
 import { RETAINED_COMMITS } from './history-cleaner.ts';
-import { type ClusterIdentity, requireCompleteTables } from './schema.ts';
+import { type ClusterIdentity, requireCompleteTables, SHARDED_FORMAT } from './schema.ts';
 import type { Session } from './session.ts';
 
 /** The identity and history of a node's database. It survives a reset of the node. */
@@ -19,6 +19,7 @@ export interface Comparison {
   instance: string;
   /** As in `Head`. */
   table: number;
+  isSharded: boolean;
   /** Undefined if the database has everything that the node has seen. */
   mismatch: { reason: string; cause: 'lost' | 'unverified' } | undefined;
 }
@@ -29,7 +30,7 @@ const INSTANCE =
   '(SELECT oid FROM pg_database WHERE datname = current_database()))::bytea';
 
 const COMPARE =
-  `SELECT ${HEAD_COLUMNS}, cluster, secret, ${INSTANCE}, ` +
+  `SELECT ${HEAD_COLUMNS}, cluster, secret, format, ${INSTANCE}, ` +
   '(SELECT batch::text FROM log WHERE last = $1 AND turn = $2) FROM head';
 
 /** Throws RefusedConnection if the database belongs to another cluster, which must be neither served nor changed. */
@@ -46,15 +47,16 @@ export async function compareHistory(session: Session, known: Lineage): Promise<
       );
     }
     const isBumped = row.bytes()?.equals(known.secret) !== true;
+    const isSharded = row.int4() === SHARDED_FORMAT;
     const instance = String(row.bytes());
     const stored = row.bytes()?.toString();
     const mayBeCompacted =
       stored === undefined &&
-      head.compacted > Number(last) &&
+      (isSharded || head.compacted > Number(last)) &&
       head.sequence - RETAINED_COMMITS > Number(sequence);
 
     const reason = isBumped ? BUMPED : divergence(known.head, head, known.head.sequence);
-    comparison = { instance, table: head.table, mismatch: undefined };
+    comparison = { instance, table: head.table, isSharded, mismatch: undefined };
     if (reason !== undefined) comparison.mismatch = { reason, cause: 'lost' };
     else if (stored !== batch && !(mayBeCompacted && instance === known.instance)) {
       comparison.mismatch = {
@@ -71,14 +73,22 @@ export async function compareHistory(session: Session, known: Lineage): Promise<
  * The row in `log` lets watches start at the new revision. The new secret invalidates tokens, which name users and auth
  * revisions that may have been lost. Lease renewals may have been lost too, so every lease gets its full TTL again.
  */
-const BUMP =
+const bump = (columns: string, values: string) =>
   'WITH h AS (UPDATE head SET turn = turn + 1, secret = $2, ' +
   `revision = greatest(revision, $1::int8) + ${REVISION_BUMP}, ` +
   `compacted = greatest(revision, $1::int8) + ${REVISION_BUMP} ` +
   'WHERE compacted <= $1::int8 + 1 RETURNING turn, revision), ' +
   's AS (UPDATE sweep SET since = now() FROM h) ' +
-  'INSERT INTO log (last, turn, first, batch, events, moved, moved_at) ' +
-  "SELECT revision, turn, revision, $3::uuid, '', '{}', '{}' FROM h RETURNING last";
+  `INSERT INTO log (last, turn, first, batch${columns}) ` +
+  `SELECT revision, turn, revision, $3::uuid${values} FROM h RETURNING last`;
+
+/** The workers may still have commits that the coordinator has lost, so the keys are counted again. */
+const AFTER_SHARDED_BUMP = [
+  'UPDATE head SET written_rows = 0',
+  "INSERT INTO event_log SELECT log.*, '', '{}', '{}' FROM log ORDER BY last DESC LIMIT 1",
+  'DELETE FROM block',
+  "INSERT INTO block SELECT '', count(*) FROM live",
+];
 
 /**
  * Advances the revision and marks it compacted, like `etcdutl snapshot restore --bump-revision --mark-compacted`, and returns
@@ -87,8 +97,14 @@ const BUMP =
 export async function bumpRevision(
   session: Session,
   seenRevision: number,
+  isSharded: boolean,
 ): Promise<number | undefined> {
   const values = [seenRevision, randomBytes(32), randomUUID()];
-  const [row] = await session.run({ text: BUMP, values });
+  const text = isSharded ? bump('', '') : bump(', events, moved, moved_at', ", '', '{}', '{}'");
+  await session.run({ text: 'BEGIN' });
+  const [row] = await session.run({ text, values });
+  if (row !== undefined && isSharded)
+    for (const text of AFTER_SHARDED_BUMP) await session.run({ text });
+  await session.run({ text: 'COMMIT' });
   return row && Number(row[0]);
 }

@@ -1,12 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { type Applied, applyAll, type BatchRequest } from './applying.ts';
-import { statementOf } from './batch-statement.ts';
+import { type Batch, changesNothing, statementOf } from './batch-statement.ts';
 import { batchName, type Head } from './head.ts';
 import { hintRequest } from './hints.ts';
 import type { KeyCache } from './key-cache.ts';
 import { LoadedState } from './loading.ts';
 import type { Statement } from './session.ts';
 import type { SettingTables } from './settings.ts';
+import { shardedStatements } from './sharded/batch.ts';
 
 /** A batch that has been applied in memory and is ready to send. */
 export interface PreparedBatch {
@@ -14,8 +15,13 @@ export interface PreparedBatch {
   batch: readonly BatchRequest[];
   state: LoadedState;
   applied: Applied;
-  /** Undefined if the batch changes nothing. */
-  statement: Statement | undefined;
+  statements: Statement[];
+}
+
+/** Returns no statement if the batch changes nothing, and several only for shards. The first returns a row on success. */
+export function statementsOf(batch: Batch, isSharded: boolean): Statement[] {
+  if (changesNothing(batch)) return [];
+  return isSharded ? shardedStatements(batch) : [statementOf(batch)];
 }
 
 export function readyOf(
@@ -24,8 +30,10 @@ export function readyOf(
   applied: Applied,
 ): PreparedBatch {
   const id = randomUUID();
-  const statement = statementOf(state.head, applied, state.present, id);
-  return { id, batch, state, applied, statement };
+  const { head, present: rows, shards } = state;
+  const { revision, compacted } = applied;
+  const statements = statementsOf({ id, head, rows, revision, compacted }, shards !== undefined);
+  return { id, batch, state, applied, statements };
 }
 
 export function headAfter({

@@ -9,8 +9,8 @@ import type { HeadTracker } from './head-tracker.ts';
 import type { KeyCache } from './key-cache.ts';
 import { NOT_LOADED } from './loaded-rows.ts';
 import { LoadedState } from './loading.ts';
-import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
+import type { Shards } from './sharded/shards.ts';
 
 /** The maximum number of read statements in flight. Reads that arrive meanwhile share the next statement. */
 const MAX_IN_FLIGHT = 2;
@@ -91,6 +91,7 @@ interface SharedRead {
 
 export interface ReaderDeps {
   connections: Connections;
+  shards: Shards | undefined;
   settings: Settings;
   tracker: HeadTracker;
   cache: KeyCache;
@@ -199,12 +200,13 @@ export class Reader {
   }
 
   async #answerAll(reads: Read[]): Promise<void> {
-    const { connections, cache } = this.#deps;
+    const { connections, shards, cache } = this.#deps;
     await this.#withRetry(reads, async () => {
       const left = reads.filter(({ isOver }) => !isOver);
-      const state = new LoadedState();
+      const state = new LoadedState(shards);
       for (const { hint } of left) hint(state);
-      await this.#load(state, connections, cache.isOfUse() ? cache : undefined);
+      const useful = cache.isOfUse() ? cache : undefined;
+      await this.#observe(() => connections.session((session) => state.load(session, useful)));
       for (const read of left) {
         // A read that needs more statements continues separately, so that it does not delay the others.
         if (!read.tryAnswer(state)) this.#long.push(read);
@@ -226,24 +228,30 @@ export class Reader {
   }
 
   #answerAlone(read: Read): Promise<void> {
-    return this.#deps.connections.session(async (session) => {
-      const state = new LoadedState();
+    const { connections, shards } = this.#deps;
+    // Shards are read at a revision, which needs no transaction.
+    const needsSnapshot = shards === undefined;
+    return connections.session(async (session) => {
+      const state = new LoadedState(shards);
       read.hint(state);
-      await Promise.all([session.run(BEGIN), this.#load(state, session)]);
+      await Promise.all([
+        needsSnapshot && session.run(BEGIN),
+        this.#observe(() => state.load(session)),
+      ]);
       read.isServed = true;
       try {
         while (!read.tryAnswer(state)) await state.load(session);
-        await session.run({ text: 'COMMIT' });
+        if (needsSnapshot) await session.run({ text: 'COMMIT' });
       } finally {
         read.isServed = false;
       }
     });
   }
 
-  async #load(state: LoadedState, session: Session, cache?: KeyCache): Promise<void> {
+  async #observe(load: () => Promise<Head>): Promise<void> {
     const { tracker, settings, connections } = this.#deps;
     const from = tracker.sequence;
-    const head = await state.load(session, cache);
+    const head = await load();
     tracker.observe(head, from);
     while (!settings.includes(head.settings)) await settings.refresh(connections);
   }

@@ -20,6 +20,7 @@ import { checkReadRevision, rangeKeys, walkKeys } from '../mvcc/range.ts';
 import type { KvOperations } from '../mvcc/types.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { CURRENT_BYTES } from '../storage/schema/current.ts';
+import { leaseKeyBounds, leaseKeyUserKey } from '../storage/schema/small-tables.ts';
 import { bytesOf, idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import { DirectList, isFiltered, isPlainList, type ListResult } from './direct-list.ts';
@@ -30,11 +31,13 @@ import type { Reader } from './reader.ts';
 import { RecentCounts } from './recent-counts.ts';
 import type { SqlRow, Statement } from './session.ts';
 import type { Settings } from './settings.ts';
+import type { Shards } from './sharded/shards.ts';
 
 export interface ReadsDeps {
   reader: Reader;
   cache: KeyCache;
   connections: Connections;
+  shards: Shards | undefined;
   settings: Settings;
   clock: Clock;
   operations: KvOperations;
@@ -156,6 +159,12 @@ export class DatabaseReads implements StateReads {
   }
 
   async leaseKeys(id: bigint): Promise<Buffer[]> {
+    if (this.#deps.shards !== undefined) {
+      return this.#deps.reader.read(
+        ({ present }) => present.missing.leaseKeys.add(id),
+        ({ present }) => Array.from(present.keys('leaseKeys', leaseKeyBounds(id)), leaseKeyUserKey),
+      );
+    }
     const rows = await this.#ask({
       text: 'SELECT key FROM live WHERE lease = $1 AND lease <> 0 ORDER BY key',
       values: [id],

@@ -8,14 +8,15 @@ import {
 } from '../storage/schema/meta.ts';
 import { revisionMain } from '../storage/schema/revisions.ts';
 import type { TableName } from '../storage/types.ts';
-import { statementOf } from './batch-statement.ts';
 import { splitBlocks } from './blocks.ts';
 import type { Connections } from './connections.ts';
-import type { Head } from './head.ts';
+import { type Head, readHead } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
-import { LoadedState } from './loading.ts';
 import type { LogEvent } from './log-events.ts';
+import { statementsOf } from './next-batch.ts';
 import type { Session } from './session.ts';
+import { recordAllRows } from './sharded/shards.ts';
+import { splitShardedBlocks } from './sharded/upkeep.ts';
 
 /** The number of events per statement. */
 const EVENTS = 2_000;
@@ -25,13 +26,15 @@ class RestoringRows extends LoadedRows {
   /** Backpressure: the caller awaits this before it writes more. */
   pressure: Promise<void> | undefined;
   readonly #session: Session;
+  readonly #isSharded: boolean;
   #head: Head;
   /** Set from the metadata at the end of the snapshot. */
   #revision = 1;
   #compacted = -1;
 
-  constructor(session: Session, head: Head) {
+  constructor(session: Session, head: Head, isSharded: boolean) {
     super();
+    this.#isSharded = isSharded;
     this.#session = session;
     this.#head = head;
   }
@@ -63,7 +66,10 @@ class RestoringRows extends LoadedRows {
       text: 'UPDATE head SET turn = turn + 1, revision = $1, compacted = $2',
       values: [this.#revision, this.#compacted],
     });
-    await splitBlocks(this.#session);
+    if (this.#isSharded) {
+      await splitShardedBlocks(this.#session);
+      await recordAllRows(this.#session);
+    } else await splitBlocks(this.#session);
     await this.#session.run({
       text: 'UPDATE sweep SET cleaned = $1',
       values: [Math.max(this.#compacted, 0)],
@@ -80,9 +86,10 @@ class RestoringRows extends LoadedRows {
     const last = this.events.at(-1);
     const revision = last === undefined ? this.#head.revision : revisionMain(last.place);
     const { compacted } = this.#head;
-    const statement = statementOf(this.#head, { revision, compacted }, this, randomUUID());
-    if (statement !== undefined) {
-      await this.#session.run(statement);
+    const batch = { id: randomUUID(), head: this.#head, revision, compacted, rows: this };
+    const statements = statementsOf(batch, this.#isSharded);
+    if (statements.length > 0) {
+      await Promise.all(statements.map((statement) => this.#session.run(statement)));
       this.#head = { ...this.#head, sequence: this.#head.sequence + 1, revision };
     }
     this.events = all.slice(this.events.length);
@@ -96,14 +103,17 @@ class RestoringRows extends LoadedRows {
 export function restoreDatabase(
   connections: Connections,
   path: string,
+  isSharded: boolean,
 ): Promise<Restored | undefined> {
   return connections.session(async (session) => {
     await session.run({ text: 'BEGIN' });
     await session.run({ text: 'SET LOCAL idle_in_transaction_session_timeout = 0' });
     await session.run({ text: 'SELECT turn FROM head FOR UPDATE' });
-    const head = await new LoadedState().load(session);
+    const head = await readHead(session);
     const restored =
-      head.sequence === 0 ? await restoreState(new RestoringRows(session, head), path) : undefined;
+      head.sequence === 0
+        ? await restoreState(new RestoringRows(session, head, isSharded), path)
+        : undefined;
     await session.run({ text: 'COMMIT' });
     return restored;
   });

@@ -9,6 +9,8 @@ import type { Session } from './session.ts';
 
 /** Incremented when older nodes can no longer use the tables. Format 2 added `block`. */
 const FORMAT = 2;
+/** Format 2 after sharded/convert.ts. */
+export const SHARDED_FORMAT = 3;
 
 /**
  * - `head` has one row, which every writer locks first. `turn` is the commit sequence number, `settings` is the
@@ -156,10 +158,10 @@ export async function openSchema(session: Session): Promise<ClusterIdentity> {
   const [[cluster, secret, format] = []] = await session.run({
     text: 'SELECT cluster, secret, format FROM head',
   });
-  if (Number(format) !== FORMAT) {
+  if (![FORMAT, SHARDED_FORMAT].includes(Number(format))) {
     throw new CodedError(
       'DatabaseFormat',
-      databaseMessage('unsupportedFormat', { format: String(format), supported: FORMAT }),
+      databaseMessage('unsupportedFormat', { format: String(format), supported: SHARDED_FORMAT }),
       { hint: databaseMessage('unsupportedFormatHint') },
     );
   }

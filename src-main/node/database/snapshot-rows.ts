@@ -7,24 +7,30 @@ import {
 } from '../storage/schema/revisions.ts';
 import type { Row } from '../storage/types.ts';
 import type { LogEvent } from './log-events.ts';
-import { readPage } from './log-pages.ts';
+import type { LogPage } from './log-pages.ts';
 import { nameOf } from './missing-rows.ts';
 import type { Session } from './session.ts';
-import { keyOf, VERSION_COLUMNS } from './version-rows.ts';
+import { ALL_VERSIONS, keyOf, VERSION_COLUMNS } from './version-rows.ts';
 
 const ROWS = 1_000;
 const COLUMNS = VERSION_COLUMNS.join(', ');
 
+/** The history up to one revision. Compaction must not remove any of it meanwhile. */
+export interface History {
+  session: Session;
+  page(from: number): Promise<LogPage | undefined>;
+}
+
 /**
  * Yields the history as a member's `revisions` table holds it after compaction: first the versions that were live at
- * the compact revision, then every later change. The session must read from one snapshot.
+ * the compact revision, then every later change.
  */
 export async function* historyRows(
-  session: Session,
+  history: History,
   compacted: number,
 ): AsyncGenerator<Row, undefined> {
-  yield* versions(session, compacted - 1, compacted);
-  for await (const events of pagesFrom(session, Math.max(compacted, 1))) {
+  yield* versions(history.session, compacted - 1, compacted);
+  for await (const events of pagesFrom(history, Math.max(compacted, 1))) {
     yield* rowsOf(newestOnly(events, compacted));
   }
   return undefined;
@@ -36,17 +42,15 @@ export async function* historyRows(
  * used instead.
  */
 export async function* hashedRows(
-  session: Session,
+  history: History,
   compacted: number,
   revision: number,
 ): AsyncGenerator<Row, undefined> {
-  const there = await session.run({
-    text:
-      `SELECT 1 WHERE EXISTS (SELECT 1 FROM live WHERE modified <= ${revision}) ` +
-      `OR EXISTS (SELECT 1 FROM past WHERE modified <= ${revision} AND until > ${revision})`,
+  const there = await history.session.run({
+    text: `SELECT 1 FROM ${ALL_VERSIONS} WHERE modified <= ${revision} AND until > ${revision} LIMIT 1`,
   });
-  yield* versions(session, compacted, there.length > 0 ? revision : compacted);
-  for await (const events of pagesFrom(session, Math.max(compacted + 1, 1))) {
+  yield* versions(history.session, compacted, there.length > 0 ? revision : compacted);
+  for await (const events of pagesFrom(history, Math.max(compacted + 1, 1))) {
     const due = events.filter(({ place }) => revisionMain(place) <= revision);
     yield* rowsOf(due);
     if (due.length < events.length) return undefined;
@@ -58,9 +62,9 @@ function rowsOf(events: readonly LogEvent[]): Row[] {
   return events.map(({ place, row }) => ({ key: place, value: row }));
 }
 
-async function* pagesFrom(session: Session, from: number): AsyncGenerator<LogEvent[], undefined> {
+async function* pagesFrom(history: History, from: number): AsyncGenerator<LogEvent[], undefined> {
   for (let next = from; ; ) {
-    const page = await readPage(session, next);
+    const page = await history.page(next);
     if (page === undefined) return undefined;
     yield page.events;
     next = page.last + 1;
@@ -73,11 +77,10 @@ async function* versions(
   upTo: number,
   at: number,
 ): AsyncGenerator<Row, undefined> {
-  const where = `modified <= ${upTo}`;
   await session.run({
     text:
-      `DECLARE versions NO SCROLL CURSOR FOR SELECT ${COLUMNS} FROM live WHERE ${where} UNION ALL ` +
-      `SELECT ${COLUMNS} FROM past WHERE ${where} AND until > ${at} ORDER BY modified, sub`,
+      `DECLARE versions NO SCROLL CURSOR FOR SELECT ${COLUMNS} FROM ${ALL_VERSIONS} ` +
+      `WHERE modified <= ${upTo} AND until > ${at} ORDER BY modified, sub`,
   });
   for (;;) {
     const rows: Row[] = [];

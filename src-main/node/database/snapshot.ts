@@ -16,39 +16,67 @@ import { encodeLease } from '../storage/schema/small-tables.ts';
 import type { Row } from '../storage/types.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
-import type { Head } from './head.ts';
+import { type Head, readHead } from './head.ts';
 import { LoadedRows } from './loaded-rows.ts';
-import { LoadedState } from './loading.ts';
+import { readPage } from './log-pages.ts';
 import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
-import { hashedRows, historyRows } from './snapshot-rows.ts';
+import { readEvents } from './sharded/event-log.ts';
+import type { Shards } from './sharded/shards.ts';
+import { HOLD_HISTORY, RELEASE_HISTORY } from './sharded/upkeep.ts';
+import { type History, hashedRows, historyRows } from './snapshot-rows.ts';
 
 const schedule = (task: () => void) => void setImmediate(task);
 
-/** Runs `work` on one snapshot of the database, without an idle timeout. */
-function atOneMoment<T>(
-  connections: Connections,
-  work: (session: Session, head: Head) => Promise<T>,
+export interface SnapshotDeps {
+  connections: Connections;
+  shards: Shards | undefined;
+  settings: Settings;
+}
+
+/**
+ * Runs `work` on the database as it was at one commit, without an idle timeout. `first` reads the tables that have no
+ * history: with shards, only it runs in the snapshot, and `work` reads keys and events up to that snapshot's revision.
+ */
+function atOneMoment<S, T>(
+  { connections, shards }: SnapshotDeps,
+  first: (session: Session, head: Head) => Promise<S>,
+  work: (history: History, head: Head, found: S) => Promise<T>,
 ): Promise<T> {
   return connections.session(async (session) => {
-    await session.run({ text: 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY' });
-    await session.run({ text: 'SET LOCAL idle_in_transaction_session_timeout = 0' });
-    const result = await work(session, await new LoadedState().load(session));
-    await session.run({ text: 'COMMIT' });
+    const run = (text: string) => session.run({ text });
+    const begin = async (level: string) => {
+      await run(`BEGIN ISOLATION LEVEL ${level} READ ONLY`);
+      await run('SET LOCAL idle_in_transaction_session_timeout = 0');
+    };
+    if (shards !== undefined) await session.run(HOLD_HISTORY);
+    await begin('REPEATABLE READ');
+    const head = await readHead(session);
+    const found = await first(session, head);
+    if (shards !== undefined) {
+      await run('COMMIT');
+      await shards.waitFor(session, head);
+      // An old snapshot on a worker would miss a shard that has moved there since.
+      await begin('READ COMMITTED');
+    }
+    const page = (from: number) =>
+      shards === undefined ? readPage(session, from) : readEvents(session, head, from);
+    const result = await work({ session, page }, head, found);
+    await run('COMMIT');
+    if (shards !== undefined) await session.run(RELEASE_HISTORY);
     return result;
   });
 }
 
 /** Writes all keys, history, leases and users as an etcd database, from which a Raft cluster can be restored. */
 export function writeSnapshot(
-  connections: Connections,
-  settings: Settings,
+  deps: SnapshotDeps,
   file: FileHandle,
   signal: AbortSignal,
 ): Promise<number> {
-  return atOneMoment(connections, async (session, head) => {
-    const small = await smallTables(session, head, settings);
-    const keys = etcdRows(historyRows(session, head.compacted), signal);
+  const first = (session: Session, head: Head) => smallTables(session, head, deps.settings);
+  return atOneMoment(deps, first, (history, head, small) => {
+    const keys = etcdRows(historyRows(history, head.compacted), signal);
     const buckets = etcdBuckets({ ...tablesOf(small), end: () => {} }, schedule, signal);
     return writeBoltFile(
       file,
@@ -97,13 +125,14 @@ async function smallTables(
 }
 
 /** Returns etcd's HashKV up to a revision (0 for the current one). It is equal wherever the history is equal. */
-export function hashHistory(connections: Connections, asked: number): Promise<KvHash> {
-  return atOneMoment(connections, async (session, { revision, compacted }) => {
+export function hashHistory(deps: SnapshotDeps, asked: number): Promise<KvHash> {
+  const nothing = async () => {};
+  return atOneMoment(deps, nothing, async (history, { revision, compacted }) => {
     if (asked > 0 && asked < compacted) throw nodeError('Compacted');
     if (asked > revision) throw nodeError('FutureRev');
     const hashRevision = asked === 0 ? revision : asked;
     let hash = crc32c(Buffer.from('key'));
-    for await (const row of hashedRows(session, compacted, hashRevision)) {
+    for await (const row of hashedRows(history, compacted, hashRevision)) {
       const { key, value } = etcdKeyRow(row);
       hash = crc32c(value, crc32c(key, hash));
     }

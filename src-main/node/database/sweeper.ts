@@ -1,10 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import { isNodeError } from '../errors.ts';
-import { evenBlocks } from './blocks.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
 import type { HeadTracker } from './head-tracker.ts';
-import type { HistoryCleaner } from './history-cleaner.ts';
+import type { Upkeep } from './history-cleaner.ts';
 import type { Outage } from './outage.ts';
 
 const SWEEP_MS = 500;
@@ -18,7 +17,7 @@ export interface SweeperDeps {
   tracker: HeadTracker;
   clock: Clock;
   outage: Outage;
-  cleaner: HistoryCleaner;
+  upkeep: Upkeep;
   nodeId: bigint;
   /** Refreshes the head, users and roles. */
   refresh(): Promise<void>;
@@ -58,7 +57,7 @@ export class Sweeper {
   }
 
   async #sweep(): Promise<void> {
-    const { connections, nodeId, cleaner, tracker } = this.#deps;
+    const { connections, nodeId, upkeep, tracker } = this.#deps;
     await this.#deps.refresh();
     const [claim] = await connections.run({
       name: 'sweep',
@@ -70,8 +69,8 @@ export class Sweeper {
     });
     if (claim === undefined) return;
     await this.#endLeases();
-    await evenBlocks(connections);
-    if (numberOf(claim[0]) < tracker.compacted) await cleaner.cleanTo(tracker.compacted);
+    await upkeep.tidy();
+    if (numberOf(claim[0]) < tracker.compacted) await upkeep.cleanTo(tracker.compacted);
   }
 
   /**

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { hasPostgres, sharedPostgres } from '../../../test/support/postgres.ts';
+import { DATABASE_ENGINES, type TestDatabase } from '../../../test/support/database-engines.ts';
+import { hasPostgres } from '../../../test/support/postgres.ts';
 import { seededRandom } from '../../base/prng.ts';
 import { until } from '../../base/testing/wait.ts';
 import { putRequest } from '../apply/testing/machine.ts';
@@ -14,42 +15,50 @@ const WATCHES = 30;
 const BACK = 20;
 const EVENTS = 40;
 
-describe.skipIf(!hasPostgres)('watches on one of two nodes', () => {
-  let nodes: [DatabaseNode, DatabaseNode];
+describe.skipIf(!hasPostgres).each(DATABASE_ENGINES)(
+  'watches on one of two nodes, on $name',
+  (engine) => {
+    let database: TestDatabase;
+    let nodes: [DatabaseNode, DatabaseNode];
 
-  beforeAll(async () => {
-    const url = (await sharedPostgres()).database();
-    nodes = await Promise.all([openNode('a', url), openNode('b', url)]);
-  });
+    beforeAll(async () => {
+      database = await engine.create();
+      const { url } = database;
+      nodes = await Promise.all([openNode('a', url), openNode('b', url)]);
+    });
 
-  afterAll(() => Promise.all(nodes.map((node) => node.stop())));
+    afterAll(async () => {
+      await Promise.all(nodes.map((node) => node.stop()));
+      database.drop();
+    });
 
-  test('have each revision once and in order, wherever they begin while others write', async () => {
-    const [a, b] = nodes;
-    let isOver = false;
-    const write = async (key: string) => {
-      for (let i = 0; !isOver; i++) {
-        const value = putRequest({ key, value: String(i) });
-        await a.propose<'put'>({ $case: 'put', value });
+    test('have each revision once and in order, wherever they begin while others write', async () => {
+      const [a, b] = nodes;
+      let isOver = false;
+      const write = async (key: string) => {
+        for (let i = 0; !isOver; i++) {
+          const value = putRequest({ key, value: String(i) });
+          await a.propose<'put'>({ $case: 'put', value });
+        }
+      };
+      const writers = Array.from({ length: KEYS }, (_, i) => write(`k${i}`));
+      const random = seededRandom(1);
+      const look = async () => {
+        await b.linearizableRead();
+        const startRevision = Math.max(2, b.state.revision + 1 - random.below(BACK));
+        const sink = new RecordingSink(b.state);
+        const watcher = b.state.hub.watch(watchSpec({ ...ALL, startRevision }), sink);
+        await until('its events', () => sink.events.length >= EVENTS || undefined);
+        watcher.cancel();
+        const seen = sink.events.map(({ revision }) => revision);
+        expect(seen).toEqual(seen.map((_, at) => startRevision + at));
+      };
+      try {
+        for (let i = 0; i < WATCHES; i++) await look();
+      } finally {
+        isOver = true;
+        await Promise.all(writers);
       }
-    };
-    const writers = Array.from({ length: KEYS }, (_, i) => write(`k${i}`));
-    const random = seededRandom(1);
-    const look = async () => {
-      await b.linearizableRead();
-      const startRevision = Math.max(2, b.state.revision + 1 - random.below(BACK));
-      const sink = new RecordingSink(b.state);
-      const watcher = b.state.hub.watch(watchSpec({ ...ALL, startRevision }), sink);
-      await until('its events', () => sink.events.length >= EVENTS || undefined);
-      watcher.cancel();
-      const seen = sink.events.map(({ revision }) => revision);
-      expect(seen).toEqual(seen.map((_, at) => startRevision + at));
-    };
-    try {
-      for (let i = 0; i < WATCHES; i++) await look();
-    } finally {
-      isOver = true;
-      await Promise.all(writers);
-    }
-  });
-});
+    });
+  },
+);

@@ -20,6 +20,8 @@ import { type LogPage, type ReplacedVersions, readPage, readReplaced } from './l
 import { nameOf } from './missing-rows.ts';
 import type { Outage } from './outage.ts';
 import type { Settings } from './settings.ts';
+import { readShardedPage } from './sharded/event-log.ts';
+import type { Shards } from './sharded/shards.ts';
 
 /** The polling interval while there are watchers. It bounds the delay of events that other nodes write. */
 const POLL_MS = 20;
@@ -92,6 +94,7 @@ class TailState extends KvState {
 
 export interface TailDeps {
   connections: Connections;
+  shards: Shards | undefined;
   tracker: HeadTracker;
   settings: Settings;
   clock: Clock;
@@ -184,8 +187,10 @@ export class Tail implements WatchHub {
 
   /** Reads a page and refreshes the permissions before it is delivered, because another node may have revoked one. */
   async #read(from: number): Promise<LogPage | undefined> {
-    const { connections, settings, tracker } = this.#deps;
-    const page = await readPage(connections, from);
+    const { connections, shards, settings, tracker } = this.#deps;
+    const page = await connections.session((session) =>
+      shards === undefined ? readPage(session, from) : readShardedPage(session, shards, from),
+    );
     if (page !== undefined) tracker.follow(page.sequence, page.last, page.lastBatch);
     while (page !== undefined && !settings.includes(page.settings)) {
       await settings.refresh(connections);
@@ -193,9 +198,13 @@ export class Tail implements WatchHub {
     return page;
   }
 
+  #readReplaced({ events }: LogPage): Promise<ReplacedVersions> {
+    const { connections, shards } = this.#deps;
+    return readReplaced(connections, events, shards !== undefined);
+  }
+
   /** Publishes one page. Returns false if there was none. */
   async #follow(): Promise<boolean> {
-    const { connections } = this.#deps;
     const next = this.#state.revision + 1;
     const page = await this.#read(next);
     if (page === undefined) return false;
@@ -206,7 +215,7 @@ export class Tail implements WatchHub {
     let replaced: ReplacedVersions | undefined;
     // A watcher that needs previous values may start while the page is being read.
     while (this.#wantsReplaced && replaced === undefined) {
-      replaced = await readReplaced(connections, page.events);
+      replaced = await this.#readReplaced(page);
     }
     this.#publish(page, replaced ?? new Map());
     return true;
@@ -253,7 +262,7 @@ export class Tail implements WatchHub {
   }
 
   async #loadPage(from: number): Promise<void> {
-    const { connections, outage, clock } = this.#deps;
+    const { outage, clock } = this.#deps;
     const state = this.#state;
     // Captured before the read, because the page may lack revisions that are written during it.
     const last = state.revision;
@@ -268,7 +277,7 @@ export class Tail implements WatchHub {
         settings: 0,
       };
       if (page.first > from) state.compactRevision = Math.max(state.compactRevision, page.first);
-      else state.page.show(page, await readReplaced(connections, page.events), state.revision);
+      else state.page.show(page, await this.#readReplaced(page), state.revision);
     } catch (error) {
       outage.failed(error);
       await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));

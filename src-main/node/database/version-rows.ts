@@ -6,6 +6,13 @@ import type { RowReader } from './binary.ts';
 export const VERSION_COLUMNS = [
   ...['key', 'value', 'created', 'modified', 'sub', 'version', 'lease'],
 ] as const;
+/**
+ * A FROM expression over `live` and `past`, with the column `until`. A key's rows in both are on one shard, which reads them
+ * in one snapshot. The branches have no conditions, because PostgreSQL then merges their index scans.
+ */
+export const ALL_VERSIONS: string =
+  `(SELECT ${VERSION_COLUMNS.join(', ')}, ${Number.MAX_SAFE_INTEGER}::int8 AS until FROM live ` +
+  `UNION ALL SELECT ${VERSION_COLUMNS.join(', ')}, until FROM past) AS v`;
 const NUMBER_BYTES = [8, 8, 4, 8, 8];
 
 /** A row of `live` or `past`. Both buffers are reused for the next row. */

@@ -12,7 +12,7 @@ import { commitOutcome } from './commit-outcome.ts';
 import { type Connections, WRITE_SILENCE_MS } from './connections.ts';
 import type { Deadlines } from './deadlines.ts';
 import { isConflict, isLost, refusalOf } from './errors.ts';
-import { type Head, isSameHead } from './head.ts';
+import { type Head, isSameHead, readHead } from './head.ts';
 import type { HeadTracker } from './head-tracker.ts';
 import { hintRequest } from './hints.ts';
 import type { KeyCache } from './key-cache.ts';
@@ -20,6 +20,7 @@ import { LoadedState } from './loading.ts';
 import { headAfter, type PreparedBatch, readyAfter, readyOf } from './next-batch.ts';
 import type { Session } from './session.ts';
 import type { Settings } from './settings.ts';
+import type { Shards } from './sharded/shards.ts';
 import { type Next, type Queued, WriteQueue } from './write-queue.ts';
 
 /** The maximum number of keys that a batch may load, and so the most that one request can delete. */
@@ -43,6 +44,7 @@ interface Waiting extends Queued {
 
 export interface WriterDeps {
   connections: Connections;
+  shards: Shards | undefined;
   settings: Settings;
   tracker: HeadTracker;
   cache: KeyCache;
@@ -222,7 +224,9 @@ export class Writer {
     next: Next | undefined,
     onSend: (sent: PreparedBatch) => void,
   ): Promise<Applied | undefined> {
-    const { connections, tracker, stats } = this.#deps;
+    const { connections, shards, tracker, stats } = this.#deps;
+    // Only a single statement can depend on the sequence number.
+    if (shards !== undefined) return undefined;
     const last = this.#last;
     if (last?.isSoleWriter !== true || last.connection !== connections.opened) return undefined;
     const { sequence } = last.head;
@@ -232,7 +236,8 @@ export class Writer {
     const isReady = next?.after === last.id && next.batch.length === batch.length;
     const ready = isReady ? next : await this.#prepare(session, batch, last.head);
     if (ready === undefined) return undefined;
-    const { state, applied, statement } = ready;
+    const { state, applied } = ready;
+    const [statement] = ready.statements;
     if (statement === undefined) {
       // The batch writes nothing, but its reads must still be validated.
       return isSameHead(await state.load(session), last.head) ? applied : undefined;
@@ -270,8 +275,8 @@ export class Writer {
     batch: Waiting[],
     onSend: (sent: PreparedBatch) => void,
   ): Promise<Applied> {
-    const { tracker } = this.#deps;
-    const state = new LoadedState();
+    const { tracker, shards, cache } = this.#deps;
+    const state = new LoadedState(shards, true);
     for (const { request } of batch) hintRequest(state, request);
     const from = tracker.sequence;
     const startedMs = performance.now();
@@ -284,18 +289,24 @@ export class Writer {
       session.run({ text: 'SELECT turn FROM head FOR UPDATE' }).then(() => {
         waitedMs = performance.now() - begunMs;
       }),
-      state.load(session),
+      shards === undefined ? state.load(session) : readHead(session),
     ]);
     tracker.observe(head, from);
+    if (shards !== undefined) {
+      // Even a batch that reads no key must wait, because readers take a commit as proof that its predecessor is complete.
+      await shards.waitFor(session, head);
+      state.recall(cache, head);
+      await state.load(session);
+    }
     const applied = await this.#apply(session, state, batch);
     const ready = readyOf(batch, state, applied);
-    const { statement } = ready;
-    if (statement === undefined) {
+    if (ready.statements.length === 0) {
       await session.run({ text: 'COMMIT' });
       return applied;
     }
     onSend(ready);
-    const [written] = await Promise.all([session.run(statement), session.run({ text: 'COMMIT' })]);
+    const statements = [...ready.statements, { text: 'COMMIT' }];
+    const [written = []] = await Promise.all(statements.map((one) => session.run(one)));
     if (written.length === 0) throw new Error('the table head changed while it was locked');
     const isSoleWriter = this.#last?.head.sequence === head.sequence;
     this.#note(ready, { startedMs, waitedMs, isSoleWriter });

@@ -1,0 +1,121 @@
+/*
+ * Decides when the shards can be read at a commit. A coordinator commits its own tables first and the workers afterwards, so
+ * `head` can name a commit that some workers do not show yet: for a millisecond, or much longer if one missed the second phase.
+ */
+import { assert } from '../../../base/assert.ts';
+import { numberOf } from '../columns.ts';
+import { RefusedConnection } from '../errors.ts';
+import { BATCH_NAME, decodeBatchName, HEAD_MISSING, type Head } from '../head.ts';
+import type { Session, Statement } from '../session.ts';
+import { ALL_VERSIONS } from '../version-rows.ts';
+
+/** The pauses between checks. After the last, the caller releases its locks and tries again. */
+const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 400];
+/** From this pause on, the second phase has probably failed. */
+const STUCK_MS = 50;
+
+const NEWEST = {
+  name: 'newest',
+  text:
+    `SELECT ${BATCH_NAME}, first, last, written_rows, written_keys FROM head ` +
+    'CROSS JOIN (SELECT * FROM log ORDER BY last DESC, turn DESC LIMIT 1) AS log',
+};
+
+/** Counts a commit's rows. Later commits move them from `live` to `past`, which does not change the count. */
+const WRITTEN =
+  `SELECT (SELECT count(*) FROM ${ALL_VERSIONS} WHERE key = ANY($1::bytea[]) AND until >= $2::int8 ` +
+  'AND (modified BETWEEN $2 AND $3::int8 OR until <= $3)) + (SELECT count(*) FROM event_log WHERE last = $3)';
+
+/** The number of all rows, which stands in for WRITTEN after a restore. */
+const ALL_ROWS = `SELECT (SELECT count(*) FROM ${ALL_VERSIONS}) + (SELECT count(*) FROM event_log)`;
+
+const MAY_RECOVER =
+  "SELECT 1 WHERE has_function_privilege(to_regproc('pg_catalog.recover_prepared_transactions'), 'EXECUTE')";
+
+interface Commit {
+  name: string;
+  rows: number;
+  /** Counts the rows that are visible. */
+  check: Statement;
+}
+
+/** One per node. It remembers the newest commit that is complete on all workers. */
+export class Shards {
+  /** The sequence number of a head whose commits are all complete. */
+  #sequence = -1;
+  #lastBatch = '';
+
+  /**
+   * Resolves once every worker shows all commits up to `head`, and throws an error that callers retry if that takes long. Every writer calls this
+   * before it commits, so only the newest commit can be incomplete.
+   */
+  async waitFor(session: Session, head: Pick<Head, 'sequence' | 'lastBatch'>): Promise<void> {
+    if (head.sequence <= this.#sequence || head.lastBatch === this.#lastBatch) return;
+    for (const pauseMs of PAUSES_MS) {
+      if (await isComplete(session, head.lastBatch)) {
+        if (head.sequence > this.#sequence) {
+          this.#sequence = head.sequence;
+          this.#lastBatch = head.lastBatch;
+        }
+        return;
+      }
+      if (pauseMs >= STUCK_MS) await recover(session);
+      await session.run({ text: `SELECT pg_sleep(${pauseMs / 1000})` });
+    }
+    throw new RefusedConnection(
+      'a worker has not finished the last commit',
+      'run recover_prepared_transactions() on the coordinator',
+    );
+  }
+}
+
+/** Describes a transaction that has written several batches to empty tables as one commit. */
+export async function recordAllRows(session: Session): Promise<void> {
+  const [[rows] = []] = await session.run({ text: ALL_ROWS });
+  await session.run({
+    text: 'UPDATE head SET written_keys = NULL, written_rows = $1',
+    values: [numberOf(rows)],
+  });
+}
+
+async function isComplete(session: Session, batch: string): Promise<boolean> {
+  let newest: Commit | undefined;
+  await session.read(NEWEST, (row) => {
+    const [name, first, last, rows] = [
+      decodeBatchName(row),
+      row.number(),
+      row.number(),
+      row.number(),
+    ];
+    const keys = row.bytes();
+    const check = keys
+      ? { text: WRITTEN, values: [Buffer.from(keys), first, last] }
+      : { text: ALL_ROWS };
+    newest = { name, rows, check };
+  });
+  if (newest === undefined || newest.name !== batch || newest.rows === 0) return true;
+  const [[found] = []] = await session.run(newest.check);
+  return numberOf(found) >= newest.rows;
+}
+
+/** Finishes the second phase now, if the user may do that. Otherwise Citus does it within `citus.recover_2pc_interval`. */
+async function recover(session: Session): Promise<void> {
+  const may = await session.run({ text: MAY_RECOVER });
+  if (may.length > 0) await session.run({ text: 'SELECT recover_prepared_transactions()' });
+}
+
+/**
+ * Makes the caller start again if rows of this revision may have been deleted since `head` was read. It is called after reading them,
+ * because no snapshot protects them.
+ */
+export async function requireRetained(
+  session: Session,
+  head: Head,
+  revision: number,
+): Promise<void> {
+  const [row] = await session.run({ name: 'compacted', text: 'SELECT compacted FROM head' });
+  assert(row !== undefined, HEAD_MISSING);
+  if (numberOf(row[0]) > Math.max(revision, head.compacted)) {
+    throw new RefusedConnection('the revision was compacted while it was read', 'read again');
+  }
+}

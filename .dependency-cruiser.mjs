@@ -68,7 +68,7 @@ const FOLDERS = [
   [
     'src-main/hosts/cli/',
     [...HOST, ...main('remote/', 'proto/', 'node/main.ts')],
-    ['node:*', 'commander', '@grpc/grpc-js'],
+    ['node:*', 'commander', 'cross-spawn', '@grpc/grpc-js'],
   ],
 
   [

@@ -32,10 +32,10 @@ async function killNodesIn(dir: string): Promise<void> {
 }
 
 /** Returns the pids of the nodes whose data is in the folder. */
-export async function nodePids(dir: string): Promise<number[]> {
+export async function nodePids(dir: string, flag = '--listen-peer-urls'): Promise<number[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const lines = pids.map((pid) => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => ''));
-  const isNode = (line: string) => line.includes(dir) && line.includes('--listen-peer-urls');
+  const isNode = (line: string) => line.includes(dir) && line.includes(flag);
   const found = (await Promise.all(lines)).flatMap((line, i) =>
     isNode(line) ? [Number(pids[i])] : [],
   );

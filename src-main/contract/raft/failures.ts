@@ -8,6 +8,11 @@ export const FAILURES = [
 ] as const;
 export type Failure = (typeof FAILURES)[number];
 
+/** Returns true if the failure can be limited to the keys with a prefix. */
+export function takesPrefix(failure: string): boolean {
+  return failure === 'lost-response' || failure === 'lease-expires';
+}
+
 export interface FailureResult {
   /** The leader when the failure was triggered. */
   leader: string;

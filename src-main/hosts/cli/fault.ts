@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { CodedError } from '../../base/errors.ts';
-import type { Failure, FailureResult } from '../../contract/raft/failures.ts';
+import { type Failure, type FailureResult, takesPrefix } from '../../contract/raft/failures.ts';
 import type { CommonOptions } from './clusters.ts';
 import { EXIT_OK, type Output, UsageError } from './output.ts';
 import { CONTROL_VARIABLE } from './run-control.ts';
@@ -32,17 +32,17 @@ export async function runFault(
 ): Promise<number> {
   const { prefix, lease } = options;
   const selection = { ...(prefix && { prefix }), ...(lease && { lease }) };
-  const allowed = { 'lost-response': ['prefix'], 'lease-expires': ['prefix', 'lease'] }[
-    name as string
-  ];
-  for (const flag of Object.keys(selection).filter((one) => !allowed?.includes(one))) {
-    throw new UsageError(`--${flag} does not apply to ${name}`, 'see raftdeck fault --help');
-  }
+  if (prefix !== undefined && !takesPrefix(name)) throw notFor('--prefix', name);
+  if (lease !== undefined && name !== 'lease-expires') throw notFor('--lease', name);
   const result = await (cluster === undefined
     ? inRun(name, selection)
     : inSaved(name, cluster, selection, options));
   output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
   return EXIT_OK;
+}
+
+function notFor(flag: string, name: FaultName): UsageError {
+  return new UsageError(`${flag} does not apply to ${name}`, 'see raftdeck fault --help');
 }
 
 async function inSaved(

@@ -1,0 +1,140 @@
+/** `raftdeck run` and `raftdeck fault`. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { processStat } from '../../src-main/base/fs/process-stat.ts';
+import { inFull } from '../support/full.ts';
+import { etcdctl } from '../support/tools.ts';
+import { BIN, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
+
+beforeAll(requireBuild);
+
+const isRunning = (pid: number) => processStat(pid)?.isZombie === false;
+
+/** Returns the files and the nodes that a run has left in its temporary folder. */
+async function leftIn(dir: string): Promise<unknown[]> {
+  return [...readdirSync(dir), ...(await nodePids(dir, '--temporary'))];
+}
+
+describe('raftdeck run', () => {
+  it('passes arguments, stdin and the exit code through, prints nothing, and cleans up', async () => {
+    const TMPDIR = await tempDir();
+    const seed = join(await tempDir(), 'seed.json');
+    writeFileSync(seed, '{"greeting": "hello"}');
+    const script = `etcdctl get --prefix '' --print-value-only; cat; printf '[%s]' "$@"
+      test "$ETCD_ENDPOINTS" = "$ETCDCTL_ENDPOINTS" && exit 7`;
+    const args = ['$HOME', 'a b', '*', '--', '--help', ''];
+    const command = ['run', '--seed', seed, '--', 'sh', '-c', script, 'sh', ...args];
+    const env = { TMPDIR, ETCD_NAME: 'ignored', ETCD_DATA_DIR: '/dev/null' };
+    expect(await raftdeck(command, env, 'typed\n').exit).toMatchObject({
+      code: 7,
+      stdout: 'hello\ntyped\n[$HOME][a b][*][--][--help][]',
+      stderr: '',
+    });
+    expect(await leftIn(TMPDIR)).toEqual([]);
+  });
+
+  it('forwards a signal, and keeps the cluster until the command has exited', async () => {
+    const script = `trap 'etcdctl put last words; trap - TERM; kill -TERM $$' TERM; echo ready
+      while :; do sleep 0.05; done`;
+    const run = raftdeck(['run', 'sh', '-c', script]);
+    await run.firstLine();
+    run.process.kill('SIGTERM');
+    expect(await run.exit).toMatchObject({ signal: 'SIGTERM', stdout: 'ready\nOK\n' });
+  });
+
+  for (const [victim, nodes, options] of [
+    ['raftdeck', 1, {}],
+    ['its process group', 3, inFull],
+  ] as const) {
+    it(`leaves nothing behind after kill -9 of ${victim}`, options, async () => {
+      const TMPDIR = await tempDir();
+      // The call to the cluster's owner returns after it has told the nodes about the command.
+      const script = `sleep 600 & "$0" "$1" fault heal >/dev/null; echo $$ $!; wait`;
+      const command = ['run', `--nodes=${nodes}`, 'sh', '-c', script, process.execPath, BIN];
+      const run = spawn(process.execPath, [BIN, ...command], {
+        env: { ...process.env, TMPDIR },
+        detached: true,
+      });
+      onTestFinished(() => void run.kill('SIGKILL'));
+      const [line] = (await once(createInterface({ input: run.stdout }), 'line')) as [string];
+      expect(await leftIn(TMPDIR)).toHaveLength(1 + nodes);
+      process.kill((victim === 'raftdeck' ? 1 : -1) * (run.pid as number), 'SIGKILL');
+      await expect.poll(() => leftIn(TMPDIR)).toEqual([]);
+      await expect.poll(() => line.split(' ').map(Number).filter(isRunning)).toEqual([]);
+    });
+  }
+
+  it('has its own exit codes for its own failures', inFull, async () => {
+    const TMPDIR = await tempDir();
+    const fails = async (args: string[], code: number, text: string) =>
+      expect(await raftdeck(['run', ...args], { TMPDIR }).exit).toMatchObject({
+        ...{ code, stdout: '' },
+        stderr: expect.stringContaining(text),
+      });
+    await fails([], 2, 'missing required argument');
+    await fails(['--seed', TMPDIR, 'true'], 125, 'not a');
+    await fails([TMPDIR], 126, 'EACCES');
+    await fails(['echo a | cat'], 127, 'command not found');
+    expect(await leftIn(TMPDIR)).toEqual([]);
+  });
+
+  it('runs eight clusters at a time, each with its own data', inFull, async () => {
+    const script = 'etcdctl put "$0" x >/dev/null && etcdctl get --prefix "" --keys-only';
+    const env = { ETCDCTL_COMMAND_TIMEOUT: '60s', ETCDCTL_DIAL_TIMEOUT: '60s' };
+    const names = [...'abcdefgh'];
+    const runs = names.map((name, i) =>
+      raftdeck(['run', `--nodes=${i % 4 === 0 ? 3 : 1}`, 'sh', '-c', script, name], env),
+    );
+    const exits = await Promise.all(runs.map(({ exit }) => exit));
+    expect(exits.map(({ code, stdout }) => [code, stdout.trim()])).toEqual(
+      names.map((name) => [0, name]),
+    );
+  });
+});
+
+describe('raftdeck fault', () => {
+  it('acts on the cluster of the enclosing run', async () => {
+    const script = `"$0" "$1" fault lost-response --json; etcdctl put a b || etcdctl get a
+      "$0" "$1" fault watch-compacted`;
+    const run = raftdeck(['run', 'sh', '-c', script, process.execPath, BIN]);
+    const { code, stdout, stderr } = await run.exit;
+    expect([code, stdout]).toEqual([1, '{"leader":"n1","count":1}\na\nb\n']);
+    expect(stderr).toMatch(/connection lost[\s\S]*no open watch/);
+  });
+
+  it('acts on a saved local cluster', inFull, async () => {
+    const env = { RAFTDECK_DATA_DIR: await tempDir(), RAFTDECK_RUN_URL: '' };
+    const json = async (...args: string[]) => {
+      const { stdout, stderr } = await raftdeck([...args, '--json'], env).exit;
+      expect(stderr).toBe('');
+      return JSON.parse(stdout);
+    };
+    expect((await raftdeck(['fault', 'leader-dies'], env).exit).code).toBe(2);
+    const { endpoints } = await json('clusters', 'create', 'dev');
+    const ctl = (...args: string[]) => etcdctl(endpoints, ...args);
+
+    await json('fault', 'lost-response', 'dev', '--prefix', 'a');
+    expect(ctl('put', 'a', 'b').stderr).toContain('connection lost');
+    const lease = ctl('lease', 'grant', '600').stdout.split(' ')[1] as string;
+    expect(await json('fault', 'lease-expires', 'dev', '--lease', lease)).toMatchObject({
+      count: 1,
+    });
+
+    const watch = spawn('etcdctl', ['--endpoints', endpoints.join(), 'watch', 'a', '--rev=1']);
+    onTestFinished(() => void watch.kill('SIGKILL'));
+    const complaint = once(watch.stderr, 'data');
+    await once(watch.stdout, 'data');
+    await json('fault', 'watch-compacted', 'dev');
+    expect(`${await complaint}`).toContain('compacted');
+    await json('fault', 'connections-cut', 'dev');
+
+    await json('fault', 'leader-dies', 'dev');
+    expect(await nodePids(env.RAFTDECK_DATA_DIR)).toHaveLength(2);
+    await json('fault', 'heal', 'dev');
+    expect(await nodePids(env.RAFTDECK_DATA_DIR)).toHaveLength(3);
+  });
+});

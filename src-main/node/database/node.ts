@@ -37,7 +37,9 @@ import { DatabaseReads } from './reads.ts';
 import { restoreDatabase } from './restore.ts';
 import type { ClusterIdentity } from './schema.ts';
 import { Settings } from './settings.ts';
-import { hashHistory, writeSnapshot } from './snapshot.ts';
+import { Shards } from './sharded/shards.ts';
+import { ShardedUpkeep } from './sharded/upkeep.ts';
+import { hashHistory, type SnapshotDeps, writeSnapshot } from './snapshot.ts';
 import { Sweeper } from './sweeper.ts';
 import { Tail } from './tail.ts';
 import { Writer } from './writer.ts';
@@ -83,6 +85,7 @@ export class DatabaseNode implements ServedNode {
   readonly #nodes: Nodes;
   readonly #compactor: AutoCompactor;
   readonly #snapshots: ClientSnapshots;
+  readonly #snapshotDeps: SnapshotDeps;
   readonly #stats = new CommitStats();
   readonly #outage: Outage;
   readonly #clock: Clock;
@@ -106,10 +109,14 @@ export class DatabaseNode implements ServedNode {
     const forWrites = connect(1);
     try {
       const identity = await connections
-        .session((session) => admission.open(session), SCHEMA_MS)
+        .session((session) => admission.open(session, config.shardDatabase), SCHEMA_MS)
         .catch(cannotStart);
       if (config.restoreFrom !== undefined) {
-        const restored = await restoreDatabase(connections, config.restoreFrom);
+        const restored = await restoreDatabase(
+          connections,
+          config.restoreFrom,
+          admission.isSharded,
+        );
         if (restored !== undefined) logger.info('restored from a snapshot', { ...restored });
         else logger.warn('skipped the snapshot, because the database has already been written to');
       }
@@ -151,8 +158,10 @@ export class DatabaseNode implements ServedNode {
     const deadlines = new Deadlines(clock);
     const outage = new Outage(logger, clock);
     const cache = new KeyCache();
+    const shards = deps.admission.isSharded ? new Shards() : undefined;
     const shared = {
       connections,
+      shards,
       settings,
       tracker,
       cache,
@@ -162,7 +171,10 @@ export class DatabaseNode implements ServedNode {
       outage,
     };
     const tail = new Tail(shared);
-    const cleaner = new HistoryCleaner(connections);
+    const upkeep = shards
+      ? new ShardedUpkeep(connections, shards)
+      : new HistoryCleaner(connections);
+    this.#snapshotDeps = shared;
     this.#outage = outage;
     this.#clock = clock;
     this.#tracker = tracker;
@@ -182,7 +194,7 @@ export class DatabaseNode implements ServedNode {
     this.#nodes = new Nodes({ id, name, clientUrls }, connections, clock, outage);
     this.#sweeper = new Sweeper({
       ...shared,
-      cleaner,
+      upkeep,
       nodeId: id,
       refresh: () => this.linearizableRead(),
       revoke: (ID) => this.#writer.write({ $case: 'leaseRevoke', value: { ID } }, MEMBER),
@@ -195,14 +207,14 @@ export class DatabaseNode implements ServedNode {
     );
     this.#snapshots = new ClientSnapshots({
       ...{ dir: tmpdir(), files: systemFiles, logger },
-      write: (file, signal) => writeSnapshot(connections, settings, file, signal),
+      write: (file, signal) => writeSnapshot(shared, file, signal),
     });
     this.reads = new DatabaseReads({
       ...shared,
       reader: this.#reader,
       operations: this.#writer.operations,
       header: (revision) => this.header(revision),
-      compacted: (revision) => untilDone(() => cleaner.cleanTo(revision), clock),
+      compacted: (revision) => untilDone(() => upkeep.cleanTo(revision), clock),
     });
     this.state = this.#knownState(settings);
   }
@@ -292,8 +304,7 @@ export class DatabaseNode implements ServedNode {
   }
 
   hashKv(revision: number): Promise<KvHash> {
-    const connections = this.#connections[0] as Connections;
-    return untilDone(() => hashHistory(connections, revision), this.#clock);
+    return untilDone(() => hashHistory(this.#snapshotDeps, revision), this.#clock);
   }
 
   async stop(): Promise<void> {

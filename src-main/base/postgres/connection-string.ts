@@ -80,14 +80,22 @@ function parseUrl(text: string): ConnectionString {
   };
 }
 
+/** Unlike libpq, this lets the user and the password contain @, as released versions did. */
 function splitCredentials(text: string): { user?: string; password?: string; rest: string } {
-  // Unlike libpq, this lets a password contain @, as released versions did.
-  const match = /^([^:@/]*)(?::([^@/]*(?:@[^@/?]*)*))?@(.*)$/s.exec(text);
-  if (match === null) return { rest: text };
-  const [, user = '', password = '', rest = ''] = match;
-  // In postgres://host?user=me@example the @ belongs to the query.
-  const [, name = ''] = /\?((?:\w|%[4-7][\da-f])+)=/i.exec(`${user}:${password}`) ?? [];
-  return isParameter(decode(name)) ? { rest: text } : { user, password, rest };
+  const [authority = ''] = text.split('/', 1);
+  const query = authority.indexOf('?');
+  // A password may contain ?, but in postgres://host:5432?user=me@example the @ belongs to the query.
+  const names = [...authority.matchAll(/[?&](\w+)=/g)].map(([, name = '']) => name);
+  const isInPassword = /^[^@?]*:[^@]*\?/.test(authority) && !names.some(isParameter);
+  const end = isInPassword ? authority.indexOf('?', authority.indexOf('@') + 1) : query;
+  const at = authority.lastIndexOf('@', end < 0 ? undefined : end);
+  if (at < 0) return { rest: text };
+  const [user = '', ...password] = authority.slice(0, at).split(':');
+  return {
+    user: user.replaceAll('@', '%40'),
+    password: password.join(':'),
+    rest: text.slice(at + 1),
+  };
 }
 
 function splitAddress(address: string): { host: string; port: string } {

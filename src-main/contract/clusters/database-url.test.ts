@@ -21,6 +21,10 @@ test.each([
   ['sslpassword=key host=db password=%41', 'host=db', '%41\0key'],
   ['postgres://db/keys?sslpassword=key', 'postgres://db/keys', '\0key'],
   ['password=only', 'postgres://', 'only'],
+  ['postgres://me@server:x@db/keys', 'postgres://me%40server@db/keys', 'x'],
+  ['postgres://me:a?b=c:d@db/keys', 'postgres://me@db/keys', 'a%3Fb%3Dc%3Ad'],
+  ['postgres://me@db:1?password=a@b', 'postgres://me@db:1', 'a%40b'],
+  ['postgres://db:1?user=me@example', 'postgres://db:1?user=me@example', undefined],
   ['POSTGRES://me@db/keys', 'postgres://me@db/keys', undefined],
 ])('keeps the password of %s apart', (text, url, password) => {
   const parsed = parseDatabaseUrl(text);
@@ -44,6 +48,7 @@ test.each([
   'postgres://db/keys?password=a&hunter2',
   'postgres://db/keys?password=a&hunter2=b',
   'postgress://me:hunter2@db/keys?sslmode=require',
+  'postgres://db?sslmod=require&password=hunter2@b',
   'host=db password=my hunter2',
   "host=db password='hunter2",
   'host=db user= password=hunter2',

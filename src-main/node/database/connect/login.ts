@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import pg from 'pg';
+import { systemErrorCode } from '../../../base/errors.ts';
 import { databaseMessage } from '../../../messages/database.ts';
 import { isUnreachable, Misconfigured, RefusedConnection } from '../errors.ts';
 import { Client } from './client.ts';
@@ -88,8 +89,9 @@ class Attempt {
 
   /** Returns true if the handshake failed or the server rejected the login, so that the other kind of connection may work. */
   mayDependOnEncryption(encryption: Encryption, error: unknown): boolean {
-    if (isUnreachable(error) || (encryption === 'offered' && !this.#usesTls)) return false;
-    if (this.#client === undefined) return true;
+    if (encryption === 'offered' && !this.#usesTls) return false;
+    if (this.#client === undefined) return this.#usesTls && systemErrorCode(error) !== 'ETIMEDOUT';
+    if (isUnreachable(error)) return false;
     return !this.#client.isAuthenticated && error instanceof pg.DatabaseError;
   }
 

@@ -56,6 +56,8 @@ const leader = $derived.by(() => {
   {#if cluster?.snapshot !== undefined}
     <span><i>{t('status.revision')}</i>{formatInteger(cluster.snapshot.revision)}</span>
     <span><i>{t('status.size')}</i>{formatBytes(cluster.snapshot.databaseBytes)}</span>
+  {:else if cluster?.product !== undefined}
+    <span class="mono ell">{cluster.endpoints[0]}</span>
   {:else if cluster !== null && overview !== null}
     <span class:t-danger={!hasService && !isLost && !isStopped && !isStarting && !isLeaderUnknown} data-testid="status-leader">
       <RoleMark {role} size={11} label="" />

@@ -20,7 +20,7 @@ export const SECTION_ICONS: Readonly<Record<ViewName, IconName>> = {
 };
 
 const REQUIRES: Readonly<Partial<Record<ViewName, Capability>>> = {
-  diff: 'history',
+  overview: 'etcd',
   watch: 'watch',
   kubernetes: 'kubernetes',
   leases: 'leases',
@@ -47,6 +47,7 @@ export function numberedSections(cluster: ClusterSummary | null): ViewName[] {
 /** Returns the requested view, or the closest view that this cluster supports. */
 export function viewOf(cluster: ClusterSummary | null, wanted: ViewName): ViewName {
   if (cluster === null || sectionsOf(cluster).includes(wanted)) return wanted;
+  if (!can(cluster, 'etcd')) return 'keys';
   if (wanted === 'raft' || wanted === 'members')
     return can(cluster, 'database') ? 'database' : 'overview';
   if (wanted !== 'database') return 'overview';

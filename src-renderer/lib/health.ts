@@ -1,4 +1,5 @@
 import { can } from '../../src-main/contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES } from '../../src-main/contract/clusters/store-address.ts';
 import type { ClusterHealth, ClusterSummary } from '../../src-main/contract/clusters/summary.ts';
 import { isUnreliable } from '../../src-main/contract/snapshots/info.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
@@ -64,6 +65,7 @@ export function leaderlessKey(
 export function kindText(cluster: ClusterSummary, t: I18n['t']): string {
   const { kind, nodeCount: n, isMemberListKnown } = cluster;
   if (can(cluster, 'snapshot')) return t('snapshot.kind');
+  if (cluster.product !== undefined) return PRODUCT_NAMES[cluster.product];
   if (!isMemberListKnown) return t('cluster.remote');
   if (kind === 'local') return t('cluster.kindLocal', { n });
   return t(can(cluster, 'database') ? 'cluster.kindRemoteNodes' : 'cluster.kindRemote', { n });

@@ -3,7 +3,10 @@
  * start. Linux only.
  *
  *     npm run build:main && npx vite build -c test/bench/vite.config.ts && node dist/bench/diff.js 100000 1000000
+ *
+ * With `--stores`, the source is a real ZooKeeper and then a real Consul.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -17,6 +20,8 @@ import { PutRequest, type RequestOp } from '../../src-main/proto/etcd/rpc.ts';
 import { EtcdConnection } from '../../src-main/remote/connection.ts';
 import { ETCD } from '../../src-main/remote/testing/etcd.ts';
 import { TestServer } from '../../src-main/remote/testing/server.ts';
+import { TestConsul } from '../support/consul.ts';
+import { TestZooKeeper } from '../support/zookeeper.ts';
 
 const VALUE_BYTES = 100;
 const PUTS_PER_TXN = 125;
@@ -86,7 +91,7 @@ async function measure(title: string, args: string[], expectedCode: number): Pro
   const wall = ((performance.now() - startedMs) / 1000).toFixed(1);
   const cpu = ((userCPUTime + systemCPUTime) / 1e6).toFixed(1);
   console.log(
-    `| ${title} | ${wall} s | ${cpu} s | ${Math.round(maxRSS / 1024)} MiB | ${said.split('\n')[0]} |`,
+    `| ${title} | ${wall} s | ${cpu} s | ${Math.round(maxRSS / 1024)} MiB | ${said.split('\n').find((line) => /\d/.test(line)) ?? ''} |`,
   );
 }
 
@@ -140,6 +145,41 @@ async function run(keys: number): Promise<void> {
   }
 }
 
+async function runStore(
+  source: TestZooKeeper | TestConsul,
+  root: string,
+  keys: number,
+): Promise<void> {
+  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-diff-bench-'));
+  const etcd = await startEtcd(dir, 'target');
+  const sides = [
+    '--endpoints',
+    source.url,
+    '--to-endpoints',
+    etcd.url,
+    '--data-dir',
+    join(dir, 'data'),
+  ];
+  const keyOf = (i: number) => `${root}/${Math.floor(i / 1_000)}/key-${i}`;
+  try {
+    const value = 'a'.repeat(VALUE_BYTES);
+    await source.put(Object.fromEntries(Array.from({ length: keys }, (_, i) => [keyOf(i), value])));
+    console.log(`\n| ${keys} keys, ${source.url} | time | CPU time | peak memory | result |`);
+    await measure('keys list', [CLI, 'keys', 'list', ...sides.toSpliced(2, 2)], 0);
+    await measure('keys copy', [CLI, 'keys', 'copy', '--all', ...sides], 0);
+    await measure('keys diff', [CLI, 'keys', 'diff', ...sides], 0);
+    const app = [await mkdtemp(join(dir, 'app-')), source.url, etcd.url];
+    await measure('Compare', [process.argv[1] as string, '--app', ...app], 0);
+  } finally {
+    await Promise.all([source.dispose(), etcd.server.kill()]);
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
 const args = process.argv.slice(2);
 if (args[0] === '--app') await compareInApp(args.slice(1));
-else for (const keys of args.length === 0 ? [100_000] : args.map(Number)) await run(keys);
+else if (args[0] === '--stores') {
+  const keys = Number(args[1] ?? 100_000);
+  await runStore(await TestZooKeeper.start(), '/bench', keys);
+  await runStore(await TestConsul.start(), 'bench', keys);
+} else for (const keys of args.length === 0 ? [100_000] : args.map(Number)) await run(keys);

@@ -13,12 +13,12 @@ const BARE_IPV6 = /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i;
 const HOST_AND_PORT = /^(\[[\da-f:.]+\]|[\w\u0080-\uffff][\w.\-\u0080-\uffff]*)(?::(\d{1,5}))?$/i;
 
 /**
- * Parses an address; null if it is invalid. The port defaults to 2379. A path is dropped, because etcd's API has none.
+ * Parses an address; null if it is invalid. A path is dropped, because etcd's API has none.
  */
-export function readAddress(text: string): Address | null {
+export function readAddress(text: string, defaultPort = ETCD_PORT): Address | null {
   const [, scheme, where = ''] = PARTS.exec(text.trim()) ?? [];
   const [, typed, digits] = HOST_AND_PORT.exec(BARE_IPV6.test(where) ? `[${where}]` : where) ?? [];
-  const port = Number(digits ?? ETCD_PORT);
+  const port = Number(digits ?? defaultPort);
   if (typed === undefined || /^\d+$/.test(typed) || port < 1 || port > 65_535) return null;
   const host = plainHost(typed);
   if (host === null) return null;

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { type Capability, type ConnectionType, can, capabilitiesOf } from './capabilities.ts';
 
 const ETCD_API = [
+  'etcd',
   'write',
   'history',
   'transactions',

@@ -2,6 +2,8 @@
 import type { ClusterKind, ClusterTraits } from './summary.ts';
 
 export type Capability =
+  /** The server has etcd's data model, with revisions and leases. ZooKeeper and Consul do not. */
+  | 'etcd'
   /** Keys can be changed. The user's read-only setting is checked separately. */
   | 'write'
   /** Keys can be read at an earlier revision. */
@@ -38,9 +40,11 @@ export interface ConnectionType {
   /** Reported by the nodes, so it also covers a remote cluster of nodes on a database. */
   store?: 'database' | undefined;
   kubernetes?: ClusterTraits['kubernetes'];
+  product?: ClusterTraits['product'];
 }
 
 const ETCD_API: readonly Capability[] = [
+  'etcd',
   'write',
   'history',
   'transactions',
@@ -52,9 +56,15 @@ const ETCD_API: readonly Capability[] = [
   'maintenance',
 ];
 
-const SNAPSHOT: readonly Capability[] = ['history', 'leases', 'usage', 'snapshot'];
+const SNAPSHOT: readonly Capability[] = ['etcd', 'history', 'leases', 'usage', 'snapshot'];
 
-export function capabilitiesOf({ kind, engine, store }: ConnectionType): readonly Capability[] {
+export function capabilitiesOf({
+  kind,
+  engine,
+  store,
+  product,
+}: ConnectionType): readonly Capability[] {
+  if (product !== undefined) return ['live'];
   if (kind === 'snapshot') return SNAPSHOT;
   const capabilities = [...ETCD_API];
   if (kind === 'local') capabilities.push('processes');

@@ -4,6 +4,7 @@ import { clusterId, inCluster, none } from '../fields.ts';
 import { readAddress } from './address.ts';
 import { secretFile, viaKubernetes } from './kubernetes.ts';
 import { clusterName } from './local.ts';
+import { productOf, readStoreAddress } from './store-address.ts';
 import type { ClusterSummary, TlsFacts } from './summary.ts';
 
 export type { PemView } from './summary.ts';
@@ -18,10 +19,17 @@ const endpoint = z
   .string()
   .trim()
   .refine(
-    (text) => readAddress(text) !== null,
-    'expected host:port, optionally with http:// or https://',
+    (text) => (readAddress(text) ?? readStoreAddress(text)) !== null,
+    'expected host:port, optionally with http:// or https://, or a zookeeper:// or consul:// address',
   );
-const endpoints = z.array(endpoint).min(1).max(MAX_ENDPOINTS);
+const endpoints = z
+  .array(endpoint)
+  .min(1)
+  .max(MAX_ENDPOINTS)
+  .refine(
+    (all) => all.length === 1 || !all.some(productOf),
+    'a ZooKeeper or Consul address must be the only endpoint',
+  );
 
 const pem = z.string().max(MAX_PEM_CHARS);
 const pemInput = z.discriminatedUnion('kind', [

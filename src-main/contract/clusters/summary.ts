@@ -3,6 +3,7 @@ import type { KubernetesStore } from '../kubernetes/store.ts';
 import type { SnapshotInfo } from '../snapshots/info.ts';
 import type { ClusterColor } from './colors.ts';
 import type { SecretFile } from './secret-file.ts';
+import type { StoreProduct } from './store-address.ts';
 
 export type ClusterKind = 'local' | 'remote' | 'snapshot';
 
@@ -73,6 +74,17 @@ export interface ClusterTraits extends Omit<Reach, 'endpoints'> {
   kubernetes?: KubernetesStore | undefined;
   /** Opened snapshots only. */
   snapshot?: SnapshotInfo | undefined;
+  /** Set if the connection leads to ZooKeeper or Consul instead of etcd. */
+  product?: StoreProduct | undefined;
+  /** Set if reads of ZooKeeper or Consul had to leave out keys. */
+  unreadable?: UnreadableKeys | undefined;
+}
+
+/** The keys that the user may not read, each with its subtree. */
+export interface UnreadableKeys {
+  count: number;
+  /** The first few keys. */
+  sample: string[];
 }
 
 /** All addresses of a connection have started to report a new cluster ID. Both IDs are in hex. */

@@ -1,9 +1,11 @@
 /** Comparisons of two sets of keys. Each side is a prefix or a key of a cluster, at a revision. */
+
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, inCluster, keyBytes, revision } from '../fields.ts';
 import { type BulkProgress, bulkScope, stays } from '../keys/bulk.ts';
 import { DIFF_KINDS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
+import type { Obstacles } from './obstacles.ts';
 
 /** Revision 0 is the current one. */
 const side = z.object({ clusterId, prefix: keyBytes, revision: revision.default(0) }).strict();
@@ -85,6 +87,12 @@ export const DIFF_STREAMS = {
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',
+  },
+  /** Lists what a copy of these keys to etcd cannot carry over. */
+  'diff.obstacles': {
+    input: inCluster({ scope: bulkScope }),
+    output: gives<Obstacles>(),
+    effect: 'read',
   },
   /** Reads keys at one revision, for a client that compares or copies between two apps. */
   'diff.rows': {

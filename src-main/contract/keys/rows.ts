@@ -1,3 +1,6 @@
+import type { KeyMetadata } from './metadata.ts';
+
+/** The revisions and the version are 0 for a key of ZooKeeper or Consul. */
 export interface KeyRow {
   key: Uint8Array;
   createRevision: number;
@@ -25,6 +28,8 @@ export interface KeyDetail extends KeyRow {
   leaseTtl: number | null;
   /** The store's revision at the time of the read. */
   revision: number;
+  /** ZooKeeper and Consul only. */
+  metadata?: KeyMetadata;
 }
 
 /** One version of a key; its value is read at `modRevision`. */

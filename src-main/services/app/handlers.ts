@@ -1,5 +1,6 @@
 import { backupHandlers } from '../backups/handlers.ts';
 import type { Cluster } from '../clusters/cluster.ts';
+import type { Connection } from '../clusters/cluster-set.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
 import { snapshotHandlers } from '../clusters/snapshot-handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
@@ -31,15 +32,16 @@ export interface Services extends AppServices, NoteServices {
 export function createHandlers(services: Services): Handlers {
   const { clusters } = services;
   const cluster: ClusterLookup<Cluster> = ({ clusterId }) => clusters.get(clusterId);
+  const connection: ClusterLookup<Connection> = ({ clusterId }) => clusters.connection(clusterId);
   return merge([
     appHandlers(services),
     backupHandlers(cluster, services.info.dataDir, packageRoot()),
     clusterHandlers(clusters),
     snapshotHandlers(clusters.snapshots, services),
     databaseHandlers(cluster),
-    diffHandlers(cluster),
-    bulkHandlers(cluster),
-    keyHandlers(cluster),
+    diffHandlers(cluster, connection),
+    bulkHandlers(cluster, connection),
+    keyHandlers(cluster, connection),
     kubernetesStoreHandlers(cluster),
     leaseHandlers(cluster),
     logHandlers((input) => cluster(input).requireSupervisor()),
@@ -49,7 +51,7 @@ export function createHandlers(services: Services): Handlers {
     scenarioHandlers(services.scenarios, cluster),
     storageHandlers(cluster),
     userHandlers(cluster),
-    valueHandlers((input) => cluster(input).values),
+    valueHandlers((input) => connection(input).values),
     watchHandlers(cluster),
   ]);
 }

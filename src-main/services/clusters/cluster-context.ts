@@ -6,10 +6,10 @@ import type { Engine } from '../../supervisor/definition.ts';
 import type { Launcher } from '../../supervisor/launcher.ts';
 import type { ClusterRegistry } from '../../supervisor/registry.ts';
 import { backupRecordFile } from '../backups/backup-record.ts';
-import type { Cluster, Times } from './cluster.ts';
+import type { Times } from './cluster.ts';
 import type { ClusterLogins } from './cluster-logins.ts';
 import type { ClusterPreferences } from './cluster-preferences.ts';
-import { type ClusterSet, clusterNotFound } from './cluster-set.ts';
+import { type ClusterSet, type Connection, clusterNotFound } from './cluster-set.ts';
 import type { RemoteProfiles } from './profiles.ts';
 
 export interface ClusterEnvironment {
@@ -44,7 +44,7 @@ export function deleteOperations(registry: ClusterRegistry, id: string): Promise
 /** Removes a cluster from the app. `deleteStored` deletes its definition or profile. Throws NotFound. */
 export function removeCluster(
   { clusters, registry, preferences, idLock }: ClusterContext,
-  cluster: Cluster,
+  cluster: Connection,
   deleteStored: () => Promise<void>,
 ): Promise<void> {
   const { id } = cluster;

@@ -26,13 +26,13 @@ export class ClusterPreferences {
   }
 
   async mark(id: string, kind: keyof Marks, isMarked: boolean): Promise<ClusterSummary> {
-    const cluster = this.#clusters.get(id);
+    const cluster = this.#clusters.connection(id);
     await this.#marks[kind].set(id, isMarked);
     return this.#clusters.changed(cluster);
   }
 
   async setLook(id: string, look: ClusterAppearance): Promise<ClusterSummary> {
-    const cluster = this.#clusters.get(id);
+    const cluster = this.#clusters.connection(id);
     await this.#looks.set(id, look);
     return this.#clusters.changed(cluster);
   }

@@ -5,10 +5,13 @@ import { failure } from '../shared/errors.ts';
 import { Signal } from '../shared/signal.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
+import { StoreConnection } from './store-connection.ts';
+
+export type Connection = Cluster | StoreConnection;
 
 /** The clusters that are open in the app, by id. It notifies followers when the list changes. */
 export class ClusterSet {
-  readonly #clusters = new Map<string, Cluster>();
+  readonly #clusters = new Map<string, Connection>();
   readonly #changes = new Signal<void>();
   readonly #looks: ClusterAppearances;
 
@@ -16,27 +19,39 @@ export class ClusterSet {
     this.#looks = looks;
   }
 
-  find(id: string): Cluster | undefined {
+  find(id: string): Connection | undefined {
     return this.#clusters.get(id);
   }
 
   /** Throws NotFound. */
+  connection(id: string): Connection {
+    const connection = this.find(id);
+    if (connection === undefined) throw clusterNotFound(id);
+    return connection;
+  }
+
+  /** Throws NotFound, and Unsupported for ZooKeeper and Consul, so that no etcd feature has to check for them. */
   get(id: string): Cluster {
-    const cluster = this.find(id);
-    if (cluster === undefined) throw clusterNotFound(id);
+    const cluster = this.connection(id);
+    if (cluster instanceof StoreConnection) throw cluster.unsupported();
     return cluster;
   }
 
-  all(): Cluster[] {
+  connections(): Connection[] {
     return [...this.#clusters.values()];
+  }
+
+  /** Returns the connections other than ZooKeeper and Consul. */
+  all(): Cluster[] {
+    return this.connections().flatMap((one) => (one instanceof StoreConnection ? [] : one));
   }
 
   /** Returns the summaries in the user's order. */
   list(): ClusterSummary[] {
-    return this.#looks.arranged(this.all().map((cluster) => cluster.monitor.summary()));
+    return this.#looks.arranged(this.connections().map((cluster) => cluster.monitor.summary()));
   }
 
-  add(cluster: Cluster): Cluster {
+  add<C extends Connection>(cluster: C): C {
     this.#clusters.set(cluster.id, cluster);
     this.notify();
     return cluster;
@@ -58,7 +73,7 @@ export class ClusterSet {
   }
 
   /** Publishes a change of the cluster's traits to its overview and to the list, and returns the new summary. */
-  changed(cluster: Cluster): ClusterSummary {
+  changed(cluster: Connection): ClusterSummary {
     cluster.monitor.poke();
     this.notify();
     return cluster.monitor.summary();
@@ -101,7 +116,7 @@ export function clusterNotFound(id: string): Error {
   return failure('NotFound', clustersMessage('noCluster', { id }));
 }
 
-function onSummaryChange({ monitor }: Cluster, listener: () => void): Disposable {
+function onSummaryChange({ monitor }: Connection, listener: () => void): Disposable {
   let last = '';
   return monitor.follow((overview) => {
     const json = JSON.stringify(overview.cluster);

@@ -39,7 +39,10 @@ export class ClusterStartup {
   async unlockSecrets(passphrase: string): Promise<void> {
     const { clusters, profiles, logins } = this.#context;
     await profiles.secrets.unlock(passphrase);
-    for (const { id } of clusters.all()) logins.reconnect(id);
+    for (const one of clusters.connections()) {
+      if (can(one.description, 'etcd')) logins.reconnect(one.id);
+      else one.replaceCredentials(profiles.settings(one.id));
+    }
     // These clusters may have failed because their database password was locked.
     for (const id of [...this.#runState.failures.keys()]) {
       void this.#local.runTask(() => this.#tryStart(id)).catch(() => {});

@@ -11,6 +11,8 @@ import { ClusterIdentity } from '../../remote/cluster-identity.ts';
 import { EtcdConnection } from '../../remote/connection.ts';
 import { ELECTION_WAIT_MS } from '../../remote/election-wait.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
+import { EtcdStore } from '../../remote/stores/etcd.ts';
+import type { KeyStore } from '../../remote/stores/key-store.ts';
 import { surveyAddresses } from '../../remote/survey.ts';
 import { isSecure } from '../../supervisor/certificates.ts';
 import type { ClusterSupervisor } from '../../supervisor/cluster-supervisor.ts';
@@ -209,6 +211,10 @@ export class Cluster implements Disposable {
   /** The user that the client certificate names. Throws if the certificate cannot be read. */
   get certificateUser(): string | null {
     return this.#access.tls().commonName ?? null;
+  }
+
+  async keyStore(): Promise<KeyStore> {
+    return new EtcdStore(this.etcd);
   }
 
   async hasV2Keys(): Promise<boolean> {

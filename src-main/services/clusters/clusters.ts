@@ -10,7 +10,7 @@ import type { ClusterContext, ClusterEnvironment } from './cluster-context.ts';
 import { ClusterIds } from './cluster-ids.ts';
 import { ClusterLogins } from './cluster-logins.ts';
 import { ClusterPreferences, type Marks } from './cluster-preferences.ts';
-import { ClusterSet } from './cluster-set.ts';
+import { ClusterSet, type Connection } from './cluster-set.ts';
 import { ClusterStartup } from './cluster-startup.ts';
 import { type ExtraSettings, LocalClusters } from './local-clusters.ts';
 import { OpenedSnapshots } from './opened-snapshots.ts';
@@ -18,6 +18,7 @@ import { RemoteProfiles } from './profiles.ts';
 import { RemoteClusters } from './remote-clusters.ts';
 import { RunState } from './run-state.ts';
 import type { ProfileSecrets, SecretsOptions } from './secrets/profile-secrets.ts';
+import { StoreConnection } from './store-connection.ts';
 
 export interface ClustersOptions extends ClusterEnvironment, SecretsOptions {
   marks: Marks;
@@ -72,11 +73,16 @@ export class ClustersService {
     return service;
   }
 
-  find(id: string): Cluster | undefined {
+  find(id: string): Connection | undefined {
     return this.#clusters.find(id);
   }
 
   /** Throws NotFound. */
+  connection(id: string): Connection {
+    return this.#clusters.connection(id);
+  }
+
+  /** Throws NotFound, and Unsupported for ZooKeeper and Consul. */
   get(id: string): Cluster {
     return this.#clusters.get(id);
   }
@@ -109,14 +115,16 @@ export class ClustersService {
   }
 
   async rename(id: string, name: string): Promise<ClusterSummary> {
-    const cluster = this.get(id);
+    const cluster = this.connection(id);
+    if (cluster instanceof StoreConnection) return this.remote.rename(cluster, name);
     if (cluster.kind === 'snapshot') throw unsupported(cluster.name, 'live');
     return this[cluster.kind].rename(cluster, name);
   }
 
   async remove(id: string, deleteData: boolean): Promise<void> {
-    const cluster = this.get(id);
-    if (cluster.kind === 'snapshot') await this.snapshots.close(id);
+    const cluster = this.connection(id);
+    if (cluster instanceof StoreConnection) await this.remote.remove(cluster);
+    else if (cluster.kind === 'snapshot') await this.snapshots.close(id);
     else await this[cluster.kind].remove(cluster, deleteData);
   }
 
@@ -126,7 +134,10 @@ export class ClustersService {
    */
   async close(nodes: 'stop' | 'leave' = 'stop'): Promise<void> {
     const aborted = this.local.abortTasks();
-    for (const cluster of this.all()) cluster.disconnect();
+    for (const one of this.#clusters.connections()) {
+      if (one instanceof StoreConnection) one.dispose();
+      else one.disconnect();
+    }
     this.ssh.dispose();
     await this.snapshots.closeAll();
     await Promise.allSettled([aborted, ...this.all().map(({ members }) => members.idle)]);

@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from '../../base/clock.ts';
 import { CodedError, errorMessage } from '../../base/errors.ts';
 import type { EndpointTest, ProfileInput } from '../../contract/clusters/profiles.ts';
+import { productOf } from '../../contract/clusters/store-address.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { Access, type AccessSettings } from '../../remote/access.ts';
 import { isLearnerRefusal } from '../../remote/auth-token.ts';
@@ -13,6 +14,7 @@ import { surveyAddresses } from '../../remote/survey.ts';
 import { isKubernetesStore } from '../kubernetes/find-store.ts';
 import { failure } from '../shared/errors.ts';
 import { checkPath, EndpointFailure, usesTls } from './endpoint-path.ts';
+import { testStore } from './store-connection.ts';
 
 const TIMEOUT_MS = 3_000;
 
@@ -23,6 +25,8 @@ export async function testEndpoints(
   etcdClusterId?: string,
   clock: Clock = systemClock,
 ): Promise<EndpointTest[]> {
+  const store = endpoints.find(productOf);
+  if (store !== undefined) return [await testStore(store, settings)];
   const access = new Access(settings);
   if (etcdClusterId !== undefined) {
     // Credentials then go only to the members of that cluster.
@@ -54,6 +58,7 @@ export async function clusterIdToSave(
   { endpoints, etcdClusterId }: ProfileInput,
   settings: AccessSettings,
 ): Promise<bigint | undefined> {
+  if (endpoints.some(productOf)) return undefined;
   if (etcdClusterId !== undefined) return BigInt(`0x${etcdClusterId}`);
   const access = new Access(settings);
   const { clusterIds, conflict } = await surveyIfSeveral(endpoints, access).finally(() =>

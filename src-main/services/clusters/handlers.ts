@@ -115,7 +115,8 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       },
       'cluster.overview': {
         mode: 'latest',
-        open: ({ clusterId }, sink) => clusters.get(clusterId).follow((view) => sink.push(view)),
+        open: ({ clusterId }, sink) =>
+          clusters.connection(clusterId).follow((view) => sink.push(view)),
       },
     },
   };

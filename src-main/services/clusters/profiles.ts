@@ -1,14 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
 import { secretFile, viaKubernetes } from '../../contract/clusters/kubernetes.ts';
 import type { AccessInput, ProfileInput, ProfileView } from '../../contract/clusters/profiles.ts';
 import { readSecretFile } from '../../contract/clusters/secret-file.ts';
+import { productOf } from '../../contract/clusters/store-address.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import type { AccessSettings } from '../../remote/access.ts';
 import { parseEndpoint } from '../../remote/endpoint.ts';
 import { Ssh } from '../../remote/ssh/ssh.ts';
+import { parseStoreAddress } from '../../remote/stores/open-store.ts';
 import { expandHome } from '../../remote/tls-material.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
@@ -17,6 +20,8 @@ import { ProfileSecrets, type SecretsOptions } from './secrets/profile-secrets.t
 import type { Secrets } from './secrets/secrets-files.ts';
 
 const REMOTES_FILE = 'remotes.json';
+/** ZooKeeper and Consul have their own file, because earlier releases cannot start with such an address. */
+const STORES_FILE = 'stores.json';
 const MAX_REMOTES = 200;
 
 const pemRef = z.discriminatedUnion('kind', [
@@ -66,25 +71,29 @@ export interface ProfilesOptions extends SecretsOptions {
   ssh?: Ssh;
 }
 
-/** Reads the profiles without opening their secrets. */
+/** Reads the etcd profiles without opening their secrets. */
 export async function readProfiles(dataDir: string, logger: Logger): Promise<RemoteProfile[]> {
   return (await fileOf(dataDir, logger).read())?.clusters ?? [];
 }
 
-function fileOf(dataDir: string, logger: Logger): JsonFile<Remotes> {
-  return new JsonFile(join(dataDir, REMOTES_FILE), remotesSchema, logger);
+function fileOf(dataDir: string, logger: Logger, name = REMOTES_FILE): JsonFile<Remotes> {
+  return new JsonFile(join(dataDir, name), remotesSchema, logger);
+}
+
+function isStore({ endpoints }: RemoteProfile): boolean {
+  return endpoints.some(productOf);
 }
 
 /** Stores the connection settings of remote clusters in <dataDir>/remotes.json, and their secrets separately. */
 export class RemoteProfiles {
-  readonly #file: JsonFile<Remotes>;
+  readonly #files: Record<'etcd' | 'stores', JsonFile<Remotes>>;
   readonly secrets: ProfileSecrets;
   readonly #ssh: Ssh;
   #profiles = new Map<string, RemoteProfile>();
 
-  private constructor(file: JsonFile<Remotes>, secrets: ProfileSecrets, ssh: Ssh) {
+  private constructor(dataDir: string, logger: Logger, secrets: ProfileSecrets, ssh: Ssh) {
     this.#ssh = ssh;
-    this.#file = file;
+    this.#files = { etcd: fileOf(dataDir, logger), stores: fileOf(dataDir, logger, STORES_FILE) };
     this.secrets = secrets;
   }
 
@@ -95,9 +104,9 @@ export class RemoteProfiles {
     { ssh = new Ssh(), ...options }: ProfilesOptions = {},
   ): Promise<RemoteProfiles> {
     const secrets = await ProfileSecrets.open(dataDir, logger, options);
-    const profiles = new RemoteProfiles(fileOf(dataDir, logger), secrets, ssh);
-    for (const profile of await readProfiles(dataDir, logger)) {
-      profiles.#profiles.set(profile.id, profile);
+    const profiles = new RemoteProfiles(dataDir, logger, secrets, ssh);
+    for (const file of Object.values(profiles.#files)) {
+      for (const one of (await file.read())?.clusters ?? []) profiles.#profiles.set(one.id, one);
     }
     return profiles;
   }
@@ -232,7 +241,13 @@ export class RemoteProfiles {
     const profile: RemoteProfile = {
       id,
       name: input.name,
-      endpoints: [...new Set(input.endpoints.map((endpoint) => parseEndpoint(endpoint).url))],
+      endpoints: [
+        ...new Set(
+          input.endpoints.map(
+            (text) => (productOf(text) ? parseStoreAddress : parseEndpoint)(text).url,
+          ),
+        ),
+      ],
       ...(keepAliveSeconds === undefined ? {} : { keepAliveSeconds }),
       ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
     };
@@ -269,7 +284,12 @@ export class RemoteProfiles {
   }
 
   async #save(profiles: Map<string, RemoteProfile>): Promise<void> {
-    await this.#file.write({ schemaVersion: 1, clusters: [...profiles.values()] });
+    for (const [kind, file] of Object.entries(this.#files)) {
+      const isOwn = (profile: RemoteProfile) => isStore(profile) === (kind === 'stores');
+      const clusters = [...profiles.values()].filter(isOwn);
+      if (isDeepStrictEqual(clusters, this.list().filter(isOwn))) continue;
+      await file.write({ schemaVersion: 1, clusters });
+    }
     this.#profiles = profiles;
   }
 }

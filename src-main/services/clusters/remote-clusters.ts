@@ -5,14 +5,21 @@ import type {
   ImportedProfiles,
   ProfileView,
 } from '../../contract/clusters/profiles.ts';
+import { productOf } from '../../contract/clusters/store-address.ts';
 import type { ClusterSummary, ClusterTraits, Reach } from '../../contract/clusters/summary.ts';
+import { storesMessage } from '../../messages/stores.ts';
 import { Access } from '../../remote/access.ts';
+import { failure } from '../shared/errors.ts';
+import { schemaFile } from '../values/schema-store.ts';
+import { ValueDecoder } from '../values/value-decoder.ts';
 import { Cluster } from './cluster.ts';
 import { type ClusterContext, operationsDir, removeCluster } from './cluster-context.ts';
 import type { ClusterIds } from './cluster-ids.ts';
+import type { Connection } from './cluster-set.ts';
 import { clusterIdToSave, testEndpoints } from './endpoint-test.ts';
 import type { RemoteProfile } from './profiles.ts';
 import { profilesAsFile, profilesFromFile } from './profiles-file.ts';
+import { StoreConnection } from './store-connection.ts';
 
 /** Adds, edits, tests and removes connections to remote clusters. */
 export class RemoteClusters {
@@ -52,8 +59,12 @@ export class RemoteClusters {
   async edit(input: CallParsed<'profiles.edit'>): Promise<ClusterSummary> {
     const { clusters, profiles } = this.#context;
     const { clusterId, ...profile } = input;
-    const cluster = clusters.get(clusterId);
+    const cluster = clusters.connection(clusterId);
     const before = profiles.get(clusterId);
+    if (productOf(input.endpoints[0] ?? '') !== cluster.description.product) {
+      const hint = storesMessage('otherProductHint');
+      throw failure('InvalidArgument', storesMessage('otherProduct'), hint);
+    }
     const etcdId = await clusterIdToSave(input, profiles.settingsOf(input, clusterId));
     const { endpoints, via } = await profiles.edit(clusterId, profile);
     // With the same route and one of the same addresses, the user still means the same cluster.
@@ -69,7 +80,7 @@ export class RemoteClusters {
     return cluster.monitor.summary();
   }
 
-  async rename(cluster: Cluster, name: string): Promise<ClusterSummary> {
+  async rename(cluster: Connection, name: string): Promise<ClusterSummary> {
     await this.#context.profiles.rename(cluster.id, name);
     return this.#context.clusters.changed(cluster);
   }
@@ -80,7 +91,7 @@ export class RemoteClusters {
     return this.#context.clusters.changed(cluster);
   }
 
-  remove(cluster: Cluster): Promise<void> {
+  remove(cluster: Connection): Promise<void> {
     return removeCluster(this.#context, cluster, async () => {
       await this.#context.profiles.remove(cluster.id);
       this.#clusterIds.set(cluster.id, undefined);
@@ -94,7 +105,7 @@ export class RemoteClusters {
 
   /** Validates the entire file before it adds any connection. Throws InvalidArgument. */
   async import(text: string): Promise<ImportedProfiles> {
-    const names = new Set(this.#context.clusters.all().map(({ name }) => name));
+    const names = new Set(this.#context.clusters.connections().map(({ name }) => name));
     const { profiles, incomplete } = profilesFromFile(text, names);
     for (const profile of profiles) this.#open(await this.#context.profiles.add(profile));
     return { names: profiles.map((profile) => profile.name), incomplete };
@@ -107,7 +118,7 @@ export class RemoteClusters {
     return testEndpoints(input.endpoints, settings, input.etcdClusterId, times.clock);
   }
 
-  #open(profile: RemoteProfile): Cluster {
+  #open(profile: RemoteProfile): Connection {
     const { clusters, profiles, preferences, registry, times } = this.#context;
     const { id, endpoints } = profile;
     let { name } = profile;
@@ -122,6 +133,12 @@ export class RemoteClusters {
         ...this.#clusterIds.traits(id),
       };
     };
+    const url = endpoints.find(productOf);
+    if (url !== undefined) {
+      const values = new ValueDecoder(schemaFile(registry.dataDir, id));
+      const store = { id, url, settings: profiles.settings(id), traits };
+      return clusters.add(new StoreConnection(store, values, times));
+    }
     const saved = {
       clusterId: this.#clusterIds.get(id),
       onChange: (etcdId: bigint, previous?: bigint) => this.#clusterIds.set(id, etcdId, previous),

@@ -2,29 +2,35 @@ import type { DiffRows, DiffSide } from '../../contract/diff/diff.ts';
 import { isUnreliable, type SnapshotInfo } from '../../contract/snapshots/info.ts';
 import type { StreamParsed } from '../../contract/streams.ts';
 import { diffMessage } from '../../messages/diff.ts';
+import { storesMessage } from '../../messages/stores.ts';
 import type { EtcdConnection } from '../../remote/connection.ts';
+import type { KeyStore } from '../../remote/stores/key-store.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { scopeRows } from '../keys/bulk/bulk-plan.ts';
-import { readerOf } from '../keys/stale-reads.ts';
+import { type KeyReader, readerOf } from '../keys/stale-reads.ts';
+import type { StoreKeys } from '../keys/stores/store-keys.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
 import { failure } from '../shared/errors.ts';
 import { type ComparedSide, Comparison, comparisonClosed, otherSide } from './comparison.ts';
+import { findObstacles } from './obstacles.ts';
 import { explained, locate } from './scan.ts';
 import type { Decoder } from './summary.ts';
 
-interface ComparedCluster {
+type Compared = {
   name: string;
-  etcd: EtcdConnection;
-  monitor: ClusterMonitor;
-  bulk: BulkOperations;
   values: Decoder;
   description: { snapshot?: SnapshotInfo | undefined };
-}
+  keyStore(): Promise<KeyStore>;
+} & (
+  | { etcd: EtcdConnection; monitor: ClusterMonitor }
+  | { storeKeys: StoreKeys; unsupported(): Error }
+);
 
 export function diffHandlers(
-  cluster: ClusterLookup<ComparedCluster>,
+  cluster: ClusterLookup<{ bulk: BulkOperations }>,
+  connection: ClusterLookup<Compared>,
 ): FeatureHandlers<`diff.${string}`> {
   const open = new Map<string, Comparison>();
   const comparison = ({ id }: { id: string }): Comparison => {
@@ -33,12 +39,14 @@ export function diffHandlers(
     return found;
   };
   const sideOf = (side: DiffSide): ComparedSide => {
-    const of = cluster(side);
-    return { ...side, etcd: readerOf(of), values: of.values, name: of.name };
+    const of = connection(side);
+    if ('storeKeys' in of && side.revision > 0) throw of.unsupported();
+    return { ...side, etcd: comparedKeys(of), values: of.values, name: of.name };
   };
   return {
     calls: {
-      'diff.locate': (input, { signal }) => locate(readerOf(cluster(input)), input.prefix, signal),
+      'diff.locate': (input, { signal }) =>
+        locate(readerOf(connection(input)), input.prefix, signal),
       'diff.page': (input) => comparison(input).page(input.filter, input.page),
       'diff.values': (input) => comparison(input).values(input.index),
       'diff.preview': (input, { signal }) =>
@@ -69,9 +77,7 @@ export function diffHandlers(
           if (target.clusterId !== clusterId || target.revision !== 0) {
             throw failure('InvalidArgument', diffMessage('wrongTarget'));
           }
-          if (kinds.includes(to) && isUnreliable(cluster(source).description.snapshot)) {
-            throw failure('FailedPrecondition', diffMessage('noDeletesFromDamaged'));
-          }
+          if (kinds.includes(to)) requireComplete(connection(source), source.prefix);
           const work = {
             prefix: target.prefix,
             revision: await compared.confirmedRevision(to),
@@ -80,27 +86,49 @@ export function diffHandlers(
           return cluster(input).bulk.runChanges({ work, stays }, compared.changes(input), sink);
         },
       },
+      'diff.obstacles': {
+        mode: 'latest',
+        open: async (input, sink) => {
+          const store = await connection(input).keyStore();
+          return pausable(sink, (signal) => findObstacles(store, input.scope, signal));
+        },
+      },
       'diff.rows': {
         mode: 'queue',
         weigh: ({ rows }) => ({
           count: rows.length,
           bytes: rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0),
         }),
-        open: (input, sink) => pausable(sink, (signal) => rowsOf(cluster(input), input, signal)),
+        open: (input, sink) => pausable(sink, (signal) => rowsOf(connection(input), input, signal)),
       },
     },
   };
 }
 
+function comparedKeys(source: Compared): KeyReader {
+  return 'storeKeys' in source ? source.storeKeys.reader(true) : readerOf(source);
+}
+
+/** Throws FailedPrecondition if a key that the source seems to lack may exist. */
+function requireComplete(source: Compared, prefix: Uint8Array): void {
+  if (isUnreliable(source.description.snapshot)) {
+    throw failure('FailedPrecondition', diffMessage('noDeletesFromDamaged'));
+  }
+  if ('storeKeys' in source && source.storeKeys.hidesKeys(prefix)) {
+    const message = storesMessage('noDeletesFromUnreadable', { name: source.name });
+    throw failure('FailedPrecondition', message, storesMessage('keyDeniedHint'));
+  }
+}
+
 async function* rowsOf(
-  cluster: ComparedCluster,
+  cluster: Compared,
   input: StreamParsed<'diff.rows'>,
   signal: AbortSignal,
 ): AsyncGenerator<DiffRows, undefined> {
   let { revision } = input;
   const options = { revision, keysOnly: false };
   try {
-    for await (const page of scopeRows(readerOf(cluster), input.scope, options, signal)) {
+    for await (const page of scopeRows(comparedKeys(cluster), input.scope, options, signal)) {
       revision = page.revision;
       const rows = page.rows.map(({ key, value, modRevision, lease }) => ({
         key,

@@ -22,6 +22,7 @@ import { countKeys, deleteKeyRange, getKey } from './keys.ts';
 import type { PageEnds } from './page-ends.ts';
 import { addSampleKeys } from './sample-keys.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
+import type { StoreKeys } from './stores/store-keys.ts';
 
 type Names = keyof (typeof KEY_CALLS &
   typeof KEY_LEVEL_CALLS &
@@ -40,27 +41,43 @@ interface KeysCluster extends EditCluster {
   storage: { readonly compactRevision: number | null };
 }
 
-export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandlers<Names> {
+interface KeysStore extends Pick<KeysCluster, 'values' | 'times'> {
+  storeKeys: StoreKeys;
+  pageEnds?: undefined;
+  unsupported(): Error;
+}
+
+/** `connection` also finds ZooKeeper and Consul, which `cluster` rejects. */
+export function keyHandlers(
+  cluster: ClusterLookup<KeysCluster>,
+  connection: ClusterLookup<KeysCluster | KeysStore>,
+): FeatureHandlers<Names> {
   const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
-  const reader: ClusterLookup<KeyReader> = (input) => readerOf(cluster(input));
-  const clock: ClusterLookup<Clock> = (input) => cluster(input).times.clock;
+  const reader: ClusterLookup<KeyReader> = (input) => readerOf(connection(input));
+  const clock: ClusterLookup<Clock> = (input) => connection(input).times.clock;
   return {
     calls: {
       'keys.list': (input, context) =>
-        listKeys(reader(input), input, context, cluster(input).pageEnds),
+        listKeys(reader(input), input, context, connection(input).pageEnds),
       'keys.trash': (input, context) => keyTrash(etcd(input), input, context, clock(input)),
       'keys.bounds': (input, context) =>
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
       'keys.previews': (input, context) =>
-        previewKeys(reader(input), cluster(input).values, input, context),
+        previewKeys(reader(input), connection(input).values, input, context),
       'keys.txn': (input, context) => runTxn(etcd(input), input, context),
       'keys.level': (input, context) => keyLevel(reader(input), input, context, clock(input)),
       'keys.countFolders': (input, context) => countFolders(reader(input), input, context),
       'keys.count': (input, context) =>
-        countKeys(reader(input), input, context, cluster(input).pageEnds),
+        countKeys(reader(input), input, context, connection(input).pageEnds),
       'keys.hasV2': async (input) => ({ hasKeys: await cluster(input).hasV2Keys() }),
-      'keys.get': (input, context) =>
-        (input.mayBeCompacted ? getRetainedKey : getKey)(reader(input), input, context),
+      'keys.get': (input, context) => {
+        const source = connection(input);
+        if (!('storeKeys' in source)) {
+          return (input.mayBeCompacted ? getRetainedKey : getKey)(reader(input), input, context);
+        }
+        if (input.revision) throw source.unsupported();
+        return source.storeKeys.get(input.key, context.signal);
+      },
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
       'keys.addSamples': (input) => addSampleKeys(etcd(input)),
       'keys.put': (input) => editKey(cluster(input), input),
@@ -73,12 +90,12 @@ export function keyHandlers(cluster: ClusterLookup<KeysCluster>): FeatureHandler
       'keys.search': {
         mode: 'queue',
         weigh: weighSearch,
-        open: (input, sink) => openSearch(reader(input), input, sink, cluster(input).values),
+        open: (input, sink) => openSearch(reader(input), input, sink, connection(input).values),
       },
       'keys.sort': {
         mode: 'queue',
         weigh: weighSearch,
-        open: (input, sink) => openSearch(reader(input), input, sink, cluster(input).values),
+        open: (input, sink) => openSearch(reader(input), input, sink, connection(input).values),
       },
     },
   };

@@ -5,11 +5,17 @@ import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 /** The part of a connection that is needed to browse keys. */
 export type KeyReader = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive' | 'mayBe'>;
 
+/** An etcd cluster, or a store whose keys are served in the same form. */
+export type KeySource =
+  | { monitor: ClusterMonitor; etcd: EtcdConnection }
+  | { storeKeys: { reader(): KeyReader } };
+
 /**
  * Returns a reader that falls back to serializable, possibly stale reads while the cluster has no quorum. Other reads
  * fail then, which is when the user most needs to inspect and export the keys.
  */
-export function readerOf(cluster: { monitor: ClusterMonitor; etcd: EtcdConnection }): KeyReader {
+export function readerOf(cluster: KeySource): KeyReader {
+  if ('storeKeys' in cluster) return cluster.storeKeys.reader();
   const { monitor, etcd } = cluster;
   return monitor.summary().health === 'noQuorum' ? staleReader(etcd) : etcd;
 }

@@ -3,17 +3,20 @@
  * rejects writes, a guarded cluster requires its name for destructive calls, and the cluster must have the capability
  * that the call needs.
  */
+
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
 import { CALLS, type CallName } from '../../contract/calls.ts';
 import { type Capability, type ConnectionType, can } from '../../contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES, type StoreProduct } from '../../contract/clusters/store-address.ts';
 import type { ClusterTraits } from '../../contract/clusters/summary.ts';
 import type { Declared, Effect } from '../../contract/define.ts';
 import { STREAMS, type StreamName } from '../../contract/streams.ts';
 import type { Confirmed } from '../../contract/wire.ts';
 import { clustersMessage } from '../../messages/clusters.ts';
 import { snapshotsMessage } from '../../messages/snapshots.ts';
+import { storesMessage } from '../../messages/stores.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
 import type { CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
@@ -65,7 +68,11 @@ export function protectClusters(
     // The handler reports an unknown cluster.
     if (cluster === null) return;
     if (isWrite(effect)) checkProtection(cluster, effect, confirm);
-    if (needs !== undefined && !can(cluster, needs)) throw unsupported(cluster.name, needs);
+    if (needs !== undefined && !can(cluster, needs)) {
+      throw cluster.product
+        ? etcdOnly(cluster.name, cluster.product)
+        : unsupported(cluster.name, needs);
+    }
   };
   const calls: Record<string, unknown> = { ...handlers.calls };
   for (const name of Object.keys(CALLS) as CallName[]) {
@@ -96,6 +103,12 @@ export function protectClusters(
 export function unsupported(name: string, capability: Capability): Error {
   const key = capability === 'processes' ? 'needsProcesses' : 'needsCapability';
   return failure('Unsupported', clustersMessage(key, { name }));
+}
+
+/** Returns the error for a feature that ZooKeeper and Consul connections lack. */
+export function etcdOnly(name: string, product: StoreProduct): Error {
+  const message = storesMessage('etcdOnly', { name, product: PRODUCT_NAMES[product] });
+  return failure('Unsupported', message, storesMessage('etcdOnlyHint'));
 }
 
 function isChecked({ effect, needs }: Declared): boolean {

@@ -21,8 +21,8 @@ const g = useMessages(guardMessages);
     {l('throwAway')}
   </span>
 {/if}
-{#if cluster.readOnly}
-  <span class="badge" class:plain={can(cluster, 'snapshot')} title={t('cluster.readOnlyWhy')} data-testid="read-only">
+{#if cluster.readOnly || !can(cluster, 'write')}
+  <span class="badge" class:plain={!can(cluster, 'write')} title={t('cluster.readOnlyWhy')} data-testid="read-only">
     <Icon name="lock" size={12} />
     <span class="word">{t('cluster.readOnly')}</span>
   </span>

@@ -52,8 +52,10 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       icon: 'copy',
       run: () => void copyEndpoints(app, cluster),
     },
-    { id: 'connect', label: w('connect'), icon: 'terminal', run: dialog('connect') },
-    ...protectionItems(app, cluster),
+    ...(can(cluster, 'etcd')
+      ? [{ id: 'connect', label: w('connect'), icon: 'terminal' as const, run: dialog('connect') }]
+      : []),
+    ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
     ...(hasProcesses && !cluster.readOnly
       ? [
           {

@@ -15,6 +15,7 @@ const w = useMessages(connectMessages);
 
 const { fields } = $derived(form);
 const { tunnel, login } = $derived(fields);
+const isToken = $derived(fields.product === 'consul');
 const addressError = $derived.by(() => {
   const problem = fields.addressProblem;
   if (!form.touched || problem === null) return null;
@@ -60,25 +61,27 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
     bind:value={fields.addresses}
     label={w('addresses')}
     mono
-    hint={w('addressesHint')}
+    hint={w(fields.product === undefined ? 'addressesHint' : `addressesHint_${fields.product}`)}
     error={addressError}
     oninput={(text) => fields.setAddresses(text)}
     testid="connect-addresses"
   />
 {/if}
 <div class="two">
-  <TextField
-    bind:value={login.user}
-    label={w('user')}
-    hint={w('userHint')}
-    testid="connect-user"
-  />
+  {#if !isToken}
+    <TextField
+      bind:value={login.user}
+      label={w('user')}
+      hint={w(fields.product === undefined ? 'userHint' : 'digestHint')}
+      testid="connect-user"
+    />
+  {/if}
   <TextField
     bind:value={login.password}
-    label={w('password')}
+    label={w(isToken ? 'token' : 'password')}
     type={readSecretFile(login.password) === null ? 'password' : 'text'}
     placeholder={login.keepsPassword ? w('unchanged') : undefined}
-    disabled={!login.hasUser}
+    disabled={!login.hasUser && !isToken}
     testid="connect-password"
   />
 </div>
@@ -109,7 +112,7 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
       : null}
     testid="connect-name"
   />
-  {#if form.clusterId === null}
+  {#if form.clusterId === null && fields.product === undefined}
     <Select
       bind:value={form.changes}
       label={w('changes')}
@@ -128,13 +131,15 @@ const changes = ['free', 'guarded', 'readOnly'] as const;
       error={form.touched && fields.timeoutProblem ? w('errTimeout') : null}
       testid="connect-timeout"
     />
-    <TextField
-      bind:value={fields.keepAlive}
-      label={w('keepAlive')}
-      placeholder="10"
-      error={form.touched && fields.keepAliveProblem ? w('errKeepAlive') : null}
-      testid="connect-keep-alive"
-    />
+    {#if fields.product === undefined || fields.keepAliveProblem}
+      <TextField
+        bind:value={fields.keepAlive}
+        label={w('keepAlive')}
+        placeholder="10"
+        error={form.touched && fields.keepAliveProblem ? w('errKeepAlive') : null}
+        testid="connect-keep-alive"
+      />
+    {/if}
   </div>
 </details>
 

@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { EndpointTest } from '../../../src-main/contract/clusters/profiles.ts';
+import { PRODUCT_NAMES, productOf } from '../../../src-main/contract/clusters/store-address.ts';
 import { asSentence, localize } from '../../api/errors.ts';
 import CommandLine from '../../components/CommandLine.svelte';
 import Icon from '../../components/Icon.svelte';
@@ -25,6 +26,7 @@ const others = $derived(
   form.test.results.filter((other) => other !== test && other.problem !== test?.problem),
 );
 const steps = $derived(test === undefined ? [] : STEPS.filter((step) => isShown(step, test)));
+const product = $derived(productOf(test?.endpoint ?? ''));
 const host = $derived(test?.endpoint.replace(/^https?:\/\//, '').replace(/:\d+$/, '') ?? '');
 
 function isShown(step: Step, shown: EndpointTest): boolean {
@@ -34,11 +36,13 @@ function isShown(step: Step, shown: EndpointTest): boolean {
     return (
       failedStep(shown) === step || (step === 'tunnel' && form.fields.tunnel.kind !== 'direct')
     );
-  return step !== 'login' || form.fields.login.user.trim() !== '' || failedStep(shown) === 'login';
+  return step !== 'login' || form.fields.login.hasUser || failedStep(shown) === 'login';
 }
 
 function stepText(step: Step, { endpoint }: EndpointTest): string {
   if (step === 'reach') return w('step_reach', { address: endpoint });
+  if (step === 'handshake' && product) return w('step_detect', { name: PRODUCT_NAMES[product] });
+  if (step === 'login' && product === 'consul') return w('step_token');
   if (step === 'handshake' && form.test.wasUnverified) return w('step_handshake_unverified');
   if (step === 'handshake') return w(`step_handshake_${form.fields.transport}`);
   if (step === 'tunnel') {
@@ -54,6 +58,7 @@ function stepText(step: Step, { endpoint }: EndpointTest): string {
 }
 
 function headline({ ok, problem }: EndpointTest): string {
+  if (problem === 'authFailed' && product === 'consul') return w('problem_token');
   if (!ok) return w(`problem_${problem ?? 'other'}`);
   const all = form.test.results.length;
   return responding === all ? w('works') : w('worksPartly', { n: responding, all });
@@ -87,7 +92,8 @@ function headline({ ok, problem }: EndpointTest): string {
               {:else if state === 'failed'}{w('stepFailed')}
               {:else if step === 'reach' && test.latencyMs !== null}{formatLatency(test.latencyMs)}
               {:else if step === 'handshake' && test.ok}
-                {test.version === null ? w('versionUntold') : w('version', { version: test.version })}
+                {#if product !== undefined}{test.version ?? ''}
+                {:else}{test.version === null ? w('versionUntold') : w('version', { version: test.version })}{/if}
               {/if}
             </span>
           </li>

@@ -1,5 +1,6 @@
 import { readAddress } from '../../../src-main/contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
+import { readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import { type ContractClient, errorText } from '../../api/client.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '../../lib/limits.ts';
@@ -71,6 +72,15 @@ export class ConnectForm {
     const { tunnel, addresses } = this.fields;
     const others = this.#others();
     if (tunnel.kind === 'kubernetes') return freeName(tunnel.kube.name, others);
+    const store = readStoreAddress(addresses);
+    if (store !== null)
+      return freeName(
+        `${store.product}-${nameOfAddress(store.servers[0] ?? '', [])}`.slice(
+          0,
+          MAX_CLUSTER_NAME_CHARS - 4,
+        ),
+        others,
+      );
     return nameOfAddress(splitAddresses(addresses)[0] ?? '', others);
   }
 
@@ -134,7 +144,7 @@ export class ConnectForm {
         ? await client.call('clusters.addRemote', this.#input())
         : await client.call('profiles.edit', { clusterId: this.#savedId, ...this.#input() });
     this.#savedId = saved.id;
-    if (this.clusterId !== null || this.changes === 'free') return saved;
+    if (this.clusterId !== null || this.changes === 'free' || saved.product) return saved;
     const cluster = { clusterId: saved.id };
     if (this.changes === 'guarded') return client.call('clusters.guard', cluster);
     return client.call('clusters.setReadOnly', { ...cluster, readOnly: true });

@@ -1,6 +1,11 @@
 import type { KubeEtcd } from '../../../src-main/contract/clusters/kubernetes.ts';
 import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
 import { readSecretFile } from '../../../src-main/contract/clusters/secret-file.ts';
+import {
+  productOf,
+  readStoreAddress,
+  withStoreTls,
+} from '../../../src-main/contract/clusters/store-address.ts';
 import type { ContractClient } from '../../api/client.ts';
 import {
   MAX_KEEP_ALIVE_SECONDS,
@@ -23,7 +28,8 @@ export class ConnectionFields {
   keepAlive = $state('');
   readonly tunnel: TunnelFields;
   readonly tls = new TlsFields();
-  readonly login = new LoginFields();
+  readonly product = $derived(productOf(this.addresses));
+  readonly login = new LoginFields(() => this.product === 'consul');
   /** Resolves when the credentials of the selected Kubernetes etcd have been filled in. */
   credentialsLoaded: Promise<void> | null = null;
 
@@ -59,13 +65,18 @@ export class ConnectionFields {
     this.addresses = addresses;
     const scheme = /(https?):\/\//i.exec(addresses)?.[1]?.toLowerCase();
     if (scheme !== undefined) this.transport = scheme === 'https' ? 'tls' : 'plain';
+    const store = readStoreAddress(addresses);
+    if (store !== null) this.transport = store.isSecure ? 'tls' : 'plain';
   }
 
   /** Sets the transport, and rewrites the schemes in the addresses to match. */
   setTransport(transport: Transport): void {
     this.transport = transport;
     const scheme = transport === 'tls' ? 'https://' : 'http://';
-    this.addresses = this.addresses.replace(/https?:\/\//gi, scheme);
+    this.addresses = withStoreTls(
+      this.addresses.replace(/https?:\/\//gi, scheme),
+      transport === 'tls',
+    );
   }
 
   selectEtcd(etcd: KubeEtcd): void {
@@ -86,7 +97,7 @@ export class ConnectionFields {
   input(): AccessInput {
     const isTls = this.transport === 'tls';
     const withScheme = (text: string) =>
-      isTls && !text.includes('://') ? `https://${text}` : text;
+      isTls && !text.includes('://') ? `https://${text}` : withStoreTls(text, isTls);
     return {
       endpoints: [...new Set(splitAddresses(this.addresses).map(withScheme))],
       ...(isTls ? { tls: this.tls.input() } : {}),

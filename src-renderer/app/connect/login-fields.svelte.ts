@@ -1,15 +1,26 @@
 import type { AccessInput, ProfileView } from '../../../src-main/contract/clusters/profiles.ts';
+import { TOKEN_USER } from '../../../src-main/contract/clusters/store-address.ts';
 
-/** The user and password of the connection form. */
+/** The user and password of the connection form. For Consul, the password is the token. */
 export class LoginFields {
   user = $state('');
   password = $state('');
   /** The user whose password is saved, or ''. */
   #savedUser = $state('');
 
-  readonly hasUser = $derived(this.user.trim() !== '');
+  readonly #isToken: () => boolean;
+
+  constructor(isToken: () => boolean = () => false) {
+    this.#isToken = isToken;
+  }
+
+  readonly #name = $derived.by(() => {
+    if (!this.#isToken()) return this.user.trim();
+    return this.password !== '' || this.#savedUser !== '' ? TOKEN_USER : '';
+  });
+  readonly hasUser = $derived(this.#name !== '');
   /** True if an empty `password` keeps the saved password, which is never used for another user. */
-  readonly keepsPassword = $derived(this.#savedUser !== '' && this.user.trim() === this.#savedUser);
+  readonly keepsPassword = $derived(this.#savedUser !== '' && this.#name === this.#savedUser);
 
   load({ user, hasPassword }: ProfileView): void {
     this.user = user ?? '';
@@ -19,6 +30,6 @@ export class LoginFields {
   input(): Pick<AccessInput, 'user'> {
     if (!this.hasUser) return {};
     const isKept = this.password === '' && this.keepsPassword;
-    return { user: { name: this.user.trim(), ...(isKept ? {} : { password: this.password }) } };
+    return { user: { name: this.#name, ...(isKept ? {} : { password: this.password }) } };
   }
 }

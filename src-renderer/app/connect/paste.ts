@@ -2,7 +2,9 @@
  * Reads a connection from pasted text: addresses, a script, an environment, YAML or JSON, a member list, certificates.
  * Each is parsed by its own syntax. A value is taken exactly or reported as unreadable, never guessed.
  */
+
 import { hasWrongPort, readAddress } from '../../../src-main/contract/clusters/address.ts';
+import { readStoreAddress } from '../../../src-main/contract/clusters/store-address.ts';
 import { splitAddresses } from './addresses.ts';
 import { dialectOf, POSIX, UNKNOWN } from './paste/dialects.ts';
 import { documentSources } from './paste/document.ts';
@@ -39,6 +41,8 @@ interface Reading {
 }
 
 export function readPasted(pasted: string): Pasted {
+  const store = readStoreAddress(pasted);
+  if (store !== null) return { addresses: [store.url] };
   const blocks: string[] = [];
   const text = pasted
     .replace(/\r\n?/g, '\n')

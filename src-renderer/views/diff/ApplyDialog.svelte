@@ -23,7 +23,7 @@ interface Props {
   choice: ApplyChoice;
   /** Chooses the destination of a copy. */
   destination?: Snippet | undefined;
-  /** False while the destination is being edited, so that the preview is outdated. */
+  /** False while the destination is being edited or the source is being checked. */
   isSettled?: boolean;
   onclose: (hasWritten: boolean) => void;
 }
@@ -71,7 +71,8 @@ const refusal = $derived.by(() => {
 const intro = $derived.by(() => {
   if (result === null) return undefined;
   const { prefix } = result.sides[from];
-  return w(prefix.length === 0 ? 'source' : 'sourceBelow', {
+  const key = wording.product === undefined ? 'source' : 'sourceNow';
+  return w(prefix.length === 0 ? key : `${key}Below`, {
     name: displayText(wording.clusters[from]?.name ?? ''),
     place: displayShort(prefix, 60),
     revision: result.progress?.revisions[from] ?? 0,
@@ -111,9 +112,10 @@ function close(): void {
   {#if isPreview}
     {@render destination?.()}
     {#if isUnreliable(wording.clusters[from]?.snapshot)}<Notice tone="warn">{w('damaged')}</Notice>{/if}
+    {#if wording.product !== undefined}<p class="sm dim">{w('notConsistent', { product: wording.product })}</p>{/if}
     {#if refusal !== null}<Notice tone="warn">{refusal}</Notice>{/if}
     {#if run?.preview && result !== null}
-      <ApplyPreview {run} {result} {to} />
+      <ApplyPreview {run} {result} {to} hasLeases={wording.product === undefined} />
     {:else if model.result !== null && error === null}
       <Meter value={scan?.total ? scan.read / scan.total : 0} label={w('comparing')} tone="plain" />
     {/if}
@@ -156,7 +158,7 @@ function close(): void {
       >
     {:else}
       {#if run?.canUndo}<Button testid="apply-undo" onclick={() => run?.undo()}>{w('undo')}</Button>{/if}
-      <Button variant="primary" testid="apply-close" onclick={close}>{t('common.close')}</Button>
+      <Button variant="primary" testid="apply-close" onclick={close}>{verb === 'copy' && wording.product ? w('copyCompare') : t('common.close')}</Button>
     {/if}
   {/snippet}
 </WriteDialog>

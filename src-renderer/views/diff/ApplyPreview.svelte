@@ -10,7 +10,15 @@ import type { DiffResult } from './diff-result.svelte.ts';
 import { diffMessages } from './messages.ts';
 import Sign from './Sign.svelte';
 
-const { run, result, to }: { run: ApplyRun; result: DiffResult; to: SideName } = $props();
+interface Props {
+  run: ApplyRun;
+  result: DiffResult;
+  to: SideName;
+  /** False if the source is ZooKeeper or Consul. */
+  hasLeases: boolean;
+}
+
+const { run, result, to, hasLeases }: Props = $props();
 const w = useMessages(diffMessages);
 
 const MAX_SHOWN = 8;
@@ -54,9 +62,9 @@ const sample = $derived(
   {#if run.leased > 0}
     <div class="choices">
       <Checkbox bind:checked={run.includesLeased} testid="apply-leased">
-        {w('includeLeased', { n: run.leased })}
+        {w(hasLeases ? 'includeLeased' : 'includeTransient', { n: run.leased })}
       </Checkbox>
-      <p class="hint sm faint">{w('leaseHint')}</p>
+      <p class="hint sm faint">{w(hasLeases ? 'leaseHint' : 'transientHint')}</p>
     </div>
   {/if}
   {#if sample.length > 0}

@@ -42,6 +42,9 @@ function stored(side: SideName, value: Uint8Array | null) {
 function describe(side: SideName): string {
   const version = entry[side];
   if (version === null) return w('absent');
+  if (version.modRevision === 0) {
+    return formatBytes(version.sizeBytes) + (version.isLeased ? w('withTransient') : '');
+  }
   const facts = { revision: version.modRevision, size: formatBytes(version.sizeBytes) };
   return w('version', facts) + (version.isLeased ? w('withLease') : '');
 }

@@ -138,7 +138,7 @@ function whenOf({ right }: DiffEntry): string {
           below={keyText(result.rowAt(index + 1))}
         />
       </span>
-      {#if entry.left?.isLeased || entry.right?.isLeased}<span class="faint xs">{w('lease')}</span>{/if}
+      {#if entry.left?.isLeased || entry.right?.isLeased}<span class="faint xs">{w(wording.product === undefined ? 'lease' : 'transient')}</span>{/if}
     </span>
     <span role="gridcell" class="what"><ChangeSummary {entry} /></span>
     <span role="gridcell" class="end faint">

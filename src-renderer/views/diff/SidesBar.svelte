@@ -1,5 +1,6 @@
 <script lang="ts">
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES } from '../../../src-main/contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { SideName } from '../../../src-main/contract/diff/diff.ts';
 import Button from '../../components/Button.svelte';
@@ -26,12 +27,20 @@ let form = $derived({ left: request.left, right: request.right });
 const options = $derived(
   clusters.map((cluster) => {
     const name = displayText(cluster.name);
+    if (cluster.product !== undefined) {
+      const product = PRODUCT_NAMES[cluster.product];
+      return { value: cluster.id, label: w('storeOption', { name, product }) };
+    }
     return {
       value: cluster.id,
       label: can(cluster, 'write') ? name : w('snapshotOption', { name }),
     };
   }),
 );
+
+function hasHistory(clusterId: string): boolean {
+  return clusters.every((cluster) => cluster.id !== clusterId || can(cluster, 'history'));
+}
 
 /** While the prefixes are equal, typing the first changes both. */
 function edit(side: SideName, change: Partial<SideForm>): void {
@@ -64,7 +73,7 @@ function onsubmit(event: SubmitEvent): void {
       {options}
       width="100%"
       testid="diff-{side}-cluster"
-      onchange={(clusterId) => edit(side, { clusterId })}
+      onchange={(clusterId) => edit(side, hasHistory(clusterId) ? { clusterId } : { clusterId, revision: '' })}
     />
     <TextField
       value={form[side].prefix}
@@ -75,14 +84,16 @@ function onsubmit(event: SubmitEvent): void {
       testid="diff-{side}-prefix"
       oninput={(prefix) => edit(side, { prefix })}
     />
-    <TextField
-      value={form[side].revision}
-      label={w('revision')}
-      hideLabel
-      placeholder={w('revision')}
-      testid="diff-{side}-revision"
-      oninput={(revision) => edit(side, { revision })}
-    />
+    {#if hasHistory(form[side].clusterId)}
+      <TextField
+        value={form[side].revision}
+        label={w('revision')}
+        hideLabel
+        placeholder={w('revision')}
+        testid="diff-{side}-revision"
+        oninput={(revision) => edit(side, { revision })}
+      />
+    {/if}
   </div>
 {/snippet}
 

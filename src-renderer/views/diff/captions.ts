@@ -25,6 +25,12 @@ export function captionsOf(
   if (Object.values(wording.clusters).some((cluster) => isUnreliable(cluster?.snapshot))) {
     notices.push({ text: w('damaged'), tone: 'warn' });
   }
+  const { product } = wording;
+  if (product !== undefined) notices.push({ text: w('notConsistent', { product }), tone: 'plain' });
+  for (const cluster of new Set(Object.values(wording.clusters))) {
+    if (cluster?.unreadable === undefined) continue;
+    notices.push({ text: w('partlyUnreadable', { name: cluster.name }), tone: 'warn' });
+  }
   const n = result.total;
   if (past === null) {
     const { excluded, isSameStore, counts, same, revisions } = progress;
@@ -35,7 +41,7 @@ export function captionsOf(
       wording.verb === 'restore'
         ? w('sayGone', { n: counts.left, name: wording.sides.right })
         : w('sayCompare', { n, same });
-    return { headline, notices, note: w('compared', revisions) };
+    return { headline, notices, note: product === undefined ? w('compared', revisions) : '' };
   }
   const { revision, atMs, caveat } = past.start;
   const { bounds, timeline } = past.history;

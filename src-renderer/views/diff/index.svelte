@@ -78,7 +78,9 @@ let choice = $state.raw<ApplyChoice | null>(null);
 
 $effect(() =>
   app.offer(() => [
-    { id: 'diff.changes', label: () => w('paletteChanges'), run: () => setMode('changes') },
+    ...(can(cluster, 'history')
+      ? [{ id: 'diff.changes', label: () => w('paletteChanges'), run: () => setMode('changes') }]
+      : []),
     { id: 'diff.compare', label: () => w('paletteCompare'), run: () => setMode('compare') },
   ]),
 );
@@ -119,7 +121,7 @@ function startApply({ to }: Direction, entry?: DiffEntry): void {
   // A key may be missing from a damaged snapshot although it existed, so nothing is deleted or preselected.
   const effects = isUnreliable(source?.snapshot)
     ? { create: isPicked, overwrite: isPicked }
-    : { create: true, overwrite: true, delete: isPicked };
+    : { create: true, overwrite: true, ...(source?.unreadable ? {} : { delete: isPicked }) };
   choice = { to, selection: one ?? result.selection, effects, includesLeased: entry !== undefined };
 }
 
@@ -139,16 +141,18 @@ function closeDialog(hasWritten: boolean): void {
     <h1>{w(request.mode)}</h1>
     <p class="say ell" role="status" data-testid="diff-say">{captions.headline}</p>
     <div class="acts">
-      <Segments
-        value={request.mode}
-        label={w('mode')}
-        options={[
-          { value: 'changes', label: w('changes') },
-          { value: 'compare', label: w('compare') },
-        ]}
-        testid="diff-mode"
-        onchange={setMode}
-      />
+      {#if can(cluster, 'history')}
+        <Segments
+          value={request.mode}
+          label={w('mode')}
+          options={[
+            { value: 'changes', label: w('changes') },
+            { value: 'compare', label: w('compare') },
+          ]}
+          testid="diff-mode"
+          onchange={setMode}
+        />
+      {/if}
       <IconButton
         icon="refresh"
         label={w('refresh')}
@@ -171,7 +175,8 @@ function closeDialog(hasWritten: boolean): void {
   <div class="body">
     {#if !request.isReady}
       {@const isAlone = !clusters?.some((other) => can(other, 'write'))}
-      <EmptyState title={w('chooseTitle')} text={w(isAlone ? 'noLiveText' : 'chooseText')} />
+      {@const aloneText = can(cluster, 'etcd') ? 'noLiveText' : 'noEtcdText'}
+      <EmptyState title={w('chooseTitle')} text={w(isAlone ? aloneText : 'chooseText')} />
     {:else if result === null}
       <ScanState {model} />
     {:else}

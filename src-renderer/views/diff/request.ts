@@ -31,7 +31,9 @@ export function requestOf(
   clusters: readonly ClusterSummary[],
 ): DiffRequest {
   const isFrozen = !can(cluster, 'write');
-  const { mode = isFrozen ? 'compare' : 'changes', from = cluster.id, key, rev = '' } = params;
+  const { from = cluster.id, key, rev = '' } = params;
+  const wanted = can(cluster, 'history') ? params.mode : undefined;
+  const mode = wanted ?? (isFrozen ? 'compare' : 'changes');
   const prefix = key ?? params.prefix ?? '';
   const left = { clusterId: from, prefix, revision: rev };
   const since = params.since ?? (isFrozen ? 'oldest' : '10m');
@@ -45,7 +47,8 @@ export function requestOf(
   const right = { clusterId: to, prefix: toPrefix, revision: toRev };
   const isDistinct = from !== to || prefix !== toPrefix || rev !== toRev;
   const isChosen = isFrozen || params.to !== undefined || params.copy !== undefined;
-  const isRecovery = isFrozen && from === cluster.id && key === undefined && !params.copy;
+  const isRecovery =
+    can(cluster, 'snapshot') && from === cluster.id && key === undefined && !params.copy;
   const shown = only ?? (isRecovery ? 'left' : 'all');
   return { ...common, mode: 'compare', right, only: shown, isReady: isDistinct && isChosen };
 }

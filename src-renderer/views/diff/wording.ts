@@ -1,5 +1,7 @@
 /** Names the sides of a comparison, the kinds of differences and the ways to apply them. */
+
 import { can } from '../../../src-main/contract/clusters/capabilities.ts';
+import { PRODUCT_NAMES } from '../../../src-main/contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../src-main/contract/clusters/summary.ts';
 import type { SideName } from '../../../src-main/contract/diff/diff.ts';
 import type { DiffKind } from '../../../src-main/contract/diff/kinds.ts';
@@ -29,6 +31,8 @@ export interface Wording {
   sides: Record<SideName, string>;
   kinds: Record<DiffKind, string>;
   directions: Direction[];
+  /** "ZooKeeper" or "Consul" if a side is one, which has neither revisions nor leases. */
+  product: string | undefined;
 }
 
 export function wordingOf(
@@ -40,7 +44,8 @@ export function wordingOf(
   const clusterOf = (side: SideName) => all.find(({ id }) => id === request[side].clusterId);
   const clusters = { left: clusterOf('left'), right: clusterOf('right') };
   const isLive = (side: SideName) => clusters[side] !== undefined && can(clusters[side], 'write');
-  const isSnapshot = clusters.left !== undefined && !isLive('left') && isLive('right');
+  const isSnapshot =
+    clusters.left !== undefined && can(clusters.left, 'snapshot') && isLive('right');
   const verb = request.mode === 'changes' ? 'revert' : isSnapshot ? 'restore' : 'apply';
   const label = (side: SideName) => {
     const { clusterId, prefix, revision } = request[side];
@@ -66,5 +71,6 @@ export function wordingOf(
       allLabel: w(`${verb}All`, { side: sides[to] }),
       refusal: clusters[to]?.readOnly ? w('readOnly', { name: clusters[to].name }) : null,
     }));
-  return { verb, clusters, sides, kinds, directions };
+  const store = clusters.left?.product ?? clusters.right?.product;
+  return { verb, clusters, sides, kinds, directions, product: store && PRODUCT_NAMES[store] };
 }

@@ -11,6 +11,7 @@ import { keysMessages } from './messages.ts';
 import { keysOperationsMessages } from './operations/messages.ts';
 import { keysPastMessages } from './past/messages.ts';
 import { keysSearchMessages } from './search/messages.ts';
+import { keysStoreMessages } from './store-messages.ts';
 import { keysTrashMessages } from './trash/messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
 
@@ -31,6 +32,7 @@ const operationsMessages = useMessages(keysOperationsMessages);
 const pastMessages = useMessages(keysPastMessages);
 const searchMessages = useMessages(keysSearchMessages);
 const trashMessages = useMessages(keysTrashMessages);
+const storeMessages = useMessages(keysStoreMessages);
 const txnMessages = useMessages(keysTxnMessages);
 
 const PREFIX_CHARS = 40;
@@ -49,10 +51,12 @@ const listed = $derived.by(() => {
     (loaded || scan.plan !== null)
   ) {
     if (scan.progress === null) return '';
+    if (!model.hasRevisions) return storeMessages('statusMatches', { n: scan.hits.length });
     const found = { n: scan.hits.length, revision: scan.progress.revision, folder };
     return searchMessages(folder === '' ? 'status' : 'statusUnder', found);
   }
   if (!loaded) return pages.problem === null ? w('statusLoading') : '';
+  if (!model.hasRevisions) return pages.isCounting ? '' : storeMessages('statusCount', { n });
   if (pages.isCounting) return w('statusCounting', { revision });
   if (isEveryKey(pages.listed)) {
     if (browser.past !== null)
@@ -89,24 +93,28 @@ const statusText = $derived.by(() => {
     >{w('newer', { newer })}</Button>
   {/if}
   <div class="acts">
-    <Button
-      variant="quiet"
-      icon="history"
-      kbd="P"
-      pressed={model.past !== null}
-      testid="keys-past"
-      title={pastMessages('open')}
-      onclick={actions.past}
-    >{pastMessages('open')}</Button>
-    <Button
-      variant="quiet"
-      icon="trash"
-      kbd="B"
-      pressed={place === 'trash'}
-      testid="keys-trash"
-      title={trashMessages('open')}
-      onclick={actions.trash}
-    >{trashMessages('open')}</Button>
+    {#if model.hasRevisions}
+      <Button
+        variant="quiet"
+        icon="history"
+        kbd="P"
+        pressed={model.past !== null}
+        testid="keys-past"
+        title={pastMessages('open')}
+        onclick={actions.past}
+      >{pastMessages('open')}</Button>
+      <Button
+        variant="quiet"
+        icon="trash"
+        kbd="B"
+        pressed={place === 'trash'}
+        testid="keys-trash"
+        title={trashMessages('open')}
+        onclick={actions.trash}
+      >{trashMessages('open')}</Button>
+    {:else}
+      <Button variant="primary" icon="copy" testid="keys-copy-to" onclick={actions.copyTo}>{storeMessages('copyTo')}</Button>
+    {/if}
     {#if model.isWritable}
       <Button
         variant="quiet"

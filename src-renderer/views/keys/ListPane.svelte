@@ -72,8 +72,8 @@ const columns = $derived<Columns>({
   value:
     !isTree && (mode.columns.value || (results.query.inValues && scan.plan?.inValues === true)),
   size: !isTree && mode.columns.size && (!isNarrow || results.order?.by === 'size'),
-  modRevision: !isNarrow || results.order?.by === 'modRevision',
-  version: !isTree && !isOpen,
+  modRevision: model.hasRevisions && (!isNarrow || results.order?.by === 'modRevision'),
+  version: model.hasRevisions && !isTree && !isOpen,
 });
 const template = $derived(
   [
@@ -177,9 +177,9 @@ const commands: RowCommands = {
     <section bind:this={root} bind:clientWidth={widthPx} class="pane" style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !(isCompacted && browser.past !== null)}
         <Notice tone="warn" testid="keys-stale">
-          {isCompacted
-            ? w('compacted', { revision: pages.revision })
-            : w('staleFailed', { error: errorText(pages.problem), revision: pages.revision })}
+          {#if isCompacted}{w('compacted', { revision: pages.revision })}
+          {:else if !model.hasRevisions}{errorText(pages.problem)}
+          {:else}{w('staleFailed', { error: errorText(pages.problem), revision: pages.revision })}{/if}
           {#snippet action()}
             <Button size="sm" onclick={() => void (isCompacted ? browser.refresh() : pages.retry())}>
               {isCompacted ? w('refresh') : w('retry')}

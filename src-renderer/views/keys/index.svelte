@@ -6,7 +6,7 @@ import Button from '../../components/Button.svelte';
 import Notice from '../../components/Notice.svelte';
 import { writeMessages } from '../../components/write-messages.ts';
 import { useAccess } from '../../lib/access.svelte.ts';
-import { displayBytes } from '../../lib/bytes.ts';
+import { displayBytes, displayText } from '../../lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '../../lib/context.ts';
 import { acceptFiles, isSnapshotFile } from '../../lib/file-drop.ts';
 import { isFocusLost } from '../../lib/lost-focus.ts';
@@ -19,11 +19,13 @@ import { KeysModel, type Refusal } from './keys-model.svelte.ts';
 import ListPane from './ListPane.svelte';
 import { MAX_MARKED } from './list/marked-folders.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
+import { copyParams } from './list/scope-items.ts';
 import { keysMessages } from './messages.ts';
 import OperationsNotice from './operations/OperationsNotice.svelte';
 import OperationsView from './operations/OperationsView.svelte';
 import { keysPastMessages } from './past/messages.ts';
 import PastBar from './past/PastBar.svelte';
+import { keysStoreMessages } from './store-messages.ts';
 import { keysTrashMessages } from './trash/messages.ts';
 import TrashView from './trash/TrashView.svelte';
 import TxnView from './txn/TxnView.svelte';
@@ -35,6 +37,7 @@ const w = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const trashMessages = useMessages(keysTrashMessages);
 const listMessages = useMessages(keysListMessages);
+const storeMessages = useMessages(keysStoreMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
 
@@ -109,6 +112,7 @@ const actions: KeysActions = {
   bulk: () => withScope((scope) => model.change('move', scope)),
   exportKeys: () => withScope((scope) => model.export(scope)),
   importKeys: () => model.import(),
+  copyTo: () => withScope((scope) => app.navigate('diff', copyParams(scope))),
 };
 const { shortcuts, palette } = useKeysActions(actions);
 const isAway = $derived(place !== 'list' || model.past !== null);
@@ -123,11 +127,11 @@ const back = {
 };
 $effect(() => registerAll(app.shortcuts, [...shortcuts, back]));
 const offered = $derived(
-  palette.filter(({ id }) =>
-    id === 'keys.txn'
-      ? can(cluster, 'transactions')
-      : model.isWritable || !WRITE_ACTIONS.includes(id),
-  ),
+  palette.filter(({ id }) => {
+    if (id === 'keys.txn') return can(cluster, 'transactions');
+    if (id === 'keys.past' || id === 'keys.trash') return model.hasRevisions;
+    return model.isWritable || !WRITE_ACTIONS.includes(id);
+  }),
 );
 $effect(() => app.offer(() => offered));
 
@@ -172,6 +176,11 @@ function leave(): void {
       testid="keys-{outage}"
       action={outage === 'stale' ? toOverview : undefined}
     >{w(outage)}</Notice>
+  {/if}
+  {#if cluster.unreadable !== undefined}
+    {@const { count, sample } = cluster.unreadable}
+    {@const keys = [...sample.map((key) => displayText(key) || '""'), ...(count > sample.length ? ['…'] : [])]}
+    <Notice testid="keys-unreadable">{storeMessages('unreadable', { n: count, keys: keys.join(', ') })}</Notice>
   {/if}
   {#if place !== 'operations'}
     <OperationsNotice model={model.operations} onshow={actions.operations} />

@@ -25,6 +25,7 @@ export interface KeysActions {
   bulk(): void;
   exportKeys(): void;
   importKeys(): void;
+  copyTo(): void;
 }
 
 /** The palette items that change keys. */

@@ -93,8 +93,13 @@ export class KeysModel {
       onchosen: (key) => this.bookmarks.visit(key),
     });
     this.tree = new KeyTree(client, id);
-    this.mode = new ListMode(browserStorage(), id);
-    this.operations = new OperationsModel(client, id, () => void this.reload());
+    this.mode = new ListMode(browserStorage(), id, can(cluster(), 'etcd') ? 'flat' : 'tree');
+    this.operations = new OperationsModel(
+      client,
+      id,
+      () => void this.reload(),
+      can(cluster(), 'etcd'),
+    );
     this.recentTxns = new RecentTxns(browserStorage(), id);
   }
 
@@ -131,8 +136,11 @@ export class KeysModel {
     () => can(this.#cluster(), 'write') && this.access.canWriteSome(),
   );
 
-  /** False for a snapshot. */
-  readonly isLive: boolean = $derived.by(() => can(this.#cluster(), 'live'));
+  /** False for ZooKeeper and Consul. */
+  readonly hasRevisions: boolean = $derived.by(() => can(this.#cluster(), 'history'));
+
+  /** Whether an etcd server serves the keys. False for a snapshot too. */
+  readonly isLive: boolean = $derived.by(() => can(this.#cluster(), 'watch'));
 
   /** Switches between the list and the tree, which is always in key order. */
   setKind(kind: ListKind): void {
@@ -289,12 +297,14 @@ export class KeysModel {
   }
 
   openTrash(): void {
+    if (!this.hasRevisions) return;
     this.#leavePast();
     this.trash = new TrashModel(...this.#source);
     this.place = 'trash';
   }
 
   openOperations(): void {
+    if (!this.hasRevisions) return;
     this.#leavePast();
     this.dialog = null;
     this.place = 'operations';
@@ -303,7 +313,7 @@ export class KeysModel {
   /** Opens the revision picker at the revision of the current listing. */
   openPast(): void {
     const { pages, results } = this.browser;
-    if (!pages.loaded || pages.revision === 0) return;
+    if (!this.hasRevisions || !pages.loaded || pages.revision === 0) return;
     this.place = 'list';
     const showRevision = (revision: number) => void this.browser.showRevision(revision);
     this.past = new PastModel(...this.#source, () => results.prefix, showRevision);

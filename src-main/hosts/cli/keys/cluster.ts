@@ -2,6 +2,7 @@
 
 import { CodedError } from '../../../base/errors.ts';
 import { can } from '../../../contract/clusters/capabilities.ts';
+import { productOf, type StoreProduct } from '../../../contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import { defaultDataDir } from '../../../supervisor/data-dir.ts';
@@ -31,8 +32,9 @@ import { withReadableKeys } from './readable-keys.ts';
 import { separateAccess } from './saved-access.ts';
 import { clusterAt, isAnySaved, onlyCluster } from './saved-clusters.ts';
 import { withSnapshot } from './snapshot.ts';
+import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
 
-export interface ClusterFlags extends OwnConnectionOptions, AddressFlags {
+export interface ClusterFlags extends OwnConnectionOptions, AddressFlags, StoreFlags {
   /** Id or name. */
   cluster?: string;
   /** A snapshot file to read instead of a cluster. */
@@ -54,11 +56,12 @@ export interface Target {
   again: string;
   /** The addresses of an unsaved cluster. Its operations are stored under exactly these addresses. */
   byAddress?: string;
+  /** Set for ZooKeeper and Consul. */
+  product?: StoreProduct | undefined;
 }
 
 interface Command<T> {
   flags: ClusterFlags;
-  given: Credentials;
   output: Output;
   work: (target: Target) => Promise<T>;
 }
@@ -75,7 +78,18 @@ export async function withCluster<T>(
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
   if (flags.snapshot !== undefined) return withSnapshot(flags.snapshot, output, work);
-  const command = { flags, given: credentialsOf(flags, flags.env ?? process.env), output, work };
+  const command = { flags, output, work };
+  if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
+    const access = storeAccess(flags.endpoints, flags);
+    // A store cannot be written, so it has no operations to keep.
+    const connection = { access, protectedAs: undefined, folder: null };
+    const naming = {
+      again: '',
+      byAddress: access.endpoints.join(),
+      product: productOf(flags.endpoints),
+    };
+    return onOwnConnection(connection, naming, command);
+  }
   const addresses =
     flags.cluster === undefined ? await addressOf(flags, flags.env ?? process.env) : null;
   if (addresses !== null && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
@@ -112,8 +126,9 @@ async function onSaved<T>(
   isOwn: boolean,
   command: Command<T>,
 ): Promise<Rest<T>> {
-  const { flags, given, output } = command;
-  const { id, name } = cluster;
+  const { flags, output } = command;
+  const { id, name, product } = cluster;
+  const given = product === undefined ? etcdCredentials(flags) : storeCredentials(product, flags);
   flags.onSaved?.(id);
   const word = shellQuote(flags.cluster ?? id) + dataDirArgument(flags);
   const endpoints = can(cluster, 'processes')
@@ -130,10 +145,15 @@ async function onSaved<T>(
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
   const access = await separateAccess({ ...request, cluster: { ...cluster, endpoints } });
   if (access !== null) {
-    const connection = { access, protectedAs: cluster, folder: savedFolder(id), isSaved: true };
-    return () => onOwnConnection(connection, { again }, command);
+    const connection = {
+      access,
+      protectedAs: cluster,
+      folder: product ? null : savedFolder(id),
+      isSaved: true,
+    };
+    return () => onOwnConnection(connection, { again, product }, command);
   }
-  const result = await workAndReport({ client, clusterId: id, again }, command);
+  const result = await workAndReport({ client, clusterId: id, again, product }, command);
   return () => result;
 }
 
@@ -142,7 +162,8 @@ function atAddresses<T>(
   protectedAs: ClusterSummary | undefined,
   command: Command<T>,
 ): Promise<T> {
-  const { flags, given } = command;
+  const { flags } = command;
+  const given = etcdCredentials(flags);
   requireTls(given, endpoints);
   const access = { endpoints, tls: tlsOf(given), user: given.user };
   const named = flags.endpoints === undefined ? '' : ` --endpoints ${shellQuote(flags.endpoints)}`;
@@ -153,7 +174,7 @@ function atAddresses<T>(
 
 function onOwnConnection<T>(
   connection: OwnConnection,
-  naming: Pick<Target, 'again' | 'byAddress'>,
+  naming: Pick<Target, 'again' | 'byAddress' | 'product'>,
   command: Command<T>,
 ): Promise<T> {
   return withOwnConnection(connection, command.flags, (client, clusterId) =>
@@ -166,9 +187,13 @@ function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): 
   const report = () => reportIdentity(target.client, target.clusterId, output).catch(() => {});
   warnBeforeWrites(target.client, output);
   const explain = async (error: unknown): Promise<never> => {
-    throw flags.isScan ? await withReadableKeys(error, target) : error;
+    throw flags.isScan && !target.product ? await withReadableKeys(error, target) : error;
   };
   return work(target).catch(explain).finally(report);
+}
+
+function etcdCredentials(flags: ClusterFlags): Credentials {
+  return credentialsOf(flags, flags.env ?? process.env);
 }
 
 function dataDirArgument({ dataDir }: ClusterFlags): string {

@@ -1,4 +1,5 @@
 /** Implements `raftdeck keys diff`. */
+
 import { equalBytes } from '../../../base/bytes.ts';
 import { CodedError } from '../../../base/errors.ts';
 import type { DiffRows, SideName } from '../../../contract/diff/diff.ts';
@@ -10,6 +11,7 @@ import type { Target } from './cluster.ts';
 import { countKeys, StatusLine } from './operation.ts';
 import { jsonLine } from './read.ts';
 import { formatBytes, parseArgument, type Spelling } from './spelling.ts';
+import { noOldValues } from './store.ts';
 import {
   hasSecondCluster,
   readRows,
@@ -52,6 +54,7 @@ export async function diffKeys(
       throw new UsageError('there is nothing to compare the keys with', hint);
     }
     return await withBothClusters(flags, { keeps: false }, output, (first, second) => {
+      if (second.product !== undefined && flags.toRev) throw noOldValues(second.product);
       const left = { target: first, prefix, revision: flags.rev ?? 0 };
       const right = { target: second, prefix: to, revision: flags.toRev ?? 0 };
       return printDifferences({ left, right }, flags, output);
@@ -99,7 +102,8 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
     status.show('Comparing', read, total);
   }
   status.clear();
-  output.err(summaryOf(counts, revisions, flags));
+  const hasStore = Boolean(sides.left.target.product ?? sides.right.target.product);
+  output.err(summaryOf(counts, hasStore ? null : revisions, flags));
   return counts.left + counts.right + counts.changed === 0 ? EXIT_OK : EXIT_DIFFERENT;
 }
 
@@ -113,7 +117,7 @@ function jsonOf(difference: Difference<Row>): string {
   const sideOf = (row: Row | null) =>
     row && {
       ...asText('key', row.key),
-      modRevision: row.modRevision,
+      ...(row.modRevision === 0 ? {} : { modRevision: row.modRevision }),
       size: row.value.length,
       leased: row.isLeased,
     };
@@ -125,16 +129,19 @@ function jsonOf(difference: Difference<Row>): string {
 
 function summaryOf(
   counts: Record<DiffKind | 'leased' | 'same' | 'excluded', number>,
-  revisions: Record<SideName, number>,
+  revisions: Record<SideName, number> | null,
   { skipLeased }: DiffFlags,
 ): string {
   const { left, right, changed, leased, same, excluded } = counts;
+  const bond = revisions === null ? 'that can expire' : 'with a lease';
   const leases = skipLeased
-    ? `Skipped ${countKeys(leased)} with a lease.\n`
-    : `This includes ${countKeys(leased)} with a lease. Add --skip-leased to leave such keys out.\n`;
+    ? `Skipped ${countKeys(leased)} ${bond}.\n`
+    : `This includes ${countKeys(leased)} ${bond}. Add --skip-leased to leave such keys out.\n`;
   return [
     `${right} added, ${changed} changed, ${left} deleted, ${same} equal`,
-    ` (from revision ${revisions.left} to revision ${revisions.right}).\n`,
+    revisions === null
+      ? '.\n'
+      : ` (from revision ${revisions.left} to revision ${revisions.right}).\n`,
     leased === 0 ? '' : leases,
     excluded === 0 ? '' : `Skipped ${countKeys(excluded)} where the two prefixes overlap.\n`,
   ].join('');

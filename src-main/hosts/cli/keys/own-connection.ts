@@ -30,8 +30,8 @@ export interface OwnConnection {
   access: AccessInput;
   /** The saved cluster whose read-only and confirmation settings apply. */
   protectedAs: ClusterSummary | undefined;
-  /** The folder for operations and their undo data, relative to the data folder. */
-  folder: string;
+  /** The folder for operations and their undo data, relative to the data folder. Null if there can be none. */
+  folder: string | null;
   /** Whether it leads to a saved cluster, for which the app has a list of operations too. */
   isSaved?: boolean;
 }
@@ -75,7 +75,7 @@ export async function withOwnConnection<T>(
       },
     );
   };
-  if (options.keeps !== true) return inTemporaryFolder(inFolder);
+  if (options.keeps !== true || connection.folder === null) return inTemporaryFolder(inFolder);
   const { dataDir = defaultDataDir() } = options;
   // The marker file lets the app accept this data folder later.
   await prepareDataDir(dataDir, 'app');

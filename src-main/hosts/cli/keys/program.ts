@@ -34,6 +34,9 @@ Without --cluster or --endpoints, commands use the only saved cluster. They also
 variables: ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_PASSWORD, ETCDCTL_CACERT, ETCDCTL_CERT and
 ETCDCTL_KEY.
 
+--endpoints also takes zookeeper://host:2181[/chroot] and consul://host:8500[?dc=name], which can be
+read, compared and copied from. Log in with --user and ZOOKEEPER_PASSWORD, or with CONSUL_HTTP_TOKEN.
+
 Examples:
   raftdeck keys list /app/
   raftdeck keys get /app/config --cluster dev
@@ -184,6 +187,10 @@ function addMany(keys: Command, output: Output, report: Report): void {
       .action(async (args: string[], flags: RenameFlags) => {
         report(await (await load()).renameKeys(kind, args, flags, output));
       });
+    if (isCopy) {
+      const help = 'also copy ephemeral ZooKeeper nodes, and Consul keys that a session holds';
+      command.addOption(new Option('--include-ephemeral', help).conflicts('skipLeased'));
+    }
   }
   many(keys.command('delete'))
     .description('delete keys')

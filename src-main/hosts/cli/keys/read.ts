@@ -111,15 +111,18 @@ function rowLine(row: KeyRow, flags: ReadFlags): string {
 
 /** Returns a key in the format of exported files. */
 function rowJson(
-  row: Pick<KeyRow, 'key' | 'lease' | 'createRevision' | 'modRevision' | 'version'>,
+  row: Pick<KeyRow, 'key' | 'lease' | 'createRevision' | 'modRevision' | 'version'> &
+    Pick<KeyDetail, 'metadata'>,
   value?: Uint8Array,
 ) {
-  const { key, lease, createRevision, modRevision, version } = row;
+  const { key, lease, createRevision, modRevision, version, metadata } = row;
   return {
     ...asText('key', key),
     ...(value === undefined ? {} : asText('value', value)),
     ...(lease === null ? {} : { lease }),
-    ...{ createRevision, modRevision, version },
+    // Keys of ZooKeeper and Consul have no revisions.
+    ...(modRevision === 0 ? {} : { createRevision, modRevision, version }),
+    ...(metadata === undefined ? {} : { metadata }),
   };
 }
 

@@ -1,6 +1,8 @@
 /** Explains connection failures whose TLS error is unhelpful, and names the flag that fixes them. */
+
 import { CodedError } from '../../../base/errors.ts';
 import type { AccessInput, EndpointProblem } from '../../../contract/clusters/profiles.ts';
+import { productOf } from '../../../contract/clusters/store-address.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { DeniedScan } from './readable-keys.ts';
 
@@ -31,6 +33,8 @@ export async function reasonOf(
   client: ContractClient,
 ): Promise<unknown> {
   if (!(error instanceof CodedError) || error instanceof DeniedScan) return error;
+  // The hints below name etcd's flags and schemes, and the drivers have their own.
+  if (address.endpoints.some(productOf)) return error;
   const hint = hintFor(error, address);
   if (hint !== null) return new CodedError(error.code, error.message, { cause: error, hint });
   if (error.code !== 'Unavailable') return error;

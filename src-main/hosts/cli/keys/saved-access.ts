@@ -1,12 +1,14 @@
 /** Applies the credentials of a command to a saved cluster, without changing the login of a running app. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '../../../base/errors.ts';
 import type { AccessInput, ProfileView } from '../../../contract/clusters/profiles.ts';
+import { withStoreTls } from '../../../contract/clusters/store-address.ts';
 import type { ClusterSummary } from '../../../contract/clusters/summary.ts';
 import type { ContractErrorCode } from '../../../contract/errors.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { type Output, UsageError } from '../output.ts';
-import { type Credentials, type Login, requireTls } from './credentials.ts';
+import { type Credentials, type Login, requireTls, tlsOf } from './credentials.ts';
 
 export interface AccessRequest {
   client: ContractClient;
@@ -26,6 +28,7 @@ export interface AccessRequest {
 export async function separateAccess(request: AccessRequest): Promise<AccessInput | null> {
   const { client, cluster, given, isOwn } = request;
   const { user } = given;
+  if (cluster.product !== undefined) return storeAccess(request);
   requireTls(given, cluster.endpoints);
   const access = await mergedAccess(client, cluster, given);
   if (isSameTls(cluster, given)) {
@@ -43,6 +46,11 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
   if (user === undefined && given.cert === undefined && cluster.user !== undefined) {
     throw unknownPassword(cluster, 'other TLS settings than the saved ones also need --user');
   }
+  return withoutSavedSecret(access, cluster);
+}
+
+/** Throws UsageError if a separate connection would need a secret that only the app has. */
+function withoutSavedSecret(access: AccessInput, cluster: ClusterSummary): AccessInput {
   if (needsSavedSecret(access)) {
     throw new UsageError(
       `cannot use other credentials for ${cluster.name}: only the app can read its pasted certificates or proxy password`,
@@ -50,6 +58,25 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
     );
   }
   return access;
+}
+
+/** A ZooKeeper or Consul connection is shared unless the command has credentials of its own. */
+async function storeAccess({
+  client,
+  cluster,
+  given,
+  isOwn,
+}: AccessRequest): Promise<AccessInput | null> {
+  const hasTls = tlsOf(given) !== undefined;
+  if (given.user === undefined && cluster.user !== undefined) {
+    const hint = `set ${cluster.product === 'consul' ? 'CONSUL_HTTP_TOKEN' : '--user'}, or RAFTDECK_PASSPHRASE_FILE if a passphrase locks it`;
+    if (hasTls || (isOwn && (await lacksPassword(client, cluster))))
+      throw unknownPassword(cluster, hint);
+  }
+  if (given.user === undefined && !hasTls) return null;
+  const access = await mergedAccess(client, cluster, given);
+  const endpoints = access.endpoints.map((url) => (hasTls ? withStoreTls(url, true) : url));
+  return withoutSavedSecret({ ...access, endpoints }, cluster);
 }
 
 /** Returns whether the app's connection is equivalent to logging in as `user`. Throws if that login fails. */

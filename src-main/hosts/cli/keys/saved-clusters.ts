@@ -60,7 +60,7 @@ export async function clusterAt(
   const isGiven = (url: string) => endpoints.some((given) => isSameSocket(url, given));
   const matches: AddressMatch[] = [];
   for (const cluster of await client.call('clusters.list', {})) {
-    if (!cluster.endpoints.some(isGiven)) continue;
+    if (!can(cluster, 'etcd') || !cluster.endpoints.some(isGiven)) continue;
     const own = await directEndpoints(cluster, client);
     if (!own.some(isGiven)) continue;
     const isOwn = (given: string) =>

@@ -4,11 +4,9 @@ import type {
   KEY_OPERATION_STREAMS,
 } from '../../../contract/keys/operations.ts';
 import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '../../../contract/keys/transfer.ts';
-import type { EtcdConnection } from '../../../remote/connection.ts';
-import type { ClusterMonitor } from '../../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
-import { readerOf } from '../stale-reads.ts';
+import { type KeySource, readerOf } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { openExport, weighExport } from './key-export.ts';
 
@@ -20,12 +18,8 @@ type Names = keyof (typeof KEY_BULK_CALLS &
   typeof KEY_TRANSFER_STREAMS);
 
 export function bulkHandlers(
-  cluster: ClusterLookup<{
-    etcd: EtcdConnection;
-    monitor: ClusterMonitor;
-    bulk: BulkOperations;
-    values: ValueDecoder;
-  }>,
+  cluster: ClusterLookup<{ bulk: BulkOperations }>,
+  connection: ClusterLookup<KeySource & { values: ValueDecoder }>,
 ): FeatureHandlers<Names> {
   return {
     calls: {
@@ -45,7 +39,12 @@ export function bulkHandlers(
         mode: 'queue',
         weigh: weighExport,
         open: ({ clusterId, ...input }, sink) =>
-          openExport(readerOf(cluster({ clusterId })), input, sink, cluster({ clusterId }).values),
+          openExport(
+            readerOf(connection({ clusterId })),
+            input,
+            sink,
+            connection({ clusterId }).values,
+          ),
       },
       'keys.importCheck': {
         mode: 'latest',

@@ -26,7 +26,7 @@ export function decodedEntry(
   const showsStored = text === null && isMasked !== true && !encryption;
   const fields = {
     ...asText('etcdKey', key),
-    modRevision,
+    ...(modRevision === 0 ? {} : { modRevision }),
     ...(encryption ? { encryptedWith: `${encryption.provider}:${encryption.keyName}` } : {}),
     ...(isMasked ? { secrets: 'masked' } : {}),
     ...(problems.length > 0 ? { problems: problems.map(({ message }) => message).join('; ') } : {}),

@@ -42,14 +42,14 @@ export function keyWriter(format: Exclude<ExportFormat, 'decoded'>, folder: Buff
 }
 
 function fieldsOf(kv: KeyValue): Record<string, string | number> {
+  const { createRevision, modRevision, version } = kv;
   const lease = leaseToHex(kv.lease);
   return {
     ...asText('key', kv.key),
     ...asText('value', kv.value),
     ...(lease === null ? {} : { lease }),
-    createRevision: kv.createRevision,
-    modRevision: kv.modRevision,
-    version: kv.version,
+    // Keys of ZooKeeper and Consul have no revisions.
+    ...(modRevision === 0 ? {} : { createRevision, modRevision, version }),
   };
 }
 

@@ -15,9 +15,11 @@ import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger, formatTtl } from '../../../lib/format.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
+import { keysStoreMessages } from '../store-messages.ts';
 import CopyAs from './CopyAs.svelte';
 import { LeaseClock, READ_EVERY_MS } from './lease-clock.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
+import { metadataFacts } from './metadata-facts.ts';
 
 interface Props {
   key: Uint8Array;
@@ -69,6 +71,7 @@ const app = useApp();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 const pastMessages = useMessages(keysPastMessages);
+const storeMessages = useMessages(keysStoreMessages);
 
 /** Longer folders are truncated so that the last segment stays visible. The tooltip has the full key. */
 const LONG_FOLDER_CHARS = 160;
@@ -156,7 +159,7 @@ const leaseText = $derived.by(() => {
         onclick={() => app.navigate('watch', { key: text })}
       >{w('watch')}</Button>
     {/if}
-    {#if detail !== null}
+    {#if detail !== null && detail.metadata === undefined}
       {@const { modRevision } = detail}
       <CopyAs
         {reach}
@@ -180,7 +183,17 @@ const leaseText = $derived.by(() => {
     <IconButton icon="close" size="sm" label={viewMessages('closeKey')} testid="key-close" onclick={onclose} />
   </span>
 </header>
-{#if detail !== null}
+{#if detail?.metadata !== undefined}
+  {@const size = { label: viewMessages('size'), text: formatBytes(detail.valueBytes), isCode: false }}
+  <dl class="strip" data-testid="key-metadata">
+    {#each [size, ...metadataFacts(storeMessages, detail.metadata, app.nowMs)] as { label, text, isCode } (label)}
+      <div>
+        <dt>{label}</dt>
+        <dd class:mono={isCode} class="wraps">{text}</dd>
+      </div>
+    {/each}
+  </dl>
+{:else if detail !== null}
   <dl class="strip">
     <div>
       <dt>{viewMessages('createRev')}</dt>
@@ -265,6 +278,10 @@ const leaseText = $derived.by(() => {
   .strip > div {
     min-width: 0;
     white-space: nowrap;
+  }
+  .wraps {
+    white-space: normal;
+    overflow-wrap: anywhere;
   }
   dt {
     font-size: var(--text-xs);

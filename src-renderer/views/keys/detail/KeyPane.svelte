@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onMount, tick, untrack } from 'svelte';
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
 import type { Reach } from '../../../../src-main/contract/clusters/summary.ts';
 import type { KeyDetail } from '../../../../src-main/contract/keys/rows.ts';
 import { type ContractClient, errorText } from '../../../api/client.ts';
@@ -20,6 +21,7 @@ import { undoAction } from '../../../lib/undo-edit.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
+import { keysStoreMessages } from '../store-messages.ts';
 import ConflictPanel from './ConflictPanel.svelte';
 import { isDecodedKind, type ViewKind } from './content.ts';
 import DecodedPane from './DecodedPane.svelte';
@@ -73,7 +75,9 @@ const viewMessages = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
 const decoderText = useMessages(decoderMessages);
 const valueText = useMessages(valueMessages);
+const storeMessages = useMessages(keysStoreMessages);
 
+const hasHistory = $derived(app.cluster === null || can(app.cluster, 'history'));
 const model = untrack(() => new DetailModel(browser, clusterId));
 const { preferences, decoding } = model;
 const { opened, editor } = $derived(browser);
@@ -121,7 +125,10 @@ const history = {
   run: () => model.toggleHistory(),
 };
 $effect(() =>
-  registerAll(app.shortcuts, [{ keys: 'h', group: () => viewMessages('title'), ...history }]),
+  registerAll(
+    app.shortcuts,
+    hasHistory ? [{ keys: 'h', group: () => viewMessages('title'), ...history }] : [],
+  ),
 );
 $effect(() =>
   app.offer(() =>
@@ -129,7 +136,7 @@ $effect(() =>
       ? []
       : [
           ...(isWritable ? [editing] : []),
-          { id: 'keys.history', icon: 'history', ...history },
+          ...(hasHistory ? [{ id: 'keys.history', icon: 'history', ...history }] : []),
           ...(detail === null || refusal !== null ? [] : [deleting(detail)]),
           ...(draft === null ? [] : [discarding(draft)]),
         ],
@@ -288,7 +295,7 @@ function choose(next: ViewKind | 'auto'): void {
             label: w('tabHistory'),
             ...(detail === null ? {} : { count: String(detail.version) }),
           },
-        ]}
+        ].filter(({ value }) => hasHistory || value === 'value')}
         end={viewer}
       />
     {/if}
@@ -372,6 +379,10 @@ function choose(next: ViewKind | 'auto'): void {
           wrap={preferences.wrap}
           onhex={() => choose('hex')}
         />
+      {:else if isGone && !hasHistory}
+        <EmptyState title={viewMessages('detailGone')} text={storeMessages('gone')} testid="key-gone">
+          <Button onclick={() => void browser.refresh()}>{viewMessages('refresh')}</Button>
+        </EmptyState>
       {:else if isGone}
         <EmptyState
           title={browser.past === null ? viewMessages('detailGone') : pastMessages('title')}

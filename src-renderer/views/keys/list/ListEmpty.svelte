@@ -86,7 +86,7 @@ $effect(() => {
   </EmptyState>
 {:else if !pages.loaded && pages.problem !== null}
   <EmptyState title={viewMessages('listFailed')} text={errorText(pages.problem)} testid="keys-failed">
-    {#if asCallError(pages.problem).code === 'Unauthenticated'}
+    {#if asCallError(pages.problem).code === 'Unauthenticated' && model.isLive}
       <Button variant="primary" onclick={() => app.navigate('users')}>{app.i18n.t('nav.users')}</Button>
     {/if}
     <Button onclick={() => void pages.retry()}>{viewMessages('retry')}</Button>

@@ -80,8 +80,8 @@ function itemsOf(of: RowTarget): MenuItem[] {
       icon: 'copy',
       run: () => void copy(plainText(key)),
     },
-    // No server listens for a snapshot, so there is nothing to send a command to.
-    ...(can(cluster, 'live') ? code : []),
+    // These commands need an etcd server.
+    ...(model.isLive ? code : []),
     ...scopeItems(model, scopeAt(of), { id: 'row', refusal, isSeparated: true }),
   ];
 }

@@ -18,13 +18,14 @@ export class ListMode {
   readonly #store: TextStore | null;
   readonly #name: string;
 
-  constructor(store: TextStore | null, clusterId: string) {
+  constructor(store: TextStore | null, clusterId: string, usual: ListKind = 'flat') {
+    this.kind = usual;
     this.#store = store;
     this.#name = `${NAME}.${clusterId}`;
     try {
       const stored: unknown = JSON.parse(store?.getItem(this.#name) ?? '{}');
       if (typeof stored !== 'object' || stored === null) return;
-      if ('kind' in stored && stored.kind === 'tree') this.kind = 'tree';
+      if ('kind' in stored) this.kind = stored.kind === 'tree' ? 'tree' : 'flat';
       this.columns = {
         value: 'value' in stored && stored.value === true,
         size: 'size' in stored && stored.size === true,

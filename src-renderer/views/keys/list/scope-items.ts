@@ -23,6 +23,15 @@ interface Options {
 /** A null scope disables the items. */
 type ScopeItems = (model: KeysModel, scope: BulkScope | null, options: Options) => MenuItem[];
 
+/** Returns the parameters of the diff view that open its copy dialog for a set of keys. */
+export function copyParams(scope: BulkScope): Record<string, string> {
+  const copy = { mode: 'compare', copy: '1' };
+  const [key, ...others] = scope.kind === 'keys' ? scope.keys : [];
+  if (key !== undefined && others.length === 0) return { ...copy, key: displayBytes(key) };
+  if (scope.kind !== 'prefix' || scope.rangeEnd) return { ...copy, ...scopeParams(scope) };
+  return { ...copy, prefix: displayBytes(scope.prefix) };
+}
+
 /** Returns the builder of the menu items that act on a set of keys. Must be called during component initialisation. */
 export function useScopeItems(): ScopeItems {
   const app = useApp();
@@ -37,21 +46,12 @@ export function useScopeItems(): ScopeItems {
     });
     const { past } = model.browser;
     const compare = { mode: 'compare', ...(past === null ? {} : { rev: String(past) }) };
-    const [key, ...others] = scope?.kind === 'keys' ? scope.keys : [];
-    if (key !== undefined && others.length === 0) {
-      return [
-        item('copy-to', w('copyToCluster'), { ...compare, copy: '1', key: displayBytes(key) }),
-      ];
-    }
     if (scope === null) return [];
-    if (scope.kind !== 'prefix' || scope.rangeEnd !== undefined) {
-      return [
-        item('copy-to', w('copyToCluster'), { ...compare, copy: '1', ...scopeParams(scope) }),
-      ];
-    }
+    const copy = item('copy-to', w('copyToCluster'), { ...compare, ...copyParams(scope) });
+    if (scope.kind !== 'prefix' || scope.rangeEnd !== undefined) return [copy];
     const prefix = displayBytes(scope.prefix);
     return [
-      item('copy-to', w('copyToCluster'), { ...compare, copy: '1', prefix }),
+      copy,
       item('compare', w('compare'), { ...compare, prefix }),
       ...(model.isLive ? [item('changes', w('changes'), { prefix })] : []),
     ];

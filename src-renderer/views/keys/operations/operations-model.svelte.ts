@@ -26,7 +26,12 @@ export class OperationsModel {
   #chosenId = $state<string | null>(null);
 
   /** `onended` is called when the last running operation stops, so that the caller can reload the keys. */
-  constructor(client: ContractClient, clusterId: string, onended: () => void) {
+  constructor(
+    client: ContractClient,
+    clusterId: string,
+    onended: () => void,
+    hasOperations = true,
+  ) {
     this.client = client;
     this.clusterId = clusterId;
     const onState = (all: readonly KeyOperation[]) => {
@@ -34,7 +39,9 @@ export class OperationsModel {
       this.all = all;
       if (hadRunning && !all.some(({ isRunning }) => isRunning)) onended();
     };
-    this.#list = followNewest(client, 'keys.operations', { clusterId }, { onState });
+    this.#list = hasOperations
+      ? followNewest(client, 'keys.operations', { clusterId }, { onState })
+      : { close: () => {} };
   }
 
   /**

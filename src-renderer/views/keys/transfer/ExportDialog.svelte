@@ -1,5 +1,6 @@
 <script lang="ts">
 import { onDestroy } from 'svelte';
+import { can } from '../../../../src-main/contract/clusters/capabilities.ts';
 import type { BulkScope } from '../../../../src-main/contract/keys/bulk.ts';
 import { type ExportFormat, extensionOf } from '../../../../src-main/contract/keys/file-formats.ts';
 import { errorText } from '../../../api/client.ts';
@@ -13,6 +14,7 @@ import { type CommandPlace, exportCommand } from '../../../lib/code/raftdeck.ts'
 import { useApp, useMessages } from '../../../lib/context.ts';
 import { formatBytes, formatInteger } from '../../../lib/format.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
+import { keysStoreMessages } from '../store-messages.ts';
 import type { ExportRun } from './export-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 
@@ -28,7 +30,10 @@ interface Props {
 const { run, scope, past, place, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(keysTransferMessages);
+const storeMessages = useMessages(keysStoreMessages);
 
+const hasRevisions = $derived(app.cluster === null || can(app.cluster, 'history'));
+const intro = $derived(hasRevisions ? w('exportIntro') : storeMessages('exportIntro'));
 const title = $derived.by(() => {
   if (scope.kind === 'keys') return w('exportTitleKeys', { n: scope.keys.length });
   if (scope.kind === 'several') return w('exportTitleSeveral');
@@ -48,7 +53,7 @@ function start(): void {
 <Dialog
   open
   {title}
-  intro={past === null ? w('exportIntro') : w('exportPast', { revision: past })}
+  intro={past === null ? intro : w('exportPast', { revision: past })}
   testid="export-dialog"
   {onclose}
 >
@@ -82,13 +87,9 @@ function start(): void {
       </p>
     {/if}
     {#if run.state === 'done'}
+      {@const saved = { n: run.keys, size: formatBytes(run.bytes), file: run.fileName }}
       <Notice testid="export-done">
-        {w('exported', {
-          n: run.keys,
-          revision: run.revision,
-          size: formatBytes(run.bytes),
-          file: run.fileName,
-        })}
+        {hasRevisions ? w('exported', { ...saved, revision: run.revision }) : storeMessages('exported', saved)}
       </Notice>
     {:else if run.state === 'failed'}
       <Notice tone="danger" testid="export-failed">

@@ -1,0 +1,173 @@
+import { systemClock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/disposable.ts';
+import { CodedError, errorMessage } from '../../base/errors.ts';
+import type { EndpointTest } from '../../contract/clusters/profiles.ts';
+import type { StoreAddress } from '../../contract/clusters/store-address.ts';
+import type {
+  ClusterHealth,
+  ClusterSummary,
+  ClusterTraits,
+} from '../../contract/clusters/summary.ts';
+import { quorumOf } from '../../contract/members/quorum.ts';
+import type { ClusterOverview } from '../../contract/overview/overview.ts';
+import type { AccessSettings } from '../../remote/access.ts';
+import { parseEndpoint } from '../../remote/endpoint.ts';
+import type { KeyStore } from '../../remote/stores/key-store.ts';
+import { parseStoreAddress, StoreOpener } from '../../remote/stores/open-store.ts';
+import { StoreKeys } from '../keys/stores/store-keys.ts';
+import { etcdOnly } from '../session/protection.ts';
+import { Poller } from '../shared/poller.ts';
+import { Signal } from '../shared/signal.ts';
+import type { ValueDecoder } from '../values/value-decoder.ts';
+import type { Times } from './cluster.ts';
+import { checkPath, EndpointFailure } from './endpoint-path.ts';
+
+const PROBE_MS = 5_000;
+
+interface StoreProfile {
+  id: string;
+  url: string;
+  settings: AccessSettings;
+  traits: () => ClusterTraits;
+}
+
+/** A read-only connection to ZooKeeper or Consul. It has keys and a health, and none of etcd's other features. */
+export class StoreConnection implements Disposable {
+  readonly id: string;
+  readonly kind = 'remote';
+  readonly times: Times;
+  readonly values: ValueDecoder;
+  readonly storeKeys: StoreKeys;
+  /** The part of ClusterMonitor that the cluster list uses. */
+  readonly monitor = {
+    summary: (): ClusterSummary => this.description,
+    poke: (): void => this.#changes.emit(),
+    follow: (listener: (overview: ClusterOverview) => void): Disposable => this.follow(listener),
+  };
+  readonly #traits: () => ClusterTraits;
+  readonly #changes = new Signal<void>();
+  readonly #poller: Poller;
+  #address: StoreAddress;
+  #opener: StoreOpener;
+  #health: ClusterHealth = 'starting';
+
+  constructor({ id, url, settings, traits }: StoreProfile, values: ValueDecoder, times: Times) {
+    const { clock } = times;
+    this.id = id;
+    this.times = times;
+    this.values = values;
+    this.#traits = traits;
+    this.#address = parseStoreAddress(url);
+    this.#opener = new StoreOpener(this.#address, settings);
+    const open = () => this.keyStore();
+    this.storeKeys = new StoreKeys(open, () => clock.nowMs(), this.monitor.poke);
+    this.#poller = new Poller({ read: () => this.#probe(), intervalMs: PROBE_MS, clock });
+  }
+
+  get name(): string {
+    return this.#traits().name;
+  }
+
+  get description(): ClusterSummary {
+    const traits = this.#traits();
+    const { product, url, servers } = this.#address;
+    const { missing } = this.#opener.access;
+    const { unreadable } = this.storeKeys;
+    return {
+      ...{ id: this.id, kind: this.kind, ...traits, product, endpoints: [url] },
+      ...{ nodeCount: servers.length, upCount: this.#health === 'healthy' ? 1 : 0, unseenCount: 0 },
+      ...{ isMemberListKnown: false, health: this.#health, alarms: [] },
+      skipsTlsVerification: traits.tls?.skipVerify === true,
+      ...(missing === null ? {} : { missingKey: missing }),
+      ...(unreadable === undefined ? {} : { unreadable }),
+    };
+  }
+
+  keyStore(): Promise<KeyStore> {
+    return this.#opener.open();
+  }
+
+  /** Returns the error for a feature that only etcd has. */
+  unsupported(): Error {
+    return etcdOnly(this.name, this.#address.product);
+  }
+
+  /** Sends an overview without members, and probes the store while there are followers. */
+  follow(listener: (overview: ClusterOverview) => void): Disposable {
+    const send = (): void =>
+      listener({
+        ...{ cluster: this.description, atMs: this.times.wallClockMs(), nodes: [], events: [] },
+        ...{ clusterIdHex: null, revision: null, leader: null, term: null, leaderSinceMs: null },
+        ...{ isLeaderSinceExact: false, noLeaderSinceMs: null, quorum: 0, voting: quorumOf([]) },
+      });
+    const subscriptions = [this.#changes.on(send), this.#poller.follow(send)];
+    send();
+    return {
+      dispose: () => {
+        for (const subscription of subscriptions) subscription.dispose();
+      },
+    };
+  }
+
+  replaceConnection([url = '']: readonly string[], settings: AccessSettings): void {
+    this.#address = parseStoreAddress(url);
+    this.replaceCredentials(settings);
+  }
+
+  replaceCredentials(settings: AccessSettings): void {
+    this.#opener.dispose();
+    this.#opener = new StoreOpener(this.#address, settings);
+    this.#health = 'starting';
+    this.storeKeys.clear();
+    this.#poller.runSoon();
+  }
+
+  dispose(): void {
+    this.#poller.dispose();
+    this.#opener.dispose();
+  }
+
+  async #probe(): Promise<void> {
+    const opener = this.#opener;
+    const health = await probe(opener).then(
+      () => 'healthy' as const,
+      () => 'unreachable' as const,
+    );
+    if (opener === this.#opener) this.#health = health;
+  }
+}
+
+async function probe(opener: StoreOpener): Promise<string | null> {
+  return (await (await opener.open()).probe(new AbortController().signal)).version;
+}
+
+/** Tests a ZooKeeper or Consul address, and reports the step that fails. */
+export async function testStore(url: string, settings: AccessSettings): Promise<EndpointTest> {
+  const address = parseStoreAddress(url);
+  const opener = new StoreOpener(address, settings);
+  const blank = { endpoint: url, version: null, latencyMs: null, problem: null };
+  try {
+    await probe(opener);
+    // The first probe included connection setup, so this one measures the round trip.
+    const startedAtMs = systemClock.nowMs();
+    const version = await probe(opener);
+    const latencyMs = systemClock.nowMs() - startedAtMs;
+    return { ...blank, ok: true, version, latencyMs, error: null, hint: null };
+  } catch (error) {
+    const coded = error instanceof CodedError ? error : null;
+    const failed = { ...blank, ok: false, error: errorMessage(error), hint: coded?.hint ?? null };
+    if (coded?.code === 'Unauthenticated' || coded?.code === 'PermissionDenied') {
+      return { ...failed, problem: settings.user === undefined ? 'authRequired' : 'authFailed' };
+    }
+    const endpoint = parseEndpoint(
+      `${address.isSecure ? 'https' : 'http'}://${address.servers[0]}`,
+    );
+    const found =
+      coded?.code === 'NotFound'
+        ? null
+        : await checkPath(endpoint, opener.access).catch((cause: unknown) => cause);
+    return { ...failed, problem: found instanceof EndpointFailure ? found.problem : 'other' };
+  } finally {
+    opener.dispose();
+  }
+}

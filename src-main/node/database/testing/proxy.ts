@@ -22,7 +22,9 @@ export class DatabaseProxy {
   /** Returns the URL that reaches the same database through this proxy. */
   url(direct: string): string {
     const { port } = this.#server.address() as AddressInfo;
-    return Object.assign(new URL(direct), { port }).href;
+    const url = Object.assign(new URL(direct), { port });
+    url.searchParams.set('sslmode', 'disable');
+    return url.href;
   }
 
   /** Closes all connections. New ones go to this port, or are closed if there is none. */

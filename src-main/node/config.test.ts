@@ -115,7 +115,7 @@ describe('flags', () => {
     expect(config.logLevel).toBe('fatal');
     expect(config.idleFlags).toMatchObject({
       '--unsafe-no-fsync': 'every write is synced before it is acknowledged',
-      '--metrics': 'only the "basic" metrics are available',
+      '--metrics': 'the "extensive" metrics are always served',
     });
     expect(config.idleFlags).not.toHaveProperty('--proxy');
   });

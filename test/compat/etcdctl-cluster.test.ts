@@ -18,7 +18,7 @@ if (!onPath('etcdctl')) {
       defineLocks(compat);
       defineHousekeeping(compat);
     },
-    { options: inFull },
+    { withCurrent: false, options: inFull },
   );
 }
 

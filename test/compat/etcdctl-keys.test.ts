@@ -24,7 +24,7 @@ if (!onPath('etcdctl')) {
       defineWatches(compat);
       defineCompact(compat);
     },
-    { options: inFull },
+    { withCurrent: false, options: inFull },
   );
 }
 

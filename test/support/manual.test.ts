@@ -81,7 +81,7 @@ describe('node.md', () => {
     expect(flagsIn(taken)).toEqual(expect.arrayContaining(Object.keys(FLAGS)));
   });
 
-  test.each(flagsIn(refused.split('\n## ')[0] ?? ''))('is right that --%s is rejected', (name) => {
+  test.each(flagsIn(refused.split('\n##')[0] ?? ''))('is right that --%s is rejected', (name) => {
     expect(() => parseNodeFlags([`--${name}=true`])).toThrow(
       expect.objectContaining({ hint: expect.stringContaining('is not supported by Raftdeck') }),
     );

@@ -28,7 +28,7 @@ const IGNORED: ByReason = {
     'log-format enable-log-rotation log-rotation-config-json',
   'latencies are reported in the metrics, not in the log':
     'warning-apply-duration warning-unary-request-duration',
-  'only the "basic" metrics are available': 'metrics',
+  'the "extensive" metrics are always served': 'metrics',
   'profiling and tracing are not supported':
     'enable-pprof enable-distributed-tracing distributed-tracing-address' +
     ' distributed-tracing-service-name distributed-tracing-instance-id distributed-tracing-sampling-rate',

@@ -1,7 +1,7 @@
 /** Installs the output of `npm pack` in an empty folder, as a user without the sources would. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inFull } from '../support/full.ts';
 import { nodeFolder } from '../support/nodes.mjs';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
+import { PROJECT_FILES } from './package-users.ts';
 
 const run = promisify(execFile);
 const home = tempDir();
@@ -62,6 +63,36 @@ describe('the npm package', () => {
       await once(up, 'exit');
     }
   }
+
+  it('gives a cluster to npm test, node:test, vitest and jest, with types', inFull, async () => {
+    const project = join(home, 'project');
+    const TMPDIR = join(home, 'temporary');
+    for (const dir of [project, TMPDIR]) mkdirSync(dir);
+    for (const [name, text] of Object.entries(PROJECT_FILES))
+      writeFileSync(join(project, name), text);
+    const inProject = async (command: string, ...args: string[]) => {
+      const { stdout, stderr } = await run(command, args, {
+        cwd: project,
+        env: { ...env, TMPDIR, NO_COLOR: '1' },
+      });
+      return stdout + stderr;
+    };
+    await inProject('npm', 'install', ...QUIET, tarball(), 'vitest@4', 'jest@30', 'typescript@5');
+    const npx = (...args: string[]) => inProject('npx', '--no', '--', ...args);
+    expect(await npx('raftdeck', 'run', '--seed', 'seed.json', '--', 'npm', 'test')).toContain(
+      'hello',
+    );
+    expect(await inProject('node', '--test', '--test-reporter=tap', 'node.mjs')).toContain(
+      '# pass 1',
+    );
+    expect(await npx('vitest', 'run', 'vitest.test')).toMatch(/Tests +1 passed/);
+    expect(await npx('jest', 'jest.test')).toMatch(/Tests: +1 passed/);
+    await npx('tsc', '--strict', '--module', 'nodenext', '--target', 'es2022', 'typed.mts');
+    expect(await inProject('node', 'typed.mjs')).toBe('n1\n');
+    await expect
+      .poll(() => readdirSync(TMPDIR).filter((name) => name.startsWith('raftdeck')))
+      .toEqual([]);
+  });
 
   it('serves the app to a browser, run by npx', inFull, async () => {
     const args = ['--yes', `--package=${tarball()}`, '--', 'raftdeck', 'serve', '--no-open'];

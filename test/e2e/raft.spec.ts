@@ -1,8 +1,17 @@
 import type { Page } from '@playwright/test';
 import { hasEtcd } from '../../src-main/remote/testing/etcd.ts';
-import { TestCluster } from '../support/cluster.ts';
+import { etcdctl, TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from './fixtures.ts';
+import {
+  addRemote,
+  endpoints,
+  expect,
+  goTo,
+  ownApp,
+  screenshots,
+  test,
+  withNode,
+} from './fixtures.ts';
 
 test.use({ firstRun: true });
 
@@ -304,3 +313,31 @@ test.describe('a remote etcd of three members', inFull, () => {
     await screenshots(page, 'raft-remote-lost');
   });
 });
+
+test(
+  'the Clients tab triggers failures, and explains one that affects nobody',
+  inFull,
+  async ({ page }) => {
+    const [endpoint = ''] = await endpoints(page);
+    await goTo(page, 'raft');
+    const leader = await leaderOf(page);
+    await page.getByTestId('open-lab').click();
+    await page.getByRole('tab', { name: 'Clients' }).click();
+    const trigger = async (failure: string) => {
+      await page.getByTestId('failure-kind').selectOption(failure);
+      await page.getByTestId('failure-trigger').click();
+    };
+    await trigger('lease-expires');
+    await expect(page.getByTestId('fault-lab')).toContainText('no matching lease');
+    await screenshots(page, 'raft-clients');
+    await trigger('lost-response');
+    await expect(page.getByText('The next write will lose its response')).toBeVisible();
+    expect(etcdctl([endpoint], 'put', 'a', 'b').stderr).toContain('connection lost');
+    await trigger('connections-cut');
+    await expect(page.getByText(/^Cut \d+ connections?$/)).toBeVisible();
+    await trigger('leader-dies');
+    await expect(page.getByTestId('faults-active')).toContainText(leader);
+    await page.getByTestId('fault-heal').click();
+    await expect(page.getByTestId(`raft-${leader}`)).toHaveAttribute('data-role', 'follower');
+  },
+);

@@ -10,6 +10,8 @@ import Tabs from '../../components/Tabs.svelte';
 import TextField from '../../components/TextField.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
 import ActiveFaults from './ActiveFaults.svelte';
+import ClientsPane from './ClientsPane.svelte';
+import { clientMessages } from './client-messages.ts';
 import { amountOf, FAULT_KINDS, type FaultKind, isLinkKind, isProcessKind } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import ReadsPane from './ReadsPane.svelte';
@@ -33,6 +35,7 @@ interface Props {
 let { model, view, scenarios, reads, tab = $bindable(), runsEtcd, onclose }: Props = $props();
 const app = useApp();
 const w = useMessages(raftMessages);
+const c = useMessages(clientMessages);
 const s = useMessages(scenarioMessages);
 
 const KIND_LABELS = {
@@ -74,6 +77,7 @@ async function inject(): Promise<void> {
       panelId="lab-panel"
       tabs={[
         { value: 'faults', label: s('tabFaults') },
+        { value: 'clients', label: c('tab') },
         { value: 'scenarios', label: s('tabScenarios') },
         { value: 'reads', label: s('tabReads') },
       ]}
@@ -82,6 +86,8 @@ async function inject(): Promise<void> {
   <div class="content" id="lab-panel" role="tabpanel" aria-label={w('lab')}>
     {#if !view.faultLab}
       <Notice>{w(runsEtcd ? 'labEtcd' : 'labNone')}</Notice>
+    {:else if tab === 'clients'}
+      <ClientsPane {model} />
     {:else if tab === 'scenarios'}
       <ScenarioPane model={scenarios} nodes={view.members.length} />
     {:else if tab === 'reads'}
@@ -147,7 +153,7 @@ async function inject(): Promise<void> {
         {/if}
       </div>
     {/if}
-    {#if tab === 'faults'}<ActiveFaults {model} {view} />{/if}
+    {#if tab === 'faults' || tab === 'clients'}<ActiveFaults {model} {view} />{/if}
   </div>
 </Drawer>
 

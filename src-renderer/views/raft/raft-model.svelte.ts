@@ -1,3 +1,8 @@
+import {
+  type Failure,
+  type FailureResult,
+  takesPrefix,
+} from '../../../src-main/contract/raft/failures.ts';
 import type { RaftView } from '../../../src-main/contract/raft/raft.ts';
 import type { ContractClient, StreamHandle } from '../../api/client.ts';
 import { followNewest } from '../../api/follow.ts';
@@ -14,7 +19,7 @@ import {
 
 export const DURATIONS = { for10: 10_000, for30: 30_000, for60: 60_000, forEver: null } as const;
 export type Duration = keyof typeof DURATIONS;
-export type LabTab = 'faults' | 'scenarios' | 'reads';
+export type LabTab = 'faults' | 'clients' | 'scenarios' | 'reads';
 
 /** The live Raft state of a cluster, and the fault lab's form and actions. */
 export class RaftModel {
@@ -28,6 +33,9 @@ export class RaftModel {
   peer = $state('');
   amount = $state(0);
   duration = $state<Duration>('for30');
+
+  failure = $state<Failure>('leader-dies');
+  prefix = $state('');
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -64,6 +72,11 @@ export class RaftModel {
     this.labError = null;
   }
 
+  chooseFailure(failure: Failure): void {
+    this.failure = failure;
+    this.labError = null;
+  }
+
   chooseNode(node: string): void {
     this.node = node;
     this.#keepPeer();
@@ -94,6 +107,18 @@ export class RaftModel {
       const duration = durationMs === null ? {} : { durationMs };
       await this.#client.call('faults.set', { clusterId, nodes, ...duration });
     });
+  }
+
+  /** Triggers the selected failure for clients. Returns null if that failed. */
+  async trigger(): Promise<FailureResult | null> {
+    const { failure } = this;
+    const prefix = takesPrefix(failure) ? this.prefix : '';
+    const input = { clusterId: this.#clusterId, failure, prefix };
+    let result: FailureResult | null = null;
+    await this.#do('inject', async () => {
+      result = await this.#client.call('faults.trigger', input);
+    });
+    return result;
   }
 
   /** Removes one fault. The other faults keep their remaining duration. */

@@ -1,0 +1,69 @@
+<script lang="ts">
+import { FAILURES, type Failure, takesPrefix } from '../../../src-main/contract/raft/failures.ts';
+import { errorText } from '../../api/client.ts';
+import Button from '../../components/Button.svelte';
+import Notice from '../../components/Notice.svelte';
+import Select from '../../components/Select.svelte';
+import TextField from '../../components/TextField.svelte';
+import { useApp, useMessages } from '../../lib/context.ts';
+import { clientMessages } from './client-messages.ts';
+import type { RaftModel } from './raft-model.svelte.ts';
+
+const { model }: { model: RaftModel } = $props();
+const app = useApp();
+const w = useMessages(clientMessages);
+
+async function trigger(): Promise<void> {
+  const { failure } = model;
+  const result = await model.trigger();
+  if (result === null) return;
+  app.toasts.done(w(`${failure}_done`, { leader: result.leader, n: result.count }));
+}
+</script>
+
+<div class="part">
+  <p class="sm dim">{w('note')}</p>
+  <Select
+    label={w('failure')}
+    value={model.failure}
+    options={FAILURES.map((value) => ({ value, label: w(value) }))}
+    testid="failure-kind"
+    onchange={(failure: Failure) => model.chooseFailure(failure)}
+  />
+  {#if takesPrefix(model.failure)}
+    <TextField
+      label={w('prefix')}
+      placeholder={w('prefixAll')}
+      mono
+      bind:value={model.prefix}
+      testid="failure-prefix"
+    />
+  {/if}
+  <div>
+    <span class="field-label">{w('effect')}</span>
+    <p class="sm">{w(`${model.failure}_effect`)}</p>
+  </div>
+  <div>
+    <span class="field-label">{w('remedy')}</span>
+    <p class="sm">{w(`${model.failure}_remedy`)}</p>
+  </div>
+  <Button
+    variant="danger"
+    busy={model.busy === 'inject'}
+    busyLabel={w('triggering')}
+    testid="failure-trigger"
+    onclick={() => void trigger()}>{w('trigger')}</Button>
+  {#if model.labError !== null}
+    <Notice tone="danger">{w('failed', { error: errorText(model.labError) })}</Notice>
+  {/if}
+</div>
+
+<style>
+  .part {
+    display: flex;
+    flex-direction: column;
+    gap: var(--s-3);
+    padding: var(--s-3) var(--gutter);
+    border-bottom: 1px solid var(--line-1);
+  }
+</style>

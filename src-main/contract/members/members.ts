@@ -4,17 +4,12 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { hexId, inCluster } from '../fields.ts';
 import type { NodeRole } from '../overview/overview.ts';
+import { PEER_URL } from './peer-url.ts';
 
 const MAX_URLS = 8;
 
 const peerUrls = z
-  .array(
-    z
-      .string()
-      .trim()
-      .max(512)
-      .regex(/^https?:\/\/(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/, 'http://host:port'),
-  )
+  .array(z.string().trim().max(512).regex(PEER_URL, 'http://host:port'))
   .min(1)
   .max(MAX_URLS);
 /** The user has seen the risk of the change and confirmed it. */

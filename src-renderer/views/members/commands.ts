@@ -1,11 +1,10 @@
 /** The etcdctl and etcd commands that are equivalent to a membership change. */
 import type { Reach } from '../../../src-main/contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '../../../src-main/contract/members/members.ts';
+import { PEER_URL } from '../../../src-main/contract/members/peer-url.ts';
 import { inShell, type ShellText } from '../../lib/code/command.ts';
 import { etcdctl, operands } from '../../lib/code/etcdctl.ts';
 import type { ChangeKind } from './members-model.svelte.ts';
-
-const PEER_URL = /^https?:\/\/(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
 
 /** Parses comma-separated peer URLs. Returns null if etcd would reject any of them. */
 export function parseUrls(text: string): string[] | null {
@@ -44,7 +43,7 @@ export function changeCommand(reach: Reach, table: MemberTable, change: Change):
 
 /** etcd cannot bind to a host name, so it listens on all interfaces instead. */
 function listenUrl(url: string): string {
-  const isBindable = /\/\/(localhost|[\d.]+|\[.*\]):\d+$/.test(url);
+  const isBindable = /^unix|\/\/(localhost|[\d.]+|\[.*\]):\d+$/.test(url);
   return isBindable ? url : url.replace(/\/\/.*:/, '//0.0.0.0:');
 }
 

@@ -70,7 +70,7 @@ ansible: {managed: [true, {by: me}]}
 `,
   },
   'YAML 1.1 scalars': {
-    yaml: 'max-txn-ops: 0200\npre-vote: no\nquota-backend-bytes: 8_589_934_592\n',
+    yaml: 'name: c\nmax-txn-ops: 0200\npre-vote: no\nquota-backend-bytes: 8_589_934_592\n',
   },
   "Helm's numbers": { yaml: 'name: !!binary Yg==\nquota-backend-bytes: 4.294967296e+09\n' },
   'repeated keys and documents': {

@@ -82,8 +82,6 @@ describe('node.md', () => {
   });
 
   test.each(flagsIn(refused.split('\n##')[0] ?? ''))('is right that --%s is rejected', (name) => {
-    expect(() => parseNodeFlags([`--${name}=true`])).toThrow(
-      expect.objectContaining({ hint: expect.stringContaining('is not supported by Raftdeck') }),
-    );
+    expect(() => parseNodeFlags([`--${name}=true`])).toThrow(`--${name} is not supported`);
   });
 });

@@ -20,6 +20,13 @@ const LONE: readonly Row[] = [
 const LISTS: readonly Row[] = [
   { operation: 'list-100', title: 'list 100 keys', clients: 1, goal: 1.2 },
   { operation: 'list-10000', title: 'list 10,000 keys', clients: 1, goal: 1.2 },
+  { operation: 'list-changed', title: 'put one of them, then list them', clients: 1, goal: 1.2 },
+  {
+    operation: 'list-filtered',
+    title: 'list them uncached (with a filter)',
+    clients: 1,
+    goal: 1.2,
+  },
   { operation: 'list-large', title: 'list 500 values of 5 kB', clients: 1, goal: 1.2 },
   { operation: 'page', title: 'first 500 of 10,000 keys', clients: 1, goal: 1.2 },
 ];

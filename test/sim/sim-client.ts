@@ -1,4 +1,5 @@
 import { CodedError, errorMessage } from '../../src-main/base/errors.ts';
+import { joined } from '../../src-main/node/rpc/response-bytes.ts';
 import type { BidiDescriptor, UnaryDescriptor } from '../../src-main/node/rpc/service.ts';
 import { RpcError } from '../../src-main/node/rpc/status.ts';
 import type { Chance } from './chance.ts';
@@ -83,15 +84,18 @@ export class SimClient {
         }
         forget = member.onDeath(() => answer(failed('Crashed')));
         const arrive = () => {
-          found.invoke(method.requestSerialize(request), contextOf(abort.signal)).then(
-            (bytes) => {
-              if (!process.alive) return;
-              answer({ ok: true, output: method.responseDeserialize(bytes) });
-            },
-            (error: unknown) => {
-              if (process.alive) answer(this.#refusal(member, method.path, error));
-            },
-          );
+          found
+            .invoke(method.requestSerialize(request), contextOf(abort.signal))
+            .then(joined)
+            .then(
+              (bytes) => {
+                if (!process.alive) return;
+                answer({ ok: true, output: method.responseDeserialize(bytes) });
+              },
+              (error: unknown) => {
+                if (process.alive) answer(this.#refusal(member, method.path, error));
+              },
+            );
         };
         // A paused process receives the call when it resumes.
         world.after(0, arrive, process);

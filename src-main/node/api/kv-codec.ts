@@ -52,7 +52,9 @@ export function kvDescriptors(headers: HeaderWriter): {
       ...KVService.range,
       requestDeserialize: decodeRange,
       responseSerialize: (response) =>
-        response instanceof EncodedRange ? response.bytes : encodeRangeResponse(headers, response),
+        response instanceof EncodedRange
+          ? response.message
+          : encodeRangeResponse(headers, response),
     },
   };
 }

@@ -28,6 +28,7 @@ export class LocalReads implements StateReads {
   readonly #node: LocalNode;
   readonly #scheduler: ReadScheduler;
   readonly #writer = new RangeWriter(new HeaderWriter());
+  readonly #pairs = new RangeWriter(new HeaderWriter());
 
   constructor(node: LocalNode, clock: Clock) {
     this.#node = node;
@@ -109,6 +110,8 @@ export class LocalReads implements StateReads {
     const { state } = this.#node;
     this.#checkRange(request, principal);
     if (request.rangeEnd.length > 0) {
+      const listed = state.listKeys(request, this.#pairs);
+      if (listed !== undefined) return this.#writer.around(this.#node.header(), listed);
       this.#writer.begin(this.#node.header());
       const walked = state.walkKeys(request, this.#writer);
       if (walked !== undefined) return this.#writer.finish(walked);

@@ -4,7 +4,8 @@
  */
 import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '../../base/varint.ts';
 import type { ResponseHeader } from '../../proto/etcd/rpc.ts';
-import type { PairSink, Walked } from '../mvcc/types.ts';
+import type { Listed, PairEncoder, Walked } from '../mvcc/types.ts';
+import { joined, type ResponseBytes } from '../rpc/response-bytes.ts';
 import {
   currentCreate,
   currentLeaseHalves,
@@ -39,17 +40,24 @@ const ONE_KEY_BYTES = HEADER_FIELD_BYTES + 7 * NUMBER_FIELD_BYTES + TAIL_BYTES;
 
 /** An already encoded RangeResponse. */
 export class EncodedRange {
-  readonly bytes: Buffer;
+  readonly message: ResponseBytes;
   readonly pairs: number;
 
-  constructor(bytes: Buffer, pairs: number) {
-    this.bytes = bytes;
+  constructor(message: ResponseBytes, pairs: number) {
+    this.message = message;
     this.pairs = pairs;
+  }
+
+  get bytes(): Buffer {
+    return joined(this.message);
   }
 }
 
-/** Encodes responses one at a time: call `begin`, then `add` for each key, then `finish`. */
-export class RangeWriter implements PairSink {
+/**
+ * Encodes responses one at a time: call `begin`, then `add` for each key, then `finish`. As a PairEncoder it encodes
+ * only pairs. Use each instance in one of the two ways.
+ */
+export class RangeWriter implements PairEncoder {
   readonly #headers: HeaderWriter;
   #bytes = NOTHING;
   #at = 0;
@@ -105,6 +113,37 @@ export class RangeWriter implements PairSink {
     this.#bytes = NOTHING;
     this.#lastBytes = at;
     return new EncodedRange(bytes.subarray(0, at), this.#pairs);
+  }
+
+  get length(): number {
+    return this.#at;
+  }
+
+  copy(): Buffer {
+    // Not from Node's buffer pool, because a small cached block would retain a whole slab.
+    const bytes = Buffer.allocUnsafeSlow(this.#at);
+    this.#bytes.copy(bytes, 0, 0, this.#at);
+    return bytes;
+  }
+
+  discard(): void {
+    this.#at = 0;
+  }
+
+  /** Encodes a response around pairs that are already encoded, without copying them. */
+  around(header: ResponseHeader, { parts, pairs, more, count }: Listed): EncodedRange {
+    const bytes = Buffer.allocUnsafe(HEADER_FIELD_BYTES + TAIL_BYTES);
+    const tailAt = this.#headers.write(bytes, 0, header);
+    const end = writeNumber(
+      bytes,
+      TAG_COUNT,
+      count,
+      writeNumber(bytes, TAG_MORE, more ? 1 : 0, tailAt),
+    );
+    return new EncodedRange(
+      [bytes.subarray(0, tailAt), ...parts, bytes.subarray(tailAt, end)],
+      pairs,
+    );
   }
 
   #reserve(more: number): Buffer {

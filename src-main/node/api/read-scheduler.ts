@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { KeyValue } from '../../proto/etcd/kv.ts';
+import { lengthOf, type ResponseBytes } from '../rpc/response-bytes.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 
@@ -109,8 +110,8 @@ export function costOf(kvs: readonly KeyValue[]): number {
 }
 
 /** Like `costOf`, for an encoded response. */
-export function costOfBytes({ bytes, pairs }: { bytes: Buffer; pairs: number }): number {
-  return bytes.length + pairs * ENTRY_BYTES;
+export function costOfBytes({ message, pairs }: { message: ResponseBytes; pairs: number }): number {
+  return lengthOf(message) + pairs * ENTRY_BYTES;
 }
 
 function gone(): RpcError {

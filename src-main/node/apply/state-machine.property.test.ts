@@ -65,12 +65,14 @@ class Run {
       else if (dice < 97) this.cancel();
       else if (dice < 99) await new Promise((resolve) => setImmediate(resolve));
       else await this.reopen();
+      if (step % 3 === 0) this.compareList();
       expect(this.machine.state.revision).toBe(this.model.revision);
       expect(this.machine.state.compactRevision).toBe(this.model.compactRevision);
     }
     await this.reopen();
     for (let i = 0; i < 50; i++) this.compareRange();
     expect(this.walks.walks).toBeGreaterThan(0);
+    expect(this.walks.lists).toBeGreaterThan(0);
     this.checkCompacted();
   }
 
@@ -142,6 +144,13 @@ class Run {
     const { kvs, count, more } = this.machine.state.range(request);
     expect({ kvs: kvs.map(plain), count, more }).toEqual(model.range(request));
     this.walks.compare(this.machine.state, request, { header: undefined, kvs, count, more });
+  }
+
+  /** Lists all keys, which fills the list cache, so that a change that it misses shows in the next list. */
+  compareList(): void {
+    const all = Buffer.from([0]);
+    const request = rangeRequest({ key: all, rangeEnd: all });
+    this.walks.compare(this.machine.state, request, this.machine.state.range(request));
   }
 
   lease(): void {

@@ -25,9 +25,9 @@ import { changeRefusal } from '../membership/change-check.ts';
 import { MemberTable } from '../membership/member-table.ts';
 import { Compactor } from '../mvcc/compaction.ts';
 import { KvState } from '../mvcc/kv-state.ts';
-import { countsFromHistory, rangeKeys, walkKeys } from '../mvcc/range.ts';
+import { countsFromHistory, listKeys, rangeKeys, walkKeys } from '../mvcc/range.ts';
 import type { Schedule } from '../mvcc/schedule.ts';
-import type { KvOperations, PairSink, Walked } from '../mvcc/types.ts';
+import type { KvOperations, Listed, PairEncoder, PairSink, Walked } from '../mvcc/types.ts';
 import { ReplayingWatchHub } from '../mvcc/watch-hub.ts';
 import {
   type AppliedMeta,
@@ -220,6 +220,11 @@ class StoredStateMachine implements BatchingStateMachine {
   walkKeys(request: RangeRequest, sink: PairSink): Walked | undefined {
     if (request.serializable) this.localReads++;
     return walkKeys(this.#kv, request, sink);
+  }
+
+  listKeys(request: RangeRequest, encoder: PairEncoder): Listed | undefined {
+    if (request.serializable) this.localReads++;
+    return listKeys(this.#kv, request, encoder);
   }
 
   readOnlyTxn(request: TxnRequest): TxnResponse {

@@ -23,7 +23,14 @@ import type { Access } from '../auth/access.ts';
 import type { AccessTable } from '../auth/access-table.ts';
 import type { NodeErrorCode } from '../errors.ts';
 import type { LeaseEvents, LeaseView } from '../lease/types.ts';
-import type { KvOperations, PairSink, Walked, WatchHub } from '../mvcc/types.ts';
+import type {
+  KvOperations,
+  Listed,
+  PairEncoder,
+  PairSink,
+  Walked,
+  WatchHub,
+} from '../mvcc/types.ts';
 
 /** The response of each request kind, by its oneof case. The API fills in the header. */
 export interface ApplyResponses {
@@ -112,6 +119,8 @@ export interface StateMachine {
    * keys in key order.
    */
   walkKeys(request: RangeRequest, sink: PairSink): Walked | undefined;
+  /** Like `walkKeys`, through a cache of encoded pairs. It serves only unfiltered lists of values in ascending order. */
+  listKeys(request: RangeRequest, encoder: PairEncoder): Listed | undefined;
   /** Runs a read-only transaction without a log entry. */
   readOnlyTxn(request: TxnRequest): TxnResponse;
 

@@ -5,6 +5,7 @@ import { countEnd, type MethodCount } from '../rpc/call-counts.ts';
 import { parseTimeoutMs } from '../rpc/h2/grpc-headers.ts';
 import { BufferedRequests } from '../rpc/h2/request-stream.ts';
 import { handlerError } from '../rpc/handler-error.ts';
+import { joined } from '../rpc/response-bytes.ts';
 import type { CallContext, MessageSink, MethodImplementation } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { protoToJson } from './json/from-proto.ts';
@@ -105,7 +106,7 @@ export class JsonCall implements CallContext {
   run(method: UnaryMethod, request: Buffer): void {
     this.#begin([request]);
     method.invoke(request, this).then(
-      (message) => this.#respond(message),
+      (message) => this.#respond(joined(message)),
       (error: unknown) => this.#fail(error),
     );
   }

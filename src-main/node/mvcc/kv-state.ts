@@ -12,6 +12,7 @@ import { leaseKeyKey, PRESENT } from '../storage/schema/small-tables.ts';
 import type { StateStore } from '../storage/types.ts';
 import { KeyCounts } from './key-counts.ts';
 import { headName, KeyHeads } from './key-heads.ts';
+import { ListCache } from './list-cache.ts';
 import type { Schedule } from './schedule.ts';
 import type { KvOperations } from './types.ts';
 import { newestVersion } from './versions.ts';
@@ -51,6 +52,7 @@ export class KvState {
   /** Changes are recorded for the watch hub only while it has synced watchers. */
   recordChanges = false;
   readonly operations: KvOperations;
+  readonly lists: ListCache = new ListCache();
   readonly #heads = new KeyHeads();
   #changes: Change[] = [];
   /** The number of changes in the open transaction, which is also the next sub-revision. */
@@ -108,6 +110,7 @@ export class KvState {
     numbers.version++;
     numbers.lease = lease;
     this.#heads.set(name, numbers);
+    this.lists.changed(key);
     const event = encodePut(key, value, numbers, replaced.main, replaced.sub);
     const version = versionOf(event);
     store.put('revisions', revisionKey(main, sub), event);
@@ -130,6 +133,7 @@ export class KvState {
     store.put('revisions', revisionKey(main, sub), event);
     store.delete('current', key);
     this.#heads.delete(headName(key));
+    this.lists.changed(key);
     store.put('history', historyKey(key, main, sub), PRESENT);
     this.counts.removed(key);
     this.#moveLease(key, currentLease(previous), 0n);
@@ -152,6 +156,7 @@ export class KvState {
     this.compactRevision = compactRevision;
     this.counts.reset(keyCount);
     this.#heads.clear();
+    this.lists.clear();
   }
 
   #moveLease(key: Buffer, from: bigint, to: bigint): void {

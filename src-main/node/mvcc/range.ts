@@ -16,9 +16,10 @@ import {
 import { putValueAt } from '../storage/schema/revisions.ts';
 import type { Row } from '../storage/types.ts';
 import { countChange } from './history.ts';
-import { isEmptyRange, isSingleKey, keyRangeOf, userKeyBounds } from './key-range.ts';
+import { isEmptyRange, isOpenEnd, isSingleKey, keyRangeOf, userKeyBounds } from './key-range.ts';
 import type { KvState } from './kv-state.ts';
-import type { KeyRange, PairSink, Walked } from './types.ts';
+import { NO_END } from './list-cache.ts';
+import type { KeyRange, Listed, PairEncoder, PairSink, Walked } from './types.ts';
 import { loadVersion, newestKeyValue, peekNewestEvent, versionAt, versionsAt } from './versions.ts';
 
 /**
@@ -90,9 +91,7 @@ const NO_VALUE: Buffer = Buffer.alloc(0);
  */
 export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Walked | undefined {
   const range = keyRangeOf(request.key, request.rangeEnd);
-  const isAtHead = request.revision <= 0 || request.revision === kv.head;
-  if (!isAtHead || request.countOnly || request.sortTarget !== Target.KEY) return undefined;
-  if (isSingleKey(range) || isEmptyRange(range)) return undefined;
+  if (!isWalkable(kv, request, range)) return undefined;
   kv.operations.range++;
   const limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
   const wanted = {
@@ -106,14 +105,54 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
   const count = walkHead(kv, rows, wanted, (key, row) => {
     if (++found > limit) return;
     if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
-    // Format 1 also stored the value in this row.
-    else if (row.length > CURRENT_BYTES) sink.add(key, row, row, CURRENT_BYTES);
-    else {
-      const event = peekNewestEvent(kv.store, row);
-      sink.add(key, row, event, putValueAt(event));
-    }
+    else addPair(kv, sink, key, row);
   });
   return { more: found > limit, count };
+}
+
+/** Like `walkKeys`, through the list cache. It serves only unfiltered lists of values in ascending order. */
+export function listKeys(
+  kv: KvState,
+  request: RangeRequest,
+  encoder: PairEncoder,
+): Listed | undefined {
+  const range = keyRangeOf(request.key, request.rangeEnd);
+  const isPlain = !request.keysOnly && request.sortOrder !== Order.DESCEND;
+  if (!isPlain || filterOf(request) !== undefined || !isWalkable(kv, request, range))
+    return undefined;
+  kv.operations.range++;
+  const { parts, pairs, isComplete } = kv.lists.list(
+    request.key.toString('latin1'),
+    isOpenEnd(range.end) ? NO_END : request.rangeEnd.toString('latin1'),
+    request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY,
+    encoder,
+    (start, end, next) => {
+      const gte = Buffer.from(start, 'latin1');
+      const bounds = end === NO_END ? { gte } : { gte, lt: Buffer.from(end, 'latin1') };
+      for (const { key, value } of kv.store.lend('current', bounds)) {
+        if (!next(key.toString('latin1'))) break;
+        addPair(kv, encoder, key, value);
+      }
+    },
+  );
+  const count = isComplete ? pairs : countAt(kv, range, kv.head);
+  return { parts, pairs, count, more: count > pairs };
+}
+
+function isWalkable(kv: KvState, request: RangeRequest, range: KeyRange): boolean {
+  const isAtHead = request.revision <= 0 || request.revision === kv.head;
+  if (!isAtHead || request.countOnly || request.sortTarget !== Target.KEY) return false;
+  return !isSingleKey(range) && !isEmptyRange(range);
+}
+
+function addPair(kv: KvState, sink: PairSink, key: Buffer, row: Buffer): void {
+  // Format 1 also stored the value in this row.
+  if (row.length > CURRENT_BYTES) {
+    sink.add(key, row, row, CURRENT_BYTES);
+    return;
+  }
+  const event = peekNewestEvent(kv.store, row);
+  sink.add(key, row, event, putValueAt(event));
 }
 
 export function filterOf(request: RangeRequest): Scan['accepts'] {

@@ -75,6 +75,21 @@ export interface PairSink {
   add(key: Buffer, row: Buffer, holder: Buffer, valueAt: number): void;
 }
 
+/** Collects encoded pairs. */
+export interface PairEncoder extends PairSink {
+  /** The size of the pairs that were added since the last `discard`. */
+  readonly length: number;
+  /** Returns those pairs in a buffer of their own. */
+  copy(): Buffer;
+  discard(): void;
+}
+
+/** The result of a list, with its pairs already encoded. */
+export interface Listed extends Walked {
+  parts: Buffer[];
+  pairs: number;
+}
+
 /** The result of a range walk, apart from the keys. */
 export interface Walked {
   more: boolean;

@@ -3,6 +3,7 @@
  * own codec.
  */
 import { errorMessage } from '../../base/errors.ts';
+import type { ResponseBytes } from './response-bytes.ts';
 import { RpcError, RpcStatus } from './status.ts';
 
 /**
@@ -18,7 +19,11 @@ export interface MethodDescriptor<Request, Response> {
   /** Whether the serializer may overwrite its previous result with the next response. Streams only. */
   readonly reusesResponseBytes?: boolean;
 }
-export type UnaryDescriptor<Request, Response> = MethodDescriptor<Request, Response> & {
+export type UnaryDescriptor<Request, Response> = Omit<
+  MethodDescriptor<Request, Response>,
+  'responseSerialize'
+> & {
+  readonly responseSerialize: (response: Response) => ResponseBytes;
   readonly requestStream: false;
   readonly responseStream: false;
 };
@@ -105,7 +110,7 @@ export type MethodImplementation =
   | {
       readonly kind: 'unary';
       readonly path: string;
-      readonly invoke: (request: Buffer, context: CallContext) => Promise<Buffer>;
+      readonly invoke: (request: Buffer, context: CallContext) => Promise<ResponseBytes>;
     }
   | {
       readonly kind: 'serverStream';
@@ -137,7 +142,7 @@ export function unary<Request, Response>(
   handler: UnaryHandler<Request, Response>,
 ): MethodImplementation {
   const { path, responseSerialize } = descriptor;
-  const invoke = (bytes: Buffer, context: CallContext): Promise<Buffer> => {
+  const invoke = (bytes: Buffer, context: CallContext): Promise<ResponseBytes> => {
     try {
       return handler(decode(descriptor, bytes), context).then(responseSerialize);
     } catch (error) {
@@ -171,7 +176,10 @@ export function bidi<Request, Response>(
   };
 }
 
-function decode<Request>(descriptor: MethodDescriptor<Request, never>, bytes: Buffer): Request {
+function decode<Request>(
+  descriptor: Pick<MethodDescriptor<Request, never>, 'requestDeserialize'>,
+  bytes: Buffer,
+): Request {
   try {
     return descriptor.requestDeserialize(bytes);
   } catch (error) {

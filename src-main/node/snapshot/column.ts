@@ -29,21 +29,6 @@ export class Column {
   }
 }
 
-/** Returns the first index in [low, high) that satisfies `isReached`, or `high`. All later indexes must satisfy it. */
-export function firstIndex(
-  low: number,
-  high: number,
-  isReached: (index: number) => boolean,
-): number {
-  let [from, to] = [low, high];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if (isReached(middle)) to = middle;
-    else from = middle + 1;
-  }
-  return from;
-}
-
 /** Returns 0, 1, 2 and so on. */
 export function indexes(count: number): Uint32Array {
   const all = new Uint32Array(count);

@@ -1,7 +1,7 @@
 import { fstatSync, readSync } from 'node:fs';
+import { firstIndex } from '../../base/first-index.ts';
 import { isOpenEnd } from '../mvcc/key-range.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
-import { firstIndex } from './column.ts';
 import type { Scanned } from './scan.ts';
 import type { Versions } from './versions.ts';
 

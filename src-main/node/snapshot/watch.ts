@@ -1,4 +1,5 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
+import { firstIndex } from '../../base/first-index.ts';
 import {
   WatchCreateRequest_FilterType as Filter,
   type ResponseHeader,
@@ -10,7 +11,6 @@ import { grpcError } from '../api/errors.ts';
 import { StreamWriter } from '../api/stream-writer.ts';
 import { isEmptyRange, keyRangeOf } from '../mvcc/key-range.ts';
 import type { RequestStream, ResponseSink } from '../rpc/service.ts';
-import { firstIndex } from './column.ts';
 import { type EventRows, eventBytes, withEvents } from './encode.ts';
 import { NO_ROW, type Ranks, type SnapshotStore } from './store.ts';
 

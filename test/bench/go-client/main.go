@@ -60,6 +60,16 @@ var operations = map[string]operation{
 	"list-100": func(c *clientv3.Client, _ int) func() {
 		return func() { list(c, folder(rand.IntN(smallKeys/folderKeys)), 0, folderKeys) }
 	},
+	"list-changed": func(c *clientv3.Client, _ int) func() {
+		return func() {
+			must(c.Put(ctx, smallKey(rand.IntN(smallKeys)), smallValue))
+			list(c, "/small/", 0, smallKeys)
+		}
+	},
+	// Raftdeck does not cache a list with a filter, so this one reads every key from its store.
+	"list-filtered": func(c *clientv3.Client, _ int) func() {
+		return func() { list(c, "/small/", 0, smallKeys, clientv3.WithMinModRev(1)) }
+	},
 	"list-10000": func(c *clientv3.Client, _ int) func() { return func() { list(c, "/small/", 0, smallKeys) } },
 	"list-large": func(c *clientv3.Client, _ int) func() { return func() { list(c, "/large/", 0, largeKeys) } },
 	"page":       func(c *clientv3.Client, _ int) func() { return func() { list(c, "/small/", pageKeys, pageKeys) } },
@@ -116,8 +126,8 @@ func compareAndSwap(c *clientv3.Client, id int) func() {
 	}
 }
 
-func list(c *clientv3.Client, prefix string, limit int64, expected int) {
-	response := must(c.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithLimit(limit)))
+func list(c *clientv3.Client, prefix string, limit int64, expected int, more ...clientv3.OpOption) {
+	response := must(c.Get(ctx, prefix, append(more, clientv3.WithPrefix(), clientv3.WithLimit(limit))...))
 	check(len(response.Kvs) == expected, "a list returned the wrong number of keys")
 }
 

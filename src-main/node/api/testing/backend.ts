@@ -290,6 +290,7 @@ export class TestBackend implements Backend {
         return backend.rangeResponse;
       },
       walkKeys: () => undefined,
+      listKeys: () => undefined,
       readOnlyTxn() {
         backend.#note('readOnlyTxn');
         return backend.txnResponse;

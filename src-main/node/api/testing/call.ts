@@ -1,6 +1,7 @@
 import { silentLogger } from '../../../base/logger.ts';
 import { FakeClock } from '../../../base/testing/fake-clock.ts';
 import { iterate } from '../../rpc/iterate.ts';
+import { joined } from '../../rpc/response-bytes.ts';
 import type {
   BidiDescriptor,
   CallContext,
@@ -45,7 +46,7 @@ export class TestCaller {
     const method = this.#methods.get(descriptor.path);
     if (method?.kind !== 'unary') throw new Error(`no unary ${descriptor.path}`);
     const context = contextOf(signal, metadata);
-    const bytes = await method.invoke(descriptor.requestSerialize(request), context);
+    const bytes = joined(await method.invoke(descriptor.requestSerialize(request), context));
     return descriptor.responseDeserialize(bytes);
   }
 

@@ -6,11 +6,13 @@ import type { StateMachine } from '../types.ts';
 
 const HEADER = { clusterId: 7n, memberId: 2n ** 63n, revision: 300, raftTerm: 2 };
 
-/** Checks that `walkKeys` encodes the same bytes as `range` followed by the generated codec. */
+/** Checks that `walkKeys` and `listKeys` encode the same bytes as `range` followed by the generated codec. */
 export class WalkCheck {
   readonly #writer = new RangeWriter(new HeaderWriter());
-  /** The number of requests that `walkKeys` served. */
+  readonly #pairs = new RangeWriter(new HeaderWriter());
+  /** The number of requests that each of them served. */
   walks = 0;
+  lists = 0;
 
   compare(state: StateMachine, request: RangeRequest, answer: RangeResponse): void {
     this.#writer.begin(HEADER);
@@ -21,5 +23,9 @@ export class WalkCheck {
     expect(pairs).toBe(answer.kvs.length);
     const expected = RangeResponse.encode({ ...answer, header: HEADER }).finish();
     expect(bytes.equals(expected)).toBe(true);
+    const listed = state.listKeys(request, this.#pairs);
+    if (listed === undefined) return;
+    this.lists++;
+    expect(this.#writer.around(HEADER, listed).bytes.equals(expected)).toBe(true);
   }
 }

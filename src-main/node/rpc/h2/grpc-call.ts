@@ -1,6 +1,7 @@
 import type { Logger } from '../../../base/logger.ts';
 import { countEnd, type MethodCount } from '../call-counts.ts';
 import { handlerError } from '../handler-error.ts';
+import { lengthOf, type ResponseBytes } from '../response-bytes.ts';
 import type { CallContext, CallMetadata, MessageSink, MethodImplementation } from '../service.ts';
 import { RpcError, RpcStatus } from '../status.ts';
 import {
@@ -233,19 +234,19 @@ export class GrpcCall implements StreamListener, CallContext {
     this.#count.receivedBytes += length;
   }
 
-  #countSent({ length }: Buffer): void {
+  #countSent(length: number): void {
     this.#count.sent++;
     this.#count.sentBytes += length;
   }
 
   #runUnary(
-    invoke: (request: Buffer, context: CallContext) => Promise<Buffer>,
+    invoke: (request: Buffer, context: CallContext) => Promise<ResponseBytes>,
     request: Buffer,
   ): void {
     started(() => invoke(request, this)).then(
       (response) => {
         if (!this.#close(RpcStatus.OK)) return;
-        this.#countSent(response);
+        this.#countSent(lengthOf(response));
         this.#stream.respond(RESPONSE_HEADERS, response, OK_TRAILERS);
       },
       (error: unknown) => this.#fail(error),
@@ -267,13 +268,13 @@ export class GrpcCall implements StreamListener, CallContext {
     return {
       write: (message) => {
         if (!this.#open) return true;
-        this.#countSent(message);
+        this.#countSent(message.length);
         if (!this.#writeNow(message)) this.#queueMessage(message);
         return !this.#drainWanted;
       },
       writeCopy: (message) => {
         if (!this.#open) return true;
-        this.#countSent(message);
+        this.#countSent(message.length);
         if (!this.#writeNow(message)) this.#queueMessage(Buffer.from(message));
         return !this.#drainWanted;
       },

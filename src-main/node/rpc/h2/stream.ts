@@ -1,3 +1,4 @@
+import { lengthOf, type ResponseBytes } from '../response-bytes.ts';
 import { ReceiveWindow, SendWindow } from './flow.ts';
 import type { ConstantHeaders } from './hpack/encoder.ts';
 import type { HeaderField } from './hpack/static-table.ts';
@@ -121,14 +122,19 @@ export class H2Stream {
   }
 
   /** Sends a complete response with a single gRPC message. */
-  respond(headers: ResponseHeaders, message: Buffer, trailers: ResponseHeaders): void {
+  respond(headers: ResponseHeaders, message: ResponseBytes, trailers: ResponseHeaders): void {
     if (this.#ended || this.closed) return;
     this.#ended = true;
     this.#responded = true;
     this.headers = headers;
-    this.message = message;
-    this.#responseBytes = message.length;
-    this.#host.unsent.add(message.length);
+    this.#responseBytes = lengthOf(message);
+    if (Array.isArray(message)) {
+      this.#queue(messagePrefix(this.#responseBytes));
+      for (const part of message) if (part.length > 0) this.#queue(part);
+    } else {
+      this.message = message;
+    }
+    this.#host.unsent.add(this.#responseBytes);
     this.trailers = trailers;
     this.#host.schedule(this);
   }

@@ -8,6 +8,11 @@ const row = (page: Page, key: string) => page.getByTestId(`note-${key}`);
 const rows = (page: Page) => page.locator('[data-testid^="note-"][class~="row"]');
 const title = (page: Page) => page.getByTestId('note-title');
 
+async function openTable(page: Page): Promise<void> {
+  await goTo(page, 'notes');
+  await page.getByRole('radio', { name: 'Full comparison' }).click();
+}
+
 async function command(page: Page, words: string): Promise<void> {
   await page.keyboard.press('Control+k');
   await page.keyboard.type(words);
@@ -16,27 +21,57 @@ async function command(page: Page, words: string): Promise<void> {
 }
 
 test(
-  'the matrix: filters, details with their sources, keys, both languages',
+  'the view opens on the questions, and their result can be copied',
   inFull,
   async ({ page }) => {
     await goTo(page, 'notes');
-    await expect(rows(page).first()).toBeVisible();
-    const total = await rows(page).count();
-    expect(total).toBeGreaterThan(60);
-    expect(await stumbles(page)).toEqual([]);
-    await screenshots(page, 'notes');
-
-    // The questions lead to a recommended system, and each reason links to its row.
-    await page.getByTestId('notes-fit').click();
+    const tested = page.getByTestId('notes-tested');
+    await expect(tested.getByRole('rowheader')).toHaveCount(8);
+    await expect(tested.getByRole('columnheader').last()).toHaveText(
+      /^Consul [\d.]+ \d{4}-\d\d-\d\d$/,
+    );
+    await screenshots(page, 'notes-start');
     for (const answer of ['needs.no', 'job.state', 'changes.yes']) {
       await page.getByTestId(`fit-${answer}`).click();
     }
     await expect(page.getByTestId('fit-pick')).toHaveText('etcd');
     expect(await stumbles(page)).toEqual([]);
     await screenshots(page, 'notes-fit');
+    await page.evaluate(
+      'void (navigator.clipboard.writeText = async (text) => { globalThis.copied = text; })',
+    );
+    await page.getByTestId('fit-copy').click();
+    await expect
+      .poll(() => page.evaluate('globalThis.copied'))
+      .toMatch(/^# Recommendation: etcd\n/);
+
+    // A reason links to its row, which shows the recorded test. The choices are kept.
     await page.getByTestId('fit-why').first().click();
     await expect(title(page)).toHaveText('Can a change be missed?');
-    await page.getByTestId('notes-fit').click();
+    await expect(row(page, 'watch-missed')).toBeInViewport();
+    await expect(page.getByTestId('tested-zookeeper')).toContainText('2 of 5');
+    await screenshots(page, 'notes-tested');
+    await page.getByRole('radio', { name: 'Which one fits me?' }).click();
+    await command(page, '>中文');
+    await expect(page.getByTestId('fit-pick')).toHaveText('etcd');
+    await screenshots(page, 'notes-fit-zh');
+
+    // A search shows its results in the full comparison.
+    await page.getByTestId('notes-search').fill('jute');
+    await expect(row(page, 'limits-value')).toBeVisible();
+  },
+);
+
+test(
+  'the matrix: filters, details with their sources, keys, both languages',
+  inFull,
+  async ({ page }) => {
+    await openTable(page);
+    await expect(rows(page).first()).toBeVisible();
+    const total = await rows(page).count();
+    expect(total).toBeGreaterThan(60);
+    expect(await stumbles(page)).toEqual([]);
+    await screenshots(page, 'notes');
 
     // Filter by text, topic and system. The number of remaining rows is shown.
     await page.keyboard.press('/');
@@ -99,7 +134,7 @@ test(
   'own notes are kept: beside their row, over a reload and a restart',
   { tag: [inFull.tag, ownApp.tag] },
   async ({ page, app, dataDir }, testInfo) => {
-    await goTo(page, 'notes');
+    await openTable(page);
     await row(page, 'watch-missed').click();
     await page.keyboard.press('n');
     await expect(page.getByTestId('own-note')).toBeFocused();
@@ -119,6 +154,7 @@ test(
     await expect(rows(page)).toHaveCount(2);
     await screenshots(page, 'notes-own');
     await page.reload();
+    await openTable(page);
     await row(page, 'limits-value').click();
     await expect(page.getByTestId('own-note')).toHaveValue('1 MiB is enough');
     await page.getByTestId('own-note').fill('');
@@ -127,7 +163,7 @@ test(
     await app.close();
     const again = await launchApp(testInfo.project.name, dataDir);
     try {
-      await goTo(again.page, 'notes');
+      await openTable(again.page);
       await row(again.page, 'watch-missed').click();
       await expect(again.page.getByTestId('own-note')).toHaveValue('We rely on this.\n审计用');
       await expect(again.page.getByTestId('has-own')).toHaveCount(1);
@@ -139,7 +175,7 @@ test(
 
 /** Runs the experiment beside a claim. test/app/notes-experiments.test.ts tests the results of each experiment. */
 async function tryOut(page: Page, key: string): Promise<void> {
-  await goTo(page, 'notes');
+  await openTable(page);
   await row(page, key).click();
   await page.keyboard.press('t');
   await expect(page.getByTestId('experiment-verdict')).toHaveAttribute('data-held', 'true', {
@@ -157,7 +193,7 @@ async function tryOut(page: Page, key: string): Promise<void> {
 }
 
 test('a claim that nothing can show says so', inFull, async ({ page }) => {
-  await goTo(page, 'notes');
+  await openTable(page);
   await row(page, 'ecosystem-licence').click();
   await expect(page.getByTestId('no-experiment')).toContainText('No experiment');
   await expect(page.getByTestId('experiment-run')).toBeHidden();
@@ -196,7 +232,7 @@ test(
   'an experiment that is stopped has no verdict, and can be run again',
   inFull,
   async ({ page }) => {
-    await goTo(page, 'notes');
+    await openTable(page);
     await row(page, 'leases-expires').click();
     await page.getByTestId('experiment-run').click();
     await page.getByTestId('experiment-stop').click();
@@ -205,7 +241,7 @@ test(
     // The experiment's keys are still removed.
     await goTo(page, 'keys');
     await expect(page.getByTestId('keys-empty')).toBeVisible();
-    await goTo(page, 'notes');
+    await openTable(page);
     await row(page, 'leases-expires').click();
     await expect(page.getByTestId('experiment-run')).toBeVisible();
   },

@@ -182,8 +182,10 @@ test('logs and notes', async () => {
   await goTo('logs');
   await take('logs', 500);
   await goTo('notes');
-  await expect(page.getByTestId('note-title')).toBeVisible();
-  await take('notes', 600);
+  for (const answer of ['needs.no', 'job.state', 'changes.no', 'takeover.yes']) {
+    await page.getByTestId(`fit-${answer}`).click();
+  }
+  await take('notes', 900);
 });
 
 test('raft', async () => {

@@ -5,7 +5,8 @@
  *     await zookeeper.put({ '/app/mode': 'fast' });
  *     await zookeeper.dispose();
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -28,6 +29,7 @@ const JAVA_FLAGS = [
   ...['-Dzookeeper.jmx.log4j.disable=true', '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'],
 ];
 const MAIN = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
+const CLI_MAIN = 'org.apache.zookeeper.ZooKeeperMain';
 /** Timeouts are those of Debian's configuration. */
 const SETTINGS = [
   ...['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'clientPortAddress=127.0.0.1'],
@@ -61,8 +63,8 @@ export class ZooKeeperServer {
   }
 
   /** Starts the server and waits until it serves clients, which needs a quorum. */
-  async start(): Promise<void> {
-    const flags = [...JAVA_FLAGS, '-cp', CLASS_PATH ?? '', MAIN, this.#config];
+  async start(javaFlags: readonly string[] = []): Promise<void> {
+    const flags = [...JAVA_FLAGS, ...javaFlags, '-cp', CLASS_PATH ?? '', MAIN, this.#config];
     const process = new TestServer(['java'], flags);
     this.#process = process;
     await until('ZooKeeper', async () => {
@@ -71,11 +73,30 @@ export class ZooKeeperServer {
     });
   }
 
+  /** Adds a line to zoo.cfg, for the next start. */
+  configure(setting: string): void {
+    appendFileSync(this.#config, `\n${setting}`);
+  }
+
   /** Returns the response to `srvr`, or an empty string if the server is down. */
   status(): Promise<string> {
     const socket = connect(this.port, '127.0.0.1').setTimeout(2_000, () => socket.destroy());
     socket.write('srvr');
     return text(socket).catch(() => '');
+  }
+
+  /** Runs ZooKeeper's own command line against this server. Returns its output, also if it fails. */
+  zkCli(...args: string[]): Promise<string> {
+    const flags = [
+      ...JAVA_FLAGS,
+      '-cp',
+      CLASS_PATH ?? '',
+      CLI_MAIN,
+      '-server',
+      this.address,
+      ...args,
+    ];
+    return new Promise((resolve) => execFile('java', flags, (_, out, err) => resolve(out + err)));
   }
 
   signal(signal: NodeJS.Signals): void {

@@ -11,7 +11,6 @@ export type ExperimentActor =
   | 'b'
   | 'writer'
   | 'stream'
-  | 'oneShot'
   | 'late'
   | 'observer'
   | { node: string };

@@ -38,6 +38,19 @@ export interface NoteExperiment {
   isAlone: boolean;
 }
 
+/** What a test observed on one real server. */
+export interface NoteTestResult extends NoteText {
+  version: string;
+  /** The day of the run, as YYYY-MM-DD. */
+  date: string;
+}
+
+/** A recorded test of a row on all three servers. */
+export interface NoteTest extends Record<NoteSystem, NoteTestResult> {
+  title: NoteText;
+  method: NoteText;
+}
+
 export interface NoteRow {
   /** Unique within its topic. It must not change, because the user's notes refer to it. */
   id: string;
@@ -47,6 +60,7 @@ export interface NoteRow {
   etcd: NoteClaim;
   zookeeper: NoteClaim;
   consul: NoteClaim;
+  test?: NoteTest;
 }
 
 export interface NoteTopic {

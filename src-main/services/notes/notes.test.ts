@@ -6,13 +6,20 @@ import { silentLogger } from '../../base/logger.ts';
 import { NOTE_SYSTEMS, type NoteTopic } from '../../contract/notes/notes.ts';
 import { packageRoot } from '../app/package-root.ts';
 import { EXPERIMENT_IDS } from './experiments/experiments.ts';
-import { loadNotes, noteFileSchema, noteSourcesSchema, SOURCES_FILE } from './notes.ts';
+import {
+  isTopicFile,
+  loadNotes,
+  noteFileSchema,
+  noteSourcesSchema,
+  SOURCES_FILE,
+} from './notes.ts';
+import { CLAIM_IDS } from './test-results.ts';
 
 const FOLDER = join(packageRoot(), 'resources', 'notes');
 const read = async (name: string): Promise<unknown> =>
   JSON.parse(await readFile(join(FOLDER, name), 'utf8'));
 const files = (await readdir(FOLDER)).filter((name) => name.endsWith('.json')).sort();
-const topicFiles = files.filter((name) => name !== SOURCES_FILE);
+const topicFiles = files.filter(isTopicFile);
 const sources = noteSourcesSchema.parse(await read(SOURCES_FILE));
 
 /** The topics that the comparison must cover. */
@@ -67,6 +74,17 @@ describe('the notes that come with the app', () => {
     ).toEqual([]);
     const offered = claims.flatMap(({ tryIt }) => (tryIt === undefined ? [] : [tryIt.id]));
     expect([...new Set(offered)].sort()).toEqual([...EXPERIMENT_IDS].sort());
+  });
+
+  it('show each recorded test at its row, with the version and date of the run', async () => {
+    const rows = (await loadNotes(FOLDER, silentLogger)).flatMap((topic) => topic.rows);
+    expect(rows.filter(({ test }) => test !== undefined)).toHaveLength(CLAIM_IDS.length);
+    expect(rows.find(({ id }) => id === 'missed')?.test?.zookeeper).toEqual({
+      en: 'The client saw 2 of 5 values.',
+      zh: '客户端看到了 5 个值中的 2 个。',
+      version: expect.stringMatching(/^3\.\d+\.\d+$/),
+      date: expect.stringMatching(/^\d{4}-\d\d-\d\d$/),
+    });
   });
 
   it('cite every source that is listed, and list each page once', async () => {

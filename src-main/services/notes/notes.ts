@@ -6,10 +6,12 @@ import type { Logger } from '../../base/logger.ts';
 import {
   type NoteClaim,
   type NoteSource,
+  type NoteTest,
   type NoteTopic,
   noteId,
 } from '../../contract/notes/notes.ts';
 import { experimentOf } from './experiments/experiments.ts';
+import { RESULTS_FILE, testResultsSchema, testsByRow } from './test-results.ts';
 
 /** Lists each source once under a short name. Topics cite that name and a section. */
 export const SOURCES_FILE = 'sources.json';
@@ -67,23 +69,37 @@ export async function loadNotes(folder: string, logger: Logger): Promise<NoteTop
   const sources = await read(SOURCES_FILE, (value) => noteSourcesSchema.parse(value));
   if (sources === null) return [];
   const topics: NoteTopic[] = [];
-  const files = names.filter((name) => name.endsWith('.json') && name !== SOURCES_FILE).sort();
-  for (const name of files) {
-    const topic = await read(name, (value) => topicOf(noteFileSchema.parse(value), sources));
+  const results = names.includes(RESULTS_FILE)
+    ? await read(RESULTS_FILE, (value) => testResultsSchema.parse(value))
+    : null;
+  const tests = results === null ? new Map<string, NoteTest>() : testsByRow(results);
+  for (const name of names.filter(isTopicFile).sort()) {
+    const topic = await read(name, (value) => topicOf(noteFileSchema.parse(value), sources, tests));
     if (topic !== null) topics.push(topic);
   }
   return topics;
 }
 
-/** Resolves the citations of a topic. Throws for an unknown source. */
-export function topicOf(file: NoteFile, sources: NoteSources): NoteTopic {
+export const isTopicFile = (name: string): boolean => /^\d.*\.json$/.test(name);
+
+/** Resolves the citations of a topic, and adds the recorded tests. Throws for an unknown source. */
+function topicOf(
+  file: NoteFile,
+  sources: NoteSources,
+  tests: ReadonlyMap<string, NoteTest>,
+): NoteTopic {
   const cite = ({ source, section }: { source: string; section: string }): NoteSource => {
     const found = Object.hasOwn(sources, source) ? sources[source] : undefined;
     if (found === undefined) throw new Error(`${file.id} cites the unknown source ${source}`);
     return { ...found, section };
   };
+  const testOf = (rowId: string) => {
+    const test = tests.get(`${file.id}/${rowId}`);
+    return test === undefined ? {} : { test };
+  };
   const rows = file.rows.map(({ etcd, zookeeper, consul, ...row }) => ({
     ...row,
+    ...testOf(row.id),
     etcd: {
       ...{ en: etcd.en, zh: etcd.zh, sources: etcd.sources.map(cite) },
       ...('tryIt' in etcd ? { tryIt: named(etcd.tryIt) } : { noTry: etcd.noTry }),

@@ -47,7 +47,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   'view-database': 'database postgresql sql 数据库',
   'view-users': 'users roles authentication permissions rbac login 用户 角色 身份认证 权限 登录',
   'view-logs': 'logs 日志',
-  'view-notes': 'compare etcd zookeeper consul 对比',
+  'view-notes': 'choose compare stores etcd zookeeper consul 选型 对比',
 
   connect: `${TUNNEL} connect remote 连接 远程`,
   'open-snapshot': `${RESTORE} dump archive 归档`,

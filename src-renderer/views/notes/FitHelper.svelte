@@ -1,6 +1,7 @@
 <script lang="ts">
-import { onMount, tick } from 'svelte';
+import { tick } from 'svelte';
 import Button from '../../components/Button.svelte';
+import CopyButton from '../../components/CopyButton.svelte';
 import { useMessages } from '../../lib/context.ts';
 import {
   type Answers,
@@ -17,9 +18,11 @@ interface Props {
   answers: Answers;
   /** Opens the row (`topic/row`) that supports a reason. */
   onrow: (key: string) => void;
+  /** Returns the result as Markdown. */
+  markdown: () => string;
 }
 
-let { answers = $bindable(), onrow }: Props = $props();
+let { answers = $bindable(), onrow, markdown }: Props = $props();
 const w = useMessages(fitMessages);
 
 let list: HTMLOListElement | undefined = $state();
@@ -29,8 +32,6 @@ let reopened = $state<Question | null>(null);
 const questions = $derived(relevantQuestions(answers));
 const current = $derived(reopened ?? questions.find((one) => answers[one] === undefined) ?? null);
 const advice = $derived(advise(answers));
-
-onMount(() => list?.closest('.fit')?.scrollIntoView({ block: 'nearest' }));
 
 async function choose(question: Question, option: Option): Promise<void> {
   answers = { ...answers, [question]: option };
@@ -115,6 +116,9 @@ async function focusOnButton(): Promise<void> {
           <dd>{w('ui.changeTo', { n: questions.indexOf(question) + 1, option: w(`option.${option}`), pick: w(`pick.${pick}`) })}</dd>
         {/if}
       </dl>
+      <div class="copy">
+        <CopyButton text={markdown} label={w('ui.copy')} withLabel variant="default" testid="fit-copy" />
+      </div>
     {/if}
   </section>
 </div>
@@ -193,6 +197,9 @@ async function focusOnButton(): Promise<void> {
   }
   .why {
     color: var(--accent);
+  }
+  .copy {
+    margin-top: var(--s-3);
   }
   .pick {
     font-size: var(--text-lg);

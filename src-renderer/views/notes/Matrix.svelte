@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type Snippet, tick, untrack } from 'svelte';
+import { tick } from 'svelte';
 import type { NoteSystem } from '../../../src-main/contract/notes/notes.ts';
 import Icon from '../../components/Icon.svelte';
 import { useApp, useMessages } from '../../lib/context.ts';
@@ -14,11 +14,9 @@ interface Props {
   open: TopicRow;
   /** Called when the user presses Enter on a row, to focus its details. */
   onenter: () => void;
-  /** Content above the table that scrolls with it. */
-  intro?: Snippet | undefined;
 }
 
-const { model, own, shown, open, onenter, intro }: Props = $props();
+const { model, own, shown, open, onenter }: Props = $props();
 const app = useApp();
 const w = useMessages(notesMessages);
 const language = $derived(app.i18n.language);
@@ -62,10 +60,9 @@ function onkeydown(event: KeyboardEvent): void {
 
 const shownKeys = $derived(shown.map(({ key }) => key).join(' '));
 // Keeps the open row visible when the set of rows changes. Scrolling on every rebuild of the list would move rows under
-// the pointer while the user types a note, and scrolling on first render would hide the introduction.
+// the pointer while the user types a note.
 $effect(() => {
   void shownKeys;
-  if (untrack(() => model.openKey === null && !model.isFiltered)) return;
   void tick().then(() => openRow()?.scrollIntoView({ block: 'nearest' }));
 });
 
@@ -94,7 +91,6 @@ export async function focusOpen(): Promise<void> {
 </script>
 
 <div bind:this={pane} class="pane" data-testid="notes-matrix">
-  {@render intro?.()}
   <table aria-label={w('matrix')} class:one={model.systems.length === 1}>
     <thead>
       <tr>

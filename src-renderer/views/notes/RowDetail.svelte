@@ -22,6 +22,7 @@ const app = useApp();
 const w = useMessages(notesMessages);
 const language = $derived(app.i18n.language);
 const experiment = $derived(entry.row.etcd.tryIt);
+const test = $derived(entry.row.test);
 const noTry = $derived(entry.row.etcd.noTry);
 const experimentText = useMessages(experimentMessages);
 
@@ -73,6 +74,13 @@ export function run(): void {
       <div class="claim" data-testid="claim-{system}">
         <h3>{SYSTEM_NAMES[system]}</h3>
         <p>{claim[language]}</p>
+        {#if test !== undefined}
+          {@const { version, date } = test[system]}
+          <p class="tested" data-testid="tested-{system}">
+            <span>{w('testedOn', { server: `${SYSTEM_NAMES[system]} ${version}`, date })}</span>
+            {test[system][language]}
+          </p>
+        {/if}
         <ul aria-label="{w('sources')}: {SYSTEM_NAMES[system]}">
           {#each claim.sources as source (`${source.url}#${source.section}`)}
             <li>
@@ -88,6 +96,12 @@ export function run(): void {
       </div>
     {/each}
   </div>
+  {#if test !== undefined}
+    <div class="claim" data-testid="test-method">
+      <h3>{w('testMethod')}</h3>
+      <p class="method">{test.method[language]}</p>
+    </div>
+  {/if}
   {#key entry.key}
     <OwnNoteField bind:this={field} {own} noteKey={entry.key} />
     {#if experiment !== undefined && model.systems.includes('etcd')}
@@ -156,6 +170,23 @@ export function run(): void {
   }
   li + li {
     margin-top: 2px;
+  }
+  .tested,
+  .method {
+    font-size: var(--text-sm);
+    line-height: 17px;
+  }
+  .tested {
+    margin: var(--s-1) 0;
+    padding-left: var(--s-2);
+    border-left: 2px solid var(--line-2);
+  }
+  .tested span {
+    display: block;
+    color: var(--fg-3);
+  }
+  .method {
+    color: var(--fg-2);
   }
   .no-try {
     margin: var(--s-4) var(--gutter) 0;

@@ -1,7 +1,7 @@
 import type { Message, Messages } from '../../lib/i18n/catalogue.ts';
 
 type ExperimentMessages = Record<
-  `who.${'a' | 'b' | 'writer' | 'stream' | 'oneShot' | 'late' | 'observer'}` | `ui.${Ui}`,
+  `who.${'a' | 'b' | 'writer' | 'stream' | 'late' | 'observer'}` | `ui.${Ui}`,
   Message
 >;
 type Ui =
@@ -74,7 +74,6 @@ const en: ExperimentMessages = {
   'who.b': 'B',
   'who.writer': 'writer',
   'who.stream': 'watch',
-  'who.oneShot': 'one-shot',
   'who.late': 'late',
   'who.observer': 'observer',
 };
@@ -115,7 +114,6 @@ const zh: ExperimentMessages = {
   'who.b': 'B',
   'who.writer': '写入者',
   'who.stream': 'watch',
-  'who.oneShot': '一次性',
   'who.late': '后开',
   'who.observer': '观察者',
 };

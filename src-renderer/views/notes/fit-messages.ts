@@ -1,7 +1,17 @@
 import type { Message, Messages } from '../../lib/i18n/catalogue.ts';
 import type { Option, Pick, Question, Reason } from './fit.ts';
 
-type Ui = 'title' | 'again' | 'soFar' | 'answer' | 'begin' | 'runnerUp' | 'change' | 'changeTo';
+type Ui =
+  | 'title'
+  | 'again'
+  | 'soFar'
+  | 'answer'
+  | 'begin'
+  | 'runnerUp'
+  | 'change'
+  | 'changeTo'
+  | 'copy'
+  | 'choices';
 type FitMessages = Record<
   | `ui.${Ui}`
   | `short.${'etcd' | 'zookeeper' | 'consul'}`
@@ -15,6 +25,8 @@ type FitMessages = Record<
 const en: FitMessages = {
   'ui.title': 'Which one fits me?',
   'ui.again': 'Start over',
+  'ui.copy': 'Copy as Markdown',
+  'ui.choices': 'Requirements',
   'ui.soFar': 'Best match so far',
   'ui.answer': 'Recommendation',
   'ui.begin': 'Your result appears here once you choose a use case.',
@@ -90,6 +102,8 @@ const en: FitMessages = {
 const zh: FitMessages = {
   'ui.title': '哪个适合我？',
   'ui.again': '重新开始',
+  'ui.copy': '复制为 Markdown',
+  'ui.choices': '需求',
   'ui.soFar': '目前最合适',
   'ui.answer': '推荐',
   'ui.begin': '选择用途后，结果会显示在这里。',

@@ -10,7 +10,7 @@ import TextField from '../../components/TextField.svelte';
 import { registerAll, useApp, useMessages } from '../../lib/context.ts';
 import type { ViewProps } from '../../lib/view.ts';
 import { ExperimentRunner } from './experiment-runner.svelte.ts';
-import FitHelper from './FitHelper.svelte';
+import FitPage from './FitPage.svelte';
 import type { Answers } from './fit.ts';
 import { fitMessages } from './fit-messages.ts';
 import Matrix from './Matrix.svelte';
@@ -31,7 +31,7 @@ const runner = untrack(() => new ExperimentRunner(client, cluster?.id ?? null));
 let search: HTMLInputElement | undefined = $state();
 let matrix: Matrix | undefined = $state();
 let detail: RowDetail | undefined = $state();
-let isFitting = $state(false);
+let page = $state<'fit' | 'table'>('fit');
 let answers = $state<Answers>({});
 
 const language = $derived(app.i18n.language);
@@ -52,10 +52,15 @@ $effect(() => {
   const { topic, row } = params;
   if (topic === undefined) return;
   untrack(() => {
+    page = 'table';
     model.clearFilters();
     model.topicId = topic;
     if (row !== undefined) model.openKey = noteKey(topic, row);
   });
+});
+// Search results are rows of the full comparison.
+$effect(() => {
+  if (model.query.trim() !== '') page = 'table';
 });
 $effect(() =>
   registerAll(app.shortcuts, [
@@ -64,13 +69,15 @@ $effect(() =>
       keys: 'n',
       label: () => w('ownShortcut'),
       group: () => w('title'),
+      when: () => page === 'table',
       run: () => detail?.note(),
     },
     {
       keys: 't',
       label: () => w('tryShortcut'),
       group: () => w('title'),
-      when: () => open?.row.etcd.tryIt !== undefined && model.systems.includes('etcd'),
+      when: () =>
+        page === 'table' && open?.row.etcd.tryIt !== undefined && model.systems.includes('etcd'),
       run: () => detail?.run(),
     },
   ]),
@@ -83,6 +90,7 @@ $effect(() =>
       label: () => `${w('title')}: ${topic.title[language]}`,
       icon: 'book',
       run: () => {
+        page = 'table';
         model.clearFilters();
         model.topicId = topic.id;
       },
@@ -90,38 +98,37 @@ $effect(() =>
   ),
 );
 
+function showRow(key: string): void {
+  model.clearFilters();
+  model.openKey = key;
+  page = 'table';
+  void backToRow();
+}
+
 async function backToRow(): Promise<void> {
   await tick();
   matrix?.focusOpen();
 }
 </script>
 
-{#snippet intro()}
-  <dl class="short" data-testid="notes-short">
-    {#each SYSTEMS as system (system)}
-      <dt>{SYSTEM_NAMES[system]}</dt>
-      <dd>{fitText(`short.${system}`)}</dd>
-    {/each}
-  </dl>
-  {#if isFitting}
-    <FitHelper
-      bind:answers
-      onrow={(key) => {
-        model.openKey = key;
-      }}
-    />
-  {/if}
-{/snippet}
-
 <div class="view" data-testid="view-notes">
   <header class="view-head">
     <h1>{w('title')}</h1>
     <p class="say ell" role="status" data-testid="notes-say">
-      {model.isFiltered && model.loaded
+      {page === 'table' && model.isFiltered && model.loaded
         ? w('found', { n: shown.length, total: model.total })
         : w('summary')}
     </p>
     <div class="acts">
+      <Segments
+        bind:value={page}
+        label={w('page')}
+        testid="notes-page"
+        options={[
+          { value: 'fit' as const, label: fitText('ui.title') },
+          { value: 'table' as const, label: w('comparison') },
+        ]}
+      />
       <TextField
         bind:value={model.query}
         bind:element={search}
@@ -149,6 +156,8 @@ async function backToRow(): Promise<void> {
     <Skeleton label={w('loading')} columns={['16%', '24%', '24%', '24%']} />
   {:else if model.topics.length === 0}
     <EmptyState title={w('emptyTitle')} />
+  {:else if page === 'fit'}
+    <FitPage bind:answers rows={model.rows} onrow={showRow} />
   {:else}
     <div class="bar">
       <Select
@@ -186,16 +195,6 @@ async function backToRow(): Promise<void> {
         <Button variant="quiet" testid="notes-clear" onclick={() => model.clearFilters()}>
           {w('clearFilters')}
         </Button>
-      {:else}
-        <Button
-          expanded={isFitting}
-          testid="notes-fit"
-          onclick={() => {
-            isFitting = !isFitting;
-          }}
-        >
-          {fitText('ui.title')}
-        </Button>
       {/if}
     </div>
     {#if open === null}
@@ -210,7 +209,6 @@ async function backToRow(): Promise<void> {
           {own}
           {shown}
           {open}
-          intro={model.isFiltered ? undefined : intro}
           onenter={() => detail?.focus()}
         />
         <RowDetail
@@ -227,19 +225,6 @@ async function backToRow(): Promise<void> {
 </div>
 
 <style>
-  .short {
-    display: grid;
-    grid-template-columns: auto minmax(0, 1fr);
-    gap: 2px var(--s-4);
-    padding: var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
-  .short dt {
-    font-weight: var(--weight-strong);
-  }
-  .short dd {
-    color: var(--fg-2);
-  }
   .split {
     display: grid;
     grid-template-columns: minmax(0, 1fr) 420px;
@@ -260,11 +245,6 @@ async function backToRow(): Promise<void> {
   @container pane (max-width: 700px) {
     .split {
       grid-template: minmax(0, 1fr) / minmax(0, 2fr) minmax(0, 3fr);
-    }
-    .short {
-      grid-template-columns: minmax(0, 1fr);
-      font-size: var(--text-sm);
-      line-height: var(--lh-sm);
     }
   }
 </style>

@@ -2,8 +2,13 @@ import type { Messages } from '../../lib/i18n/catalogue.ts';
 
 /** The labels of the comparison view. The comparison itself is data in resources/notes. */
 const en = {
-  title: 'Compare stores',
-  summary: 'What etcd, ZooKeeper and Consul guarantee, with sources',
+  title: 'Choose a store',
+  summary: 'etcd, ZooKeeper or Consul',
+  page: 'Page',
+  comparison: 'Full comparison',
+  tested: 'Tested on real servers',
+  testedOn: 'Tested on {server}, {date}',
+  testMethod: 'How it was tested',
   search: 'Find in the comparison',
   searchPlaceholder: 'Search',
   matrix: 'etcd, ZooKeeper and Consul compared',
@@ -40,8 +45,13 @@ const en = {
 } as const;
 
 const zh = {
-  title: '存储对比',
-  summary: 'etcd、ZooKeeper 与 Consul 各自的保证，附来源',
+  title: '存储选型',
+  summary: 'etcd、ZooKeeper 还是 Consul',
+  page: '页面',
+  comparison: '完整对比',
+  tested: '在真实服务器上的测试',
+  testedOn: '测试于 {server}，{date}',
+  testMethod: '测试方法',
   search: '在对比中查找',
   searchPlaceholder: '查找',
   matrix: 'etcd、ZooKeeper 与 Consul 对比',

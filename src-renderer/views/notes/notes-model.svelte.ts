@@ -34,7 +34,13 @@ export class NotesModel {
   readonly systems: readonly NoteSystem[] = $derived.by(() =>
     this.system === 'all' ? SYSTEMS : [this.system],
   );
-  readonly total = $derived(this.topics.reduce((sum, topic) => sum + topic.rows.length, 0));
+  /** All rows, whatever the filters. */
+  readonly rows: readonly TopicRow[] = $derived(
+    this.topics.flatMap((topic) =>
+      topic.rows.map((row) => ({ topic, row, key: noteKey(topic.id, row.id) })),
+    ),
+  );
+  readonly total = $derived(this.rows.length);
   readonly isFiltered = $derived(
     this.query.trim() !== '' || this.topicId !== '' || this.system !== 'all' || this.show !== 'all',
   );
@@ -69,13 +75,8 @@ export class NotesModel {
       .toLowerCase()
       .split(/\s+/u)
       .filter((word) => word !== '');
-    const topics = this.topics.filter(({ id }) => this.topicId === '' || id === this.topicId);
-    return topics.flatMap((topic) =>
-      topic.rows.flatMap((row) => {
-        const entry = { topic, row, key: noteKey(topic.id, row.id) };
-        return this.#fits(entry, words, language) ? [entry] : [];
-      }),
-    );
+    const isInTopic = ({ topic }: TopicRow) => this.topicId === '' || topic.id === this.topicId;
+    return this.rows.filter((entry) => isInTopic(entry) && this.#fits(entry, words, language));
   }
 
   /** Returns the open row, or the first visible row if the filters hide it. */

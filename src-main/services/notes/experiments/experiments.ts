@@ -47,8 +47,8 @@ const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
   'watch-history': {
     run: watchHistory,
     ...about(
-      'A key is written three times in quick succession. Which of these sees all three writes: a regular watch, a one-shot watch that is set again, or a watch that is opened afterwards?',
-      '一个键被连续快速写入三次。谁能全部看到：监听、只触发一次再重新设置的监听，还是事后才打开的监听？',
+      'A key is written three times in quick succession. Does a watch see all three writes, and does a watch that is opened afterwards?',
+      '一个键被连续快速写入三次。监听能全部看到吗？事后才打开的监听呢？',
     ),
   },
   'lock-fencing': {

@@ -17,30 +17,13 @@ const EVENT_WAIT_MS = 10_000;
 /** How long after its TTL the experiment waits for a lease to expire. */
 const EXPIRY_SLACK_MS = 15_000;
 
-/** Shows that a watch sees every change, while a one-shot watch that is set again misses some. */
+/** Shows that a watch sees every change, even if it is opened afterwards. */
 export async function watchHistory(experiment: ExperimentRun): Promise<void> {
   const first = await experiment.put('writer', 'seat', 'v1');
   const stream = await experiment.watch('stream', 'seat', first + 1);
-  experiment.say(
-    'ZooKeeper is not running here. Its standard watch is simulated with an etcd watch, as its guide describes it: the watch fires once, and must be set again after a read.',
-    '此处并不运行 ZooKeeper。其标准监听按指南的描述用 etcd 的监听模拟：取得一个事件后即消失，读取之后须重新设置。',
-  );
-  const armed = await experiment.watch('oneShot', 'seat');
-  const written = [await experiment.put('writer', 'seat', 'v2')];
-  await experiment.until(() => armed.events.length > 0, EVENT_WAIT_MS);
-  armed.close();
-  experiment.say(
-    'The one-shot watch has fired. Before its client reads and sets it again, the writer writes twice more.',
-    '一次性监听已触发。在客户端读取并重新设置之前，写入者又写了两次。',
-  );
-  written.push(await experiment.put('writer', 'seat', 'v3'));
-  written.push(await experiment.put('writer', 'seat', 'v4'));
-  experiment.say(
-    'Now the client reads the key and sets the watch again.',
-    '现在客户端读取该键，并重新设置监听。',
-  );
-  const read = await experiment.get('oneShot', 'seat');
-  const again = await experiment.watch('oneShot', 'seat');
+  const written: number[] = [];
+  for (const value of ['v2', 'v3', 'v4'])
+    written.push(await experiment.put('writer', 'seat', value));
   const last = written.at(-1) ?? 0;
   await experiment.until(() => lastRevision(stream) >= last, EVENT_WAIT_MS);
   experiment.say(
@@ -57,15 +40,6 @@ export async function watchHistory(experiment: ExperimentRun): Promise<void> {
     '监听看到 {of} 次变更中的 {seen} 次，顺序一致。',
     same(seen, written),
     { seen: seen.length, of: written.length },
-  );
-  // The client was notified of one change, and knows the value that it read afterwards.
-  const known = [read?.modRevision ?? 0, ...revisionsOf(again)];
-  const missed = written.filter((revision) => !known.includes(revision));
-  // This is not a check, because two writes in the gap always make it miss one.
-  experiment.say(
-    'The one-shot watch missed {missed} of {of} changes: a value was overwritten before it was read.',
-    '一次性监听错过 {of} 次中的 {missed} 次：在它读取之前，有一次已被覆盖。',
-    { missed: missed.length, of: written.length },
   );
   const replayed = revisionsOf(late);
   experiment.check(

@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { ChildProcessLauncher } from './launcher.ts';
-import { NODE_EXEC_ARGV, nodeRuntimeEnvironment, outlivesApp } from './node-runtime.ts';
+import {
+  NODE_EXEC_ARGV,
+  nodeRuntimeEnvironment,
+  outlivesApp,
+  replaceWithNode,
+} from './node-runtime.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-runtime-'));
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
@@ -24,6 +29,24 @@ console.log(JSON.stringify([process.execArgv, MALLOC_ARENA_MAX, MALLOC_TRIM_THRE
   });
   await new Promise<void>((resolve) => child.onExit(() => resolve()));
   expect(JSON.parse(readFileSync(stderrFile, 'utf8'))).toEqual([NODE_EXEC_ARGV, '7', '131072']);
+});
+
+it('a command replaces itself with a tuned node, unless that would lose something', () => {
+  const replace = (args: string[], given: object = {}) => {
+    let command: string[] | undefined;
+    const execve = (_file: string, words: string[]) => {
+      command = words;
+    };
+    const self = { platform: 'linux' as const, execPath: 'node', execArgv: [], env: {}, execve };
+    replaceWithNode('main.js', args, { ...self, ...given });
+    return command;
+  };
+  expect(replace(['--name', 'a'])).toEqual(['node', ...NODE_EXEC_ARGV, 'main.js', '--name', 'a']);
+  expect(replace(['--config-file=/dev/fd/11'])).toBeUndefined();
+  expect(replace([], { env: { ETCD_KEY_FILE: '/proc/self/fd/5' } })).toBeUndefined();
+  expect(replace([], { execArgv: ['--inspect'] })).toBeUndefined();
+  expect(replace([], { send: () => true })).toBeUndefined();
+  expect(replace([], { platform: 'win32' })).toBeUndefined();
 });
 
 it('the node runs in Electron’s own executable, too', () => {

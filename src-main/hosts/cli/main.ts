@@ -1,4 +1,6 @@
 import { CommanderError } from 'commander';
+import { BUNDLED_NODE_ENTRY } from '../../supervisor/launcher.ts';
+import { replaceWithNode } from '../../supervisor/node-runtime.ts';
 import {
   EXIT_FAILURE,
   EXIT_OK,
@@ -15,6 +17,7 @@ export async function run(args: string[], output: Output = processOutput()): Pro
   try {
     // A node parses its own etcd-style flags, and starts without loading the rest of the command line.
     if (args[0] === 'node') {
+      replaceWithNode(BUNDLED_NODE_ENTRY, args.slice(1));
       const { runNode } = await import('../../node/main.ts');
       process.exit(await runNode(args.slice(1)));
     }

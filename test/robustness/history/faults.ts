@@ -7,7 +7,7 @@ import type { Random } from '../../../src-main/base/prng.ts';
 import { until } from '../../../src-main/base/testing/wait.ts';
 import type { Engine, TestCluster } from '../../support/cluster.ts';
 import type { TestPostgres } from '../../support/postgres.ts';
-import { databaseHarms } from './database-faults.ts';
+import { databaseHarms, engineHarms } from './database-faults.ts';
 import { fillQuota } from './fill.ts';
 import type { Network } from './network.ts';
 import type { PeerProxy } from './peer-proxy.ts';
@@ -31,7 +31,7 @@ export interface Scene {
   network: Network;
   engine: Engine;
   random: Random;
-  /** Only set for the `database` engine. */
+  /** Only set for the `database` engine, unless TEST_DATABASE_URL names its server. */
   postgres?: TestPostgres | undefined;
 }
 
@@ -84,6 +84,9 @@ function harmsOf(scene: Scene): Harm[] {
     );
   if (postgres !== undefined) {
     return [kill, ...databaseHarms(postgres, recorder, random), stop, killAll];
+  }
+  if (cluster.database !== undefined) {
+    return [kill, ...engineHarms(cluster.database, recorder, random), stop, killAll];
   }
   const ours: Harm[] = [
     (i) => silently('mute: nothing from it', i, false),

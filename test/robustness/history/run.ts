@@ -5,6 +5,7 @@ import { until } from '../../../src-main/base/testing/wait.ts';
 import { LeaseLeasesRequest } from '../../../src-main/proto/etcd/rpc.ts';
 import type { History, KvHash, LeaseEvent } from '../../sim/history.ts';
 import { type Engine, TestCluster } from '../../support/cluster.ts';
+import { ENGINE_URL } from '../../support/database-engines.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { Calls, type Target, unary } from './calls.ts';
 import { doHarm, type Scene } from './faults.ts';
@@ -55,14 +56,14 @@ export async function runRealCluster(options: RunOptions): Promise<Run> {
   const recorder = new Recorder(seed, engine);
   recorder.history.quotaBytes = QUOTA_BYTES;
   const network = new Network(engine === 'raftdeck');
-  const postgres = engine === 'database' ? await TestPostgres.start() : undefined;
+  const postgres = engine === 'database' && !ENGINE_URL ? await TestPostgres.start() : undefined;
   const cluster = await TestCluster.prepare({
     fastElections: true,
     count: MEMBERS,
     engine,
-    ...(postgres === undefined
-      ? { flags: [...FLAGS, ...STATE_FLAGS], advertisePeer: (url) => network.before(url) }
-      : { flags: FLAGS, postgres }),
+    ...(engine === 'database'
+      ? { flags: FLAGS, ...(postgres && { postgres }) }
+      : { flags: [...FLAGS, ...STATE_FLAGS], advertisePeer: (url) => network.before(url) }),
   });
   let failure: string | undefined;
   try {
